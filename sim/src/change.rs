@@ -55,7 +55,9 @@ impl Change<'_> {
         let mut changes = self.effects.persist.iter().flat_map(|it| &it.changes);
         changes.find_map(|change| match change {
             crdt::Change::Delta(delta) => label::of_set_delta(delta),
-            crdt::Change::Full(_) | crdt::Change::Readmitted { .. } => Some("full state".into()),
+            crdt::Change::Full(_) | crdt::Change::Partial(_) | crdt::Change::Readmitted { .. } => {
+                Some("full state".into())
+            }
             _ => None,
         })
     }

@@ -131,8 +131,8 @@ pub use report::MergeReport;
 pub use rules::Rule;
 pub use stability::*;
 pub use store::{
-    Compaction, EnterError, Entered, Explanation, PruneOptions, PruneReport, PruneTrigger,
-    ReadmitError, Removal, SizeReport, Store, StoreError,
+    Compaction, EnterError, Entered, Explanation, PartialState, PruneOptions, PruneReport,
+    PruneTrigger, ReadmitError, Removal, SizeReport, Store, StoreError,
 };
 pub use sync::SyncedDoc;
 pub use types::{

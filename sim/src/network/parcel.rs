@@ -79,12 +79,14 @@ impl Parcel {
                 | Body::TransferLeadership { .. } => FlightKind::Proposal,
             },
             Self::Sync(message) => match &**message {
-                SyncMessage::Ack { .. } | SyncMessage::Digest(_) | SyncMessage::Readmit { .. } => {
-                    FlightKind::SetAck
-                }
-                SyncMessage::Delta(_) | SyncMessage::Full(_) | SyncMessage::Admission { .. } => {
-                    FlightKind::SetDelta
-                }
+                SyncMessage::Ack { .. }
+                | SyncMessage::Digest(_)
+                | SyncMessage::Signal { .. }
+                | SyncMessage::Readmit { .. } => FlightKind::SetAck,
+                SyncMessage::Delta(_)
+                | SyncMessage::Full(_)
+                | SyncMessage::Partial(_)
+                | SyncMessage::Admission { .. } => FlightKind::SetDelta,
             },
             Self::Snapshot { .. } => FlightKind::Append { entries: 0 },
             Self::Report(_)
@@ -191,10 +193,12 @@ fn raft_label(message: &Message) -> String {
 fn sync_label(message: &SyncMessage) -> String {
     match message {
         SyncMessage::Ack { .. } => "version vector".into(),
-        SyncMessage::Digest(_) => "sync check".into(),
+        SyncMessage::Digest(_) | SyncMessage::Signal { .. } => "sync check".into(),
         SyncMessage::Readmit { .. } => "request to rejoin".into(),
         SyncMessage::Delta(delta) => label::of_delta(delta),
-        SyncMessage::Full(_) | SyncMessage::Admission { .. } => "full state".into(),
+        SyncMessage::Full(_) | SyncMessage::Partial(_) | SyncMessage::Admission { .. } => {
+            "full state".into()
+        }
     }
 }
 
@@ -222,9 +226,10 @@ fn vector_bytes(vector: &VersionVector) -> u64 {
 fn sync_bytes(message: &SyncMessage) -> u64 {
     match message {
         SyncMessage::Ack { durable, .. } => vector_bytes(durable),
-        SyncMessage::Digest(_) => 24,
+        SyncMessage::Digest(_) | SyncMessage::Signal { .. } => 24,
         SyncMessage::Delta(delta) => delta.encoded_len() as u64,
         SyncMessage::Full(full) | SyncMessage::Admission { full, .. } => full.encoded_len() as u64,
+        SyncMessage::Partial(partial) => partial.encoded_len() as u64,
         SyncMessage::Readmit { seen, .. } => vector_bytes(seen),
     }
 }

@@ -51,8 +51,11 @@ impl Before {
         };
         let has_updates = match message {
             SyncMessage::Delta(delta) => !store.context().covers(&delta.upto),
-            SyncMessage::Full(_) | SyncMessage::Admission { .. } => true,
-            SyncMessage::Ack { .. } | SyncMessage::Digest(_) | SyncMessage::Readmit { .. } => false,
+            SyncMessage::Full(_) | SyncMessage::Partial(_) | SyncMessage::Admission { .. } => true,
+            SyncMessage::Ack { .. }
+            | SyncMessage::Digest(_)
+            | SyncMessage::Signal { .. }
+            | SyncMessage::Readmit { .. } => false,
         };
         let set = has_updates.then(set_path)?;
         let live = store.live_under(&set);
@@ -173,10 +176,14 @@ impl<'a> Received<'a> {
         let mut received = Self::default();
         for change in effects.persist.iter().flat_map(|persist| &persist.changes) {
             let (live, tombstones, version) = match change {
-                Change::Delta(delta) => (&delta.live, &delta.tombstones, &delta.upto),
+                Change::Delta(delta) => (&*delta.live, &*delta.tombstones, &delta.upto),
                 Change::Full(full) | Change::Readmitted { full, .. } => {
                     received.is_full_state = true;
-                    (&full.live, &full.tombstones, &full.context)
+                    (&*full.live, &*full.tombstones, &full.context)
+                }
+                Change::Partial(partial) => {
+                    received.is_full_state = true;
+                    (partial.live(), partial.tombstones(), partial.context())
                 }
                 _ => continue,
             };

@@ -23,6 +23,7 @@ mod membership;
 mod migrations;
 mod one_event;
 mod outgoing;
+mod partial;
 mod paths;
 mod piece;
 mod replicas;
@@ -41,6 +42,7 @@ pub(super) use greeting::count_named_replicas;
 pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 
 pub(super) use columns::{unzigzag, zigzag};
+pub(super) use partial::decode_state;
 pub(super) use sync::read_hash;
 
 use delta_view::DeltaView;

@@ -1,4 +1,4 @@
-//! What no synchronisation mends: an operator has to know.
+//! The problems that syncing cannot fix, and that need an operator.
 
 use alloc::string::String;
 use core::fmt;
@@ -51,13 +51,6 @@ pub enum Alarm {
         /// How far the write's time is ahead of the local clock.
         ahead: Micros,
     },
-    /// A member runs version 0.3.0 or older, whose membership table rejects the writes of a
-    /// [session](Replica::restart). It catches up when you upgrade it.
-    #[non_exhaustive]
-    OutdatedPeer {
-        /// The member to upgrade.
-        peer: ReplicaId,
-    },
     /// A [`TagStore`](crate::TagStore) has dropped an unreadable record at the end of its log.
     ///
     /// That is expected after a crash, or in a copy of a running node's log. Otherwise the file was damaged.
@@ -66,7 +59,8 @@ pub enum Alarm {
         /// The number of bytes that were dropped.
         bytes: usize,
     },
-    /// A member of a named cluster has not answered for [`peer_timeout`](crate::ClusterConfig::peer_timeout).
+    /// A member of a [`TagStore`](crate::TagStore)'s cluster has not answered for
+    /// [`peer_timeout`](crate::ClusterConfig::peer_timeout).
     ///
     /// Raised again whenever the silence has doubled, and at least every ten minutes.
     #[non_exhaustive]
@@ -76,7 +70,7 @@ pub enum Alarm {
         /// The time since its last answer.
         silence: Micros,
     },
-    /// Two processes of a named cluster use one node ID. Only the one that receives this node's messages replicates.
+    /// Two tag stores use one node ID. Only the one that receives this node's messages replicates.
     #[non_exhaustive]
     DuplicateNode {
         /// The ID.
@@ -126,7 +120,8 @@ impl Replica {
             SyncMessage::Delta(delta) => Some(&delta.upto),
             SyncMessage::Full(full) | SyncMessage::Admission { full, .. } => Some(&full.context),
             SyncMessage::Readmit { seen, .. } => Some(seen),
-            SyncMessage::Digest(_) => None,
+            SyncMessage::Partial(partial) => Some(partial.context()),
+            SyncMessage::Digest(_) | SyncMessage::Signal { .. } => None,
         };
         let claimed = seen.map_or(0, |seen| seen.get(self.store.author()));
         let made = self.store.authored();
@@ -169,11 +164,6 @@ impl fmt::Display for Alarm {
                 f,
                 "a write by {} is dated {ahead} s ahead of this node's clock; check both clocks",
                 author.node
-            ),
-            Self::OutdatedPeer { peer } => write!(
-                f,
-                "{peer} runs version 0.3.0 or older, and cannot merge the writes of restarted \
-                 replicas; upgrade it"
             ),
             Self::TornLog { bytes } => write!(
                 f,

@@ -1,4 +1,4 @@
-//! What is forgotten, and a hard limit on metadata.
+//! Pruning, and a hard limit on metadata.
 //!
 //! Tombstones go first, oldest first: that costs full states to those who were away, and nothing else. A
 //! write that does not fit even then is refused, and says so. What others wrote is always taken in,

@@ -1,4 +1,4 @@
-//! What goes out of a replica, and what is refused.
+//! The effects and the errors of a replica's step.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -7,8 +7,8 @@ use super::Envelope;
 use crate::Micros;
 use crate::keyspace::KeyspaceError;
 use crate::{
-    ApplyError, Delta, EnterError, Entry, Epoch, Event, FullState, MergeReport, PruneCertificate,
-    PruneReport, ReadmitError, ReplicaId, StoreError, Table, VersionVector,
+    ApplyError, Delta, EnterError, Entry, Epoch, Event, FullState, MergeReport, PartialState,
+    PruneCertificate, PruneReport, ReadmitError, ReplicaId, StoreError, Table, VersionVector,
 };
 
 /// A state change that you must make durable, and replay after a restart.
@@ -19,9 +19,9 @@ pub enum Change {
     /// A delta that was merged.
     Delta(Delta),
     /// A full state that was merged.
-    ///
-    /// It can be a partial state, which only [`Replica::redo`](super::Replica::redo) can apply.
     Full(FullState),
+    /// A partial state that was merged. Only [`Replica::redo`](super::Replica::redo) can apply it.
+    Partial(PartialState),
     /// The new pruning horizon, after tombstones were pruned.
     Horizon(VersionVector),
     /// A membership log entry that was applied.

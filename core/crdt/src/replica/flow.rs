@@ -5,8 +5,8 @@
 
 use alloc::vec::Vec;
 
-use super::link::{Link, Offer, Release};
-use super::{Alarm, Message, Replica, Signal};
+use super::link::{Link, Mode, Offer};
+use super::{Replica, Signal, SyncMessage};
 use crate::ReplicaId;
 use crate::version_vector::position;
 
@@ -35,7 +35,7 @@ impl Flow {
     pub(super) fn link(&mut self, peer: ReplicaId) -> &mut Link {
         let index = position(&self.links, peer, |row| row.0).unwrap_or_else(|index| {
             self.links
-                .insert(index, (peer, Link::new(self.round, Release::Unknown)));
+                .insert(index, (peer, Link::new(self.round, Mode::New)));
             index
         });
         &mut self.links[index].1
@@ -64,7 +64,6 @@ impl Replica {
         for &peer in drawn {
             flow.link(peer);
         }
-        let table = self.store.table();
         let mut signals = Vec::new();
         flow.links.retain_mut(|&mut (peer, ref mut link)| {
             let silence = link.silence(round);
@@ -74,9 +73,6 @@ impl Replica {
             // Otherwise a peer that cannot reach us would wait for our transfer forever.
             if let Some(events) = link.transfer().filter(|_| silence <= PATIENCE) {
                 signals.push((peer, Signal::Offer { events }));
-            }
-            if link.is_outdated() && table.is_managed() && self.store.session_count() > 0 {
-                self.alarm = Some(Alarm::OutdatedPeer { peer });
             }
             silence < LINK_LIFETIME
         });
@@ -144,6 +140,7 @@ impl Replica {
 
     /// A signal waits for the disk like the events before it, so that it does not overtake them.
     pub(super) fn signal(&mut self, to: ReplicaId, signal: Signal) {
-        self.send_held(to, Message::Signal(self.store.epoch(), signal));
+        let epoch = self.store.epoch();
+        self.send_held(to, SyncMessage::Signal { epoch, signal });
     }
 }

@@ -1,12 +1,12 @@
-//! What a [`TagStore`](super::TagStore) needs from its replica, beyond the handlers of [`Input`](super::Input).
+//! The calls of a [`TagStore`](super::TagStore) on its replica, beyond the handlers of [`Input`](super::Input).
 //!
-//! It calls several handlers in one step, moves snapshots by itself, and sends messages without their disguises.
+//! A tag store calls several handlers in one step, and moves snapshots by itself.
 
 use alloc::vec::Vec;
 use core::mem;
 
-use super::link::{Link, Release};
-use super::{Alarm, Change, Outgoing, Replica, ReplicaError};
+use super::link::{Link, Mode};
+use super::{Alarm, Change, Envelope, Replica, ReplicaError};
 use crate::store::Repacker;
 use crate::{
     ApplyError, LiveEvent, MergeReport, Micros, NodeId, ReplicaId, Store, VersionVector, keyspace,
@@ -16,7 +16,7 @@ use crate::{
 pub(super) struct Outcome {
     pub(super) merged: Vec<MergeReport>,
     pub(super) changes: Vec<Change>,
-    pub(super) messages: Vec<Outgoing>,
+    pub(super) messages: Vec<Envelope>,
     pub(super) alarm: Option<Alarm>,
     pub(super) diverged_from: Option<ReplicaId>,
 }
@@ -35,7 +35,7 @@ impl Replica {
         let outcome = Outcome {
             merged: mem::take(&mut self.effects.merged),
             changes: persist.map(|it| it.changes).unwrap_or_default(),
-            messages: mem::take(&mut self.outbox),
+            messages: mem::take(&mut self.effects.send),
             alarm: self.alarm.take(),
             diverged_from: self.effects.diverged_from,
         };
@@ -79,9 +79,9 @@ impl Replica {
     /// Takes the messages that wait for the disk. This is the one exception to "durable before sent".
     ///
     /// Their events may leave, because no later session reuses their dots. The versions that they acknowledge must not.
-    pub(super) fn take_unpersisted_messages(&mut self) -> impl Iterator<Item = Outgoing> {
+    pub(super) fn take_unpersisted_messages(&mut self) -> impl Iterator<Item = Envelope> {
         assert!(self.store.is_in_session(), "a restart could reuse the dots");
-        self.held.drain(..).map(|(_, outgoing)| outgoing)
+        self.held.drain(..).map(|(_, envelope)| envelope)
     }
 
     /// Returns a copy of the store that shares its memory.
@@ -122,9 +122,9 @@ impl Replica {
     }
 
     /// Forgets what a node has acknowledged, and the messages that rely on it.
-    pub(super) fn restart_link(&mut self, node: NodeId, release: Release) {
+    pub(super) fn restart_link(&mut self, node: NodeId) {
         let id = ReplicaId::first(node);
-        *self.flow.link(id) = Link::new(self.flow.round, release);
-        self.held.retain(|(_, outgoing)| outgoing.to != id);
+        *self.flow.link(id) = Link::new(self.flow.round, Mode::Enveloped);
+        self.held.retain(|(_, envelope)| envelope.to != id);
     }
 }

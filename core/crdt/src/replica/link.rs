@@ -1,4 +1,4 @@
-//! The state of the link to one peer: its release, the events in flight, and the progress of a transfer.
+//! The state of the link to one peer: the events in flight, and the progress of a transfer.
 //!
 //! An acknowledgement that lacks an event does not show a loss, because the event may be in flight. A timeout does not
 //! either, because latency has no bound. So the sender pings a round after the event. If the acknowledgement that
@@ -11,13 +11,6 @@ use core::{fmt, mem};
 
 use crate::VersionVector;
 
-/// A peer runs version 0.3.0 or older if it acknowledges in this many rounds without answering a signal.
-const UNANSWERED_BY_OLD: u32 = 8;
-/// The same for a peer that has sent signals before, and may have been downgraded.
-const UNANSWERED_BY_DOWNGRADED: u32 = 256;
-/// The bounds of the retransmission timeout for such a peer, in rounds.
-const TIMEOUT_MIN: u64 = 2;
-const TIMEOUT_MAX: u64 = 64;
 /// The number of rounds after a transfer in which its sender relays other authors' events. Those authors stop pushing
 /// while they wait for their own turn, so the peer could otherwise merge none of the sender's pushes.
 const RELAY_ROUNDS: u64 = 256;
@@ -27,16 +20,12 @@ static NOTHING: VersionVector = VersionVector::new();
 #[derive(Clone, Debug, Default)]
 pub(super) struct Link {
     state: State,
-    release: Release,
+    mode: Mode,
     /// The peer's latest acknowledgement. It can go back, if the peer was restored from a backup.
     acked: Option<VersionVector>,
     /// The version that the peer will have if no message is lost. It covers `acked`, and is not equal to it.
     in_flight: Option<Arc<VersionVector>>,
     watch: Option<Watch>,
-    /// The retransmission timeout for an old peer, in rounds.
-    timeout: u64,
-    /// While a signal is unanswered: the number of rounds in which the peer has acknowledged since.
-    unanswered: Option<u32>,
     /// The number of events received from the peer since we last acknowledged.
     unacknowledged: u64,
     /// The last round in which a message from the peer arrived, or in which the link was created.
@@ -57,7 +46,7 @@ enum State {
     /// New events are pushed as they are written. In every other state, pushes stop.
     #[default]
     Streaming,
-    /// Each acknowledgement is answered with a batch. The gap is too small for an offer, or the peer too old.
+    /// Each acknowledgement is answered with a batch. The gap is too small for an offer.
     Batching { backlog: u64 },
     /// A transfer of about `events` events waits until the peer chooses this sender.
     Offered { events: u64, backlog: u64 },
@@ -65,17 +54,15 @@ enum State {
     Transferring { events: u64, backlog: u64 },
 }
 
-/// What the peer understands.
+/// How the link exchanges signals.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Release {
-    /// It has neither sent a signal nor ignored one for long.
+pub(super) enum Mode {
+    /// The peer has sent no signal yet. It is pinged, and is not assumed to receive the pushes of other replicas.
     #[default]
-    Unknown,
-    /// It ignores signals, as versions up to 0.3.0 do.
-    Old { has_signalled: bool },
-    /// It understands signals and partial states.
-    Current,
-    /// It has negotiated envelopes. It fetches a transfer itself, and buffers pushes meanwhile, so the link never
+    New,
+    /// The peer has sent a signal.
+    Signalling,
+    /// The peer is a tag store. It fetches a transfer itself, and buffers pushes meanwhile, so the link never
     /// leaves [`State::Streaming`].
     Enveloped,
 }
@@ -86,7 +73,6 @@ pub(super) enum Offer {
     /// The offer must be sent to the peer.
     New,
     Waiting,
-    /// The peer has accepted, or cannot be asked.
     Accepted,
 }
 
@@ -95,7 +81,6 @@ pub(super) enum Offer {
 struct Round {
     sent_events: bool,
     requested_events: bool,
-    received_ack: bool,
 }
 
 /// A version that was in flight at the start of a round.
@@ -108,9 +93,9 @@ struct Watch {
 }
 
 impl Link {
-    pub(super) fn new(round: u64, release: Release) -> Self {
+    pub(super) fn new(round: u64, mode: Mode) -> Self {
         Self {
-            release,
+            mode,
             heard_in: round,
             ..Self::default()
         }
@@ -118,12 +103,7 @@ impl Link {
 
     /// Forgets all versions, which mean nothing in another epoch.
     pub(super) fn reset(&mut self) {
-        let release = match self.release {
-            Release::Old { has_signalled } if has_signalled => Release::Current,
-            Release::Old { .. } => Release::Unknown,
-            release => release,
-        };
-        *self = Self::new(self.heard_in, release);
+        *self = Self::new(self.heard_in, self.mode);
     }
 
     pub(super) fn acked(&self) -> Option<&VersionVector> {
@@ -150,18 +130,12 @@ impl Link {
         round < self.relays_until
     }
 
-    /// Returns whether the peer is known to understand signals and partial states.
-    pub(super) fn is_current(&self) -> bool {
-        matches!(self.release, Release::Current | Release::Enveloped)
-    }
-
-    /// Returns whether the peer is known not to understand them.
-    pub(super) fn is_outdated(&self) -> bool {
-        matches!(self.release, Release::Old { .. })
+    pub(super) fn has_signalled(&self) -> bool {
+        self.mode != Mode::New
     }
 
     pub(super) fn is_enveloped(&self) -> bool {
-        self.release == Release::Enveloped
+        self.mode == Mode::Enveloped
     }
 
     /// The size of the transfer that is offered or in progress.
@@ -225,7 +199,6 @@ impl Link {
     pub(super) fn offer(&mut self, events: u64) -> Offer {
         let backlog = self.backlog();
         let (state, offer) = match self.state {
-            state if self.is_outdated() => (state, Offer::Accepted),
             State::Streaming | State::Batching { .. } => {
                 (State::Offered { events, backlog }, Offer::New)
             }
@@ -270,14 +243,10 @@ impl Link {
     }
 
     /// Records the peer's durable version. If that shows a loss, nothing counts as in flight any more.
-    pub(super) fn acknowledge(&mut self, round: u64, durable: &VersionVector) {
-        if let Some(watch) = self.watch.take_if(|watch| durable.covers(&watch.version)) {
-            // It falls slowly, because this may acknowledge an earlier copy of what was resent.
-            self.timeout = (2 * (round - watch.round)).max(self.timeout.saturating_sub(1));
-        }
+    pub(super) fn acknowledge(&mut self, durable: &VersionVector) {
+        self.watch.take_if(|watch| durable.covers(&watch.version));
         let is_lost = self.watch.take_if(|watch| watch.is_due).is_some();
         if is_lost {
-            self.timeout = 2 * self.timeout();
             self.this_round.sent_events = false;
         }
         if is_lost || durable.covers(self.expected()) {
@@ -293,16 +262,9 @@ impl Link {
         self.acked.get_or_insert_default().clone_from(durable);
     }
 
-    /// The same for an explicit acknowledgement, with which older versions reply to a signal.
-    pub(super) fn receive_ack(&mut self, round: u64, durable: &VersionVector) {
-        self.this_round.received_ack = true;
-        self.acknowledge(round, durable);
-    }
-
     pub(super) fn receive_signal(&mut self) {
-        self.unanswered = None;
-        if !self.is_current() {
-            self.release = Release::Current;
+        if !self.has_signalled() {
+            self.mode = Mode::Signalling;
         }
     }
 
@@ -320,9 +282,7 @@ impl Link {
 
     /// Starts a round, and returns whether to ping the peer. `is_drawn` says that this round greets it anyway.
     pub(super) fn begin_round(&mut self, round: u64, is_drawn: bool) -> bool {
-        if mem::take(&mut self.this_round).received_ack {
-            self.count_unanswered();
-        }
+        self.this_round = Round::default();
         let is_late = self.watch.is_some();
         if !is_late {
             self.watch = self.in_flight.clone().map(|version| Watch {
@@ -331,54 +291,19 @@ impl Link {
                 is_due: false,
             });
         }
-        if self.is_outdated() {
-            let timeout = self.timeout();
-            if let Some(watch) = &mut self.watch {
-                watch.is_due |= round - watch.round >= timeout;
-            }
-            // All of its signals may merely have been lost.
-            return is_drawn && round.is_multiple_of(UNANSWERED_BY_OLD.into());
-        }
         // A peer that is down costs no more pings than greetings.
         let is_reachable = is_drawn || self.silence(round) <= 1;
-        let pings = is_reachable && (is_late || self.transfer().is_some() || !self.is_current());
-        if pings {
-            self.unanswered.get_or_insert(0);
-        }
-        pings
-    }
-
-    /// Infers the release of a peer that cannot state it.
-    fn count_unanswered(&mut self) {
-        let limit = match self.release {
-            Release::Unknown => UNANSWERED_BY_OLD,
-            Release::Current => UNANSWERED_BY_DOWNGRADED,
-            Release::Old { .. } | Release::Enveloped => return,
-        };
-        self.unanswered = self.unanswered.map(|rounds| rounds + 1);
-        if self.unanswered >= Some(limit) {
-            self.release = Release::Old {
-                has_signalled: self.is_current(),
-            };
-        }
-    }
-
-    fn timeout(&self) -> u64 {
-        self.timeout.clamp(TIMEOUT_MIN, TIMEOUT_MAX)
+        is_reachable && (is_late || self.transfer().is_some() || !self.has_signalled())
     }
 }
 
 impl fmt::Display for Link {
-    /// `Current Streaming, 3 in flight`.
+    /// `Signalling Streaming, 3 in flight`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let in_flight = self
             .expected()
             .excess_over(self.acked().unwrap_or(&NOTHING));
-        write!(
-            f,
-            "{:?} {:?}, {in_flight} in flight",
-            self.release, self.state
-        )
+        write!(f, "{:?} {:?}, {in_flight} in flight", self.mode, self.state)
     }
 }
 
@@ -390,8 +315,8 @@ mod tests {
     use crate::ReplicaId;
 
     /// Each line has steps, and the link's state after them.
-    fn run(release: Release, script: &str) {
-        let (mut link, mut round) = (Link::new(0, release), 0);
+    fn run(mode: Mode, script: &str) {
+        let (mut link, mut round) = (Link::new(0, mode), 0);
         for line in script.lines() {
             let (steps, state) = line.split_once("=> ").unwrap();
             for step in steps.split(',').map(str::trim) {
@@ -400,7 +325,7 @@ mod tests {
                 let version = [(ReplicaId::default(), number)].into_iter().collect();
                 match verb {
                     "send" => link.sent(&version),
-                    "ack" => link.receive_ack(round, &version),
+                    "ack" => link.acknowledge(&version),
                     "pong" => link.receive_pong(number),
                     "signal" => link.receive_signal(),
                     "batch" => link.sent_batch(number),
@@ -412,7 +337,7 @@ mod tests {
                     "rounds" => (0..number).for_each(|_| {
                         round += 1;
                         link.begin_round(round, true);
-                        link.receive_ack(round, &link.acked().cloned().unwrap_or_default());
+                        link.acknowledge(&link.acked().cloned().unwrap_or_default());
                     }),
                     _ => panic!("unknown step {step}"),
                 }
@@ -424,38 +349,35 @@ mod tests {
     #[test]
     fn only_a_pong_from_a_later_round_shows_a_loss() {
         let script = "\
-            send 5, ack 2, rounds 20  => Current Streaming, 3 in flight
-            pong 1, ack 2             => Current Streaming, 3 in flight
-            pong 2, ack 2             => Current Streaming, 0 in flight
-            send 5, ack 5, ack 1      => Current Streaming, 4 in flight";
-        run(Release::Current, script);
+            send 5, ack 2, rounds 20  => Signalling Streaming, 3 in flight
+            pong 1, ack 2             => Signalling Streaming, 3 in flight
+            pong 2, ack 2             => Signalling Streaming, 0 in flight
+            send 5, ack 5, ack 1      => Signalling Streaming, 4 in flight";
+        run(Mode::Signalling, script);
     }
 
     #[test]
     fn a_transfer_waits_for_its_acceptance() {
         let script = "\
-            accept                    => Current Streaming, 0 in flight
-            send 7, batch 90          => Current Batching { backlog: 90 }, 7 in flight
-            ack 7, offer 900          => Current Offered { events: 900, backlog: 90 }, 0 in flight
-            offer 950, accept         => Current Transferring { events: 950, backlog: 90 }, 0 in flight
-            send 507, batch 450       => Current Transferring { events: 950, backlog: 450 }, 500 in flight
-            ack 507, finish 957       => Current Streaming, 450 in flight";
-        run(Release::Current, script);
+            accept                    => Signalling Streaming, 0 in flight
+            send 7, batch 90          => Signalling Batching { backlog: 90 }, 7 in flight
+            ack 7, offer 900          => Signalling Offered { events: 900, backlog: 90 }, 0 in flight
+            offer 950, accept         => Signalling Transferring { events: 950, backlog: 90 }, 0 in flight
+            send 507, batch 450       => Signalling Transferring { events: 950, backlog: 450 }, 500 in flight
+            ack 507, finish 957       => Signalling Streaming, 450 in flight";
+        run(Mode::Signalling, script);
     }
 
     #[test]
-    fn a_release_is_inferred_unless_it_was_negotiated() {
+    fn a_link_keeps_its_mode_in_a_new_epoch_and_while_its_pings_are_lost() {
         let script = "\
-            rounds 8                  => Unknown Streaming, 0 in flight
-            rounds 1, offer 900       => Old { has_signalled: false } Streaming, 0 in flight
-            epoch                     => Unknown Streaming, 0 in flight
-            signal, send 1, rounds 99 => Current Streaming, 1 in flight
-            rounds 200                => Old { has_signalled: true } Streaming, 0 in flight
-            epoch                     => Current Streaming, 0 in flight";
-        run(Release::Unknown, script);
+            rounds 300, offer 900     => New Offered { events: 900, backlog: 0 }, 0 in flight
+            signal, epoch             => Signalling Streaming, 0 in flight
+            send 1, rounds 300        => Signalling Streaming, 1 in flight";
+        run(Mode::New, script);
         run(
-            Release::Enveloped,
-            "signal, send 1, rounds 999 => Enveloped Streaming, 1 in flight",
+            Mode::Enveloped,
+            "signal, epoch => Enveloped Streaming, 0 in flight",
         );
     }
 }

@@ -1,8 +1,8 @@
-//! What replicas tell each other.
+//! The messages between replicas.
 
 use alloc::sync::Arc;
 
-use crate::{Delta, Epoch, FullState, LiveEvent, ReplicaId, Table, VersionVector};
+use crate::{Delta, Epoch, FullState, PartialState, ReplicaId, Table, VersionVector};
 
 /// A message of the sync protocol between the replicas of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,14 +17,20 @@ pub enum SyncMessage {
     /// Hashes of the sender's state, sent when all of that state is durable.
     ///
     /// A receiver with the same version vector does not reply. Any other replies with an [`Ack`](Self::Ack).
-    /// A few reserved values of [`Digest::context`] are flow-control signals instead.
     Digest(Digest),
+    /// A message that detects losses, or chooses the sender of a large transfer.
+    Signal {
+        /// The epoch of the sender's membership table.
+        epoch: Epoch,
+        /// The signal.
+        signal: Signal,
+    },
     /// The events that the receiver lacks.
     Delta(Delta),
     /// The sender's full state, for a receiver that is behind the sender's pruning horizon.
-    ///
-    /// Between replicas, a large state omits the events that the receiver has. Only a replica can merge that.
     Full(FullState),
+    /// The same for a large state, without the live events that the receiver has.
+    Partial(PartialState),
     /// A request from a new or retired replica to join the cluster.
     Readmit {
         /// The latest epoch that the sender knows to exclude it.
@@ -63,43 +69,24 @@ pub struct Envelope {
     pub message: SyncMessage,
 }
 
-#[derive(Clone, Debug)]
-pub(super) struct Outgoing {
-    pub(super) to: ReplicaId,
-    pub(super) message: Message,
-}
-
-/// What a [`SyncMessage`] means. Handlers and queues have only this form.
-#[derive(Clone, Debug)]
-pub(super) enum Message {
-    Ack {
-        epoch: Epoch,
-        durable: VersionVector,
-    },
-    Digest(Digest),
-    Signal(Epoch, Signal),
-    Delta(Delta),
-    /// A full state, or a partial one with the event that lists what it omits.
-    State(FullState, Option<LiveEvent>),
-    Readmit {
-        since: Epoch,
-        seen: VersionVector,
-    },
-    Admission {
-        table: Arc<Table>,
-        full: FullState,
-    },
-}
-
-/// A signal affects only when events are sent. Losing or repeating one costs time or bytes, and never data.
+/// A flow-control message. It affects only when events are sent, so losing or repeating one never costs data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Signal {
+pub enum Signal {
     /// Requests a `Pong` and an acknowledgement, once everything received so far is durable.
-    Ping { round: u64 },
-    /// The reply to the `Ping` of that round.
-    Pong { round: u64 },
-    /// The sender has a bulk transfer of about this many events. It repeats the offer until it is `Done`.
-    Offer { events: u64 },
+    Ping {
+        /// The sender's sync round.
+        round: u64,
+    },
+    /// The reply to a `Ping`.
+    Pong {
+        /// The round of that `Ping`.
+        round: u64,
+    },
+    /// The sender has a bulk transfer for the receiver. It repeats the offer until it is `Done`.
+    Offer {
+        /// The approximate number of events in the transfer.
+        events: u64,
+    },
     /// The sender wants the transfer from this peer, and from no other.
     Accept,
     /// The transfer is complete, or no longer needed.

@@ -1,42 +1,33 @@
-//! A store that takes part in a cluster: one door, and nothing exposed before it is durable.
+//! A replica in a cluster: a state machine that sends no event before it is durable.
 //!
-//! # Persist before expose
+//! # Durability
 //!
-//! An event that was shown to a peer and then lost in a crash leaves a dot that the replica would
-//! spend a second time, for another event: two states with equal contexts that differ for ever.
-//! So every change gets a number, the host makes it durable, and messages that cover it stay
-//! inside until the host says [`Input::Persisted`]. A host cannot get the order wrong, because it
-//! never holds a message that is not free to go.
+//! A peer must not see an event that a crash can still lose. Every change therefore gets a number, and the messages
+//! that cover it are held until the host reports [`Input::Persisted`]. The host cannot get the order wrong, because it
+//! never has a message that must wait.
 //!
 //! # Anti-entropy
 //!
-//! A replica tells a few peers from time to time what it holds durably ([`SyncMessage::Ack`], or a
+//! In each round, a replica tells a few peers its durable version ([`SyncMessage::Ack`], or a
 //! [`SyncMessage::Digest`] of it). A peer that has more responds with a delta, or with a state if it has pruned
 //! tombstones that the delta needs. `send` builds these messages, `link` detects their loss, and `flow` picks one
 //! sender for a large transfer. A repeated or late message changes nothing.
 //!
 //! # Membership
 //!
-//! The host feeds the entries of the membership log ([`Input::Enter`]) and appends those that a
-//! replica proposes ([`Effects::propose`]): closes, when all reported the same, and
-//! readmissions. Which replica to fence is the host's decision. Before it appends an entry, its own or a
-//! proposed one, it asks [`Table::check`].
+//! The host passes in the entries of the membership log ([`Input::Enter`]), and appends those that a replica proposes
+//! ([`Effects::propose`]): closes and readmissions. The host decides which replica to fence. It calls
+//! [`Table::check`] before it appends any entry.
 //!
 //! # Alarms
 //!
-//! Most of what goes wrong mends itself: a lost message is sent again, a replica that is behind catches up.
-//! What does not, such as a second process under the same id, [`Replica::alarm`] says after the step.
-//!
-//! # Who needs which types
-//!
-//! Hosts of a cluster. Its errors and alarms are for the host's log; a [`ChangeLog`] is for a host that keeps
-//! changes in a file.
+//! Most faults need no operator: a lost message is sent again, and a replica that is behind catches up.
+//! [`Replica::alarm`] reports the others, such as a second process with the same ID.
 
 mod alarm;
 mod budget;
 mod change_log;
 mod config;
-mod disguise;
 mod effects;
 mod epochs;
 mod flow;
@@ -58,13 +49,12 @@ pub use alarm::Alarm;
 pub use change_log::{ChangeLog, ChangeLogError};
 pub use config::ReplicaConfig;
 pub use effects::{Change, Effects, Persist, ReplicaError};
-pub use message::{Digest, Envelope, SyncMessage};
+pub use message::{Digest, Envelope, Signal, SyncMessage};
 pub use tag_store::{
-    ChangedKeys, ClusterConfig, LogFiles, LogWrite, PeerStatus, TagSearch, TagSnapshot, TagStatus,
-    TagStore, TagStoreError, WriteReceipt, WriteToken,
+    ChangedKeys, ClusterConfig, Feed, FeedCursor, FeedError, FeedPage, FeedReset, LogFiles,
+    LogWrite, PeerStatus, TagSearch, TagSnapshot, TagStatus, TagStore, TagStoreError, WriteReceipt,
+    WriteToken,
 };
-#[doc(hidden)]
-pub use tag_store::{Feed, FeedCursor, FeedError, FeedPage, FeedReset};
 
 use super::keyspace::{self, Keyspace, KeyspaceError, MergeMode, Operation, TagScope};
 use super::{
@@ -73,7 +63,6 @@ use super::{
 };
 use crate::{Micros, Random};
 use flow::Flow;
-use message::{Message, Outgoing, Signal};
 use peers::Peers;
 use pending::Pending;
 use proposals::Proposals;
@@ -197,10 +186,8 @@ pub struct Replica {
     last_io: u64,
     /// What becomes durable, by the persist that makes it so; numbers ascend.
     unpersisted: VecDeque<(u64, Durable)>,
-    /// Messages that cover changes of a persist that is still under way; numbers ascend.
-    held: VecDeque<(u64, Outgoing)>,
-    /// The messages that leave with this step.
-    outbox: Vec<Outgoing>,
+    /// The messages that wait for a write, in the order of the writes' numbers.
+    held: VecDeque<(u64, Envelope)>,
     next_round: Micros,
     /// Whether its [`TagStore`] has background work for the next commit.
     has_work: bool,
@@ -226,9 +213,6 @@ impl Replica {
     /// Pass new random bytes on every start. The replica keeps its [ID](Self::id) and its membership, but writes under
     /// a random *session* ID, so its writes cannot collide with any that the state has lost. It accepts writes at once,
     /// and gets the lost ones back from its peers. Each session that writes adds an entry to the version vector.
-    ///
-    /// If the store has a membership table, upgrade all members from version 0.3.0 before you use this function. See
-    /// [`Alarm::OutdatedPeer`].
     pub fn restart(
         config: ReplicaConfig,
         mut durable: Store,
@@ -284,7 +268,6 @@ impl Replica {
             last_io: 0,
             unpersisted: VecDeque::new(),
             held: VecDeque::new(),
-            outbox: Vec::new(),
             next_round,
             has_work: false,
             keeps_confirmed: false,
@@ -317,12 +300,6 @@ impl Replica {
             }
         }
         self.end_step(now);
-        for Outgoing { to, message } in self.outbox.drain(..) {
-            self.effects.send.push(Envelope {
-                to,
-                message: message.disguise(),
-            });
-        }
         Ok(&mut self.effects)
     }
 
@@ -387,10 +364,8 @@ impl Replica {
             Change::Delta(delta) => {
                 image.apply(delta).map_err(ReplicaError::Apply)?;
             }
-            Change::Full(partial) if partial.is_partial() => {
-                let mut state = partial.clone();
-                let omissions = state.take_omissions();
-                image.apply_state(&state, omissions.as_ref())?;
+            Change::Partial(partial) => {
+                image.apply_partial(partial)?;
             }
             Change::Full(full) => {
                 image.apply_full(full).map_err(ReplicaError::Apply)?;
@@ -411,7 +386,6 @@ impl Replica {
 
     fn begin_step(&mut self, now: Micros) {
         self.effects.clear();
-        self.outbox.clear();
         self.pruned_from = None;
         self.alarm = None;
         self.follow_clock(now);
@@ -504,8 +478,8 @@ impl Replica {
             self.acks.record(id, durable.epoch, &durable.context);
             self.durable = durable;
         }
-        while let Some((_, outgoing)) = pop_if(&mut self.held, is_done) {
-            self.outbox.push(outgoing);
+        while let Some((_, envelope)) = pop_if(&mut self.held, is_done) {
+            self.effects.send.push(envelope);
         }
         Ok(())
     }
@@ -545,12 +519,12 @@ impl Replica {
     }
 
     /// Sends as soon as everything it may cover is durable.
-    fn send_held(&mut self, to: ReplicaId, message: Message) {
-        let outgoing = Outgoing { to, message };
+    fn send_held(&mut self, to: ReplicaId, message: SyncMessage) {
+        let envelope = Envelope { to, message };
         if self.unpersisted.is_empty() || !self.store.enforces(Rule::DurableBeforeShown) {
-            self.outbox.push(outgoing);
+            self.effects.send.push(envelope);
         } else {
-            self.held.push_back((self.last_io, outgoing));
+            self.held.push_back((self.last_io, envelope));
         }
     }
 }

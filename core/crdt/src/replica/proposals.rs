@@ -1,4 +1,4 @@
-//! What was proposed to the membership log, and when it may be proposed again.
+//! Repeating proposals to the membership log, with backoff.
 //!
 //! A proposal may be lost, so it is repeated until the log brings what it asks for. Repeated every
 //! round it fills a log that is slow, or has no leader for a while, with copies of itself, and makes

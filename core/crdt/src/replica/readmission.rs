@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::peers::Peers;
-use super::{Alarm, Change, Message, Replica, ReplicaError};
+use super::{Alarm, Change, Replica, ReplicaError, SyncMessage};
 use crate::keyspace::{self, Keyspace};
 use crate::{
     Acks, ApplyError, EnterError, Entry, EntryRefused, Epoch, FullState, Layout, ReadmitError,
@@ -21,7 +21,7 @@ impl Replica {
     pub(super) fn ask_for_readmission(&mut self, to: ReplicaId) {
         let since = self.store.retired().unwrap_or_default();
         let seen = self.store.readmission_vector();
-        self.send_held(to, Message::Readmit { since, seen });
+        self.send_held(to, SyncMessage::Readmit { since, seen });
     }
 
     /// Hands over the state if the table has the asker and can read what it holds; proposes a
@@ -40,7 +40,7 @@ impl Replica {
         if table.is_active(from) && table.epoch() > since && is_settled {
             if self.may_send_admission(from) {
                 let full = self.store.full_state();
-                self.send_held(from, Message::Admission { table, full });
+                self.send_held(from, SyncMessage::Admission { table, full });
                 self.finish_transfer(from);
             }
             return;
@@ -70,7 +70,7 @@ impl Replica {
             horizon: nothing,
             tombstones: Vec::new(),
         };
-        self.send_held(to, Message::Admission { table, full });
+        self.send_held(to, SyncMessage::Admission { table, full });
     }
 
     /// A member has answered. Takes over its state, and takes part from then on.

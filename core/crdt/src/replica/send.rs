@@ -4,7 +4,7 @@
 //! each event crosses a link once, unless the [`Link`](super::link::Link) finds that it was lost.
 
 use super::flow::BULK_EVENTS;
-use super::{Message, Replica, Signal};
+use super::{Replica, Signal, SyncMessage};
 use crate::{Delta, ReplicaId, Store, VersionVector};
 
 /// For a peer with envelopes, a response with more bytes of values is a transfer.
@@ -77,7 +77,7 @@ impl Replica {
             let is_writing = self.pushed.round.is_some_and(|last| last + 1 >= round);
             for (_, link) in &mut self.flow.links {
                 let will_relay = is_writing && link.is_relaying(round);
-                if link.is_current()
+                if link.has_signalled()
                     && !will_relay
                     && link.is_streaming()
                     && link.expected().covers(&delta.since)
@@ -90,9 +90,8 @@ impl Replica {
 
     /// Handles an acknowledgement: sends what the peer lacks, and requests what is missing here.
     pub(super) fn answer(&mut self, from: ReplicaId, durable: &VersionVector) {
-        let round = self.flow.round;
         let link = self.flow.link(from);
-        link.receive_ack(round, durable);
+        link.acknowledge(durable);
         let requests = !self.store.context().covers(durable) && link.try_request();
         if durable.covers(self.store.context()) {
             self.finish_transfer(from);
@@ -110,9 +109,8 @@ impl Replica {
             return true;
         }
         self.flow.heard(to);
-        let round = self.flow.round;
         let link = self.flow.link(to);
-        link.receive_ack(round, &VersionVector::new());
+        link.acknowledge(&VersionVector::new());
         !link.has_events_in_flight() && self.may_transfer(to, self.state_len())
     }
 
@@ -173,15 +171,13 @@ impl Replica {
         if has_tombstones {
             self.send_batches(to, since, missing);
         } else {
-            let link = self.flow.link(to);
-            link.sent(self.store.context());
-            let mut state = if size > BULK_EVENTS && link.is_current() {
-                self.store.partial_state(since)
+            self.flow.link(to).sent(self.store.context());
+            let state = if size > BULK_EVENTS {
+                SyncMessage::Partial(self.store.partial_state(since))
             } else {
-                self.store.full_state()
+                SyncMessage::Full(self.store.full_state())
             };
-            let omissions = state.take_omissions();
-            self.send_held(to, Message::State(state, omissions));
+            self.send_held(to, state);
             self.finish_transfer(to);
         }
         // The peer may now push events that depend on ours. A later push of ours would depend on those in turn, and a
@@ -235,7 +231,7 @@ impl Replica {
         if let Some(acked) = link.acked().filter(|_| self.store.session_count() > 0) {
             omit_idle_sessions(&mut delta, acked);
         }
-        self.send_held(to, Message::Delta(delta));
+        self.send_held(to, SyncMessage::Delta(delta));
     }
 
     /// The number of entries in a full state.

@@ -2,13 +2,13 @@
 
 use alloc::vec::Vec;
 
-use super::{Change, Digest, Message, Outgoing, Replica, ReplicaError, Signal, SyncMessage};
+use super::{Change, Digest, Envelope, Replica, ReplicaError, Signal, SyncMessage};
 use crate::Micros;
 use crate::codec;
 use crate::codec::put_varint;
 use crate::keyspace::{self, Keyspace};
 use crate::{
-    ApplyError, Delta, Epoch, FullState, Layout, LiveEvent, MergeReport, ReplicaId, Store,
+    ApplyError, Delta, Epoch, FullState, Layout, MergeReport, PartialState, ReplicaId, Store,
 };
 
 /// With up to this many sessions in the version vector, every delta is acknowledged.
@@ -24,31 +24,23 @@ impl Replica {
         if from == self.id() {
             return Err(self.refuse_own_id(&message));
         }
-        self.handle(now, from, message.into())
-    }
-
-    pub(super) fn handle(
-        &mut self,
-        now: Micros,
-        from: ReplicaId,
-        message: Message,
-    ) -> Result<(), ReplicaError> {
         let epoch = match &message {
-            Message::Readmit { since, seen } => {
+            SyncMessage::Readmit { since, seen } => {
                 self.answer_readmission(from, *since, seen);
                 return Ok(());
             }
-            Message::Admission { table, full } => {
+            SyncMessage::Admission { table, full } => {
                 check_maker(from, full.sender)?;
                 return self.admitted(from, table, full);
             }
-            Message::Ack { epoch, .. } | Message::Signal(epoch, _) => *epoch,
-            Message::Digest(digest) => digest.epoch,
-            Message::Delta(delta) => delta.epoch,
-            Message::State(state, _) => state.epoch,
+            SyncMessage::Ack { epoch, .. } | SyncMessage::Signal { epoch, .. } => *epoch,
+            SyncMessage::Digest(digest) => digest.epoch,
+            SyncMessage::Delta(delta) => delta.epoch,
+            SyncMessage::Full(full) => full.epoch,
+            SyncMessage::Partial(partial) => partial.epoch(),
         };
         let is_heard = self.is_heard(from, epoch)?;
-        if let Message::Signal(_, signal) = message {
+        if let SyncMessage::Signal { signal, .. } = message {
             // Signals cross epochs, because they also control the transfer that admits a replica.
             // A member cannot merge a transfer from another epoch, though, and must not wait for one.
             let is_usable = is_heard || !matches!(signal, Signal::Offer { .. });
@@ -63,16 +55,22 @@ impl Replica {
         self.peers.heard();
         self.flow.heard(from);
         match message {
-            Message::Ack { durable, .. } => {
+            SyncMessage::Ack { durable, .. } => {
                 self.acks.record(from, self.store.epoch(), &durable);
                 self.answer(from, &durable);
             }
-            Message::Digest(digest) => self.compare(from, digest),
-            Message::Delta(delta) => return self.receive_delta(now, from, delta),
-            Message::State(state, omissions) => {
-                return self.receive_full(now, from, state, omissions);
+            SyncMessage::Digest(digest) => self.compare(from, digest),
+            SyncMessage::Delta(delta) => return self.receive_delta(now, from, delta),
+            SyncMessage::Full(full) => {
+                self.check_state(now, from, &full)?;
+                let report = self.store.apply_full(&full)?;
+                keyspace::observe(&mut self.clock, &full.live);
+                self.merged_state(from, report, Change::Full(full));
             }
-            Message::Signal(..) | Message::Readmit { .. } | Message::Admission { .. } => {}
+            SyncMessage::Partial(partial) => return self.receive_partial(now, from, partial),
+            SyncMessage::Signal { .. }
+            | SyncMessage::Readmit { .. }
+            | SyncMessage::Admission { .. } => {}
         }
         Ok(())
     }
@@ -80,8 +78,8 @@ impl Replica {
     /// Sends what it holds durably, in short if that is everything.
     pub(super) fn greet(&mut self, to: ReplicaId) {
         if self.unpersisted.is_empty() {
-            let message = Message::Digest(Digest::of(&self.store));
-            self.outbox.push(Outgoing { to, message });
+            let message = SyncMessage::Digest(Digest::of(&self.store));
+            self.effects.send.push(Envelope { to, message });
         } else {
             self.send_ack(to);
         }
@@ -150,39 +148,41 @@ impl Replica {
         Ok(())
     }
 
-    fn receive_full(
+    fn receive_partial(
         &mut self,
         now: Micros,
         from: ReplicaId,
-        mut full: FullState,
-        omissions: Option<LiveEvent>,
+        partial: PartialState,
     ) -> Result<(), ReplicaError> {
-        check_maker(from, full.sender)?;
-        Keyspace::check_full(&full).map_err(ApplyError::from)?;
-        self.alarm = self.clock_skew(now, &full.live);
-        let report = match self.store.apply_state(&full, omissions.as_ref()) {
-            Err(ApplyError::Gap { .. }) => {
-                self.send_ack(from);
-                return Ok(());
+        self.check_state(now, from, &partial.listed)?;
+        match self.store.apply_partial(&partial) {
+            Ok(report) => {
+                keyspace::observe(&mut self.clock, partial.live());
+                self.merged_state(from, report, Change::Partial(partial));
             }
-            result => result?,
-        };
-        keyspace::observe(&mut self.clock, &full.live);
-        match omissions {
-            Some(omissions) if self.store.is_in_session() => full.live.push(omissions),
-            // A host that was written for 0.3.0 may read the change itself, and expects a whole state.
-            Some(_) => {
-                full = FullState {
-                    sender: from,
-                    ..self.store.full_state()
-                }
-            }
-            None => {}
+            // The sender has omitted too much. It responds to the acknowledgement with another state.
+            Err(ApplyError::Gap { .. }) => self.send_ack(from),
+            Err(error) => return Err(ReplicaError::Apply(error)),
         }
-        self.merged(report, Change::Full(full));
+        Ok(())
+    }
+
+    fn check_state(
+        &mut self,
+        now: Micros,
+        from: ReplicaId,
+        state: &FullState,
+    ) -> Result<(), ReplicaError> {
+        check_maker(from, state.sender)?;
+        Keyspace::check_full(state).map_err(ApplyError::from)?;
+        self.alarm = self.clock_skew(now, &state.live);
+        Ok(())
+    }
+
+    fn merged_state(&mut self, from: ReplicaId, report: MergeReport, change: Change) {
+        self.merged(report, change);
         self.merge_pending();
         self.acknowledge(from);
-        Ok(())
     }
 
     /// Merges the deltas that waited for what has just arrived.
@@ -217,7 +217,7 @@ impl Replica {
     /// Acknowledges the current version, once it is durable.
     pub(super) fn acknowledge(&mut self, to: ReplicaId) {
         let (epoch, durable) = (self.store.epoch(), self.store.context().clone());
-        self.send_held(to, Message::Ack { epoch, durable });
+        self.send_held(to, SyncMessage::Ack { epoch, durable });
     }
 
     /// Equal vectors: the peer holds durably what is held here. Others are told what is.
@@ -227,10 +227,7 @@ impl Replica {
             self.send_ack(from);
         } else if theirs.live == ours.live {
             self.acks.record(from, ours.epoch, self.store.context());
-            let round = self.flow.round;
-            self.flow
-                .link(from)
-                .acknowledge(round, self.store.context());
+            self.flow.link(from).acknowledge(self.store.context());
             self.finish_transfer(from);
         } else {
             self.effects.diverged_from = Some(from);
@@ -240,8 +237,8 @@ impl Replica {
     /// Sends now, because it speaks of durable things only.
     pub(super) fn send_ack(&mut self, to: ReplicaId) {
         let (epoch, durable) = (self.durable.epoch, self.durable.context.clone());
-        let message = Message::Ack { epoch, durable };
-        self.outbox.push(Outgoing { to, message });
+        let message = SyncMessage::Ack { epoch, durable };
+        self.effects.send.push(Envelope { to, message });
     }
 }
 

@@ -2,48 +2,86 @@
 //!
 //! A full state conveys removals by listing every live event. The receiver already has most of those events, so a
 //! partial state omits them and lists only their dots, as ranges.
-//!
-//! A partial state has no type of its own, because the public enums `SyncMessage` and `Change` are exhaustive and
-//! cannot gain variants. It is a [`FullState`] with the new events, followed by a *marker* event. The marker's payload
-//! has these varints for each author:
-//!
-//! ```text
-//! node, incarnation       the author's replica ID
-//! required                the number of the author's events that the receiver must have seen
-//! range count
-//! (skipped, length − 1)…  for each range: the counters skipped since the previous range, and the range's length
-//! ```
-//!
-//! The marker's dot is outside the state's version vector (`context`). Code that does not know about partial states
-//! therefore rejects the state as invalid, instead of removing every omitted event.
 
 use alloc::vec::Vec;
+use core::ops::RangeInclusive;
 
 use super::Store;
-use crate::codec::{Reader, put_varint};
 use crate::text::{Span, Spans};
 use crate::{
-    ApplyError, Dot, FullState, LiveEvent, MergeReport, Micros, NodeId, Path, ReplicaId,
-    VersionVector,
+    ApplyError, Epoch, FullState, LiveEvent, MergeReport, ReplicaId, Tombstone, VersionVector,
 };
 
-const MARKER: Dot = Dot::new(ReplicaId::RESERVED, 1);
+/// A [`Replica`](crate::Replica)'s state without the live events that the receiver has reported.
+///
+/// Only a `Replica` creates and merges one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PartialState {
+    /// Never public: merged as a full state, it would remove every omitted event.
+    pub(crate) listed: FullState,
+    pub(crate) omitted: Vec<Omitted>,
+}
 
-impl FullState {
-    /// Removes and returns the marker event, or returns `None` if this is not a partial state.
-    pub(crate) fn take_omissions(&mut self) -> Option<LiveEvent> {
-        self.live.pop_if(|event| event.dot == MARKER)
+/// The events of one author that a partial state omits.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Omitted {
+    pub(crate) author: ReplicaId,
+    /// The number of the author's events that the receiver must have seen.
+    pub(crate) required: u64,
+    /// The counters of the omitted events, in ascending order. They are live at the sender.
+    pub(crate) live: Vec<RangeInclusive<u64>>,
+}
+
+impl PartialState {
+    /// Returns the replica that sent the state.
+    pub fn sender(&self) -> ReplicaId {
+        self.listed.sender
     }
 
-    pub(crate) fn is_partial(&self) -> bool {
-        self.live.last().is_some_and(|event| event.dot == MARKER)
+    /// Returns the membership epoch in which the state was sent.
+    pub fn epoch(&self) -> Epoch {
+        self.listed.epoch
+    }
+
+    /// Returns the version vector of the events that the sender has seen.
+    pub fn context(&self) -> &VersionVector {
+        &self.listed.context
+    }
+
+    /// Returns the live events that the receiver lacks.
+    pub fn live(&self) -> &[LiveEvent] {
+        &self.listed.live
+    }
+
+    /// Returns the tombstones that the receiver lacks, and that the sender has not pruned.
+    pub fn tombstones(&self) -> &[Tombstone] {
+        &self.listed.tombstones
+    }
+
+    fn required(&self) -> VersionVector {
+        self.omitted
+            .iter()
+            .map(|it| (it.author, it.required))
+            .collect()
+    }
+
+    fn omitted_dots(&self) -> Spans {
+        let mut spans = Vec::new();
+        for omitted in &self.omitted {
+            spans.extend(omitted.live.iter().map(|range| Span {
+                replica: omitted.author,
+                first: *range.start(),
+                last: *range.end(),
+            }));
+        }
+        Spans::new(&spans)
     }
 }
 
 impl Store {
     /// Returns the state without the events that a replica at version `since` has seen.
-    pub(crate) fn partial_state(&self, since: &VersionVector) -> FullState {
-        let mut delta = self.events_since(since);
+    pub(crate) fn partial_state(&self, since: &VersionVector) -> PartialState {
+        let delta = self.events_since(since);
         let live = Spans::new(&self.event_spans());
         // Version vectors omit closed replicas: those that left the cluster with an agreed event count. The receiver
         // has the same membership table, so it has seen all of their events. Add them to `seen`.
@@ -51,97 +89,55 @@ impl Store {
         for replica in self.live_replicas() {
             seen.raise(replica, self.table.seen_upto(replica, &delta.since));
         }
-        let mut payload = Vec::new();
-        for (replica, last) in seen.iter() {
+        let omit = |(replica, last)| {
             let spans = live.overlapping(Span {
                 replica,
                 first: 1,
                 last,
             });
-            let required = delta.since.get(replica);
-            for number in [
-                replica.node.0,
-                replica.incarnation,
-                required,
-                spans.len() as u64,
-            ] {
-                put_varint(&mut payload, number);
+            Omitted {
+                author: replica,
+                required: delta.since.get(replica),
+                live: spans
+                    .iter()
+                    .map(|span| span.first..=span.last.min(last))
+                    .collect(),
             }
-            let mut previous = 0;
-            for span in spans {
-                put_varint(&mut payload, span.first - previous - 1);
-                previous = span.last.min(last);
-                put_varint(&mut payload, previous - span.first);
-            }
-        }
-        delta.live.push(LiveEvent {
-            dot: MARKER,
-            at: Micros::ZERO,
-            path: Path::of([b"\0partial"]),
-            payload: payload.into(),
-        });
-        FullState {
-            sender: delta.sender,
-            epoch: delta.epoch,
-            context: delta.upto,
-            live: delta.live,
-            horizon: self.horizon.clone(),
-            tombstones: delta.tombstones,
+        };
+        PartialState {
+            omitted: seen.iter().map(omit).collect(),
+            listed: FullState {
+                sender: delta.sender,
+                epoch: delta.epoch,
+                context: delta.upto,
+                live: delta.live,
+                horizon: self.horizon.clone(),
+                tombstones: delta.tombstones,
+            },
         }
     }
 
-    /// Merges a full or partial state. For a partial state, pass the `marker` that [`FullState::take_omissions`]
-    /// returned.
-    pub(crate) fn apply_state(
+    pub(crate) fn apply_partial(
         &mut self,
-        state: &FullState,
-        marker: Option<&LiveEvent>,
+        state: &PartialState,
     ) -> Result<MergeReport, ApplyError> {
-        let Some(marker) = marker else {
-            return self.apply_full(state);
-        };
-        let (since, omitted) =
-            decode_marker(&marker.payload).ok_or(ApplyError::OutsideContext { dot: MARKER })?;
         // This replica may have been restored from a backup after it reported its version. Reject the state then,
         // because the omitted events would count as seen and never arrive.
+        let since = state.required();
         if !self.context.covers(&since) {
             let have = self.context.clone();
             return Err(ApplyError::Gap { since, have });
         }
         // The omitted events are live at the sender, so none of the sender's tombstones may remove one.
+        let omitted = state.omitted_dots();
         let mut removed = state
-            .tombstones
+            .tombstones()
             .iter()
             .flat_map(|tombstone| tombstone.removes.iter());
         if let Some(&dot) = removed.find(|&&dot| omitted.has(dot)) {
             return Err(ApplyError::RemovedLive { dot });
         }
-        self.refuse_text(&state.live)?;
-        self.join_state(state, &|dot| omitted.has(dot))
+        self.refuse_text(state.live())?;
+        self.join_state(&state.listed, &|dot| omitted.has(dot))
     }
-}
-
-/// Decodes a marker's payload into the version that the receiver must have, and the dots of the omitted events.
-fn decode_marker(payload: &[u8]) -> Option<(VersionVector, Spans)> {
-    let mut reader = Reader::new(payload);
-    let (mut since, mut spans) = (Vec::new(), Vec::new());
-    while reader.offset() < payload.len() {
-        let mut number = || reader.varint().ok();
-        let replica = ReplicaId {
-            node: NodeId(number()?),
-            incarnation: number()?,
-        };
-        since.push((replica, number()?));
-        let mut last = 0_u64;
-        for _ in 0..number()? {
-            let first = last.checked_add(number()?)?.checked_add(1)?;
-            last = first.checked_add(number()?)?;
-            spans.push(Span {
-                replica,
-                first,
-                last,
-            });
-        }
-    }
-    Some((since.into_iter().collect(), Spans::new(&spans)))
 }

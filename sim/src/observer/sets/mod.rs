@@ -169,8 +169,11 @@ impl Sets {
             SyncMessage::Full(full) | SyncMessage::Admission { full, .. } => {
                 (Some((full.sender, &full.context)), None)
             }
+            SyncMessage::Partial(partial) => (Some((partial.sender(), partial.context())), None),
             SyncMessage::Ack { durable, .. } => (None, Some(durable)),
-            SyncMessage::Digest(_) | SyncMessage::Readmit { .. } => (None, None),
+            SyncMessage::Digest(_) | SyncMessage::Signal { .. } | SyncMessage::Readmit { .. } => {
+                (None, None)
+            }
         };
         let seen = self.seen.entry(node).or_default();
         if let Some((own, upto)) = told {

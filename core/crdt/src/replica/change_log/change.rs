@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::record::{First, first, record};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_bytes, put_varint};
-use crate::encoding::{put_replica, put_vector, read_replica, read_vector};
+use crate::encoding::{decode_state, put_replica, put_vector, read_replica, read_vector};
 use crate::{
     Change, Delta, Dot, EncodingError, Entry, Epoch, Event, FullState, Path, Removes, Table,
 };
@@ -67,6 +67,10 @@ pub(in crate::replica) fn put_change(out: &mut impl Sink, change: &Change) {
             out.put(&[FULL]);
             put_bytes(out, &full.encode());
         }
+        Change::Partial(partial) => {
+            out.put(&[FULL]);
+            put_bytes(out, &partial.encode());
+        }
         Change::Horizon(horizon) => {
             out.put(&[HORIZON]);
             put_vector(out, horizon);
@@ -90,7 +94,7 @@ pub(in crate::replica) fn read_change(reader: &mut Reader<'_>) -> Result<Change,
     Ok(match reader.byte()? {
         EVENT => Change::Event(read_event(reader)?),
         DELTA => Change::Delta(Delta::decode(reader.bytes()?)?),
-        FULL => Change::Full(FullState::decode(reader.bytes()?)?),
+        FULL => decode_state(reader.bytes()?, Change::Full, Change::Partial)?,
         HORIZON => Change::Horizon(read_vector(reader)?),
         ENTERED => Change::Entered {
             index: Epoch(reader.varint()?),

@@ -48,7 +48,9 @@ impl Changes {
         match change {
             Change::Event(event) => self.note_path(event.path.as_ref()),
             Change::Delta(delta) => self.note_delta(delta),
-            Change::Full(_) | Change::Readmitted { .. } => self.note_everything(),
+            Change::Full(_) | Change::Partial(_) | Change::Readmitted { .. } => {
+                self.note_everything();
+            }
             Change::Horizon(_) | Change::Entered { .. } | Change::Superseded => {}
         }
     }

@@ -10,7 +10,7 @@ use core::mem;
 use super::ClusterConfig;
 use super::envelope::{Packer, Part, Report, Want};
 use super::stream::{Receiver, Sender};
-use crate::replica::{Message, Signal};
+use crate::replica::{Signal, SyncMessage};
 use crate::store::Cutter;
 use crate::{Replica, VersionVector};
 
@@ -155,7 +155,7 @@ impl Connection {
     pub(super) fn flush(
         &mut self,
         own: &mut Own<'_>,
-        outbox: Vec<Message>,
+        outbox: Vec<SyncMessage>,
         beats: bool,
         (sent, heard): (u64, u64),
         packer: &mut Packer,
@@ -193,30 +193,34 @@ impl Connection {
     fn pack(
         &mut self,
         config: &ClusterConfig,
-        outbox: Vec<Message>,
+        outbox: Vec<SyncMessage>,
         packer: &mut Packer,
     ) -> Vec<u8> {
         let [mut digest, mut probe, mut reply, mut offer] = [const { None }; 4];
         for message in outbox {
             match message {
-                Message::Delta(delta) => match Part::Delta(delta).encode() {
+                SyncMessage::Delta(delta) => match Part::Delta(delta).encode() {
                     part if packer.overhead() + part.len() <= config.max_message_bytes => {
                         packer.add(&part);
                     }
                     // A small write can remove any number of events.
                     _ => offer = Some(Part::Offer),
                 },
-                Message::Digest(hashes) => digest = Some(Part::Digest(hashes)),
-                Message::Signal(_, Signal::Ping { round }) => probe = Some(Part::Ping { round }),
-                Message::Signal(_, Signal::Pong { round }) => reply = Some(Part::Pong { round }),
-                Message::Signal(_, Signal::Offer { .. }) => offer = Some(Part::Offer),
+                SyncMessage::Digest(hashes) => digest = Some(Part::Digest(hashes)),
+                SyncMessage::Signal { signal, .. } => match signal {
+                    Signal::Ping { round } => probe = Some(Part::Ping { round }),
+                    Signal::Pong { round } => reply = Some(Part::Pong { round }),
+                    Signal::Offer { .. } => offer = Some(Part::Offer),
+                    // The receiver fetches a transfer itself.
+                    Signal::Accept | Signal::Done => debug_assert!(false, "no part for {signal:?}"),
+                },
                 // Its version may not be durable. That of a report is.
-                Message::Ack { .. } => self.due.report = true,
-                // Only links without envelopes transfer in this way, and a tag store has no membership table.
-                Message::Signal(_, Signal::Accept | Signal::Done)
-                | Message::State(..)
-                | Message::Readmit { .. }
-                | Message::Admission { .. } => debug_assert!(false, "no part for {message:?}"),
+                SyncMessage::Ack { .. } => self.due.report = true,
+                // A state travels as a snapshot, and a tag store has no membership table.
+                SyncMessage::Full(_)
+                | SyncMessage::Partial(_)
+                | SyncMessage::Readmit { .. }
+                | SyncMessage::Admission { .. } => debug_assert!(false, "no part for {message:?}"),
             }
         }
         // The peer judges an offer by this node's version.

@@ -269,9 +269,9 @@ impl TagStore {
             self.changes.note(&change);
             self.fill.follow(change);
         }
-        for outgoing in outcome.messages {
-            if let Some(peer) = self.peers.get_mut(&outgoing.to.node) {
-                peer.queue(outgoing.message);
+        for envelope in outcome.messages {
+            if let Some(peer) = self.peers.get_mut(&envelope.to.node) {
+                peer.queue(envelope.message);
             }
         }
         match outcome.diverged_from {

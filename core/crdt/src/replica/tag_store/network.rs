@@ -9,10 +9,9 @@ use super::envelope::{Part, Report, Unpacked, connection_id};
 use super::fill::Cancellation;
 use super::{Peer, TagStore, TagStoreError, migrations};
 use crate::codec::DecodeError;
-use crate::replica::link::Release;
 use crate::replica::pending::Pending;
 use crate::replica::sync::check_maker;
-use crate::replica::{Message, Signal};
+use crate::replica::{Signal, SyncMessage};
 use crate::{Alarm, Delta, EncodingError, Epoch, Micros, NodeId, ReplicaId};
 
 /// The size of [`Early`], in messages of the largest size.
@@ -100,12 +99,15 @@ impl TagStore {
         let Some(connection) = self.peer(from)?.connection_mut() else {
             return Ok(());
         };
-        let signal = |signal| Message::Signal(Epoch(0), signal);
+        let signal = |signal| SyncMessage::Signal {
+            epoch: Epoch(0),
+            signal,
+        };
         match part {
             Part::Heartbeat(_) => {}
             Part::Report(report) => self.receive_report(now, from, &report)?,
             Part::Delta(delta) => self.receive_delta(now, from, delta)?,
-            Part::Digest(digest) => self.handle(now, from, Message::Digest(digest))?,
+            Part::Digest(digest) => self.handle(now, from, SyncMessage::Digest(digest))?,
             Part::Ping { round } => self.handle(now, from, signal(Signal::Ping { round }))?,
             Part::Pong { round } => self.handle(now, from, signal(Signal::Pong { round }))?,
             Part::Offer => connection.receive_offer(),
@@ -141,12 +143,12 @@ impl TagStore {
         if !(was_linked && has_link) {
             // The queued messages rely on what another process has acknowledged.
             peer.clear_queue();
-            self.replica.restart_link(from, Release::Enveloped);
+            self.replica.restart_link(from);
         }
         self.handle(
             now,
             from,
-            Message::Ack {
+            SyncMessage::Ack {
                 epoch: Epoch(0),
                 durable,
             },
@@ -199,12 +201,17 @@ impl TagStore {
         if let Some(connection) = self.peer(from)?.connection_mut() {
             connection.request_report();
         }
-        self.handle(now, from, Message::Delta(delta))
+        self.handle(now, from, SyncMessage::Delta(delta))
     }
 
-    fn handle(&mut self, now: Micros, from: NodeId, message: Message) -> Result<(), TagStoreError> {
+    fn handle(
+        &mut self,
+        now: Micros,
+        from: NodeId,
+        message: SyncMessage,
+    ) -> Result<(), TagStoreError> {
         self.step(now, |replica, _| {
-            replica.handle(now, ReplicaId::first(from), message)
+            replica.receive(now, ReplicaId::first(from), message)
         })
     }
 

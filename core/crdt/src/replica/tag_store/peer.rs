@@ -10,7 +10,7 @@ use core::mem;
 
 use super::connection::{Connection, Own};
 use super::envelope::{Heartbeat, Packer, Part, connection_id};
-use crate::replica::Message;
+use crate::replica::SyncMessage;
 use crate::{Micros, VersionVector};
 
 /// The most processes to remember for one node ID.
@@ -34,7 +34,7 @@ pub(super) struct Peer {
     /// The processes that were heard lately. The last is the latest.
     processes: Vec<Process>,
     goal: Option<Goal>,
-    outbox: Vec<Message>,
+    outbox: Vec<SyncMessage>,
 }
 
 #[derive(Debug)]
@@ -106,7 +106,7 @@ impl Peer {
         self.connection.as_deref_mut()
     }
 
-    pub(super) fn queue(&mut self, message: Message) {
+    pub(super) fn queue(&mut self, message: SyncMessage) {
         self.outbox.push(message);
     }
 

@@ -112,7 +112,7 @@ impl Staging {
                 }
                 report
             }
-            Change::Full(_) | Change::Readmitted { .. } => {
+            Change::Full(_) | Change::Partial(_) | Change::Readmitted { .. } => {
                 unreachable!("no envelope carries a state")
             }
             change => return crate::Replica::redo(store, &change),

@@ -104,6 +104,7 @@ impl Replicas {
                 SyncMessage::Full(full) | SyncMessage::Admission { full, .. } => {
                     full.live.len() + full.tombstones.len()
                 }
+                SyncMessage::Partial(partial) => partial.live().len() + partial.tombstones().len(),
                 _ => 0,
             };
             self.network.send(self.now, node, to, &bytes);

@@ -93,9 +93,10 @@ impl Traffic {
         // A replica ignores the updates of another epoch, which its peers then send again and again.
         let epoch = receiver.store().epoch();
         let (adds, removals) = match sync {
-            SyncMessage::Delta(delta) if delta.epoch == epoch => (&delta.live, &delta.tombstones),
-            SyncMessage::Full(full) if full.epoch == epoch => (&full.live, &full.tombstones),
-            SyncMessage::Admission { full, .. } => (&full.live, &full.tombstones),
+            SyncMessage::Delta(delta) if delta.epoch == epoch => (&*delta.live, &*delta.tombstones),
+            SyncMessage::Full(full) if full.epoch == epoch => (&*full.live, &*full.tombstones),
+            SyncMessage::Partial(it) if it.epoch() == epoch => (it.live(), it.tombstones()),
+            SyncMessage::Admission { full, .. } => (&*full.live, &*full.tombstones),
             _ => return None,
         };
         let adds = adds.iter().map(|it| (it.dot, &it.path, false));

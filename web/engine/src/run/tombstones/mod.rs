@@ -52,7 +52,9 @@ impl SetWatcher for Tracker {
         let is_full = |it| {
             matches!(
                 it,
-                &crdt::Change::Full(_) | &crdt::Change::Readmitted { .. }
+                &crdt::Change::Full(_)
+                    | &crdt::Change::Partial(_)
+                    | &crdt::Change::Readmitted { .. }
             )
         };
         if change.sender.is_some() && persisted.any(is_full) {

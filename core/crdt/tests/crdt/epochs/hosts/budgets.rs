@@ -30,7 +30,10 @@ pub(super) fn check(
     let brings_a_horizon = |change: &Change| {
         matches!(
             change,
-            Change::Full(_) | Change::Entered { .. } | Change::Readmitted { .. }
+            Change::Full(_)
+                | Change::Partial(_)
+                | Change::Entered { .. }
+                | Change::Readmitted { .. }
         )
     };
     let persist = effects.persist.iter();

@@ -245,6 +245,7 @@ impl Group {
             SyncMessage::Ack { epoch, durable } => (*epoch, durable),
             SyncMessage::Delta(delta) => (delta.epoch, &delta.upto),
             SyncMessage::Full(full) => (full.epoch, &full.context),
+            SyncMessage::Partial(partial) => (partial.epoch(), partial.context()),
             _ => return,
         };
         let disk = &self.hosts[&at].disk;
