@@ -54,7 +54,7 @@ export type LaterErrorCode =
   | "sync-stuck"
   /** A server cannot serve this client at the moment. The client tries again. */
   | "unavailable"
-  /** The server is too old to acknowledge edits, or to use the schema in its database. Or the call needs Node. */
+  /** The server has no storage, or is too old for the schema in its database. Or the call needs Node. */
   | "unsupported"
   /** The autoscaling policy is invalid. */
   | "bad-policy"

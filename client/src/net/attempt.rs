@@ -199,7 +199,7 @@ impl<'a> Attempt<'a> {
                     ..
                 } => self.answered(revision, None),
                 Event::Confirmed { revision, .. } => {
-                    let what = "the server does not acknowledge edits. Upgrade it to use `saved`.";
+                    let what = "the server does not store this document, so it cannot save edits.";
                     self.answered(revision, Some(endpoint.error(ErrorKind::Unsupported, what)));
                 }
                 Event::Declined { revision, .. } => {

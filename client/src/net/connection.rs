@@ -92,7 +92,7 @@ impl Connection {
     ///
     /// # Errors
     ///
-    /// Fails like [`synced`](Self::synced), and if the server ignores the edits or is too old to confirm them.
+    /// Fails like [`synced`](Self::synced), and if the server ignores the edits or has no storage.
     pub async fn saved(&self) -> Result<(), Error> {
         let revision = self.shared.lock().synced.doc().revision();
         let mut progress = self.progress.clone();

@@ -22,7 +22,9 @@ pub(crate) const READERS: &[Reader] = &[
         pn_counter(&PnCounter::load_as_saved(bytes).unwrap())
     }),
     ("keyspace", |bytes| objects(&Store::decode(bytes).unwrap())),
-    ("document", |bytes| document(&Doc::decode(bytes).unwrap())),
+    ("document", |bytes| {
+        document(&Doc::load_as_saved(bytes).unwrap())
+    }),
     ("delta", |bytes| {
         let mut receiver = OrSet::new(NEWCOMER);
         receiver.apply(&Delta::decode(bytes).unwrap()).unwrap();

@@ -11,8 +11,6 @@ export class Presence {
   /** The ID of this participant. */
   id = Math.random().toString(36).slice(2, 12);
   #session;
-  /** The origins given to `apply`. @type {Map<unknown, { tag: number, release: () => void }>} */
-  #origins = new Map();
 
   /** @param {import("./session.js").Session} session */
   constructor(session) {
@@ -50,47 +48,6 @@ export class Presence {
   on(listener) {
     checkFunction(listener, "a listener");
     return this.#session.listen("presence", listener);
-  }
-
-  /**
-   * @deprecated Use an `Exchange`, which carries presence.
-   * @param {(state: Uint8Array, origin: unknown) => void} relay
-   */
-  relay(relay) {
-    return this.#session.listen("relay", relay);
-  }
-
-  /**
-   * @deprecated Use an `Exchange`, which carries presence.
-   * @param {string[]} [ids]
-   * @returns {import("../types.js").Bytes | undefined}
-   */
-  encode(ids) {
-    const bytes = this.#session.state.participants();
-    if (!bytes || !ids) return bytes;
-    const some = JSON.parse(new TextDecoder().decode(bytes)).filter((/** @type {[string]} */ [id]) => ids.includes(id));
-    return new TextEncoder().encode(JSON.stringify(some));
-  }
-
-  /**
-   * @deprecated Use an `Exchange`, which carries presence.
-   * @param {Uint8Array} bytes
-   * @param {unknown} origin
-   */
-  apply(bytes, origin) {
-    const held = this.#origins.get(origin) ?? this.#session.origins.hold(origin);
-    this.#origins.set(origin, held);
-    this.#session.run((state) => state.applyPresence(bytes, held.tag));
-  }
-
-  /**
-   * @deprecated Use an `Exchange`, which carries presence.
-   * @param {unknown} origin
-   */
-  forget(origin) {
-    this.#session.run((state, tag) => state.applyPresence(undefined, tag), false, origin);
-    this.#origins.get(origin)?.release();
-    this.#origins.delete(origin);
   }
 
   /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */

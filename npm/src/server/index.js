@@ -24,7 +24,6 @@ import {
   checkFollowerName,
   checkOptions,
   checkSelector,
-  warnOfUnknownOptions,
   withDefaults,
 } from "./options.js";
 import { Rooms } from "./rooms.js";
@@ -65,7 +64,6 @@ export async function serveDocuments(options) {
   await init();
   const { host = "127.0.0.1", port = 8080, tls } = options;
   const warn = (/** @type {string} */ text) => notify(options.warn ?? emitWarning, text);
-  warnOfUnknownOptions(options, warn);
   const storage = await openStorage(options, warn);
   let metrics, ownHttp;
   try {

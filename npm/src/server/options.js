@@ -126,6 +126,8 @@ export function withDefaults(limits) {
 /** @param {ServeOptions} options */
 export function checkOptions(options) {
   const { dir, postgres, token, authorize, basePath, server, noServer, limits } = options;
+  checkNames("options", options, KNOWN_OPTIONS);
+  checkNames("options.limits", limits ?? {}, DEFAULT_LIMITS);
   const hasStorage = postgres || (typeof dir === "string" && dir !== "");
   expect(hasStorage, "options.dir must name a directory for the documents, or options.postgres a database");
   expect(!(dir && postgres), "pass either options.dir or options.postgres, not both");
@@ -150,20 +152,18 @@ export function checkOptions(options) {
 }
 
 /**
- * Released programs may pass such options, so they are not an error.
+ * Throws for an unknown option. Ignoring it would leave a misspelled limit without effect.
  *
- * @param {ServeOptions} options
- * @param {(text: string) => void} warn
+ * @param {string} path
+ * @param {object} given
+ * @param {object} known
  */
-export function warnOfUnknownOptions(options, warn) {
-  const check = (/** @type {string} */ path, /** @type {object} */ given, /** @type {object} */ known) => {
-    for (const [name, value] of Object.entries(given)) {
-      if (value === undefined || Object.hasOwn(known, name)) continue;
-      warn(`ignored the unknown option ${path}.${name}. The known ones are ${Object.keys(known).join(", ")}.`);
-    }
-  };
-  check("options", options, KNOWN_OPTIONS);
-  check("options.limits", options.limits ?? {}, DEFAULT_LIMITS);
+function checkNames(path, given, known) {
+  const names = Object.keys(known).join(", ");
+  for (const [name, value] of Object.entries(given)) {
+    const isKnown = value === undefined || Object.hasOwn(known, name);
+    expect(isKnown, `${path}.${name} is an unknown option. The known ones are ${names}`);
+  }
 }
 
 /** @param {string} name */

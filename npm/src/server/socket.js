@@ -163,20 +163,13 @@ export class Socket {
     return isReady;
   }
 
-  /** @param {Uint8Array} message */
+  /** @param {Uint8Array} message Shorter than 64 KiB. A server link splits longer ones into chunks. */
   send(message) {
-    if (message.length < PING_BYTES && this.isOpen) {
-      // `ws` would write the header and the payload separately. Without compression it queues nothing, so the order
-      // of frames is kept.
-      this.#stream.write(frameOf(message));
-      return this.#sent(message.length);
-    }
-    // Old clients get a whole document as one message. Its fragments leave room for pings.
-    for (let start = 0; start < message.length && this.isOpen; start += PING_BYTES) {
-      const fragment = message.subarray(start, start + PING_BYTES);
-      this.#socket.send(fragment, { fin: start + PING_BYTES >= message.length });
-      this.#sent(fragment.length);
-    }
+    if (!this.isOpen) return;
+    // `ws` would write the header and the payload separately. Without compression it queues nothing, so the order of
+    // frames is kept.
+    this.#stream.write(frameOf(message));
+    this.#sent(message.length);
   }
 
   /**

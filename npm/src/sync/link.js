@@ -105,8 +105,8 @@ export class Link {
   }
 
   /**
-   * Resolves when the other side has answered for every edit made so far. Peers and servers of version 0.1.0 never
-   * say `stored`. Rejects with `closed` if the link closes first.
+   * Resolves when the other side has answered for every edit made so far. Only a server with storage says
+   * `stored`. Rejects with `closed` if the link closes first.
    *
    * @returns {Promise<Confirmation>}
    */

@@ -314,7 +314,7 @@ class ServerConnection {
    */
   #settle(waiters, outcome) {
     const declined = `this client may only read ${this.#url}. Its edits stay local until it has write access.`;
-    const unsupported = `the server at ${this.#url} does not acknowledge edits. Upgrade it to use \`saved\`.`;
+    const unsupported = `the server at ${this.#url} does not store this document, so it cannot save edits.`;
     for (const waiter of waiters) {
       this.#unsaved.delete(waiter);
       if (outcome === "stored") waiter.resolve(undefined);

@@ -103,7 +103,7 @@ pub(crate) struct View {
     pub(crate) messages: Vec<Message>,
     pub(crate) status: String,
     /// Each conflict of the last merge, or why the last edit was refused.
-    pub(crate) news: Vec<Sentence>,
+    pub(crate) notices: Vec<Sentence>,
     pub(crate) inside: Inside,
 }
 

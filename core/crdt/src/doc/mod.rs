@@ -42,8 +42,7 @@
 //! - Concurrent additions to a counter add up. Clearing it removes only the amounts that its replica has seen.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
 //!
-//! What a document shows depends only on the edits that it has received. A merge can add [events](Doc::repair) that
-//! only older releases read. Save and send them like any other.
+//! The contents of a document depend only on the edits that it has received, and a merge makes no edit.
 //!
 //! # Text offsets
 //!
@@ -52,13 +51,13 @@
 
 mod api;
 mod check;
-mod compat;
 mod containers;
 mod error;
 mod format;
 mod history;
 pub(super) mod json;
 mod merge;
+mod migrations;
 mod notes;
 mod paths;
 mod place;
@@ -74,7 +73,6 @@ pub(crate) use api::levels::{Level, Register};
 pub use api::structs::Draft;
 #[cfg(feature = "serde")]
 pub use api::typed::{Item, List, Map};
-pub(crate) use compat::repair::{can_remove, is_repair, is_repair_time};
 #[cfg(feature = "serde")]
 pub use containers::counter::handle::CounterMut;
 pub(crate) use containers::counter::label::Label;
@@ -104,6 +102,7 @@ pub use history::scopes::Interest;
 pub(crate) use history::scopes::Scopes;
 pub use history::undo::Undo;
 pub use json::Json;
+pub(crate) use migrations::{can_remove, is_repair, is_repair_time};
 pub use paths::layout::Held;
 pub(crate) use paths::layout::register_path;
 pub(crate) use paths::mark::{is_mark, marked_text, unmarked_text};
@@ -114,7 +113,6 @@ pub use shape::Shape;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use compat::repair::{Repairs, is_labelled};
 use containers::counter::Adder;
 use containers::counter::index::CounterIndex;
 use containers::list::order::Orders;
@@ -123,6 +121,7 @@ use containers::list::sequence::Sequence;
 use containers::list::trail::Trail;
 use containers::text::marks::Marks;
 use history::undone::Undone;
+use migrations::is_labelled;
 use notes::Note;
 use paths::existing::Existing;
 use paths::layout;
@@ -188,7 +187,6 @@ pub struct Doc {
     counters: CounterIndex,
     marks: Marks,
     undone: Undone,
-    repairs: Repairs,
     /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
     pub(super) is_template: bool,
     #[cfg(feature = "mutants")]
@@ -218,18 +216,20 @@ impl Doc {
     /// `replica`.
     pub fn load(bytes: &[u8], replica: ReplicaId) -> Result<Self, LoadError> {
         let store = decode_store(bytes);
-        Self::checked(store.and_then(|store| store.continued_as(replica)))
+        let mut doc = Self::checked(store.and_then(|store| store.continued_as(replica)))?;
+        doc.correct_revivals();
+        Ok(doc)
     }
 
-    /// Loads a state that [`encode`](super::Replicated::encode) saved, with the replica ID stored in it.
+    /// Loads a state exactly as it was saved, for inspection and for the tests of stored data.
     ///
-    /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
-    /// [`Replicated`](super::Replicated) explains when it is safe to keep the ID.
+    /// The result keeps the saved replica ID. An edit under that ID is lost if the ID has events that the state lacks.
     ///
     /// # Errors
     ///
     /// Fails if the bytes are damaged, in a newer format or not a document.
-    pub fn decode(bytes: &[u8]) -> Result<Self, LoadError> {
+    #[doc(hidden)]
+    pub fn load_as_saved(bytes: &[u8]) -> Result<Self, LoadError> {
         Self::checked(decode_store(bytes))
     }
 
@@ -255,7 +255,6 @@ impl Doc {
             counters: CounterIndex::default(),
             marks: Marks::default(),
             undone: Undone::default(),
-            repairs: Repairs::default(),
             is_template: false,
             #[cfg(feature = "mutants")]
             broken: None,
@@ -283,7 +282,7 @@ impl Doc {
         self.counters = CounterIndex::default();
         self.cache = Cache::default();
         for event in &labelled {
-            self.follow_up(event.into());
+            self.undone.touch_event(event.into());
         }
         self.update_undone();
     }

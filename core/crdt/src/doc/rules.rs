@@ -47,10 +47,6 @@ pub enum DocRule {
     ReconciliationKeepsText,
     /// An update that refers to a character that the receiver lacks is requested again, not merged without its text.
     UnresolvedTextIsRequested,
-    /// A peer is sent only the encodings that it has offered to read.
-    EncodingsAreNegotiated,
-    /// **Deprecated:** disabling it has no effect, because no merge needs a tombstone.
-    SavingKeepsRemovals,
     /// A log that was not closed is replaced before its contents count as stored.
     LoadedLogIsRewritten,
     /// A merge that removes a mark updates the formatting of its text.
@@ -82,7 +78,6 @@ impl DocRule {
         Self::TextUndoIsLocal,
         Self::ReconciliationKeepsText,
         Self::UnresolvedTextIsRequested,
-        Self::EncodingsAreNegotiated,
         Self::LoadedLogIsRewritten,
         Self::MarksFollowMerges,
         Self::RestoredMarksKeepTheirTime,

@@ -183,7 +183,7 @@ fn open_frame(bytes: &[u8], kind: u8, version: u8, id: ReplicaId) -> Result<Open
 }
 
 fn open_image(bytes: &[u8], replica: ReplicaId) -> Result<Doc, OpenError> {
-    let mut doc = Doc::decode(bytes).map_err(|error| match error {
+    let mut doc = Doc::load_as_saved(bytes).map_err(|error| match error {
         LoadError::Encoding(error) => unreadable(error),
         LoadError::Foreign(_) => other_type(),
     })?;

@@ -78,7 +78,7 @@ pub enum Event {
         link: LinkId,
         /// The local revision up to which the other side has all edits.
         revision: u64,
-        /// Whether the other side has stored the edits durably. Peers and servers of version 0.1.0 do not report this.
+        /// Whether the other side has stored the edits durably. Only a server with a store reports this.
         is_stored: bool,
     },
     /// The other side ignored this side's edits, because the link is [read-only](super::LinkOptions::is_read_only).

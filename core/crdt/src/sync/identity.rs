@@ -3,35 +3,8 @@
 //! Every ID that wrote stays in the document. A session that ends can therefore hand its ID to one later session.
 
 use super::SyncedDoc;
+use super::migrations::resolve_alias;
 use crate::{Dot, ReplicaId, Replicated, VersionVector};
-
-/// The incarnation of an alias has this bit, then the counter of the last event, and then the real incarnation.
-const ALIAS: u64 = 1 << 52;
-const INCARNATIONS: u64 = 1 << 28;
-
-/// Releases up to 0.2.0 would overwrite the labelled events of an ID. To them, its alias is an unused ID.
-fn to_alias(
-    Dot {
-        mut replica,
-        counter,
-    }: Dot,
-) -> Option<Dot> {
-    (replica.incarnation < INCARNATIONS && counter < ALIAS / INCARNATIONS).then(|| {
-        replica.incarnation += ALIAS + counter * INCARNATIONS;
-        Dot {
-            replica,
-            counter: 0,
-        }
-    })
-}
-
-fn resolve_alias(mut last: Dot) -> Dot {
-    if last.counter == 0 && last.replica.incarnation / ALIAS == 1 {
-        last.counter = last.replica.incarnation % ALIAS / INCARNATIONS;
-        last.replica.incarnation %= INCARNATIONS;
-    }
-    last
-}
 
 impl SyncedDoc {
     /// Releases this document's replica ID so that one other instance of the document can write under it, and returns
@@ -41,12 +14,9 @@ impl SyncedDoc {
     pub fn hand_over(&mut self) -> Option<Dot> {
         self.unused?;
         let replica = self.doc.store().replica();
-        let mut last = Dot::new(replica, self.doc.context().get(replica));
+        let last = Dot::new(replica, self.doc.context().get(replica));
         if last.counter == 0 {
             return None;
-        }
-        if self.doc.has_labelled_events() {
-            last = to_alias(last)?;
         }
         self.renew_id(&VersionVector::new());
         Some(last)

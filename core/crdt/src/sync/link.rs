@@ -3,10 +3,10 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::capabilities::Capabilities;
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
 use super::message::{DECLINED, HELLO, PRESENCE, PROBE, STORED, UPDATE, weight};
+use super::offer;
 use super::outbox::{CHUNK_BYTES, Outbox};
 use super::stream::{Outgoing, Stream};
 use crate::doc::{Doc, DocRule};
@@ -52,7 +52,8 @@ pub struct LinkOptions {
     /// values and 32 bytes for each value. There is no limit by default.
     pub document_bytes: Option<usize>,
     /// Whether a [`Role::Server`] ignores the client's updates. The client still receives updates and shares its
-    /// presence. It is not disconnected for sending an update, because a merge can make any replica write a repair.
+    /// presence. It is not disconnected for sending an update, because a client of version 0.7.0 can write one
+    /// after any merge.
     pub is_read_only: bool,
 }
 
@@ -79,15 +80,6 @@ impl Role {
     }
 }
 
-/// Which messages the other side understands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Peer {
-    Unknown,
-    /// Those of version 0.1.0.
-    Old,
-    Current,
-}
-
 /// What this side is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Awaits {
@@ -106,9 +98,10 @@ pub(super) enum Awaits {
 pub(super) struct Link {
     pub(super) id: LinkId,
     pub(super) options: LinkOptions,
-    pub(super) peer: Peer,
-    /// Whether the last message was an offer.
-    pub(super) is_offered: bool,
+    /// Whether the other side has sent a version.
+    pub(super) has_met: bool,
+    /// If the last message was an offer: whether it accepts the stream.
+    pub(super) offered: Option<bool>,
     pub(super) awaits: Awaits,
     pub(super) outbox: Outbox,
     /// The chunks of a message so far.
@@ -145,10 +138,10 @@ impl Link {
         Self {
             id,
             options,
-            peer: Peer::Unknown,
-            is_offered: false,
+            has_met: false,
+            offered: None,
             awaits: Awaits::Nothing,
-            outbox: Outbox::default(),
+            outbox: Outbox::new(options.role),
             chunks: Vec::new(),
             stream: Stream::default(),
             stream_failures: 0,
@@ -175,23 +168,6 @@ impl Link {
         }
     }
 
-    /// Notes what the other side understands.
-    pub(super) fn meet(&mut self, peer: Peer, offered: Capabilities) {
-        // Programs use one link for a whole channel, too. One old member keeps it old until the next start.
-        if self.peer == Peer::Old && peer == Peer::Current {
-            return;
-        }
-        // For the same reason, a later offer adds no encoding. Only the stream, which all of them read, can return.
-        self.outbox.capabilities = if self.peer == Peer::Unknown {
-            offered
-        } else {
-            offered.common(self.outbox.capabilities.with(Capabilities::STREAM))
-        };
-        self.peer = peer;
-        // Where messages get lost, a long series of chunks would hardly ever arrive whole.
-        self.outbox.uses_chunks = peer == Peer::Current && self.options.role.is_reliable();
-    }
-
     pub(super) fn ignores_updates(&self, doc: &Doc) -> bool {
         self.options.is_read_only && doc.keeps(DocRule::ReadersCannotWrite)
     }
@@ -210,12 +186,10 @@ impl Link {
         earlier: &VersionVector,
         revision: u64,
     ) {
-        // The handshake will carry it, and by then it is known whether it can travel in chunks.
+        // The handshake will carry it.
         let is_large = || delta.is_none_or(|outgoing| weight(&outgoing.delta) > CHUNK_BYTES);
         let role = self.options.role;
-        if self.peer == Peer::Unknown
-            && (role == Role::Server || role == Role::Client && is_large())
-        {
+        if !self.has_met && (role == Role::Server || role == Role::Client && is_large()) {
             return;
         }
         self.is_unverified = true;
@@ -223,14 +197,11 @@ impl Link {
     }
 
     pub(super) fn offer(&mut self, doc: &Doc) {
-        if self.options.role != Role::Broadcast && self.peer != Peer::Old {
-            let has_failed = self.stream_failures >= MOST_STREAM_FAILURES;
-            let offer = if has_failed {
-                Capabilities::ALL.without(Capabilities::STREAM)
-            } else {
-                Capabilities::ALL
-            };
-            self.outbox.push(doc, PRESENCE, offer.to_offer());
+        // A stream has one receiver.
+        if self.options.role != Role::Broadcast {
+            let accepts_stream = self.stream_failures < MOST_STREAM_FAILURES;
+            self.outbox
+                .push(doc, PRESENCE, offer::encode(accepts_stream).to_vec());
         }
     }
 
@@ -384,10 +355,11 @@ impl Link {
             return;
         }
         let ours = doc.greeting();
-        if self.peer == Peer::Current {
-            self.outbox.push(doc, PROBE, ours.encode());
-        } else {
+        // On a shared channel, the version that replies to a sync request serves as the report.
+        if self.options.role == Role::Broadcast {
             self.request(doc);
+        } else {
+            self.outbox.push(doc, PROBE, ours.encode());
         }
         self.received_content = 0;
         self.probe = Some((doc.revision(), ours));

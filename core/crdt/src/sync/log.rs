@@ -11,22 +11,22 @@
 //! Only the last write can be torn: it is too short, it ends in zeros, or it is not a record at all and none follows.
 //! Everything else that cannot be read is damage.
 //!
-//! A log of version 0.1.0 has records of a length and an update. It is read, and the next write replaces it. That
-//! version refuses the current format as damaged: the empty record keeps it from taking the snapshot for a torn write.
+//! A log of version 0.1.0 is read too, and the next write replaces it.
 
 use alloc::vec::Vec;
 
 use super::error::SyncError;
 use super::message::Received;
+use super::migrations::log_1;
 use crate::NodeId;
+use crate::codec::DecodeError;
 use crate::codec::hash;
-use crate::codec::{DecodeError, Kind};
 use crate::collections::integers::narrow;
 use crate::doc::Doc;
 use crate::{Delta, EncodingError, ReplicaId, Replicated, Update};
 
 const FORMAT: u8 = 2;
-const LENGTH: usize = 4;
+pub(super) const LENGTH: usize = 4;
 const HEADER: usize = LENGTH + 1 + 4;
 const END: u8 = 0xff;
 
@@ -66,15 +66,13 @@ pub fn recover(bytes: &[u8], reapply: bool, seed: u64) -> Recovery {
     let mut dependent: Vec<Delta> = Vec::new();
     while offset < bytes.len() {
         let rest = &bytes[offset..];
-        let Ok((update, len)) = record(rest, false).or_else(|_| record(rest, true)) else {
+        let Ok((update, len)) = record(rest).or_else(|_| log_1::record(rest)) else {
             (offset, unreadable_bytes) = (offset + 1, unreadable_bytes + 1);
             continue;
         };
         offset += len;
         records += usize::from(update.is_some());
-        if let Some(Update::Delta(delta)) =
-            update.filter(|update| doc.join_unrepaired(update).is_err())
-        {
+        if let Some(Update::Delta(delta)) = update.filter(|update| doc.join(update).is_err()) {
             dependent.push(delta);
         }
     }
@@ -111,15 +109,12 @@ pub(crate) fn format_of(bytes: &[u8]) -> Option<u8> {
     if checked_length(bytes).is_some() {
         return Some(bytes[LENGTH]);
     }
-    let kinds = [Kind::Delta, Kind::FullState, Kind::Sync].map(|kind| kind as u8);
-    (starts_old_record(bytes) && kinds.contains(bytes.get(LENGTH + 2)?)).then_some(1)
+    log_1::starts_with_update(bytes).then_some(1)
 }
 
 /// Reads a log. Without `reports_damage`, which only a mutant leaves out, damage counts as a torn write.
 pub(crate) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncError> {
-    let is_old = checked_length(bytes).is_none()
-        && (matches!(without_zeros(bytes).get(LENGTH..), None | Some(b"" | b"Q"))
-            || starts_old_record(bytes));
+    let is_old = log_1::is_format_of(bytes);
     let mut contents = Contents {
         updates: Vec::new(),
         intact: 0,
@@ -128,7 +123,12 @@ pub(crate) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncE
     };
     while contents.intact < bytes.len() {
         let (offset, rest) = (contents.intact, &bytes[contents.intact..]);
-        match record(rest, is_old) {
+        let next = if is_old {
+            log_1::record(rest)
+        } else {
+            record(rest)
+        };
+        match next {
             Ok((update, len)) => {
                 contents
                     .updates
@@ -140,9 +140,9 @@ pub(crate) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncE
                 }
             }
             Err(cause) => {
-                let is_snapshot = offset == 0
-                    && (!is_old || rest.get(LENGTH + 2) == Some(&(Kind::FullState as u8)));
-                if reports_damage && (is_snapshot || !is_torn(rest, is_old)) {
+                let is_snapshot = offset == 0 && (!is_old || log_1::starts_with_snapshot(rest));
+                let is_torn = if is_old { log_1::is_torn } else { is_torn };
+                if reports_damage && (is_snapshot || !is_torn(rest)) {
                     return Err(SyncError::Log { offset, cause });
                 }
                 break;
@@ -153,19 +153,11 @@ pub(crate) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncE
 }
 
 /// The update in the record at the start of `bytes`, if it is not empty, and the length of the record.
-fn record(bytes: &[u8], is_old: bool) -> Result<(Option<Update>, usize), EncodingError> {
-    let len = if is_old {
-        length(bytes)
-    } else {
-        checked_length(bytes)
-    };
-    let len = len.ok_or(DecodeError::Checksum)?;
+fn record(bytes: &[u8]) -> Result<(Option<Update>, usize), EncodingError> {
+    let len = checked_length(bytes).ok_or(DecodeError::Checksum)?;
     let record = bytes.get(..len).ok_or(DecodeError::Truncated {
         offset: bytes.len(),
     })?;
-    if is_old {
-        return Ok((Some(decode(&record[LENGTH..])?), len));
-    }
     if record[LENGTH] != FORMAT {
         let (found, newest) = (record[LENGTH], FORMAT);
         return Err(DecodeError::UnknownVersion { found, newest }.into());
@@ -183,43 +175,34 @@ pub(crate) fn decode(update: &[u8]) -> Result<Update, EncodingError> {
 }
 
 /// Whether the rest of a log, which starts with an unreadable record, is what a crash leaves of one write.
-fn is_torn(rest: &[u8], is_old: bool) -> bool {
+fn is_torn(rest: &[u8]) -> bool {
     let written = without_zeros(rest).len();
-    if let Some(len) = checked_length(rest).filter(|_| !is_old) {
+    if let Some(len) = checked_length(rest) {
         return rest[LENGTH] == FORMAT && rest.len() <= len && written < len;
     }
-    // An old record ends with four bytes of checksum, some of which may be zeros.
-    if is_old
-        && length(rest).is_some_and(|len| len <= rest.len() && len < written + 4 && len > LENGTH)
-    {
-        return false;
-    }
     // If only the header is damaged, its update is whole, or another record follows.
-    let (start, trailer) = if is_old { (LENGTH, 0) } else { (HEADER, 1) };
+    let is_record = |offset: usize| checked_length(&rest[offset..]).is_some();
+    !has_whole_update(rest, HEADER, 1) && !(1..written).any(is_record)
+}
+
+/// Whether the last record of a log has a readable update, between a header and a trailer of these lengths.
+pub(super) fn has_whole_update(rest: &[u8], header: usize, trailer: usize) -> bool {
+    let written = without_zeros(rest).len();
     let mut ends = written.saturating_sub(HEADER + trailer)..=(written + 4).min(rest.len());
-    let is_whole = ends.any(|end| {
-        rest.get(start..end)
+    ends.any(|end| {
+        rest.get(header..end)
             .is_some_and(|update| decode(update).is_ok())
-    });
-    let is_record = |offset: usize| {
-        let later = &rest[offset..];
-        if is_old {
-            starts_old_record(later) && record(later, true).is_ok()
-        } else {
-            checked_length(later).is_some()
-        }
-    };
-    !is_whole && !(1..written).any(is_record)
+    })
 }
 
 /// The length of a record, as its first bytes state it.
-fn length(record: &[u8]) -> Option<usize> {
+pub(super) fn length(record: &[u8]) -> Option<usize> {
     let len = usize::try_from(u32::from_le_bytes(*record.first_chunk()?)).ok()?;
     Some(len.saturating_add(LENGTH))
 }
 
 /// The length of a record whose header is intact.
-fn checked_length(record: &[u8]) -> Option<usize> {
+pub(super) fn checked_length(record: &[u8]) -> Option<usize> {
     let (fields, check) = record.get(..HEADER)?.split_at(LENGTH + 1);
     length(record).filter(|len| *len > HEADER && checksum(fields) == check)
 }
@@ -229,11 +212,7 @@ fn checksum(fields: &[u8]) -> [u8; 4] {
     [a, b, c, d]
 }
 
-fn starts_old_record(bytes: &[u8]) -> bool {
-    bytes.get(LENGTH..LENGTH + 2) == Some(b"QR")
-}
-
-fn without_zeros(bytes: &[u8]) -> &[u8] {
+pub(super) fn without_zeros(bytes: &[u8]) -> &[u8] {
     &bytes[..bytes
         .iter()
         .rposition(|&byte| byte != 0)

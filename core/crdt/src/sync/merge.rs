@@ -3,7 +3,6 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::capabilities::Capabilities;
 use super::event::Source;
 use super::message::{Received, event_weight};
 use super::pending::Pending;
@@ -11,7 +10,12 @@ use super::{Origin, SyncError, SyncedDoc, partial};
 use crate::Micros;
 use crate::codec::Kind;
 use crate::doc::decode_store;
-use crate::{AnswerError, ApplyError, Delta, FullState, Replicated, Store, Update, VersionVector};
+use crate::{
+    AnswerError, ApplyError, Delta, FullState, Greeting, Replicated, Store, Update, VersionVector,
+};
+
+/// The flag of a version whose replica can complete a [partial state](super::partial).
+const ACCEPTS_PARTIAL: u64 = 1;
 
 /// The most that a byte of a text event adds to the size of a store.
 const TEXT_EXPANSION: usize = 64;
@@ -34,12 +38,12 @@ impl SyncedDoc {
     /// another replica.
     pub fn version(&self) -> Vec<u8> {
         // An empty replica needs the whole document in any case.
-        let offered = if self.doc.context().is_empty() {
-            Capabilities::NONE
+        let flags = if self.doc.context().is_empty() {
+            0
         } else {
-            Capabilities::PARTIAL
+            ACCEPTS_PARTIAL
         };
-        offered.to_version(self.doc.greeting())
+        self.doc.greeting().encode_with_features(flags)
     }
 
     /// Returns the update that a replica at this [`version`](Self::version) lacks, or `None` if it lacks nothing.
@@ -48,10 +52,9 @@ impl SyncedDoc {
     ///
     /// Fails if `version` cannot be decoded.
     pub fn update_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
-        let (theirs, offered) = Capabilities::from_version(version)?;
-        let partial = offered
-            .has(Capabilities::PARTIAL)
-            .then(|| partial::encode(&self.doc, &theirs.context));
+        let (theirs, flags) = Greeting::decode_with_features(version)?;
+        let partial =
+            (flags & ACCEPTS_PARTIAL != 0).then(|| partial::encode(&self.doc, &theirs.context));
         Ok(partial
             .flatten()
             .or_else(|| Some(self.doc.store().answer_bytes(&theirs)?.bytes)))
@@ -77,7 +80,12 @@ impl SyncedDoc {
         } else {
             Received::decode_received::<SyncError>(update, &|_, _| Ok(()))?
         };
+        let is_loading = self.doc.context().is_empty();
         let is_merged = self.merge_or_park(now, update, origin.into())?;
+        if is_loading {
+            self.migrate();
+            self.end_step(now, Origin::NONE.into());
+        }
         Ok(is_merged && self.doc.context().covers(&self.pending.dropped))
     }
 
@@ -108,9 +116,7 @@ impl SyncedDoc {
         })?;
         self.finish_template();
         let replica = self.unused_id(&theirs.context);
-        // The end of the step repairs. Compaction never ends its step: a repair there could remove an event whose dot
-        // is in dispute, and the tombstone would remove the other event with that dot from the server.
-        self.doc.reconcile_unrepaired(now, replica, &theirs)?;
+        self.doc.reconcile(now, replica, &theirs)?;
         self.unused = Some(0);
         // Events have other names now, so nothing that was sent, stored or kept waiting can be built on.
         self.pending = Pending::default();
@@ -193,8 +199,7 @@ impl SyncedDoc {
             Received::Plain(_) | Received::Partial(..) => self.doc.check_clash(update.live())?,
             Received::Stored(update) => return Ok(self.doc.join_stored(update).map(drop)?),
         }
-        // The end of the step repairs, after the update was passed on.
-        self.doc.join_unrepaired(update.as_update())?;
+        self.doc.join(update.as_update())?;
         Ok(())
     }
 

@@ -1,8 +1,4 @@
 //! The messages of the sync protocol. Each is one byte for its kind, followed by its content.
-//!
-//! Version 0.1.0 knows the kinds up to [`PRESENCE`] and fails on others. A newer peer therefore announces itself with
-//! an [offer](super::capabilities) just before each version, and sends the other kinds only to a peer that did the
-//! same.
 
 use alloc::vec::Vec;
 

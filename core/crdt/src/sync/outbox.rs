@@ -7,13 +7,13 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::capabilities::Capabilities;
+use super::link::Role;
 use super::message::{CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, VERSION, weight};
-use super::stream::{Format, Outgoing, Stream};
+use super::stream::{Outgoing, Stream};
 use crate::doc::Doc;
 use crate::{Replicated, VersionVector};
 
-/// The most content of one message, where the other side takes chunks.
+/// The most content of one message, on a reliable transport.
 pub(super) const CHUNK_BYTES: usize = 32 << 10;
 /// With this many messages waiting, updates are merged.
 const MOST_UPDATES: usize = 128;
@@ -22,8 +22,9 @@ const MOST_MESSAGES: usize = 2_048;
 /// How much may wait beside four copies of the longest message.
 const SPARE_BYTES: usize = 16 << 20;
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Outbox {
+    role: Role,
     queue: VecDeque<Entry>,
     /// How much of the first message was sent in chunks.
     sent: usize,
@@ -32,9 +33,8 @@ pub(super) struct Outbox {
     /// The size of the presence messages in the queue.
     presence_bytes: usize,
     stream: Stream,
-    /// What the other side understands.
-    pub(super) capabilities: Capabilities,
-    pub(super) uses_chunks: bool,
+    /// Whether the other side has offered to accept the stream.
+    pub(super) uses_stream: bool,
 }
 
 #[derive(Debug)]
@@ -49,6 +49,18 @@ struct Entry {
 }
 
 impl Outbox {
+    pub(super) fn new(role: Role) -> Self {
+        Self {
+            role,
+            queue: VecDeque::new(),
+            sent: 0,
+            lag: None,
+            presence_bytes: 0,
+            stream: Stream::default(),
+            uses_stream: false,
+        }
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.queue.is_empty() && self.lag.is_none()
     }
@@ -72,17 +84,14 @@ impl Outbox {
         self.push_at(doc.revision(), kind, content.into(), None);
     }
 
-    /// The same for an update or a full state, which is packed if the other side can read that.
+    /// The same for an update or a full state, which may be packed.
     pub(super) fn push_encoded(&mut self, doc: &Doc, kind: u8, update: Vec<u8>) {
-        self.push(doc, kind, pack(doc, update, self.capabilities));
+        self.push(doc, kind, pack(doc, update, self.role));
     }
 
-    /// The partial state for the other side, if it needs one and can read it.
+    /// The partial state for the other side, if it needs one. The other members of a channel could not complete it.
     pub(super) fn partial_state(&self, doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
-        let needed = Capabilities::EXTENDED.with(Capabilities::PARTIAL);
-        self.capabilities
-            .has(needed)
-            .then(|| super::partial::encode(doc, theirs))?
+        (self.role != Role::Broadcast).then(|| super::partial::encode(doc, theirs))?
     }
 
     pub(super) fn takes_presence(&self) -> bool {
@@ -126,21 +135,6 @@ impl Outbox {
         self.drop_unsent(VERSION);
     }
 
-    /// For a side that counts on one reply to each request: moves those versions behind the newest update instead.
-    pub(super) fn defer_versions(&mut self, revision: u64) {
-        let mut has_started = self.sent > 0;
-        let mut versions = Vec::new();
-        for entry in &self.queue {
-            if !core::mem::take(&mut has_started) && entry.kind == VERSION {
-                versions.push(Arc::clone(&entry.content));
-            }
-        }
-        self.drop_versions();
-        for version in versions {
-            self.push_at(revision, VERSION, version, None);
-        }
-    }
-
     /// The next message, if it reveals no more than the revision `limit`.
     pub(super) fn next(&mut self, doc: &Doc, limit: u64) -> Option<Vec<u8>> {
         debug_assert!(self.is_sent_valid());
@@ -152,16 +146,16 @@ impl Outbox {
             .front_mut()
             .filter(|first| first.revision <= limit)?;
         if let Some(outgoing) = first.delta.take() {
-            let format = Format::of(self.capabilities);
-            if self.capabilities.has(Capabilities::STREAM) && Stream::fits(&outgoing.delta, format)
-            {
+            if self.uses_stream && Stream::fits(&outgoing.delta) {
                 self.queue.pop_front();
-                return Some(self.stream.encode(&outgoing, format, doc.store()));
+                return Some(self.stream.encode(&outgoing, doc.store()));
             }
-            first.content = pack(doc, outgoing.delta.encode_step(), self.capabilities).into();
+            first.content = pack(doc, outgoing.delta.encode_step(), self.role).into();
         }
         let rest = &first.content[self.sent..];
-        let message = if self.sent == 0 && (rest.len() <= CHUNK_BYTES || !self.uses_chunks) {
+        // Where messages get lost, a long series of chunks would hardly ever arrive whole.
+        let uses_chunks = self.role.is_reliable();
+        let message = if self.sent == 0 && (rest.len() <= CHUNK_BYTES || !uses_chunks) {
             [&[first.kind], rest].concat()
         } else {
             // The chunks add up to the message, whose kind comes first.
@@ -209,9 +203,9 @@ impl Outbox {
 
     fn catch_up(&mut self, doc: &Doc) {
         if let Some(earlier) = self.lag.take() {
-            let update = self.partial_state(doc, &earlier).unwrap_or_else(|| {
-                pack(doc, doc.update_since(&earlier).encode(), self.capabilities)
-            });
+            let update = self
+                .partial_state(doc, &earlier)
+                .unwrap_or_else(|| pack(doc, doc.update_since(&earlier).encode(), self.role));
             self.push_at(doc.revision(), UPDATE, update.into(), None);
         }
     }
@@ -235,10 +229,11 @@ impl Outbox {
     }
 }
 
-fn pack(doc: &Doc, update: Vec<u8>, peer: Capabilities) -> Vec<u8> {
-    if peer.has(Capabilities::EXTENDED) {
-        doc.pack_update(update)
-    } else {
+/// Packs an update, except for a channel. Its members are usually tabs, between which time costs more than size.
+fn pack(doc: &Doc, update: Vec<u8>, role: Role) -> Vec<u8> {
+    if role == Role::Broadcast {
         update
+    } else {
+        doc.pack_update(update)
     }
 }

@@ -6,15 +6,14 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use super::capabilities::Capabilities;
 use super::limits::check_named_replicas;
-use super::link::{Awaits, Link, Peer};
+use super::link::{Awaits, Link};
 use super::message::{
     ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, PRESENCE, PROBE, REPORT,
     Received, STORED, STREAM, UPDATE, VERSION,
 };
 use super::stream::Incoming;
-use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
+use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc, offer};
 use crate::Micros;
 use crate::codec::DecodeError;
 use crate::codec::hash;
@@ -48,9 +47,9 @@ impl SyncedDoc {
         if link.options.role == Role::Server {
             return;
         }
-        // The other side of an interrupted connection may be another program now.
+        // The other side of an interrupted connection may be another program now, which has not made an offer.
         if !link.options.role.is_reliable() {
-            link.meet(Peer::Unknown, Capabilities::NONE);
+            link.outbox.uses_stream = false;
         }
         link.has_left = false;
         link.request(&self.doc);
@@ -162,12 +161,15 @@ impl SyncedDoc {
             .split_first()
             .ok_or(DecodeError::Truncated { offset: 0 })?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
-        let (role, was_offered) = (link.options.role, mem::take(&mut link.is_offered));
+        let (role, offered) = (link.options.role, link.offered.take());
         if role == Role::Server {
             check_named_replicas(content, doc.context().len())?;
         }
-        if matches!(kind, HELLO | VERSION) && !was_offered {
-            link.meet(Peer::Old, Capabilities::NONE);
+        if matches!(kind, HELLO | VERSION) {
+            link.has_met = true;
+            // A lost offer may have declined the stream. A peer of 0.7.0 that has missed an offer makes no more, and
+            // so cannot decline it.
+            link.outbox.uses_stream = offered == Some(true);
         }
         match kind {
             HELLO => self.on_request(index, content)?,
@@ -201,17 +203,9 @@ impl SyncedDoc {
                     self.links[index].firm_ticks = 0;
                 }
             }
-            PRESENCE => match Capabilities::from_offer(content) {
+            PRESENCE => match offer::decode(content) {
                 Some(_) if role == Role::Broadcast => {}
-                Some(mut offered) => {
-                    if !doc.keeps(DocRule::EncodingsAreNegotiated) {
-                        offered = offered
-                            .with(Capabilities::EXTENDED)
-                            .with(Capabilities::ANCHORS);
-                    }
-                    link.meet(Peer::Current, offered);
-                    link.is_offered = true;
-                }
+                Some(accepts_stream) => link.offered = Some(accepts_stream),
                 None => self.on_presence(now, index, content)?,
             },
             PROBE => self.on_probe(index, content)?,
@@ -236,14 +230,9 @@ impl SyncedDoc {
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
             link.outbox.drop_updates();
-            if link.peer == Peer::Current {
-                link.outbox.drop_versions();
-            }
+            link.outbox.drop_versions();
         }
         link.answer(doc, &theirs);
-        if link.peer == Peer::Old && link.options.role != Role::Broadcast {
-            link.outbox.defer_versions(doc.revision());
-        }
         link.answered = Some(hash(version));
         link.offer(doc);
         link.outbox.push(doc, VERSION, doc.greeting().encode());
@@ -258,8 +247,10 @@ impl SyncedDoc {
     fn on_version(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
         let theirs = self.read_version(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
-        // When both sides start at once, this version was just answered. A current peer notices if that was lost.
-        if link.answered.take() != Some(hash(version)) || link.peer != Peer::Current {
+        let is_shared = link.options.role == Role::Broadcast;
+        // When both sides start at once, this version was just answered. A peer notices if that was lost. On a shared
+        // channel, an equal version can be another member's.
+        if link.answered.take() != Some(hash(version)) || is_shared {
             link.answer(doc, &theirs);
         }
         self.events.push_back(Event::Heard(link.id));
@@ -267,13 +258,12 @@ impl SyncedDoc {
             return Ok(());
         }
         link.awaits = Awaits::Nothing;
-        match (link.options.role, link.peer) {
-            // It may reply to another member's request.
-            (Role::Broadcast, _) if link.wanted.is_none() => {}
-            (_, Peer::Current) => drop(link.compare(doc, &theirs)?),
-            _ => self
-                .events
-                .extend(link.settle_probe(doc, &theirs, VERSION)?),
+        if !is_shared {
+            link.compare(doc, &theirs)?;
+        } else if link.wanted.is_some() {
+            // Unless a confirmation is wanted, the version may reply to another member's request.
+            let confirmed = link.settle_probe(doc, &theirs, VERSION)?;
+            self.events.extend(confirmed);
         }
         Ok(())
     }
@@ -383,15 +373,14 @@ impl SyncedDoc {
 
     fn send_everything(&mut self, index: usize) {
         let (revision, link) = (Some(self.doc.revision()), &mut self.links[index]);
-        // Version 0.1.0 reconciles with every copy, and counts its counters again each time. Two peers that both keep
-        // their state would never stop.
+        // Several members of a channel can ask for the same copy. Two peers that both keep their state would never stop.
         let is_repeated = mem::replace(&mut link.sent_everything, revision) == revision;
-        if is_repeated && (link.peer == Peer::Old || link.firm_ticks > 0) {
+        if is_repeated && (link.options.role == Role::Broadcast || link.firm_ticks > 0) {
             return;
         }
         let everything = self.doc.store().update_since(None).bytes;
         link.outbox.push_encoded(&self.doc, ALL, everything);
-        // Version 0.1.0 does not send what it made again until it is asked.
+        // The reply to this request marks the end of the reconciliation.
         link.awaits = Awaits::VersionAfterReconcile;
         link.request(&self.doc);
     }

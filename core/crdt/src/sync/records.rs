@@ -22,7 +22,7 @@ pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
     let load = |records| {
         let mut doc = SyncedDoc::new(seed);
         let store = doc.attach_store(StoreLayout::Records);
-        // The step stays open, so this copy makes no repairs of its own.
+        // The step stays open, so this copy makes no events of its own.
         doc.begin();
         doc.load_records(Micros::ZERO, store, records, Origin::NONE)
             .map(|()| doc)

@@ -350,8 +350,8 @@ impl SharedLog {
             after: self.cursor,
             stamp,
             authors,
-            bytes,
-            snapshot: compacts.then(|| synced.full_update()),
+            bytes: synced.doc.pack_update(bytes),
+            snapshot: compacts.then(|| synced.doc.pack_update(synced.full_update())),
         }
     }
 
@@ -376,6 +376,9 @@ impl SharedLog {
             return merged;
         }
         self.state = State::Current;
+        if is_opening {
+            doc.migrate();
+        }
         self.release_if_stored(doc);
         doc.end_step(now, origin.into());
         Ok(())

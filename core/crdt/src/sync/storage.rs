@@ -187,12 +187,14 @@ impl SyncedDoc {
         Ok(intact)
     }
 
-    /// Like [`load_log`](Self::load_log), but continues the log without replacing it first. Use it only if you know
-    /// that the last program to open the log ended with everything [stored](Self::is_stored).
+    /// Like [`load_log`](Self::load_log), but continues the log without replacing it first. It is only for the
+    /// stores of `quorate-client` and the npm package, which know that the last program to open the log ended
+    /// with everything [stored](Self::is_stored).
     ///
     /// # Errors
     ///
     /// Fails in the same cases as [`load_log`](Self::load_log).
+    #[doc(hidden)]
     pub fn load_closed_log(
         &mut self,
         now: Micros,
@@ -438,6 +440,9 @@ impl SyncedDoc {
             if writer.has_failed {
                 writer.rewrite();
             }
+        }
+        if merged.is_ok() {
+            self.migrate();
         }
         self.end_step(now, origin.into());
         merged

@@ -84,7 +84,7 @@ impl SyncedDoc {
             // An event without contents shows that the document was filled.
             let mut mark = Delta::default();
             mark.upto.raise(ReplicaId::first(node), 1);
-            let marked = self.doc.join_unrepaired(&Update::Delta(mark));
+            let marked = self.doc.join(&Update::Delta(mark));
             assert!(marked.is_ok(), "it depends on nothing");
         }
         self.random = Random::new(seed);

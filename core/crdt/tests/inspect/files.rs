@@ -246,7 +246,7 @@ fn the_documents_and_logs_of_every_release_open_and_its_other_files_do_not() {
                 .extension()
                 .is_some_and(|it| it == "doc" || it == "document" || it == "formatted")
         {
-            Doc::decode(&bytes).unwrap().to_json()
+            Doc::load_as_saved(&bytes).unwrap().to_json()
         } else if path.ends_with("scores.concurrent/update") {
             assert!(matches!(opened, Err(OpenError::NeedsBase)), "{opened:?}");
             continue;

@@ -1,4 +1,4 @@
-// `Exchange` on reliable, lossy and shared transports, and with a peer of version 0.1.0.
+// `Exchange` on reliable, lossy and shared transports.
 
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
@@ -10,27 +10,9 @@ import { Network, editAtRandom, generator, replicas, updatesOf } from "../replic
 
 before(() => init());
 
-const [HELLO, VERSION, UPDATE, PRESENCE] = [1, 2, 3, 6];
+const [HELLO, UPDATE, PRESENCE] = [1, 3, 6];
 
-const current = (doc, options) => (send) => new Exchange(doc, send, options);
-
-/** A peer that speaks the protocol of version 0.1.0, and fails on the messages that were added since. */
-const legacy = (doc) => (send) => {
-  const say = (kind, content) => content && send(Uint8Array.of(kind, ...content));
-  const peer = {
-    start: () => say(HELLO, doc.version()),
-    receive(message) {
-      const [kind, content] = [message[0], message.subarray(1)];
-      assert(kind <= PRESENCE, `version 0.1.0 has no message of kind ${kind}`);
-      if (kind === HELLO || kind === VERSION) say(UPDATE, doc.deltaSince(content));
-      if (kind === HELLO) say(VERSION, doc.version());
-      if (kind === UPDATE && !doc.apply(content, peer)) peer.start();
-      if (kind === PRESENCE) assert(Array.isArray(JSON.parse(new TextDecoder().decode(content))));
-    },
-  };
-  doc.on("update", (update, origin) => origin !== peer && say(UPDATE, update));
-  return peer;
-};
+const exchangeOf = (doc, options) => (send) => new Exchange(doc, send, options);
 
 /** Lets the documents append to one list in turn, and checks that each ends with all items. */
 function appendInTurn(network, docs) {
@@ -44,7 +26,7 @@ function appendInTurn(network, docs) {
 
 test("after the handshake, an edit is one message of less than half its update", () => {
   const [[ada, bob], network] = [replicas(2), new Network()];
-  network.join(current(ada), current(bob))[0].start();
+  network.join(exchangeOf(ada), exchangeOf(bob))[0].start();
   network.deliver();
   const updates = updatesOf(ada);
   for (const edit of [(value) => ada.map("m").set("k", value), (value) => ada.list("l").push(value)]) {
@@ -63,33 +45,17 @@ test("heard is called when the other side's edits are there, with the exchange a
   const [[ada, bob], network] = [replicas(2), new Network()];
   bob.list("l").push("offline");
   const heard = [];
-  const [exchange] = network.join(current(ada, { heard: () => heard.push(ada.toJSON()) }), current(bob));
+  const [exchange] = network.join(exchangeOf(ada, { heard: () => heard.push(ada.toJSON()) }), exchangeOf(bob));
   ada.on("change", (_, origin) => heard.push(origin === exchange));
   exchange.start();
   network.deliver();
   assert.deepEqual(heard, [true, { l: ["offline"] }]);
 });
 
-test("a peer of version 0.1.0 gets only messages that it knows, whichever side starts", (t) => {
-  t.mock.timers.enable({ apis: ["setInterval"] });
-  for (const starters of [[0], [1], [0, 1]]) {
-    const [docs, network] = [replicas(2), new Network()];
-    const sides = network.join(current(docs[0]), legacy(docs[1]));
-    for (const starter of starters) sides[starter].start();
-    network.deliver();
-    appendInTurn(network, docs);
-    network.wait(t.mock.timers, 30);
-  }
-});
-
-test("members of a shared bus get each other's edits, also if one has version 0.1.0", () => {
-  for (const kinds of [
-    [current, current, current],
-    [current, current, legacy],
-    [legacy, current, current],
-  ]) {
+test("members of a shared bus get each other's edits", () => {
+  for (const shared of [true, false]) {
     const [docs, network] = [replicas(3), new Network()];
-    for (const member of network.join(...docs.map((doc, index) => kinds[index](doc)))) member.start();
+    for (const member of network.join(...docs.map((doc) => exchangeOf(doc, { shared })))) member.start();
     network.deliver();
     appendInTurn(network, docs);
   }
@@ -99,7 +65,7 @@ test("peers converge after lost, repeated and reordered messages, and then fall 
   t.mock.timers.enable({ apis: ["setInterval"] });
   for (let seed = 0; seed < 3; seed++) {
     const [docs, network, random] = [replicas(2), new Network(), generator(seed)];
-    const sides = network.join(...docs.map((doc) => current(doc)));
+    const sides = network.join(...docs.map((doc) => exchangeOf(doc)));
     network.copies = () => [0, 1, 1, 1, 2][random(5)];
     sides[0].start();
     for (let step = 0; step < 30; step++) {
@@ -120,7 +86,7 @@ test("peers converge after lost, repeated and reordered messages, and then fall 
 test("a lost last update is sent again without another edit", (t) => {
   t.mock.timers.enable({ apis: ["setInterval"] });
   const [[ada, bob], network] = [replicas(2), new Network()];
-  network.join(current(ada), current(bob))[0].start();
+  network.join(exchangeOf(ada), exchangeOf(bob))[0].start();
   network.wait(t.mock.timers, 30);
   ada.map("m").set("k", "last");
   network.queue = [];
@@ -141,7 +107,7 @@ test("two sessions that wrote under one replica ID keep the edits of both", () =
       return doc;
     });
     const [network, { replica }] = [new Network(), docs[0]];
-    for (const side of network.join(current(docs[0], { leads }), current(docs[1]))) side.start();
+    for (const side of network.join(exchangeOf(docs[0], { leads }), exchangeOf(docs[1]))) side.start();
     network.deliver();
     for (const doc of docs) assert.deepEqual(doc.toJSON(), { m: { ada: true, bob: true, first: true }, sum: 11 });
     if (leads) assert.deepEqual(docs[0].replica, replica);
@@ -150,7 +116,7 @@ test("two sessions that wrote under one replica ID keep the edits of both", () =
 
 test("an invalid message throws and changes nothing", () => {
   const [docs, network] = [replicas(2), new Network()];
-  const [exchange] = network.join(...docs.map((doc) => current(doc)));
+  const [exchange] = network.join(...docs.map((doc) => exchangeOf(doc)));
   exchange.start();
   network.deliver();
   for (const bytes of [[], [200], [HELLO], [UPDATE, 1, 2], [PRESENCE, 123]]) {

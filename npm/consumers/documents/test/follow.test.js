@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { fork } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
 import { appendFile, cp, readFile, readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { after, describe, test } from "node:test";
@@ -15,7 +14,7 @@ import { init } from "quorate";
 import { copyTo } from "../follow-server.js";
 import { Recorder, contentsOf, defer, enter, namesOf, save, scratch, serve } from "../hosts.js";
 import { Postgres } from "../postgres.js";
-import { releasedPackage, releasedServer, storagesOn } from "../storages.js";
+import { storagesOn } from "../storages.js";
 
 await init();
 const database = await Postgres.create();
@@ -24,7 +23,6 @@ after(() => database.remove());
 const storages = storagesOn(database);
 const EFFORT = Number(process.env.QUORATE_EFFORT ?? 5);
 const ROUNDS = Math.ceil((12 * EFFORT) / 100);
-const RELEASE = releasedPackage("later-packages/quorate-e60f87ff.tgz");
 const IDLE = { backfilling: false, pending: 0, failing: [] };
 const forever = () => new Promise(() => {});
 
@@ -306,24 +304,6 @@ test("a follower continues in a renamed schema, and in its dump", async (t) => {
     await set(moved, each.schema, 2);
     assert.deepEqual(await (await follow(moved)).handled(), { [each.schema]: 2 });
   }
-});
-
-const skip = !existsSync(RELEASE) && "the released package is not beside the checkout";
-
-test("a server of 0.3.0 keeps writing through the upgrade, and its changes arrive", { skip }, async (t) => {
-  const postgres = database.newSchema();
-  const startOld = await releasedServer(t, RELEASE, { postgres });
-  const old = await startOld();
-  const expected = {};
-  let follower = undefined;
-  const writing = (async () => {
-    for (let at = 0; !follower?.calls.all.length; at++) await set(old, `${at}`, (expected[at] = at));
-  })();
-  follower = await follow(await serve(t, { postgres }));
-  await writing;
-  assert.deepEqual(await follower.handled(), expected);
-  await Promise.all([old.delete("0"), set(await startOld(), "1", "later")]);
-  assert.deepEqual(await follower.handled(), { 0: "deleted", 1: "later" });
 });
 
 test("directory: a deletion arrives after a crash during the document's first call", async (t) => {

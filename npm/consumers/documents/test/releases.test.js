@@ -1,4 +1,4 @@
-// Random histories shared with released packages, which are not part of the repository.
+// Random histories shared with the released packages that must sync with this one. They are not part of the repository.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -8,36 +8,29 @@ import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 
 import { Doc, init } from "quorate";
+import { Exchange } from "quorate/exchange";
 
 import { scratch } from "../hosts.js";
-import { generator, send } from "../replicas.js";
+import { Network, generator, send } from "../replicas.js";
 
 await init();
-const compat = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat");
-// Versions up to 0.2.0, and later ones.
-const [early, later] = ["packages", "later-packages"].map((folder) => {
-  if (existsSync(join(compat, folder))) return readdirSync(join(compat, folder)).map((file) => join(folder, file));
-  test(`released ${folder}`, { skip: `../shared/compat/${folder} is missing` });
-  return [];
-});
+const peers = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers");
+const packages = existsSync(peers) ? readdirSync(peers).filter((file) => file.endsWith(".tgz")) : [];
+if (packages.length === 0) test("released packages", { skip: "../shared/compat/peers is missing" });
 const seeds = 10 * Number(process.env.QUORATE_EFFORT ?? 5);
 
 async function unpack(t, file) {
   const dir = await scratch(t);
-  execFileSync("tar", ["xzf", join(compat, file), "-C", dir, "--strip-components=1"]);
+  execFileSync("tar", ["xzf", join(peers, file), "-C", dir, "--strip-components=1"]);
   let entry = JSON.parse(readFileSync(join(dir, "package.json"))).exports["."];
   while (typeof entry !== "string") entry = entry.node ?? entry.import ?? entry.default;
   const release = await import(pathToFileURL(join(dir, entry)));
   await release.init();
-  return release;
+  const { Exchange } = await import(pathToFileURL(join(dir, "dist/sync/exchange.js")));
+  return { ...release, Exchange };
 }
 
 const shown = (doc) => [doc.list("cards").toJSON(), doc.map("days").toJSON(), doc.counter("votes").value];
-
-/** Version 0.1.0 counts an amount twice if two users restore it. A correction would make later versions wrong. */
-function withoutVotes(doc) {
-  return JSON.parse(JSON.stringify(shown(doc).slice(0, 2)), (key, value) => (key === "votes" ? 0 : value));
-}
 
 function act({ doc, history }, random) {
   const cards = doc.list("cards");
@@ -55,17 +48,12 @@ function act({ doc, history }, random) {
     () => history.undo(),
     () => history.undo(),
     () => history.redo(),
-    () => doc.prune?.(),
+    () => doc.prune(),
   ];
-  try {
-    edits[random(edits.length)]();
-  } catch (error) {
-    // Until the next sync, an earlier release can show an undone container as a counter.
-    if (doc instanceof Doc || error.code !== "occupied") throw error;
-  }
+  edits[random(edits.length)]();
 }
 
-for (const file of [...early, ...later]) {
+for (const file of packages) {
   test(`${file} shows the same contents once everything has arrived`, async (t) => {
     const release = await unpack(t, file);
     for (let seed = 1; seed <= seeds; seed++) {
@@ -79,8 +67,7 @@ for (const file of [...early, ...later]) {
       for (let round = 0; round < 4; round++) for (const from of docs) for (const to of docs) send(from, to);
       for (const doc of docs) {
         assert.ok(!doc.deltaSince(docs[0].version()), `seed ${seed}: the updates never end`);
-        const view = doc === docs[0] && file.includes("c41ac2e") ? withoutVotes : shown;
-        assert.deepEqual(view(doc), view(docs[1]), `seed ${seed}`);
+        assert.deepEqual(shown(doc), shown(docs[1]), `seed ${seed}`);
       }
       for (const doc of docs) doc.free();
     }
@@ -149,25 +136,50 @@ for (const file of [...early, ...later]) {
     receiver.apply(sender.deltaSince(sent));
     assert.deepEqual(receiver.toJSON(), sender.toJSON());
   });
-}
 
-// These versions read the token as an unused ID. A later one would share the ID with the other heir.
-for (const file of early) {
-  test(`${file} takes over an ID without overwriting its sums`, async (t) => {
+  test(`${file} passes an ID with sums to this release, and takes it back`, async (t) => {
     const release = await unpack(t, file);
-    const [author, older, current] = [new Doc(), new release.Doc(), new Doc()];
-    for (const amount of [1, 2]) author.counter("votes").add(amount);
-    for (const doc of [older, current]) send(author, doc);
-    const last = author.handOver();
-    assert.deepEqual([older.takeOver(last), current.takeOver(last)], [true, true]);
-    older.counter("votes").add(10);
-    current.counter("votes").add(100);
-    for (const doc of [older, current]) send(doc, author);
-    assert.equal(author.counter("votes").value, 113);
+    const docs = [new release.Doc(), new Doc(), new release.Doc()];
+    docs[0].counter("votes").add(1);
+    const { replica } = docs[0];
+    for (const index of [1, 2]) {
+      const [previous, next] = docs.slice(index - 1);
+      send(previous, next);
+      assert.equal(next.takeOver(previous.handOver()), true);
+      assert.equal(next.replica, replica);
+      next.counter("votes").add(10 ** index);
+    }
+    assert.equal(docs[2].counter("votes").value, 111);
   });
-}
 
-for (const file of later) {
+  test(`${file} converges over an exchange that loses, repeats and reorders messages`, async (t) => {
+    const release = await unpack(t, file);
+    t.mock.timers.enable({ apis: ["setInterval"] });
+    for (let seed = 1; seed <= seeds; seed++) {
+      const [docs, network, random] = [[new release.Doc(), new Doc()], new Network(), generator(seed)];
+      const users = docs.map((doc) => ({ doc, history: doc.keepHistory() }));
+      const options = { shared: seed % 5 === 0 };
+      const sides = network.join(
+        (send) => new release.Exchange(docs[0], send, options),
+        (send) => new Exchange(docs[1], send, options),
+      );
+      // A shared channel repeats nothing by itself, so it has to be reliable.
+      if (seed % 2 === 0 && !options.shared) network.copies = () => [0, 1, 1, 1, 2][random(5)];
+      sides[random(2)].start();
+      for (let step = 0; step < 60; step++) {
+        act(users[random(2)], random);
+        if (random(3) === 0) network.deliver(seed % 2 === 0 && !options.shared ? random : undefined);
+      }
+      network.copies = () => 1;
+      network.wait(t.mock.timers, 90);
+      assert.deepEqual(shown(docs[0]), shown(docs[1]), `seed ${seed}`);
+      network.sent = [];
+      network.wait(t.mock.timers, 90);
+      assert.deepEqual(network.sent, [], `seed ${seed}: the messages never end`);
+      for (const side of sides) side.close();
+    }
+  });
+
   test(`${file} relays formatted text, and keeps the formatting when it edits, sweeps and prunes`, async (t) => {
     const release = await unpack(t, file);
     for (const open of [(doc) => doc.text("body"), (doc) => doc.map("card").text("body")]) {

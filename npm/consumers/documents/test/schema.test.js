@@ -1,22 +1,19 @@
-// The schema in PostgreSQL: upgrades beside servers of release c0e46e3b, roles, and renames.
+// The schema in PostgreSQL: upgrades from stored dumps, roles, and renames.
 
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 
 import { init } from "quorate";
 
 import { run } from "../command.js";
-import { contentsOf, defer, enter, save, scratch, serve, until } from "../hosts.js";
+import { contentsOf, defer, enter, save, scratch, serve } from "../hosts.js";
 import { Postgres } from "../postgres.js";
-import { releasedPackage, releasedServer } from "../storages.js";
 
 await init();
 const database = await Postgres.create();
 after(() => database.remove());
 
-const RELEASED = releasedPackage("packages/quorate-c0e46e3b.tgz");
 const FIXTURE = await readFile(new URL("../schema-1.sql", import.meta.url), "utf8");
 const STORED = { m: { map: true, tent: true }, notes: "crème 😀" };
 const withKeys = (...keys) => ({
@@ -77,31 +74,6 @@ test("revision 3 opens with its documents, deletion records and a follower's pro
   await save(await enter(t, server, "/trip"), "stove");
   await follower.caughtUp();
   assert.deepEqual(changes.trip, withKeys("stove"));
-});
-
-const skip = !existsSync(RELEASED) && "the released package is not beside the checkout";
-
-test("a server of the release shares the database through an upgrade", { skip }, async (t) => {
-  const postgres = database.newSchema();
-  const startOld = await releasedServer(t, RELEASED, { postgres });
-  const old = await startOld();
-  const ada = await enter(t, old, "/trip");
-  let isUpgraded = false;
-  const writing = (async () => {
-    for (let key = 0; !isUpgraded; key++) await save(ada, `${key}`);
-  })();
-  const server = await serve(t, { postgres });
-  const bob = await enter(t, server, "/trip");
-  isUpgraded = true;
-  await Promise.all([writing, save(bob, "stove"), until(ada.doc, () => ada.doc.map("m").has("stove"))]);
-  await Promise.all([save(ada, "tent"), until(bob.doc, () => bob.doc.map("m").has("tent"))]);
-  assert.deepEqual([ada.errors.all, bob.doc.toJSON()], [[], ada.doc.toJSON()]);
-
-  const restarted = await startOld();
-  assert.deepEqual(await contentsOf(restarted, "trip"), ada.doc.toJSON());
-  await server.delete("trip", { permanent: true });
-  assert.equal((await ada.errors.find()).code, "refused");
-  await assert.rejects(restarted.open("trip"), /deleted permanently/);
 });
 
 test("a role without DDL rights exports an old schema, and serves it once the owner has upgraded it", async (t) => {

@@ -58,6 +58,16 @@ test("a name that is not allowed is refused", async (t) => {
   assert.deepEqual(await readdir(server.dir), []);
 });
 
+test("an unknown option or limit is refused", async (t) => {
+  for (const [options, message] of [
+    [{ basepath: "/sync" }, /options\.basepath is an unknown option.* basePath/],
+    [{ limits: { documentByte: 1 } }, /options\.limits\.documentByte is an unknown option.* documentBytes/],
+  ]) {
+    await assert.rejects(serve(t, options), { code: "bad-argument", message });
+  }
+  await serve(t, { unset: undefined });
+});
+
 test("directories of earlier releases are found, and each belongs to one path", async (t) => {
   const dir = await scratch(t);
   await Promise.all(["Trip", "notes"].map((name) => store(join(dir, name), name)));

@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
 import { before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -12,7 +11,6 @@ import { connect } from "quorate/websocket";
 import { WebSocket } from "ws";
 
 import { Recorder, TOKEN, contentsOf, enter, save, scratch, serve, until, visit } from "../hosts.js";
-import { releasedPackage, releasedServer } from "../storages.js";
 
 before(() => init());
 
@@ -225,11 +223,4 @@ async function assertOwnSockets(t, server) {
 
 test("at a server that has not opted in, each connection uses its own socket", async (t) => {
   for (const basePath of ["/", undefined]) await assertOwnSockets(t, await serve(t, { basePath }));
-});
-
-const RELEASE = releasedPackage("later-packages/quorate-09561d10.tgz");
-
-test("at a server of 0.6.0, each connection uses its own socket", { skip: !existsSync(RELEASE) }, async (t) => {
-  const start = await releasedServer(t, RELEASE, { dir: await scratch(t), basePath: "/", token: TOKEN });
-  await assertOwnSockets(t, await start());
 });

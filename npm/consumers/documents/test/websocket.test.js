@@ -12,6 +12,8 @@ import { Recorder, TOKEN, enter, fakePage, save, serve, until, visit } from "../
 
 before(() => init());
 
+const [VERSION, REPORT] = [2, 10];
+
 const turn = () => new Promise(setImmediate);
 
 /** A client with mock timers, no jitter, and sockets that the test drives. */
@@ -37,11 +39,11 @@ function scripted(t, options) {
       this.readyState = 1;
       this.onopen();
     }
-    /** Opens, and answers as a server of version 0.1.0 with an empty document. */
+    /** Opens, and answers as a server with an empty document and no storage. */
     async sync() {
       this.open();
-      for (let request = 0; request < 2; request++) {
-        this.onmessage({ data: Uint8Array.of(2, ...new Doc().version()).buffer });
+      for (const kind of [VERSION, REPORT]) {
+        this.onmessage({ data: Uint8Array.of(kind, ...new Doc().version()).buffer });
         await turn();
       }
     }
@@ -114,7 +116,7 @@ test("a message of a newer format ends the connection and says why", async (t) =
   assert.deepEqual([sockets.length, sockets[0].readyState], [1, 2]);
 });
 
-test("with an old server, synced resolves and saved is unsupported", async (t) => {
+test("with a server that stores nothing, synced resolves and saved is unsupported", async (t) => {
   const { sockets, connection } = scripted(t);
   const { saved } = connection;
   await sockets[0].sync();

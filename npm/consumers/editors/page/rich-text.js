@@ -3,6 +3,7 @@
 import { EditorContent, useEditor } from "@tiptap/react";
 import StarterKit from "@tiptap/starter-kit";
 import { Doc, init } from "quorate";
+import { Exchange } from "quorate/exchange";
 import { readNode } from "quorate/prosemirror";
 import { Collaboration } from "quorate/tiptap";
 import { StrictMode, createElement, useEffect } from "react";
@@ -36,11 +37,9 @@ export const richText = {
     root?.unmount();
     editors.length = 0;
     docs = [new Doc(), new Doc()];
-    docs.forEach((doc, index) => {
-      doc.on("update", (update) => docs[1 - index].apply(update));
-      doc.presence.relay((bytes, origin) => origin || docs[1 - index].presence.apply(bytes, "peer"));
-      doc.presence.set({ name: `User ${index}` });
-    });
+    const exchanges = docs.map((doc, index) => new Exchange(doc, (message) => exchanges[1 - index].receive(message)));
+    exchanges[0].start();
+    docs.forEach((doc, index) => doc.presence.set({ name: `User ${index}` }));
     docs[0].text("body").insert(0, contents);
     const version = `${docs[0].version()}`;
     root = createRoot(document.body.appendChild(document.createElement("div")));

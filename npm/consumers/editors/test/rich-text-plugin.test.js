@@ -11,12 +11,16 @@ import { EditorState, NodeSelection, Plugin } from "prosemirror-state";
 import { CellSelection, addColumnAfter, addRowAfter, mergeCells } from "prosemirror-tables";
 import { Decoration, DecorationSet } from "prosemirror-view";
 import { Doc, shared } from "quorate";
+import { Exchange } from "quorate/exchange";
 import { collaborate, isRemote, readNode, redo, undo, writeNode } from "quorate/prosemirror";
 import { Collaboration } from "quorate/tiptap";
 
 import { command, createView, doc, edit, h2, holdBack, li } from "../rich-text/kit.js";
 import { marked, p, row, rule, schema, table, ul } from "../rich-text/kit.js";
 import { openPeers } from "../rich-text/peers.js";
+
+/** The kind of the sync messages that carry presence. */
+const PRESENCE = 6;
 
 const bold = toggleMark(schema.marks.strong);
 const heading = setBlockType(schema.nodes.heading, { level: 2 });
@@ -218,10 +222,13 @@ test("a nested text is deleted and restored under its editor, which then switche
   assert.equal(replica.text("other").length, 0);
 });
 
-test("remote selections are drawn, follow edits and leave with their editor", async () => {
+test("remote selections are drawn, follow edits and leave with their editor", async (t) => {
   const { views, docs, sync } = await openPeers(doc(ul(li("ab cd"))), { options: ({ presence }) => ({ presence }) });
   const drawn = (name) => views[1].dom.querySelector(`.ProseMirror-remote${name}`)?.textContent;
-  docs[0].presence.relay((bytes) => docs[1].presence.apply(bytes));
+  // Only presence passes, so that the edits stay concurrent until `sync`.
+  const receiver = new Exchange(docs[1], () => {});
+  const sender = new Exchange(docs[0], (message) => message[0] === PRESENCE && receiver.receive(message));
+  t.after(() => [sender, receiver].forEach((exchange) => exchange.close()));
   docs[0].presence.set({ name: "<b>Ada", color: "teal" });
   views[0].hasFocus = () => true;
   edit(views[0], "cd");

@@ -1,14 +1,10 @@
 // Two clients edit one document while they and the server are killed. In the full tier, one of them is a browser.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { existsSync, symlinkSync } from "node:fs";
-import { join, resolve } from "node:path";
 import { test } from "node:test";
 
 import { IS_FULL, TOKEN, connectNode, scratch, startNode, startRust } from "../programs.js";
 
-const RELEASE = join(process.env.QUORATE_ROOT, "../shared/compat/later-packages/quorate-e60f87ff.tgz");
 const ROUNDS = IS_FULL ? 5 : 1;
 
 /** Returns a function that starts a client, always on the same storage. */
@@ -34,8 +30,8 @@ function assertHolds(items, expected) {
   for (const item of expected) assert.ok(held.has(item), `edit ${item} was lost`);
 }
 
-async function editThroughKills(t, release) {
-  const options = { release, dir: scratch(), token: TOKEN, port: 0 };
+async function editThroughKills(t) {
+  const options = { dir: scratch(), token: TOKEN, port: 0 };
   let server = await startNode(t, "server", options);
   const urlOf = ({ port }) => `ws://127.0.0.1:${port}/list`;
   const starts = [rustDevice(t), await (IS_FULL ? browserDevice : rustDevice)(t)];
@@ -96,15 +92,4 @@ async function editThroughKills(t, release) {
   t.diagnostic(`${all("stored").length} edits were stored locally, and ${all("saved").length} saved on the server`);
 }
 
-test("no saved edit is lost", (t) => editThroughKills(t));
-
-if (IS_FULL) {
-  const skip = !existsSync(RELEASE) && "../shared/compat is missing";
-  test("no saved edit is lost with a server of version 0.3.0", { skip }, async (t) => {
-    const dir = scratch();
-    execFileSync("tar", ["xzf", RELEASE, "-C", dir]);
-    // The release finds `ws` here. Its own name resolves to itself.
-    symlinkSync(resolve("node_modules"), join(dir, "node_modules"));
-    await editThroughKills(t, join(dir, "package/package.json"));
-  });
-}
+test("no saved edit is lost", editThroughKills);

@@ -86,19 +86,14 @@ export class PostgresStore {
    *
    * @param {string} kind
    * @param {string} [data]
-   * @param {string} [owners] Of the participants in `data`. Version 0.1.1 sends none.
+   * @param {string} [owners] Of the participants in `data`.
    */
-  receive(kind, data = "", owners) {
+  receive(kind, data = "", owners = "") {
     const session = sessionOf(this.#doc);
     if (kind === "changed") void this.refresh();
     if (kind === "opened") this.#postPresence(session.state.participants());
     if (kind !== "presence") return;
-    const bytes = Buffer.from(data);
-    session.run(
-      (state, tag) => (owners ? state.applyOwnedPresence(bytes, owners, tag) : state.applyPresence(bytes, tag)),
-      false,
-      this.#bus,
-    );
+    session.run((state, tag) => state.applyOwnedPresence(Buffer.from(data), owners, tag), false, this.#bus);
   }
 
   close() {

@@ -30,8 +30,8 @@ pub(super) fn view(state: State) -> AnyView {
             offline.is_some(),
         ));
     };
-    let news = move |index: usize| state.view.read().news.get(index).cloned();
-    let paragraph = |index| view! { <p>{sentence(move || news(index).unwrap_or_default())}</p> };
+    let notice = move |index: usize| state.view.read().notices.get(index).cloned();
+    let paragraph = |index| view! { <p>{sentence(move || notice(index).unwrap_or_default())}</p> };
     let entry = |it: Message| item([it.id, 0], move || message(it));
     view! {
         <div class="network" aria-hidden="true">

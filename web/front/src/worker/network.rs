@@ -121,9 +121,9 @@ impl Network {
 }
 
 fn is_full_state(update: &[u8]) -> bool {
-    let news = Answer::decode(update).map(|answer| answer.update);
+    let decoded = Answer::decode(update).map(|answer| answer.update);
     matches!(
-        news.or_else(|_| Update::decode(update)),
+        decoded.or_else(|_| Update::decode(update)),
         Ok(Update::Full(_))
     )
 }

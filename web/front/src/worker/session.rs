@@ -185,7 +185,7 @@ impl Session {
             screens,
             messages: self.network.in_flight(),
             status,
-            news: refusal.map_or_else(|| self.merge.clone(), |it| vec![it]),
+            notices: refusal.map_or_else(|| self.merge.clone(), |it| vec![it]),
         }
     }
 

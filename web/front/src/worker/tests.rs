@@ -90,7 +90,7 @@ impl Visit {
 
     fn save(&mut self) -> Doc {
         self.send(Request::Save);
-        Doc::decode(&self.reply.download.as_ref().expect("a file").1).expect("a document")
+        Doc::load_as_saved(&self.reply.download.as_ref().expect("a file").1).expect("a document")
     }
 
     fn screen(&self, device: Device) -> &Screen {
@@ -212,12 +212,12 @@ fn the_script_ends_in_agreement_and_names_the_rule() {
         [visit.text(LAPTOP), visit.text(TABLET)],
         [text.clone(), text]
     );
-    let news = &visit.reply.view.news[0];
+    let notice = &visit.reply.view.notices[0];
     assert_eq!(
-        news.lead,
+        notice.lead,
         "Tablet typed “Bring a map.” while Phone typed “I drive.”: both edits are kept."
     );
-    assert!(news.rest.starts_with("Concurrent insertions"));
+    assert!(notice.rest.starts_with("Concurrent insertions"));
     assert_eq!(visit.reply.link, "", "the visitor has done nothing");
 }
 
@@ -260,7 +260,7 @@ fn every_conflict_is_explained_by_name_also_after_pruning() {
     visit.settle();
     visit.act(Action::Prune(PHONE));
     visit.reconnect(TABLET);
-    let leads: Vec<_> = visit.reply.view.news.iter().map(|it| &it.lead).collect();
+    let leads: Vec<_> = visit.reply.view.notices.iter().map(|it| &it.lead).collect();
     assert_eq!(
         leads,
         [
@@ -357,7 +357,7 @@ fn a_stored_link_still_opens_and_a_damaged_one_says_so() {
     for end in 3..link.len() {
         let damaged = Visit::start(Some(&link[..end]), true);
         assert!(
-            damaged.reply.view.news[0]
+            damaged.reply.view.notices[0]
                 .lead
                 .contains("link is incomplete"),
             "{end}"
@@ -381,7 +381,7 @@ fn a_file_is_edited_and_saved_with_offline_edits_and_never_enters_the_link() {
     visit.act(Action::Connect(TABLET, false));
     visit.edit(TABLET, Edit::Set(visit.row("volume"), "8".to_owned()));
     visit.edit(PHONE, Edit::Set(visit.row("secret"), "not JSON".to_owned()));
-    assert!(visit.reply.view.news[0].lead.contains("Enter JSON"));
+    assert!(visit.reply.view.notices[0].lead.contains("Enter JSON"));
     visit.edit(PHONE, Edit::Remove(visit.row("secret")));
     assert_eq!(visit.reply.link, "");
     assert_eq!(visit.save().to_json().text, r#"{"settings":{"volume":8}}"#);

@@ -159,7 +159,7 @@ impl Doc {
             latest_time(&self.store).since(now)
         };
         let mut payload = payload(later, value);
-        // With a stamp of all zeros, `correct_revival` would take this counter for the mistake of an older release.
+        // With a stamp of all zeros, `correct_revivals` would take this counter for the mistake of release 0.2.0.
         if now + later == Micros::ZERO
             && !self.is_template
             && *value == *Held::Container(Shape::Counter).to_value()

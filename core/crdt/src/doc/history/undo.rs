@@ -152,15 +152,10 @@ impl Doc {
             self.mark_unless_replaced(notes)?;
         }
         for notes in paths() {
-            let path = notes[0].event.path.as_ref();
-            self.undone.touch(path);
-            if is_row(path) {
-                self.repairs.request(unit_of(&notes[0]).to_path());
-            }
+            self.undone.touch(notes[0].event.path.as_ref());
         }
         self.update_undone();
-        self.repairs.note_edit();
-        self.repair(now)
+        Ok(())
     }
 
     /// Reverts steps, the last one first, without making that part of the current step. Sets `redo` to what
@@ -213,13 +208,7 @@ impl Doc {
             let shape = match added.held().filter(|_| is_container(added)) {
                 Some(Held::Container(shape)) if shows_new_container(notes, added) => shape,
                 _ => {
-                    // With a tombstone at the register, an older release would restore a container for the marker.
-                    let under = if self.undone.shown.get(&entry).is_some() {
-                        &entry
-                    } else {
-                        path
-                    };
-                    is_free |= self.remove_event(now, under, added)?;
+                    is_free |= self.remove_event(now, path, added)?;
                     continue;
                 }
             };

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use crate::doc::containers::counter::index::MARKERS;
 use crate::doc::containers::counter::label::Label;
 use crate::doc::paths::layout::{Held, entries_around, parent, part_of, register_path, row_path};
-use crate::doc::paths::register::{is_register, is_stand_in, payload, value_at};
+use crate::doc::paths::register::{is_register, payload, value_at};
 use crate::doc::{Doc, DocError, DocRule, Place, Shape};
 use crate::path::map::ByPath;
 use crate::text::distinct;
@@ -46,9 +46,7 @@ impl Undone {
     /// Notes that an event was added or removed.
     pub(in crate::doc) fn touch_event(&mut self, event: Live<'_>) {
         self.touch(event.path);
-        if is_stand_in(event) {
-            self.outdated.push(parent(event.path, 1).to_path());
-        } else if Label::of(event).is_some_and(Label::is_marker) {
+        if Label::of(event).is_some_and(Label::is_marker) {
             // A faulty replica can put a marker into a top-level counter, which has no entry.
             self.outdated
                 .extend(entries_around(event.path).last().map(PathRef::to_path));
@@ -128,7 +126,6 @@ impl Doc {
                 self.note_shown(&register, old, false);
                 self.note_shown(&register, new, true);
             }
-            self.repairs.request(entry);
         }
     }
 
@@ -163,14 +160,16 @@ impl Doc {
         Ok(())
     }
 
+    /// The markers of an entry.
+    pub(in crate::doc) fn marker_events(&self, entry: &Path) -> impl Iterator<Item = Live<'_>> {
+        let rows = self.group(&entry.child(Shape::Counter.segment()), MARKERS);
+        rows.into_iter()
+            .filter(|row| Label::from_time(row.at).is_marker())
+    }
+
     fn markers(&self, entry: &Path) -> Vec<Label> {
-        let mut markers = Vec::new();
-        for row in self.group(&entry.child(Shape::Counter.segment()), MARKERS) {
-            let label = Label::from_time(row.at);
-            if label.is_marker() {
-                markers.push(label);
-            }
-        }
-        markers
+        self.marker_events(entry)
+            .map(|marker| Label::from_time(marker.at))
+            .collect()
     }
 }

@@ -6,8 +6,8 @@ mod sweep;
 use alloc::vec::Vec;
 
 use crate::Micros;
-use crate::doc::compat::repair::{can_remove, is_labelled, is_repair};
 use crate::doc::containers::counter::label::{Label, is_row};
+use crate::doc::migrations::{can_remove, is_labelled};
 use crate::doc::notes::{Note, text_listener};
 use crate::doc::paths::layout;
 use crate::doc::paths::register::check_times;
@@ -27,11 +27,11 @@ impl Replicated for Doc {
     store_accessors!();
 
     fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
-        self.merge_delta(delta).inspect(|_| self.repair_merge())
+        self.merge_delta(delta)
     }
 
     fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
-        self.merge_full(full).inspect(|_| self.repair_merge())
+        self.merge_full(full)
     }
 
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
@@ -41,117 +41,6 @@ impl Replicated for Doc {
 
     /// Recovers from a reused replica ID. Amounts that this replica counted under the old ID move to the new one.
     fn reconcile(
-        &mut self,
-        now: Micros,
-        replica: ReplicaId,
-        theirs: &FullState,
-    ) -> Result<(), ReconcileError> {
-        self.reconcile_unrepaired(now, replica, theirs)?;
-        // The new ID refuses nothing.
-        let _ = self.untracked(|doc| doc.repair(now));
-        Ok(())
-    }
-}
-
-impl Doc {
-    /// Returns the local revision number, which starts at 1 and grows with every edit and every merge that brings
-    /// something new.
-    pub fn revision(&self) -> u64 {
-        self.revision
-    }
-
-    /// Returns an update with all changes since this document had the version `earlier`.
-    ///
-    /// Unlike [`delta_since`](Replicated::delta_since), the delta names only the replicas that it depends on: the
-    /// authors of its events, of the events that they replace, and of the containers that they lie in. Its size does
-    /// not depend on how many replicas the document has. If the tombstones since `earlier` were pruned, the result
-    /// is the full state.
-    pub fn update_since(&self, earlier: &VersionVector) -> Update {
-        let store = &self.store;
-        if !earlier.covers(store.horizon()) {
-            return Update::Full(store.full_state());
-        }
-        let mut delta = Delta::default();
-        for (replica, known) in store.context().beyond(earlier) {
-            delta.since.raise(replica, known);
-            delta.upto.raise(replica, store.context().get(replica));
-            store.copy_events(replica, known, &mut delta);
-        }
-        if !store.texts.is_empty() {
-            store
-                .texts
-                .export_spans(&Spans::between(&delta.since, &delta.upto), &mut delta.live);
-        }
-        if delta.upto.len() == store.context().len() {
-            return Update::Delta(delta);
-        }
-        let mut needed = Vec::new();
-        let mut depend_on = |dot: Dot| {
-            if !delta.upto.contains(dot) {
-                needed.push(dot);
-            }
-        };
-        for tombstone in &delta.tombstones {
-            tombstone.removes.iter().copied().for_each(&mut depend_on);
-        }
-        self.visit_containers(&delta.live, &mut depend_on);
-        for event in &delta.live {
-            self.visit_marked(event.into(), &mut depend_on);
-        }
-        // A receiver that lacks the cause of a repair would revert it, and the two would take turns. One that has a
-        // baseline or a copy without its sum would need a repair.
-        if self.repairs.any_since(earlier) || delta.live.iter().any(refers_to_sum) {
-            for (replica, last) in store.context().iter() {
-                depend_on(Dot::new(replica, last));
-            }
-        }
-        delta.since.raise_all(&needed);
-        delta.upto.raise_all(&needed);
-        debug_assert!(delta.upto.covers(&delta.since) && store.context().covers(&delta.upto));
-        Update::Delta(delta)
-    }
-
-    /// Visits an event of each container around these events. Without its container, an event would look like a
-    /// leftover of a deleted one.
-    fn visit_containers(&self, events: &[LiveEvent], visit: &mut impl FnMut(Dot)) {
-        let mut nested = Vec::new();
-        for event in events {
-            if layout::entries_around(event.path.as_ref()).next().is_some() {
-                nested.push(event.path.clone());
-            }
-        }
-        let mut previous = &[][..];
-        for path in &distinct(nested) {
-            let shared = common_prefix(previous, path.as_bytes());
-            for entry in layout::entries_around(path.as_ref()) {
-                // The previous event was in this container if it shares the entry and the kind that follows.
-                if entry.as_bytes().len() < shared {
-                    continue;
-                }
-                // Of concurrent writes the first counts, so that an update does not depend on what is cached.
-                let is_alone =
-                    |live: &Live<'_>| matches!(self.store.locate(live.dot), Some((_, false)));
-                let search = || {
-                    self.store
-                        .live_in(layout::register_path(entry).as_ref())
-                        .next()
-                };
-                if let Some(live) = self
-                    .cache
-                    .existing
-                    .get(&self.store, entry)
-                    .filter(is_alone)
-                    .or_else(search)
-                {
-                    visit(live.dot);
-                }
-            }
-            previous = path.as_bytes();
-        }
-    }
-
-    /// Reconciles without the [repair](Self::repair), for a caller that repairs later or must make none.
-    pub(crate) fn reconcile_unrepaired(
         &mut self,
         now: Micros,
         replica: ReplicaId,
@@ -201,19 +90,112 @@ impl Doc {
             _ = doc.reconcile_rows(now, &before);
             doc.update_undone();
         });
-        self.repairs.note_edit();
         Ok(())
     }
+}
 
-    /// Merges without the [repair](Self::repair), for a caller that repairs later or must make no events.
-    pub(crate) fn join_unrepaired(&mut self, update: &Update) -> Result<MergeReport, ApplyError> {
-        match update {
-            Update::Delta(delta) => self.merge_delta(delta),
-            Update::Full(full) => self.merge_full(full),
+impl Doc {
+    /// Returns the local revision number, which starts at 1 and grows with every edit and every merge that brings
+    /// something new.
+    pub fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    /// Returns an update with all changes since this document had the version `earlier`.
+    ///
+    /// Unlike [`delta_since`](Replicated::delta_since), the delta names only the replicas that it depends on: the
+    /// authors of its events, of the events that they replace, and of the containers that they lie in. Its size does
+    /// not depend on how many replicas the document has. If the tombstones since `earlier` were pruned, the result
+    /// is the full state.
+    pub fn update_since(&self, earlier: &VersionVector) -> Update {
+        let store = &self.store;
+        if !earlier.covers(store.horizon()) {
+            return Update::Full(store.full_state());
+        }
+        let mut delta = Delta::default();
+        for (replica, known) in store.context().beyond(earlier) {
+            delta.since.raise(replica, known);
+            delta.upto.raise(replica, store.context().get(replica));
+            store.copy_events(replica, known, &mut delta);
+        }
+        if !store.texts.is_empty() {
+            store
+                .texts
+                .export_spans(&Spans::between(&delta.since, &delta.upto), &mut delta.live);
+        }
+        if delta.upto.len() == store.context().len() {
+            return Update::Delta(delta);
+        }
+        let mut needed = Vec::new();
+        let mut depend_on = |dot: Dot| {
+            if !delta.upto.contains(dot) {
+                needed.push(dot);
+            }
+        };
+        for tombstone in &delta.tombstones {
+            tombstone.removes.iter().copied().for_each(&mut depend_on);
+        }
+        self.visit_containers(&delta.live, &mut depend_on);
+        for event in &delta.live {
+            self.visit_marked(event.into(), &mut depend_on);
+        }
+        // A baseline, a retraction or a copy must not arrive before its sum, whose author it does not name.
+        if delta.live.iter().any(refers_to_sum) {
+            for (replica, last) in store.context().iter() {
+                depend_on(Dot::new(replica, last));
+            }
+        }
+        delta.since.raise_all(&needed);
+        delta.upto.raise_all(&needed);
+        debug_assert!(delta.upto.covers(&delta.since) && store.context().covers(&delta.upto));
+        Update::Delta(delta)
+    }
+
+    /// Visits an event of each container around these events. Without its container, an event would look like a
+    /// leftover of a deleted one.
+    fn visit_containers(&self, events: &[LiveEvent], visit: &mut impl FnMut(Dot)) {
+        let mut nested = Vec::new();
+        for event in events {
+            if layout::entries_around(event.path.as_ref()).next().is_some() {
+                nested.push(event.path.clone());
+            }
+        }
+        let mut previous = &[][..];
+        for path in &distinct(nested) {
+            let shared = common_prefix(previous, path.as_bytes());
+            for entry in layout::entries_around(path.as_ref()) {
+                // The previous event was in this container if it shares the entry and the kind that follows.
+                if entry.as_bytes().len() < shared {
+                    continue;
+                }
+                // Of concurrent writes the first counts, so that an update does not depend on what is cached.
+                let is_alone =
+                    |live: &Live<'_>| matches!(self.store.locate(live.dot), Some((_, false)));
+                let search = || {
+                    self.store
+                        .live_in(layout::register_path(entry).as_ref())
+                        .next()
+                };
+                if let Some(live) = self
+                    .cache
+                    .existing
+                    .get(&self.store, entry)
+                    .filter(is_alone)
+                    .or_else(search)
+                {
+                    visit(live.dot);
+                }
+                // An undone container has no write, and exists through its marker.
+                if !self.undone.shown.is_empty() && self.undone.shape(&entry.to_path()).is_some() {
+                    self.marker_events(&entry.to_path())
+                        .for_each(|marker| visit(marker.dot));
+                }
+            }
+            previous = path.as_bytes();
         }
     }
 
-    /// The same for stored data, which cannot be refused. If one of its dots names another event here, that one stays.
+    /// Merges stored data, which cannot be refused. If one of its dots names another event here, that one stays.
     pub(crate) fn join_stored(&mut self, update: &Update) -> Result<MergeReport, ApplyError> {
         match update {
             // As a full state, it would remove a character whose dot it lists as a value, or the reverse.
@@ -227,7 +209,7 @@ impl Doc {
                     ..Delta::default()
                 })
             }
-            _ => self.join_unrepaired(update),
+            _ => self.join(update),
         }
     }
 
@@ -298,11 +280,6 @@ impl Doc {
         Ok(report)
     }
 
-    fn repair_merge(&mut self) {
-        // The merge stands. A document refuses edits only while its ID is in dispute, and the next edit reports that.
-        let _ = self.repair(Micros::ZERO);
-    }
-
     /// Runs a merge, and follows up on what it does to texts.
     fn merge_text(&mut self, merge: Merge<'_>) -> Result<MergeReport, ApplyError> {
         let (is_local, mut changed) = (!self.keeps(DocRule::TextUndoIsLocal), Vec::new());
@@ -318,7 +295,6 @@ impl Doc {
         if !changed.is_empty() {
             // Under a reused replica ID, a full state can remove text without bringing any event.
             self.revision += u64::from(report.is_empty());
-            self.repairs.note_edit();
             for path in &changed {
                 self.undone.touch(path.as_ref());
             }
@@ -326,11 +302,10 @@ impl Doc {
         Ok(report)
     }
 
-    /// Brings the notes and the order of lists up to date after a merge, and looks for what needs repair.
+    /// Brings the notes and the order of lists up to date after a merge.
     fn merged(&mut self, report: &MergeReport, removed: &[LiveEvent]) {
         self.revision += u64::from(!report.is_empty());
         let mut items = Vec::new();
-        let mut repairs = 0;
         for event in removed {
             // Under a reused replica ID, its tombstone may have been skipped as a duplicate.
             if self.store.get(event.dot).is_some() {
@@ -345,12 +320,11 @@ impl Doc {
             }
             self.cache.existing.update(&self.store, event.into());
             self.note_copy(event.clone(), false, false);
-            repairs += usize::from(is_repair(event.into()));
             self.counters.touch(event.into());
             if self.keeps(DocRule::MarksFollowMerges) {
                 self.marks.follow(event.into(), false);
             }
-            self.follow_up(event.into());
+            self.undone.touch_event(event.into());
         }
         let is_local = !self.keeps(DocRule::UndoIsLocal);
         for &dot in &report.inserted {
@@ -365,16 +339,12 @@ impl Doc {
             self.counters.touch(live);
             self.marks.follow(live, true);
             if is_labelled(live) {
-                repairs += usize::from(is_repair(live));
                 let event = LiveEvent::from(live);
                 self.note(Live::from(&event), true, false);
-                self.follow_up(Live::from(&event));
+                self.undone.touch_event(Live::from(&event));
             } else if let Some(notes) = &mut self.notes {
                 notes.push(Note::of(live, true, is_local));
             }
-        }
-        if report.inserted.len() + report.removed_dots.len() > repairs {
-            self.repairs.note_edit();
         }
         self.settle_all(items);
         self.update_undone();

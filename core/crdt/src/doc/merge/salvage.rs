@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use crate::Micros;
-use crate::doc::compat::repair::is_repair;
 use crate::doc::containers::counter::label::{Label, WHOLE, is_row};
+use crate::doc::migrations::is_repair;
 use crate::doc::notes::NONE;
 use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::paths::register::check_times;
@@ -72,7 +72,7 @@ impl Doc {
         }
         self.create_lost_containers()?;
         self.build_indexes();
-        self.repair(Micros::ZERO)
+        Ok(())
     }
 
     /// Merges an update into texts that keep the original dots, which tombstones name, and repeats the effect here.

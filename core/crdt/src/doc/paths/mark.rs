@@ -1,6 +1,6 @@
 //! Where the [marks](crate::doc::containers::text::marks) of a text are stored.
 //!
-//! A mark is a binary value in a map, so releases up to 0.3.0 store and relay it. A nested text has that map in its own
+//! A mark is a binary value in a map. A nested text has that map in its own
 //! entry, which hides it from them and deletes it with the text. A top-level text has it under another name, because
 //! a map would take the text's key in their JSON.
 //!

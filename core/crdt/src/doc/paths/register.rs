@@ -77,7 +77,7 @@ pub(in crate::doc) fn is_register(path: PathRef<'_>) -> bool {
     }
 }
 
-/// The year 4253. Version 0.1.0 stamps each write above all that it has seen, and would run out of stamps.
+/// The year 4253. Every replica refuses a write with a later time.
 pub(in crate::doc) const LATEST: Micros = Micros(1 << 56);
 
 /// Whether an event is a write that claims to be from the far future.
@@ -108,22 +108,15 @@ pub(in crate::doc) fn payload(later: Micros, value: &[u8]) -> Vec<u8> {
     payload
 }
 
-/// The payload of a [stand-in](crate::doc::compat::repair). Its event has the time zero, so that it loses to any write.
-pub(in crate::doc) fn stand_in(author: ReplicaId, value: &[u8]) -> Vec<u8> {
-    let mut payload = Vec::from([0]);
-    put_varint(&mut payload, signature(author));
-    payload.extend_from_slice(value);
-    payload
-}
-
+/// Whether an event is a [stand-in](crate::doc::migrations), which does not count as a write.
 pub(in crate::doc) fn is_stand_in(live: Live<'_>) -> bool {
     live.at == Micros::ZERO
         && is_register(live.path)
         && matches!(split(live.payload), Some((0, logical, _)) if u64::from(logical) == signature(live.dot.replica))
 }
 
-/// The counter in the stamp of a stand-in. If an older release deletes the container and undoes that, it restores the
-/// stand-in without the marker. That copy has another author, and so counts as a real write.
+/// The counter in the stamp of a stand-in. A release up to 0.2.0 that deleted the container and undid that has
+/// restored the stand-in without the marker. That copy has another author, and so counts as a real write.
 fn signature(author: ReplicaId) -> u64 {
     let id = [author.node.0, author.incarnation].map(u64::to_le_bytes);
     hash(id.as_flattened()) >> 37 | 1 << 27

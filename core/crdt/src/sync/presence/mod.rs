@@ -206,7 +206,7 @@ impl SyncedDoc {
             } else if known.state.is_none() && new.state.is_some() {
                 known.put(&mut outdated, true);
             } else if new.clock == known.clock && new.state.is_some() {
-                // Version 0.1.0 repeats its state without counting. At most one repeat per tick is passed on.
+                // A handshake repeats states without counting. At most one repeat per tick is passed on.
                 if relays_repeats && known.silence > 0 {
                     known.put(&mut relayed, true);
                 }

@@ -27,7 +27,7 @@ pub(super) struct Participant {
     pub(super) source: Source,
     pub(super) claim: Option<Claim>,
     /// Whether this state has come from a server, directly or through other tabs. A client that passes it on does not
-    /// speak for its participant. A space after the entry's bracket says so, which older versions ignore.
+    /// speak for its participant. A space after the entry's bracket says so.
     pub(super) is_echo: bool,
     /// In a message: whether the entry is a [probe](Self::probe). In the table: whether one was sent in this tick.
     pub(super) is_probed: bool,

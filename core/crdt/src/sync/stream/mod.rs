@@ -10,12 +10,9 @@
 //! event   = tag, unless it is zero: path, time, [payload], [removed events]
 //! ```
 //!
-//! The *extended* stream has another seed for its first checksum, so a peer that cannot read it asks for a sync too.
-//! Its text events have no time, and can [refer](Reference) to a neighbouring character. A tag of zero is followed by
-//! the number of further dots that have no event.
-//!
-//! The *anchored* stream has a third seed. It copies [paths] from the receiver's document, has short forms for
-//! [payloads] and removed events, and carries larger updates.
+//! A tag of zero is followed by the number of further dots that have no event. Text events have no time, and can
+//! [refer](Reference) to a neighbouring character. [Paths](paths) are copied from the receiver's document, and
+//! [payloads] have short forms.
 
 mod paths;
 mod payloads;
@@ -25,7 +22,6 @@ use alloc::vec::Vec;
 use paths::Subject;
 use payloads::Ending;
 
-use super::capabilities::Capabilities;
 use super::message::STREAM;
 use super::outbox::CHUNK_BYTES;
 use crate::Micros;
@@ -44,29 +40,20 @@ const REMOVES: u8 = 2;
 const SAME_PATH: u8 = 4;
 /// The payload starts with two zeros, which are left out.
 const ZEROS: u8 = 8;
-/// In the extended stream, the flags of a text event with its payload, and of one with a reference.
+/// The flags of a text event with its payload, and of one with a reference.
 const TEXT: u8 = ZEROS;
 const REFERRING_TEXT: u8 = ZEROS | REMOVES;
 
-/// Larger updates are smaller in the ordinary encoding, which works by columns.
-const MOST_EVENTS: u64 = 16;
-/// Columns spell out the path of each overwrite and deletion, so the anchored stream takes many more of those. The
-/// second limit is on the live events beyond their number.
+/// Larger updates are smaller in the ordinary encoding, which works by columns. That spells out the path of each
+/// overwrite and deletion, so the stream takes many of those. The second limit is on the live events beyond their number.
 const MOST_REMOVALS: u64 = 128;
 const MOST_ADDITIONS: u64 = 32;
-const MOST_ANCHORED_EVENTS: u64 = 2 * MOST_REMOVALS + MOST_ADDITIONS;
+const MOST_EVENTS: u64 = 2 * MOST_REMOVALS + MOST_ADDITIONS;
 const MOST_REPLICAS: usize = 32;
 /// With more replicas, the stream restarts.
 const MOST_NAMES: usize = 256;
-
-/// The variants of the encoding. Each number is the seed of a stream's first checksum.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Format {
-    #[default]
-    Plain = 0,
-    Extended = 1,
-    Anchored = 2,
-}
+/// The seed of a stream's first checksum. Releases up to 0.3.0 use 0 and 1 for other encodings.
+const SEED: u64 = 2;
 
 /// What both ends of one direction of a link remember.
 #[derive(Debug, Default)]
@@ -77,7 +64,6 @@ pub(super) struct Stream {
     /// The most recent first.
     paths: Vec<Path>,
     time: u64,
-    format: Format,
     /// The last anchor or removed event.
     near: Option<Dot>,
     ending: Ending,
@@ -112,24 +98,11 @@ struct Name {
     time: Option<u64>,
 }
 
-impl Format {
-    /// The best one that a peer reads.
-    pub(super) fn of(peer: Capabilities) -> Self {
-        if !peer.has(Capabilities::EXTENDED) {
-            Self::Plain
-        } else if peer.has(Capabilities::ANCHORS) {
-            Self::Anchored
-        } else {
-            Self::Extended
-        }
-    }
-}
-
 impl Outgoing {
     /// `texts` are those that the delta was just taken from, if a link can use references to their `earlier` part.
     pub(super) fn new(delta: Delta, texts: Option<&Texts>, earlier: &VersionVector) -> Self {
         let mut references = Vec::new();
-        if let Some(texts) = texts.filter(|_| Stream::has_room(&delta, Format::Anchored)) {
+        if let Some(texts) = texts.filter(|_| Stream::has_room(&delta)) {
             for event in delta.live.iter().filter(|event| event.is_text()) {
                 references.extend(texts.refer(
                     event,
@@ -144,7 +117,7 @@ impl Outgoing {
 
 impl Stream {
     /// Whether a delta has a stream encoding.
-    pub(super) fn fits(delta: &Delta, format: Format) -> bool {
+    pub(super) fn fits(delta: &Delta) -> bool {
         // The record of a live event shares its path and its time. Only a faulty replica sends anything else.
         let agrees = |tombstone: &Tombstone| {
             let found = delta
@@ -153,26 +126,22 @@ impl Stream {
             let event = found.ok().map(|index| &delta.live[index]);
             event.is_none_or(|event| event.at == tombstone.at && event.path == tombstone.path)
         };
-        Self::has_room(delta, format) && delta.tombstones.iter().all(agrees)
+        Self::has_room(delta) && delta.tombstones.iter().all(agrees)
     }
 
-    fn has_room(delta: &Delta, format: Format) -> bool {
+    fn has_room(delta: &Delta) -> bool {
         let dots = delta.upto.excess_over(&delta.since);
         let (live, tombstones) = (delta.live.len() as u64, delta.tombstones.len() as u64);
-        let has_few_events = match format {
-            Format::Plain => false,
-            Format::Extended => live + tombstones <= MOST_EVENTS,
-            Format::Anchored => tombstones <= MOST_REMOVALS && live <= tombstones + MOST_ADDITIONS,
-        };
-        dots > 0 && (dots <= MOST_EVENTS || has_few_events) && delta.upto.len() <= MOST_REPLICAS
+        let has_few_events = tombstones <= MOST_REMOVALS && live <= tombstones + MOST_ADDITIONS;
+        dots > 0 && has_few_events && delta.upto.len() <= MOST_REPLICAS
     }
 
     /// Encodes a delta of `store` that [`fits`](Self::fits) as a message.
-    pub(super) fn encode(&mut self, outgoing: &Outgoing, format: Format, store: &Store) -> Vec<u8> {
+    pub(super) fn encode(&mut self, outgoing: &Outgoing, store: &Store) -> Vec<u8> {
         let delta = &outgoing.delta;
-        debug_assert!(Self::fits(delta, format));
-        if self.names.len() > MOST_NAMES || self.format != format {
-            self.restart(format);
+        debug_assert!(Self::fits(delta));
+        if self.names.len() > MOST_NAMES {
+            *self = Self::default();
         }
         let mut out = Vec::with_capacity(64);
         out.push(STREAM | if self.hash.is_none() { FIRST } else { 0 });
@@ -199,7 +168,7 @@ impl Stream {
         if let Some(anchored) = self.anchored.take() {
             out.extend_from_slice(&anchored.to_le_bytes()[..2]);
         }
-        let hash = codec::hash_with_seed(&out, self.hash.unwrap_or(format as u64));
+        let hash = codec::hash_with_seed(&out, self.hash.unwrap_or(SEED));
         self.hash = Some(hash);
         out.extend_from_slice(&hash.to_le_bytes()[..4]);
         out
@@ -220,12 +189,13 @@ impl Stream {
             Some(codec::hash_with_seed(body, seed)).filter(|hash| hash.to_le_bytes()[..4] == *check)
         };
         if kind & FIRST != 0 {
-            let mut formats = [Format::Anchored, Format::Extended, Format::Plain].iter();
-            let Some(&format) = formats.find(|&&format| verify(format as u64).is_some()) else {
+            if verify(SEED).is_none() {
                 return Ok(None);
+            }
+            *self = Self {
+                hash: Some(SEED),
+                ..Self::default()
             };
-            self.restart(format);
-            self.hash = Some(format as u64);
         }
         let Some(hash) = self.hash.and_then(verify) else {
             return Ok(None);
@@ -235,13 +205,6 @@ impl Stream {
         let incoming = self.read_delta(Reader::new(&body[1..]), kind & SINGLE != 0, store)?;
         self.hash = Some(hash);
         Ok(Some(incoming))
-    }
-
-    fn restart(&mut self, format: Format) {
-        *self = Self {
-            format,
-            ..Self::default()
-        };
     }
 
     fn put_name(&mut self, out: &mut Vec<u8>, replica: ReplicaId) -> usize {
@@ -320,11 +283,9 @@ impl Stream {
                     head.or(tombstone.map(|tombstone| (&tombstone.path, tombstone.at)))
                 else {
                     out.push(0);
-                    if self.format != Format::Plain {
-                        let last = before_live.min(before_tombstone).max(done);
-                        put_varint(out, last - done);
-                        done = last;
-                    }
+                    let last = before_live.min(before_tombstone).max(done);
+                    put_varint(out, last - done);
+                    done = last;
                     continue;
                 };
                 let subject = Subject {
@@ -334,11 +295,7 @@ impl Stream {
                     store,
                 };
                 match live {
-                    Some(text)
-                        if self.format != Format::Plain
-                            && text.is_text()
-                            && tombstone.is_none() =>
-                    {
+                    Some(text) if text.is_text() && tombstone.is_none() => {
                         let reference = outgoing.references.iter().find(|it| it.event == text.dot);
                         self.put_text(out, &subject, &text.payload, reference);
                     }
@@ -379,22 +336,10 @@ impl Stream {
             self.put_payload(out, rest.unwrap_or(&event.payload));
         }
         if let Some(tombstone) = subject.tombstone {
-            self.put_removes(out, subject.delta, tombstone);
-        }
-    }
-
-    fn put_removes(&mut self, out: &mut Vec<u8>, delta: &Delta, tombstone: &Tombstone) {
-        put_varint(out, tombstone.removes.len() as u64);
-        for &removed in tombstone.removes.iter() {
-            if self.format == Format::Anchored {
+            put_varint(out, tombstone.removes.len() as u64);
+            for &removed in tombstone.removes.iter() {
                 self.put_near_dot(out, removed);
-                continue;
             }
-            let mut replicas = delta.upto.iter();
-            let index = replicas.position(|(replica, _)| replica == removed.replica);
-            let last = delta.upto.get(removed.replica);
-            put_varint(out, index.unwrap_or(usize::MAX) as u64);
-            put_varint(out, last.wrapping_sub(removed.counter));
         }
     }
 
@@ -439,30 +384,25 @@ impl Stream {
             incoming.delta.upto.raise(name.replica, name.counter);
             intervals.push((index, since, Dot::new(name.replica, name.counter)));
         }
-        let is_extended = self.format != Format::Plain;
-        let mut allowed = if self.format == Format::Anchored {
-            MOST_ANCHORED_EVENTS
-        } else {
-            MOST_EVENTS
-        };
+        let mut allowed = MOST_EVENTS;
         for &(name, mut done, last) in &intervals {
             while done < last.counter {
                 done += 1;
                 let (dot, tag) = (Dot::new(last.replica, done), reader.byte()?);
-                if tag == 0 && is_extended {
+                if tag == 0 {
                     let end = done.checked_add(reader.varint()?);
                     done = end.filter(|&end| end <= last.counter).ok_or(bad(&reader))?;
                     continue;
                 }
                 // Each event can copy a long path for a few bytes. No encoder writes more of them.
                 allowed = allowed.checked_sub(1).ok_or(bad(&reader))?;
-                if is_extended && tag & (LIVE | TEXT) == TEXT {
+                if tag & (LIVE | TEXT) == TEXT {
                     let text = self.read_text(&mut reader, tag, dot, store)?;
                     incoming.lacks_text |= text.is_none();
                     incoming.delta.live.extend(text);
-                } else if tag != 0 {
+                } else {
                     let head = (dot, tag, name);
-                    self.read_event(&mut reader, head, &intervals, store, &mut incoming.delta)?;
+                    self.read_event(&mut reader, head, store, &mut incoming.delta)?;
                 }
             }
         }
@@ -477,12 +417,7 @@ impl Stream {
 
     fn read_name(&mut self, reader: &mut Reader<'_>) -> Result<usize, DecodeError> {
         // The message that exceeds the sender's limit can name an anchor and a neighbour for each of its events.
-        let most = if self.format == Format::Anchored {
-            4 * MOST_NAMES
-        } else {
-            2 * MOST_NAMES
-        };
-        let index = read_index(reader, self.names.len().min(most) + 1)?;
+        let index = read_index(reader, self.names.len().min(4 * MOST_NAMES) + 1)?;
         if index == self.names.len() {
             self.names.push(Name::new(read_replica(reader)?));
         }
@@ -514,7 +449,6 @@ impl Stream {
         &mut self,
         reader: &mut Reader<'_>,
         (dot, tag, name): (Dot, u8, usize),
-        intervals: &[(usize, u64, Dot)],
         store: &Store,
         delta: &mut Delta,
     ) -> Result<(), DecodeError> {
@@ -537,21 +471,9 @@ impl Stream {
         }
         if tag & REMOVES != 0 {
             let mut removes = Vec::new();
-            let is_anchored = self.format == Format::Anchored;
             // A dot can take a single byte. An update that outweighs a chunk in memory is never sent in the stream.
-            let count = if is_anchored {
-                read_index(reader, CHUNK_BYTES / size_of::<Dot>())?
-            } else {
-                reader.count(2)?
-            };
-            for _ in 0..count {
-                if is_anchored {
-                    removes.push(self.read_near_dot(reader)?);
-                    continue;
-                }
-                let (_, _, last) = intervals[read_index(reader, intervals.len())?];
-                let counter = last.counter.wrapping_sub(reader.varint()?);
-                removes.push(Dot::new(last.replica, counter));
+            for _ in 0..read_index(reader, CHUNK_BYTES / size_of::<Dot>())? {
+                removes.push(self.read_near_dot(reader)?);
             }
             let removes = removes.into();
             delta.tombstones.push(Tombstone {

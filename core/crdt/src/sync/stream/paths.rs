@@ -6,7 +6,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Format, SAME_PATH, Stream, bad, read_index};
+use super::{SAME_PATH, Stream, bad, read_index};
 use crate::codec::{DecodeError, Reader, hash_with_seed, put_bytes, put_varint};
 use crate::path::order::common_prefix;
 use crate::sync::outbox::CHUNK_BYTES;
@@ -16,7 +16,7 @@ const RECENT_PATHS: usize = 16;
 /// About what it costs to name an anchor.
 const ANCHOR_BYTES: usize = 4;
 
-/// In the anchored stream, the flags below the length of a path's end.
+/// The flags below the length of a path's end.
 const HAS_MIDDLE: usize = 1;
 const HAS_ANCHOR: usize = 2;
 
@@ -98,8 +98,7 @@ impl Stream {
         }
         let mut anchor = None;
         let least = copied.start + copied.end + ANCHOR_BYTES;
-        if self.format == Format::Anchored
-            && least < bytes.len()
+        if least < bytes.len()
             && let Some((dot, shared)) = subject.anchor(copied.start + ANCHOR_BYTES)
             && least < shared + longest_end.end
         {
@@ -113,14 +112,10 @@ impl Stream {
         let middle = &bytes[start..bytes.len() - end];
         out.push(slot << 4 | flags);
         put_varint(out, start as u64);
-        let has_middle = self.format != Format::Anchored || !middle.is_empty();
-        let end = if self.format == Format::Anchored {
-            4 * end
-                + HAS_ANCHOR * usize::from(anchor.is_some())
-                + HAS_MIDDLE * usize::from(has_middle)
-        } else {
-            end
-        };
+        let has_middle = !middle.is_empty();
+        let end = 4 * end
+            + HAS_ANCHOR * usize::from(anchor.is_some())
+            + HAS_MIDDLE * usize::from(has_middle);
         put_varint(out, end as u64);
         if has_middle {
             put_bytes(out, middle);
@@ -162,14 +157,11 @@ impl Stream {
         store: &Store,
     ) -> Result<Option<Path>, DecodeError> {
         let start = read_index(reader, usize::MAX)?;
-        let mut end = read_index(reader, usize::MAX)?;
-        let mut flags = HAS_MIDDLE;
-        if self.format == Format::Anchored {
-            (end, flags) = (end / 4, end % 4);
-            // A few bytes must not copy megabytes. An update with so long a path is never sent in the stream.
-            if start.saturating_add(end) > CHUNK_BYTES {
-                return Err(bad(reader));
-            }
+        let head = read_index(reader, usize::MAX)?;
+        let (end, flags) = (head / 4, head % 4);
+        // A few bytes must not copy megabytes. An update with so long a path is never sent in the stream.
+        if start.saturating_add(end) > CHUNK_BYTES {
+            return Err(bad(reader));
         }
         let middle = if flags & HAS_MIDDLE == 0 {
             &[]

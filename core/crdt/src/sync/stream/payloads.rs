@@ -1,9 +1,9 @@
-//! Payloads in a stream. The anchored stream has short forms for numbers and for keystrokes.
+//! Payloads in a stream, with short forms for numbers and for keystrokes.
 
 use alloc::vec::Vec;
 
-use super::{Format, Stream, read_index};
-use crate::codec::{DecodeError, Reader, put_bytes, put_varint};
+use super::{Stream, read_index};
+use crate::codec::{DecodeError, Reader, put_varint};
 
 /// The end of a keystroke's payload: its writer and its length, which the next keystroke repeats.
 pub(super) type Ending = [u8; 7];
@@ -18,9 +18,6 @@ const BEFORE_DIGITS: u8 = b',';
 
 impl Stream {
     pub(super) fn put_payload(&mut self, out: &mut Vec<u8>, payload: &[u8]) {
-        if self.format != Format::Anchored {
-            return put_bytes(out, payload);
-        }
         if payload.iter().all(|byte| matches!(byte, b'-'..=b'9')) {
             put_varint(out, (4 * payload.len().div_ceil(2) + DIGITS) as u64);
             let mut rest = payload;
@@ -47,11 +44,7 @@ impl Stream {
         omitted: &[u8],
     ) -> Result<Vec<u8>, DecodeError> {
         let head = read_index(reader, usize::MAX)?;
-        let (len, form) = if self.format == Format::Anchored {
-            (head / 4, head % 4)
-        } else {
-            (head, VERBATIM)
-        };
+        let (len, form) = (head / 4, head % 4);
         let bytes = reader.take(len)?;
         let ending: &[u8] = match form {
             VERBATIM => {

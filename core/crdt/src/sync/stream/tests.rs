@@ -22,12 +22,8 @@ fn span(nodes: core::ops::Range<u64>, events: u64) -> Delta {
 }
 
 fn encode(stream: &mut Stream, delta: &Delta) -> Vec<u8> {
-    encode_as(stream, delta, Format::Plain)
-}
-
-fn encode_as(stream: &mut Stream, delta: &Delta, format: Format) -> Vec<u8> {
     let outgoing = Outgoing::new(delta.clone(), None, &delta.since);
-    stream.encode(&outgoing, format, &Store::new(replica(0)))
+    stream.encode(&outgoing, &Store::new(replica(0)))
 }
 
 fn read(stream: &mut Stream, message: &[u8]) -> Result<Option<Delta>, DecodeError> {
@@ -39,7 +35,7 @@ fn read(stream: &mut Stream, message: &[u8]) -> Result<Option<Delta>, DecodeErro
 fn decode(stream: &mut Stream, flags: u8, body: &[u8]) -> Result<Option<Delta>, DecodeError> {
     let mut message = [&[STREAM | flags], body].concat();
     let seed = stream.hash.filter(|_| flags & FIRST == 0);
-    let hash = codec::hash_with_seed(&message, seed.unwrap_or(0));
+    let hash = codec::hash_with_seed(&message, seed.unwrap_or(SEED));
     message.extend_from_slice(&hash.to_le_bytes()[..4]);
     read(stream, &message)
 }
@@ -63,10 +59,8 @@ fn random_delta(random: &mut Random, counters: &mut [u64; 4], time: &mut u64) ->
                 format!("key{}", random.below(3)),
             ]);
             if random.chance(400) {
-                let removes = vec![
-                    Dot::new(replica(first), 1),
-                    Dot::new(replica(node), *counter / 2),
-                ];
+                // These are no anchors, because the delta does not depend on them. The receiver has no document.
+                let removes = vec![Dot::new(replica(8), 1), Dot::new(replica(9), *counter)];
                 delta.tombstones.push(Tombstone {
                     dot,
                     path: path.clone(),
@@ -109,25 +103,20 @@ fn a_stream_decodes_to_its_updates_and_has_the_released_bytes() {
     // Change these only for a shorter encoding that released versions can decode.
     assert_eq!(
         (bytes.len(), codec::hash(&bytes)),
-        (13_531, 1_314_477_045_666_009_898)
+        (14_413, 11_306_671_081_622_944_357)
     );
 }
 
 #[test]
-fn an_update_fits_with_up_to_16_events_and_32_replicas() {
+fn an_update_fits_with_any_dot_and_up_to_32_replicas() {
     for (replicas, events, fits) in [
         (1, 0, false),
         (1, 1, true),
-        (32, 16, true),
-        (1, 17, false),
+        (32, 1_000, true),
         (33, 1, false),
     ] {
         let delta = span(0..replicas, events);
-        assert_eq!(
-            Stream::fits(&delta, Format::Plain),
-            fits,
-            "{replicas} {events}"
-        );
+        assert_eq!(Stream::fits(&delta), fits, "{replicas} {events}");
         if fits {
             let message = encode(&mut Stream::default(), &delta);
             assert_eq!(read(&mut Stream::default(), &message), Ok(Some(delta)));
@@ -152,7 +141,7 @@ fn an_event_fits_only_if_its_tombstone_has_its_path_and_time() {
             removes,
             at: Micros(time),
         });
-        assert_eq!(Stream::fits(&delta, Format::Plain), fits);
+        assert_eq!(Stream::fits(&delta), fits);
     }
 }
 
@@ -165,35 +154,40 @@ fn a_sender_restarts_the_stream_when_it_has_more_than_256_names() {
 }
 
 #[test]
-fn a_receiver_refuses_more_than_513_names_and_then_accepts_only_a_new_stream() {
+fn a_receiver_refuses_more_than_1025_names_and_then_accepts_only_a_new_stream() {
     let mut stream = Stream::default();
-    for index in 0..=513 {
+    for index in 0..=1_025 {
         let mut body = Vec::new();
         put_varint(&mut body, index);
         put_replica(&mut body, replica(index));
-        body.push(0);
+        body.extend([0, 0]);
         let outcome = decode(&mut stream, SINGLE | u8::from(index == 0), &body);
         assert_eq!(
             outcome.map(|delta| delta.is_some()).ok(),
-            (index < 513).then_some(true)
+            (index < 1_025).then_some(true)
         );
     }
-    assert_eq!(decode(&mut stream, SINGLE, &[0, 0]), Ok(None));
+    assert_eq!(decode(&mut stream, SINGLE, &[0, 0, 0]), Ok(None));
     assert!(
-        decode(&mut stream, SINGLE | FIRST, &[0, 1, 0, 0])
+        decode(&mut stream, SINGLE | FIRST, &[0, 1, 0, 0, 0])
             .unwrap()
             .is_some()
     );
 }
 
 #[test]
-fn a_receiver_refuses_more_than_16_events_or_32_replicas() {
-    for (replicas, events, is_valid) in [(32, 16, true), (33, 16, false), (32, 17, false)] {
+fn a_receiver_refuses_more_than_288_events_or_32_replicas() {
+    for (replicas, extra, is_valid) in [(32, 0, true), (33, 0, false), (32, 1, false)] {
         let mut body = vec![replicas];
         for index in 0..replicas {
-            body.extend([index, index, 0, 0, u8::from(index < events)]);
+            let events = match index {
+                0 => 9 + extra,
+                1..32 => 9,
+                _ => 0,
+            };
+            body.extend([index, index, 0, 0, events]);
         }
-        body.extend(vec![0; events.into()]);
+        body.extend([LIVE, 0, 0, 1, 0].repeat(288 + usize::from(extra)));
         assert_eq!(
             decode(&mut Stream::default(), FIRST, &body).is_ok(),
             is_valid
@@ -212,9 +206,9 @@ fn a_path_cannot_share_more_bytes_than_the_recent_path_has() {
         (2, len - 1, false),
     ] {
         let mut stream = Stream::default();
-        let first = [&[0, 1, 0, LIVE, 0, 0, len], path.as_bytes(), &[1, 0]].concat();
+        let first = [&[0, 1, 0, LIVE, 0, 1, len], path.as_bytes(), &[1, 0]].concat();
         decode(&mut stream, SINGLE | FIRST, &first).unwrap();
-        let outcome = decode(&mut stream, SINGLE, &[0, LIVE, start, end, 0, 1, 0]);
+        let outcome = decode(&mut stream, SINGLE, &[0, LIVE, start, 4 * end, 1, 0]);
         let found = outcome
             .ok()
             .map(|delta| delta.unwrap().live[0].path.clone());
@@ -223,40 +217,17 @@ fn a_path_cannot_share_more_bytes_than_the_recent_path_has() {
 }
 
 #[test]
-fn a_stream_restarts_when_its_format_changes() {
-    let (mut sender, mut receiver) = (Stream::default(), Stream::default());
-    let (mut random, mut counters, mut time) = (Random::new(2), [0; 4], 0);
-    for turn in 0..500 {
-        let mut delta = random_delta(&mut random, &mut counters, &mut time);
-        // The receiver has no document to find anchors in.
-        if turn / 50 % 3 == 2 {
-            delta.tombstones.clear();
-        }
-        let message = encode_as(
-            &mut sender,
-            &delta,
-            [Format::Plain, Format::Extended, Format::Anchored][turn / 50 % 3],
-        );
-        assert_eq!(message[0] & FIRST != 0, turn % 50 == 0);
-        assert_eq!(read(&mut receiver, &message), Ok(Some(delta)));
-    }
-}
-
-#[test]
-fn an_extended_stream_skips_any_number_of_empty_dots_but_none_beyond_the_update() {
+fn a_stream_skips_any_number_of_empty_dots_but_none_beyond_the_update() {
     let delta = span(0..1, 1 << 40);
-    assert!(Stream::fits(&delta, Format::Extended));
-    let (mut stream, message) = (
-        Stream::default(),
-        encode_as(&mut Stream::default(), &delta, Format::Extended),
-    );
+    assert!(Stream::fits(&delta));
+    let (mut stream, message) = (Stream::default(), encode(&mut Stream::default(), &delta));
     assert_eq!(read(&mut stream, &message), Ok(Some(delta)));
     assert!(decode(&mut stream, 0, &[1, 0, 0, 3, 0, 2]).is_ok());
     assert!(decode(&mut stream, 0, &[1, 0, 0, 3, 0, 3]).is_err());
 }
 
 #[test]
-fn an_anchored_stream_refuses_long_copies_unknown_forms_and_too_many_dots() {
+fn a_stream_refuses_long_copies_unknown_forms_and_too_many_dots() {
     let varint = |number: usize| {
         let mut bytes = Vec::new();
         put_varint(&mut bytes, number as u64);
@@ -283,7 +254,7 @@ fn an_anchored_stream_refuses_long_copies_unknown_forms_and_too_many_dots() {
         (vec![REMOVES, 0, 0, 1, 1, 1], false),
     ] {
         let mut stream = Stream::default();
-        let first = encode_as(&mut Stream::default(), &span(0..1, 1), Format::Anchored);
+        let first = encode(&mut Stream::default(), &span(0..1, 1));
         read(&mut stream, &first).unwrap();
         let outcome = decode(&mut stream, SINGLE, &[&[0], &event[..]].concat());
         assert_eq!(outcome.is_ok(), is_valid, "{event:?}");

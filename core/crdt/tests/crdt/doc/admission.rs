@@ -224,7 +224,7 @@ fn a_message_far_longer_than_the_document_may_be_is_refused_unread() {
 #[test]
 fn a_client_that_keeps_asking_without_reading_is_refused() {
     let mut server = SyncedDoc::new(1);
-    server.set(0, "large", &format!("\"{}\"", "x".repeat(1 << 20)));
+    super::messages::fill(&mut server, "large", 1 << 20);
     let link = server.connect(LinkOptions::new(Role::Server));
     let version = message(2, &SyncedDoc::new(2).version());
     let refusal = (0..30).find_map(|_| server.receive(at(0), link, &version).err());

@@ -44,9 +44,8 @@ fn only_a_concurrent_addition_survives_clearing() {
         merge(&mut clearer, &adder);
         assert_eq!(clearer.count(&votes), 1);
 
-        // Neither another merge nor a call of `repair` corrects it twice.
+        // Another merge changes nothing.
         merge(&mut adder, &clearer);
-        adder.repair(Micros(3)).unwrap();
         assert_eq!(adder.store().encode_state(), clearer.store().encode_state());
     }
 }
@@ -77,7 +76,7 @@ fn a_concurrent_edit_brings_an_undone_container_back() {
             }
             merge(&mut first, &second);
             assert_eq!(first.to_json().text, r#"{"map":{"a":{"b":{"y":2}}}}"#);
-            assert!(first.undone().is_empty(), "a repair is no edit to undo");
+            assert!(first.undone().is_empty(), "a merge is no edit to undo");
             merge(&mut second, &first);
             assert_eq!(second.store().encode_state(), first.store().encode_state());
         }

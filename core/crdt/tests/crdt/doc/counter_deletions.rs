@@ -1,6 +1,5 @@
 //! Undo in a counter that another user deletes or clears.
 
-use quorate::crdt::Dot;
 use quorate::crdt::doc::Undo;
 use quorate::crdt::sync::{Origin, SyncedDoc};
 
@@ -161,43 +160,6 @@ fn undoing_two_clearings_keeps_the_equal_clearing_of_another_user() {
     undo(&mut clearer, &second);
     undo(&mut clearer, &first);
     assert_eq!(send(&clearer, &mut adder), 10);
-}
-
-#[test]
-fn the_tombstone_of_an_adjustment_does_not_remove_a_sum_with_the_same_dot() {
-    const ADJUSTMENT: Micros = Micros(0x21ff_ffff_ffff_0000);
-    let [mut adder, mut early, mut late] = users();
-    let [mut repairer, mut twin] = [4, 4].map(doc);
-    add(&mut adder, 1);
-    send(&adder, &mut early);
-    add(&mut adder, 10);
-    send(&adder, &mut late);
-    add(&mut adder, 100);
-    let [early_deletion, late_deletion] = [&mut early, &mut late].map(delete);
-    undo(&mut early, &early_deletion);
-    for user in [&adder, &early, &late] {
-        send(user, &mut repairer);
-    }
-    let mut events = repairer.store().iter();
-    let reused = events.find(|event| event.at == ADJUSTMENT).unwrap().dot;
-    send(&adder, &mut twin);
-    while !twin.context().contains(reused) {
-        twin.increment(NOW, &votes(), 1_000).unwrap();
-    }
-
-    // Once both deletions are undone, the adjustment is obsolete.
-    undo(&mut late, &late_deletion);
-    send(&repairer, &mut late);
-    let mut removal = late.delta_since(twin.context()).unwrap();
-    // The tombstones of other repairs would reveal the reuse too.
-    for tombstone in &mut removal.tombstones {
-        let is_kept = |dot: &Dot| *dot == reused || dot.replica != reused.replica;
-        tombstone.removes = tombstone.removes.iter().copied().filter(is_kept).collect();
-    }
-    let mut twin = SyncedDoc::with_fresh_id(twin, 5);
-    let outcome = twin.apply(NOW, &removal.encode(), Origin::NONE);
-    assert!(outcome.is_err_and(|refusal| refusal.is_reused_id()));
-    assert!(twin.doc().store().get(reused).is_some());
 }
 
 /// The number of cutoff events, whose labels begin with one of three bytes.

@@ -1,7 +1,7 @@
 //! The sync protocol and presence, message by message.
 
 use quorate::crdt::sync::{
-    Event, LinkId, LinkOptions, Origin, Role, StoreId, StoreLayout, SyncError, SyncedDoc,
+    Event, LinkOptions, Origin, Role, StoreId, StoreLayout, SyncError, SyncedDoc,
 };
 use serde_json::json;
 
@@ -10,9 +10,7 @@ use super::peers::{Steps, Wire, at, events, shown};
 use super::test;
 
 /// The kinds of messages, as they are on the wire.
-const HELLO: u8 = 1;
 const UPDATE: u8 = 3;
-const PRESENCE: u8 = 6;
 const CHUNK: u8 = 7;
 const STREAM: std::ops::RangeInclusive<u8> = 12..=15;
 
@@ -22,10 +20,6 @@ fn connected() -> (SyncedDoc, SyncedDoc, Wire) {
     let wire = Wire::to_server(&mut client, &mut server);
     wire.run(&mut client, &mut server).unwrap();
     (client, server, wire)
-}
-
-fn drain(doc: &mut SyncedDoc, link: LinkId) -> Vec<Vec<u8>> {
-    std::iter::from_fn(|| doc.next_message(link)).collect()
 }
 
 /// A JSON string of about this many bytes.
@@ -50,37 +44,6 @@ fn confirmations(doc: &mut SyncedDoc) -> Vec<bool> {
 
 fn states(doc: &SyncedDoc) -> Vec<&str> {
     doc.participants().map(|(_, state)| state).collect()
-}
-
-#[test]
-fn a_peer_that_sends_no_offer_gets_only_the_kinds_of_version_0_1_0() {
-    for roles in [[Role::Client, Role::Server], [Role::Peer, Role::Leader]] {
-        let mut docs = [SyncedDoc::new(1), SyncedDoc::new(2)];
-        let [left, right] = &mut docs;
-        left.set(0, "before", &text(40_000));
-        let wire = Wire::new(left, right, roles.map(LinkOptions::new));
-        let links = [wire.left, wire.right];
-        for round in 0..24 {
-            let (from, to) = (round % 2, 1 - round % 2);
-            if round < 8 {
-                let key = round.to_string();
-                docs[from].set(1, &key, &text([1, 40_000][round / 2 % 2]));
-                docs[from].set_presence(Some(&key)).unwrap();
-                docs[from].confirm(links[from]);
-                docs[from].tick();
-            }
-            for message in drain(&mut docs[from], links[from]) {
-                assert!((HELLO..=PRESENCE).contains(&message[0]), "{}", message[0]);
-                // Without the offers, each side takes the other for version 0.1.0.
-                if !message.starts_with(b"\x06[]") {
-                    docs[to].receive(at(1), links[to], &message).unwrap();
-                }
-            }
-        }
-        assert_eq!(shown(&docs[0])["map"].as_object().unwrap().len(), 9);
-        assert_eq!(shown(&docs[0]), shown(&docs[1]));
-        assert_eq!(confirmations(&mut docs[0]).last(), Some(&false));
-    }
 }
 
 #[test]
@@ -307,12 +270,14 @@ fn presence_is_repeated_and_expires_after_seven_silent_ticks() {
 }
 
 #[test]
-fn a_server_relays_one_repeat_of_an_old_client_per_tick() {
+fn a_server_relays_one_repeat_of_a_client_per_tick() {
     let (mut client, mut server, wire) = connected();
-    let old = server.connect(LinkOptions::new(Role::Server));
+    let other = server.connect(LinkOptions::new(Role::Server));
     for _ in 0..10 {
         for _ in 0..3 {
-            server.receive(at(0), old, b"\x06[[\"old\",1,7]]").unwrap();
+            server
+                .receive(at(0), other, b"\x06[[\"ada\",1,7]]")
+                .unwrap();
         }
         assert_eq!(wire.run(&mut client, &mut server).unwrap().len(), 1);
         server.tick();

@@ -15,6 +15,7 @@ pub(super) const CHUNK: u8 = 7;
 pub(super) const LAST_CHUNK: u8 = 8;
 pub(super) const PROBE: u8 = 9;
 pub(super) const REPORT: u8 = 10;
+pub(super) const OFFER: &[u8] = b"[]  \n ";
 
 /// A document with one link, whose other side is played by the test.
 pub(super) struct End {
@@ -32,7 +33,7 @@ impl End {
         Self { doc, link }
     }
 
-    /// A link on which an empty replica of version 0.1.1 has sent its version.
+    /// A link on which an empty replica has sent its version.
     pub(super) fn met(role: Role) -> Self {
         let mut end = Self::new(role);
         end.hear(VERSION, &SyncedDoc::new(0).version());
@@ -44,10 +45,10 @@ impl End {
             .receive(at(0), self.link, &[&[kind], content].concat())
     }
 
-    /// Receives a message as version 0.1.1 sends it, and returns the kinds of the replies.
+    /// Receives a message with the offer that precedes it, and returns the kinds of the replies.
     pub(super) fn hear(&mut self, kind: u8, content: &[u8]) -> String {
         if matches!(kind, HELLO | VERSION) {
-            self.receive(PRESENCE, b"[] ").unwrap();
+            self.receive(PRESENCE, OFFER).unwrap();
         }
         self.receive(kind, content).unwrap();
         self.sent()

@@ -13,6 +13,7 @@ mod counter_histories;
 mod counter_ledger;
 mod counter_restores;
 mod counters;
+mod exact_events;
 mod histories;
 mod link_limits;
 mod links;
@@ -22,6 +23,7 @@ mod marks;
 mod merging;
 mod messages;
 mod middle;
+mod migrations;
 mod moved_lists;
 mod nesting;
 mod overwrites;
@@ -36,7 +38,6 @@ mod presence;
 mod pruning;
 mod redo;
 mod references;
-mod repairs;
 mod requests;
 mod restore;
 mod reused_ids;
@@ -102,9 +103,18 @@ fn exchange(left: &mut Doc, right: &mut Doc) {
 
 /// The state goes through bytes, as from a page to a disk and back, and loses nothing that is kept beside it.
 fn reopen(doc: &Doc) -> Doc {
-    let read = Doc::decode(&doc.encode()).expect("its own bytes");
+    let read = Doc::load_as_saved(&doc.encode()).expect("its own bytes");
     assert_eq!(read.to_json(), doc.to_json());
     read
+}
+
+/// Writes each field of a struct to the map `board` as a plain value, so that its sequences are plain arrays.
+#[cfg(feature = "serde")]
+fn set_fields(doc: &mut Doc, now: Micros, value: &impl serde::Serialize) {
+    let value = serde_json::to_value(value).expect("JSON");
+    for (key, field) in value.as_object().expect("a struct") {
+        doc.edit(now).map("board").set(key, field).expect("a map");
+    }
 }
 
 /// Something random, and mostly valid.

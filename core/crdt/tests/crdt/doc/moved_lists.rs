@@ -54,7 +54,7 @@ fn check_images(doc: &Doc) {
     doc.check_invariants();
     for encode in IMAGES {
         let bytes = encode(doc);
-        assert_eq!(Doc::decode(&bytes).unwrap().to_json(), doc.to_json());
+        assert_eq!(Doc::load_as_saved(&bytes).unwrap().to_json(), doc.to_json());
         let preview = Preview::open(&bytes);
         assert!(preview.is_none_or(|preview| preview.to_json() == doc.to_json()));
     }
@@ -141,7 +141,7 @@ fn a_forged_checksum_cannot_make_a_preview_panic_or_differ_from_the_document() {
             assert!(Preview::open(&bytes).is_none());
             let (content, checksum) = bytes.split_at_mut(image.len() - 4);
             checksum.copy_from_slice(&xxhash_rust::xxh3::xxh3_64(content).to_le_bytes()[..4]);
-            if let (Some(preview), Ok(doc)) = (Preview::open(&bytes), Doc::decode(&bytes)) {
+            if let (Some(preview), Ok(doc)) = (Preview::open(&bytes), Doc::load_as_saved(&bytes)) {
                 assert_eq!(preview.to_json(), doc.to_json());
             }
         }

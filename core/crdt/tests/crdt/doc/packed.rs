@@ -66,7 +66,7 @@ fn a_packed_document_loads_as_the_same_bytes_and_previews_as_the_same_json() {
         }
         let packed = doc.encode_packed();
         assert_eq!(
-            Doc::decode(&packed).unwrap().encode(),
+            Doc::load_as_saved(&packed).unwrap().encode(),
             doc.encode(),
             "seed {seed}"
         );
@@ -77,7 +77,7 @@ fn a_packed_document_loads_as_the_same_bytes_and_previews_as_the_same_json() {
             "seed {seed}"
         );
     }
-    assert_eq!(Doc::decode(&doc(1).encode_packed()), Ok(doc(1)));
+    assert_eq!(Doc::load_as_saved(&doc(1).encode_packed()), Ok(doc(1)));
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn appended_items_take_little_beyond_their_values() {
         }
         let packed = doc.encode_packed();
         assert!(packed.len() <= 3_000 * most + 500, "{}", packed.len());
-        assert_eq!(Doc::decode(&packed), Ok(doc));
+        assert_eq!(Doc::load_as_saved(&packed), Ok(doc));
     }
 }
 
@@ -106,10 +106,10 @@ fn damage_is_refused_and_a_forged_checksum_cannot_make_an_unsound_document() {
     for _ in 0..scaled(1_500) {
         let mut bytes = packed.clone();
         bytes[4 + random.index(packed.len() - 4)] ^= 1 << random.below(8);
-        assert!(Doc::decode(&bytes).is_err() && Preview::open(&bytes).is_none());
+        assert!(Doc::load_as_saved(&bytes).is_err() && Preview::open(&bytes).is_none());
         let (content, checksum) = bytes.split_at_mut(packed.len() - 4);
         checksum.copy_from_slice(&xxhash_rust::xxh3::xxh3_64(content).to_le_bytes()[..4]);
-        if let Ok(doc) = Doc::decode(&bytes) {
+        if let Ok(doc) = Doc::load_as_saved(&bytes) {
             assert_eq!(reopen(&doc), doc);
         }
     }

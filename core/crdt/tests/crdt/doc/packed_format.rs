@@ -26,7 +26,7 @@ fn a_list_is_packed_from_64_items_after_the_first() {
         let doc = with_list("list", items, "1");
         let image = doc.encode_packed();
         assert_eq!(body(&image).unwrap()[..2], [1, lists]);
-        assert_eq!(Doc::decode(&image), Ok(doc));
+        assert_eq!(Doc::load_as_saved(&image), Ok(doc));
     }
 }
 
@@ -39,7 +39,11 @@ fn an_image_is_padded_to_exactly_a_32nd_of_what_it_unpacks_to() {
     for (cut, is_valid) in [(0, true), (1, false)] {
         let mut bytes = image[..image.len() - 4 - cut].to_vec();
         bytes.extend_from_slice(&hash(&bytes).to_le_bytes()[..4]);
-        assert_eq!(Doc::decode(&bytes).is_ok(), is_valid, "{cut} bytes less");
+        assert_eq!(
+            Doc::load_as_saved(&bytes).is_ok(),
+            is_valid,
+            "{cut} bytes less"
+        );
     }
 }
 
@@ -78,7 +82,7 @@ fn the_bytes_of_a_packed_image_are_stable() {
     let nested = lists[1].within(Key::Item(&id), Shape::Map).unwrap();
     doc.put(NOW, &nested, Key::Name("z"), values[0]).unwrap();
     let mixed = doc.encode_packed();
-    assert_eq!(Doc::decode(&mixed), Ok(doc));
+    assert_eq!(Doc::load_as_saved(&mixed), Ok(doc));
     let actual = [in_order, mixed].map(|image| (image[4], image.len(), hash(&image)));
     assert_eq!(
         actual,

@@ -1,9 +1,10 @@
 //! Large updates in stores and on connections.
 
 use quorate::codec::{hash, put_varint};
+use quorate::crdt::sync::shared::{Cursor, Reply, Request, Row, SharedLog};
 use quorate::crdt::sync::{LinkOptions, Origin, Role, StoreLayout, SyncError, SyncedDoc, records};
 
-use super::messages::{End, HELLO, PRESENCE, UPDATE, copy};
+use super::messages::{End, HELLO, UPDATE, copy};
 use super::peers::{Steps, Wire, at, shown};
 use super::{test, *};
 
@@ -32,10 +33,9 @@ fn lists() -> SyncedDoc {
     doc
 }
 
-/// The sync response of a document to an empty peer that makes this offer.
-fn response(doc: SyncedDoc, offer: &[u8]) -> Vec<u8> {
-    let mut end = End::with(doc, LinkOptions::new(Role::Peer));
-    end.receive(PRESENCE, offer).unwrap();
+/// The sync response of a document to an empty peer.
+fn response(doc: SyncedDoc, role: Role) -> Vec<u8> {
+    let mut end = End::with(doc, LinkOptions::new(role));
     end.receive(HELLO, &SyncedDoc::new(0).version()).unwrap();
     let message = end.drain().swap_remove(0);
     assert_eq!(message[0], UPDATE);
@@ -47,8 +47,8 @@ fn is_as_small_as_packed(bytes: usize, doc: &SyncedDoc) -> bool {
 }
 
 #[test]
-fn a_current_peer_gets_a_packed_response_and_an_older_one_a_plain_one() {
-    let (doc, packed) = (lists(), response(lists(), b"[]  "));
+fn a_peer_gets_a_packed_response_and_a_channel_a_plain_one() {
+    let (doc, packed) = (lists(), response(lists(), Role::Peer));
     assert!(
         is_as_small_as_packed(packed.len(), &doc),
         "{}",
@@ -64,17 +64,45 @@ fn a_current_peer_gets_a_packed_response_and_an_older_one_a_plain_one() {
             .eq(doc.doc().store().tombstones())
     );
     let plain = doc.update_for(&SyncedDoc::new(0).version()).unwrap();
-    assert_eq!(Some(response(lists(), b"[] ")), plain);
+    assert_eq!(Some(response(lists(), Role::Broadcast)), plain);
 }
 
 #[test]
-fn one_older_member_of_a_channel_keeps_its_updates_plain() {
-    let mut end = End::with(lists(), LinkOptions::new(Role::Peer));
-    for offer in [&b"[] "[..], b"[]  "] {
-        end.receive(PRESENCE, offer).unwrap();
-        end.receive(HELLO, &SyncedDoc::new(0).version()).unwrap();
-        assert_eq!(end.drain()[0][4], 1, "the version of a plain sync response");
-    }
+fn a_shared_log_holds_packed_rows_and_snapshots() {
+    let (mut writer, mut reader) = (lists(), SyncedDoc::new(3));
+    let row = |number, bytes| Row {
+        cursor: Cursor { number, stamp: 1 },
+        bytes,
+    };
+    let empty = row(1, reader.full_update());
+    let load = |doc: &mut SyncedDoc, rows| {
+        let mut log = SharedLog::attach(doc);
+        log.next_request(doc).unwrap();
+        log.finish(doc, at(0), Reply::Whole(rows), Origin::NONE)
+            .unwrap();
+        log
+    };
+    let mut log = load(&mut writer, vec![empty.clone()]);
+    let Some(Request::Append(append)) = log.next_request(&mut writer) else {
+        panic!("the lists are not in the log");
+    };
+    assert!(is_as_small_as_packed(append.bytes.len(), &writer));
+    load(&mut reader, vec![empty, row(2, append.bytes)]);
+    assert_eq!(reader.version(), writer.version());
+
+    log.finish(&mut writer, at(0), Reply::Appended(2), Origin::NONE)
+        .unwrap();
+    writer.prune_all();
+    let snapshot = (3..5).find_map(|number| {
+        let request = log.next_request(&mut writer);
+        log.finish(&mut writer, at(0), Reply::Appended(number), Origin::NONE)
+            .unwrap();
+        match request {
+            Some(Request::Append(append)) => append.snapshot,
+            _ => None,
+        }
+    });
+    assert!(is_as_small_as_packed(snapshot.unwrap().len(), &writer));
 }
 
 #[test]
@@ -125,7 +153,7 @@ fn a_server_limits_a_packed_update_by_its_unpacked_size() {
 
 #[test]
 fn a_changed_byte_never_panics_or_leaves_an_invalid_document() {
-    let (packed, mut random, mut refused) = (response(lists(), b"[]  "), Random::new(1), 0);
+    let (packed, mut random, mut refused) = (response(lists(), Role::Peer), Random::new(1), 0);
     for turn in 0..300 {
         let mut bytes = packed[..packed.len() - 4].to_vec();
         let index = 4 + if turn < 40 {

@@ -98,11 +98,8 @@ pub(super) fn sync(left: &mut SyncedDoc, right: &mut SyncedDoc) {
             assert_eq!(to.apply(at(0), &update, Origin::REMOTE), Ok(true));
         }
     };
-    // A merge can cause a repair, which has to travel too.
-    for _ in 0..3 {
-        send(left, right);
-        send(right, left);
-    }
+    send(left, right);
+    send(right, left);
     assert_eq!(left.doc().context(), right.doc().context());
     assert_eq!(shown(left), shown(right));
 }

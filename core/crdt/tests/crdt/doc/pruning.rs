@@ -245,23 +245,6 @@ fn edit(doc: &mut Doc, random: &mut Random, shapes: &[Shape], now: Micros) -> Re
     unreachable!("the depth is limited")
 }
 
-/// Checks that a release up to 0.2.0 shows the same. It takes a stand-in for a write, and adds up all amounts.
-fn check_older_releases(current: &Doc, seed: u64) {
-    let mut state = current.full_state();
-    for event in &mut state.live {
-        if event.at >= Micros(1 << 56)
-            || event.at == Micros::ZERO && event.path.last() == Some(b"R".into())
-        {
-            event.at = Micros(1);
-        }
-    }
-    let mut older = doc(0);
-    older.apply_full(&state).unwrap();
-    for top in SHAPES.map(|shape| place(&shape.to_string(), shape)) {
-        assert_eq!(older.json(&top), current.json(&top), "seed {seed}");
-    }
-}
-
 fn check(seed: u64) {
     let mut kept = Run::new(seed, false);
     let mut pruned = Run::new(seed, true);
@@ -277,12 +260,9 @@ fn check(seed: u64) {
         kept.step(time);
         pruned.step(time);
         assert_eq!(pruned.shown(), kept.shown(), "seed {seed}, step {time}");
-        if time % 10 == 9 {
-            check_older_releases(pruned.sessions[0].doc.doc(), seed);
-        }
     }
 
-    // This replica receives the same edits in another order, and none of the events that the final merges make.
+    // This replica receives the same edits in another order.
     let mut observer = SyncedDoc::new(!seed);
     while !kept.updates.is_empty() {
         let update = kept

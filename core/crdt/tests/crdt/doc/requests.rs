@@ -39,30 +39,33 @@ fn a_handshake_sends_each_side_what_it_lacks_once() {
 }
 
 #[test]
-fn a_version_that_was_just_answered_is_answered_again_only_for_an_old_peer() {
+fn a_version_that_was_just_answered_is_answered_again_only_on_a_shared_channel() {
     let empty = SyncedDoc::new(1).version();
-    let mut end = End::new(Peer);
-    end.doc.set(1, "a", "1");
-    assert_eq!(end.hear(HELLO, &empty), "update offer version");
-    assert_eq!(end.hear(VERSION, &empty), "");
-    assert_eq!(events(&mut end.doc), [Event::Heard(end.link)]);
-    assert_eq!(end.hear(VERSION, &empty), "update");
-
-    end.receive(HELLO, &empty).unwrap();
-    assert_eq!(end.sent(), "update version");
-    assert_eq!(end.hear(VERSION, &empty), "update");
+    for (role, expected) in [(Peer, ""), (Broadcast, "update")] {
+        let mut end = End::new(role);
+        end.doc.set(1, "a", "1");
+        end.hear(HELLO, &empty);
+        assert_eq!(end.hear(VERSION, &empty), expected);
+        assert_eq!(events(&mut end.doc), [Event::Heard(end.link)]);
+        assert_eq!(end.hear(VERSION, &empty), "update");
+    }
 }
 
 #[test]
-fn only_an_unreliable_link_forgets_an_old_peer_when_it_starts_again() {
-    for (role, expected) in [(Peer, "offer hello"), (Client, "hello")] {
-        let mut end = End::new(role);
-        end.receive(VERSION, &end.doc.version()).unwrap();
-        end.hear_same(VERSION);
+fn a_version_without_an_offer_or_a_new_start_stops_the_stream_until_the_next_offer() {
+    let interruptions: [fn(&mut End); 2] = [
+        |end| end.receive(VERSION, &end.doc.version()).unwrap(),
+        |end| end.doc.start(end.link),
+    ];
+    for interrupt in interruptions {
+        let mut end = End::met(Peer);
+        interrupt(&mut end);
+        end.sent();
         end.doc.set(1, "a", "1");
         assert_eq!(end.sent(), "update");
-        end.doc.start(end.link);
-        assert_eq!(end.sent(), expected);
+        end.hear_same(VERSION);
+        end.doc.set(2, "a", "2");
+        assert_eq!(end.sent(), "stream");
     }
 }
 
@@ -247,7 +250,7 @@ fn a_read_only_link_does_not_decode_updates() {
 
 /// Shows a link a version that it never reaches, and returns the outcome.
 fn disappoint(end: &mut End, ahead: &SyncedDoc) -> Result<String, SyncError> {
-    end.receive(PRESENCE, b"[] ")?;
+    end.receive(PRESENCE, OFFER)?;
     end.receive(VERSION, &ahead.version()).map(|()| end.sent())
 }
 
@@ -285,15 +288,15 @@ fn the_third_failure_of_the_stream_turns_it_off() {
         assert_eq!(end.hear(12, b"out of order"), expected);
         end.hear_same(VERSION);
     }
-    for (offer, expected) in [(b"[]\t", "update probe"), (b"[] ", "stream probe")] {
+    for (offer, expected) in [(&b"[]\t \n "[..], "update probe"), (OFFER, "stream probe")] {
         let mut end = End::new(Peer);
         end.hear(PRESENCE, offer);
+        end.receive(VERSION, &end.doc.version()).unwrap();
         end.doc.set(1, "a", "1");
         end.doc.confirm(end.link);
         assert_eq!(end.sent(), expected);
     }
-    let mut member = End::new(Broadcast);
-    member.hear(PRESENCE, b"[] ");
+    let mut member = End::met(Broadcast);
     member.doc.set(1, "a", "1");
     assert_eq!(member.sent(), "update");
 }
@@ -316,14 +319,4 @@ fn after_a_reconciliation_a_peer_asks_for_nothing_until_the_third_tick() {
         }
         assert_eq!([end.tick(), end.tick(), end.tick()], ticks);
     }
-}
-
-#[test]
-fn an_old_client_gets_no_version_before_the_update_that_it_lacks() {
-    let (mut server, version) = (End::new(Server), SyncedDoc::new(1).version());
-    server.doc.set(1, "a", "1");
-    for _ in 0..3 {
-        server.receive(HELLO, &version).unwrap();
-    }
-    assert_eq!(server.sent(), "update version version version");
 }

@@ -163,11 +163,11 @@ fn compaction_removes_no_event_whose_dot_is_in_dispute() {
     for doc in [&mut one, &mut twin] {
         doc.vote(1, 5);
     }
-    // After two concurrent clearings, `one` uses its second dot for a correction.
     for mut clearer in [2, 3].map(|seed| copy(&one, seed)) {
         clearer.clear_votes(2);
         merge(&mut one, &clearer.full_update());
     }
+    one.vote(2, 7);
     let disputed = Dot::new(one.doc().store().replica(), 2);
     assert!(one.doc().store().get(disputed).is_some());
     twin.vote(3, 1);
@@ -175,8 +175,6 @@ fn compaction_removes_no_event_whose_dot_is_in_dispute() {
 
     let compacted = records::compact(&[&one.full_update(), &twin.full_update()]).unwrap();
     let mut loaded = SyncedDoc::new(4);
-    // An open step makes no repairs of its own.
-    loaded.begin();
     merge(&mut loaded, &compacted[0]);
     assert!(loaded.doc().store().get(disputed).is_some());
 }
@@ -256,9 +254,8 @@ fn a_peer_that_has_just_reconciled_keeps_its_state_and_sends_it_once_per_tick() 
 }
 
 #[test]
-fn an_old_peer_gets_the_same_full_state_once_per_tick() {
-    let mut end = End::new(Peer);
-    end.receive(VERSION, &end.doc.version()).unwrap();
+fn a_channel_gets_the_same_full_state_once_per_tick() {
+    let mut end = End::met(Broadcast);
     for _ in 0..2 {
         assert_eq!(
             [end.hear(ASK_ALL, &[]), end.hear(ASK_ALL, &[])],
@@ -415,45 +412,4 @@ fn a_side_that_leads_or_has_not_written_gives_up_an_id_that_others_use() {
         assert_eq!(end.hear(UPDATE, &twin.full_update()), expected);
         assert_eq!(end.doc.doc().store().replica() != id, gives_way);
     }
-}
-
-#[test]
-fn the_tombstone_of_a_repair_does_not_remove_a_sum_with_the_same_dot() {
-    let mut voter = SyncedDoc::new(2);
-    voter.vote(1, 7);
-    let [mut one, mut twin, mut other] = [1, 1, 3].map(|seed| copy(&voter, seed));
-    // Two clearings need a correction, which is the twin's second event.
-    other.clear_votes(2);
-    twin.clear_votes(2);
-    twin.apply(at(3), &other.full_update(), Origin::NONE)
-        .unwrap();
-    one.apply(at(3), &other.full_update(), Origin::NONE)
-        .unwrap();
-    one.set(3, "first", "1");
-    one.vote(3, 5);
-    let mut third = copy(&twin, 4);
-    third.step(4, |doc, now| {
-        doc.increment(now, &place("votes", Shape::Counter), 1)
-    });
-    voter.vote(4, 1);
-    third
-        .apply(at(5), &voter.full_update(), Origin::NONE)
-        .unwrap();
-    third.clear_votes(6);
-    let mut removal = third.doc().delta_since(one.doc().context()).unwrap();
-    // The baseline's tombstone would reveal the reuse by its path.
-    let first = Dot::new(one.doc().store().replica(), 1);
-    for tombstone in &mut removal.tombstones {
-        tombstone.removes = tombstone
-            .removes
-            .iter()
-            .copied()
-            .filter(|&dot| dot != first)
-            .collect();
-    }
-    let refusal = one
-        .apply(at(7), &removal.encode(), Origin::NONE)
-        .unwrap_err();
-    assert!(refusal.is_reused_id());
-    assert_eq!(shown(&one)["votes"], 5);
 }

@@ -254,8 +254,8 @@ fn exchange_all([a, b, c]: &mut [Doc; 3]) {
     exchange(a, b);
 }
 
-/// With `assign`, the users stay online, so only their drafts are out of date.
-fn collaborate(seed: u64, is_assigned: bool) {
+/// With plain arrays, the users stay online, so only their drafts are out of date.
+fn collaborate(seed: u64, is_plain: bool) {
     let mut users = Users {
         random: Random::new(seed),
         now: Micros(1),
@@ -263,20 +263,18 @@ fn collaborate(seed: u64, is_assigned: bool) {
         removed: BTreeSet::new(),
     };
     let mut docs = [1, 2, 3].map(doc);
-    for doc in docs.iter_mut().take(if is_assigned { 1 } else { 2 }) {
+    for doc in docs.iter_mut().take(if is_plain { 1 } else { 2 }) {
         let board = Board {
             task: Task::default(),
             cover: users.external(),
             kind: users.internal(),
             log: Vec::new(),
         };
-        let mut edit = doc.edit(users.now);
-        if is_assigned {
-            edit.map("board").assign(&board)
+        if is_plain {
+            set_fields(doc, users.now, &board);
         } else {
-            edit.map("board").store(&board)
+            doc.edit(users.now).map("board").store(&board).unwrap();
         }
-        .unwrap();
     }
     exchange_all(&mut docs);
     let mut drafts = docs
@@ -297,7 +295,7 @@ fn collaborate(seed: u64, is_assigned: bool) {
                     users.change(&mut board);
                 }
                 let expected = board.clone();
-                if choice == 3 && is_current && !is_assigned {
+                if choice == 3 && is_current && !is_plain {
                     own.edit(users.now).map("board").store(&expected).unwrap();
                 } else {
                     own.edit(users.now).update(board).unwrap();
@@ -311,7 +309,7 @@ fn collaborate(seed: u64, is_assigned: bool) {
         let (revision, unchanged) = (own.revision(), draft::<Board>(own));
         own.edit(users.now).update(unchanged).unwrap();
         assert_eq!(own.revision(), revision);
-        if is_assigned {
+        if is_plain {
             exchange_all(&mut docs);
         }
     }
@@ -426,7 +424,7 @@ fn a_new_item_is_not_taken_for_a_removed_one() {
 fn store_converts_plain_arrays_with_their_unknown_keys() {
     let mut doc = doc(1);
     let stored = json!({"children": [{"id": "a", "name": "old", "owner": "ada", "notes": ["n"]}]});
-    doc.edit(Micros(1)).map("board").assign(&stored).unwrap();
+    set_fields(&mut doc, Micros(1), &stored);
     let task = draft::<Task>(&doc);
     doc.edit(Micros(2)).map("board").store(&*task).unwrap();
     assert_eq!(*draft::<Task>(&doc), *task);

@@ -34,7 +34,7 @@ fn numbers_keep_their_indices() {
         let [mut one, mut other] = [1, 2].map(doc);
         let is_plain = random.chance(300);
         if is_plain {
-            one.edit(Micros(1)).map("board").assign(&expected).unwrap();
+            set_fields(&mut one, Micros(1), &expected);
         } else {
             one.edit(Micros(1)).map("board").store(&expected).unwrap();
         }

@@ -13,8 +13,8 @@ use quorate::crdt::sync::{
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 pub(crate) const NOW: Micros = Micros(1_000);
-/// The seed of an anchored stream's first checksum.
-const ANCHORED_SEED: u64 = 2;
+/// The seed of a stream's first checksum.
+const STREAM_SEED: u64 = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Entry {
@@ -111,12 +111,10 @@ fn seal(entry: Entry, part: &[u8], stream: &mut u64) -> Vec<u8> {
     if let Some((body, checksum)) = part.split_last_chunk_mut::<4>() {
         let hash = match (entry, &*body) {
             (Entry::RawLog, _) => None,
-            // An odd kind starts a new stream, which is anchored unless it has the checksum of an older variant.
+            // An odd kind starts a new stream.
             (Entry::Receive(_), [kind @ 12..=15, ..]) => {
-                let first = (0..ANCHORED_SEED)
-                    .find(|&seed| xxh3_64_with_seed(body, seed).to_le_bytes()[..4] == *checksum)
-                    .unwrap_or(ANCHORED_SEED);
-                *stream = xxh3_64_with_seed(body, if kind % 2 == 1 { first } else { *stream });
+                let seed = if kind % 2 == 1 { STREAM_SEED } else { *stream };
+                *stream = xxh3_64_with_seed(body, seed);
                 Some(*stream)
             }
             (Entry::Receive(_), [_, frame @ ..]) | (_, frame) => {
@@ -250,7 +248,7 @@ fn check(mut doc: SyncedDoc, entry: Entry) {
     copy.put(NOW, &place, Key::Name("k"), Held::Json(&json.text))
         .unwrap_or_else(|error| panic!("{entry:?}: {error}: {}", json.text));
 
-    // The step stays open, so this copy makes no repairs of its own.
+    // The step stays open, so this copy makes no events of its own.
     let mut peer = SyncedDoc::new(5);
     peer.begin();
     if doc.doc().store().table().is_managed() {
@@ -269,7 +267,7 @@ fn check(mut doc: SyncedDoc, entry: Entry) {
             }
             doc.commit(NOW, Origin::NONE);
         }
-        let reloaded = Doc::decode(&doc.doc().encode()).expect("its own bytes");
+        let reloaded = Doc::load_as_saved(&doc.doc().encode()).expect("its own bytes");
         assert_eq!(
             reloaded.to_json(),
             doc.doc().to_json(),

@@ -68,7 +68,7 @@ fn honest(entry: Entry, random: &mut Random) -> Parts {
         Entry::Receive(role) => {
             if random.chance(200) {
                 // Both write under one replica ID.
-                source = SyncedDoc::with_doc(Doc::decode(&twin.doc().encode()).unwrap(), 9);
+                source = SyncedDoc::with_doc(Doc::load_as_saved(&twin.doc().encode()).unwrap(), 9);
                 edit(source.begin(), 9).unwrap();
             }
             twin.transact(NOW, Origin::NONE, |doc| edit(doc, 3))

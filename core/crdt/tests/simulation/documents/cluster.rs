@@ -17,7 +17,6 @@ use super::bulk::{Bulk, Theme};
 use super::database::Database;
 use super::oracle::{Call, Losses, Oracle, Property, Verdict, View};
 use super::peers::Steps;
-use super::release::Release;
 use super::session::Session;
 use super::users::{Texts, Users};
 use super::{erasure, is_varied};
@@ -364,12 +363,7 @@ impl Cluster {
 
     fn new_session(&mut self) -> Session {
         let seed = self.random.next_u64();
-        let mut session = Session::new(&mut self.oracle, seed, self.mutant, self.prunes);
-        // The first release has neither a shared database nor read-only clients.
-        if session.release == Release::First {
-            session.release = Release::Second;
-        }
-        session
+        Session::new(&mut self.oracle, seed, self.mutant, self.prunes)
     }
 
     fn new_server(&mut self) -> Server {
@@ -453,8 +447,13 @@ impl Cluster {
         let reply = self.database.perform(request);
         match (request, &reply) {
             (Request::Append(append), &Reply::Appended(number)) => {
-                let update = Update::decode(&append.bytes).expect("an update");
-                self.committed.join(update.context());
+                if let Ok(update) = Update::decode(&append.bytes) {
+                    self.committed.join(update.context());
+                } else {
+                    // Only a document can read a packed row.
+                    let stored = self.database.contents().expect("the rows fit");
+                    self.committed.join(stored.doc().context());
+                }
                 let has_unread = number > append.after.number + 1;
                 self.oracle
                     .reached

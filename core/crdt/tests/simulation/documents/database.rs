@@ -37,7 +37,7 @@ impl Database {
         }
     }
 
-    /// What the rows add up to, before any repair.
+    /// What the rows add up to.
     pub(super) fn contents(&self) -> Verdict<SyncedDoc> {
         let mut doc = SyncedDoc::new(0);
         let store = doc.attach_store(StoreLayout::Records);

@@ -2,15 +2,16 @@
 //!
 //! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, format,
 //! move, delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks
-//! are wrong, processes crash between any two steps, and disks fill up, fail an fsync, tear writes and flip bits. Some
-//! sessions run an older [`release`]. Then the faults stop. A second topology, in [`cluster`], has several servers on
-//! one database. The seed chooses what is large in a run.
+//! are wrong, processes crash between any two steps, and disks fill up, fail an fsync, tear writes and flip bits. Then
+//! the faults stop. A second topology, in [`cluster`], has several servers on one database. The seed chooses what is
+//! large in a run.
 //!
 //! `cargo xtask sweep documents` runs more seeds. With a single seed, a violation comes with the oracle's ledger.
 
 mod bulk;
 mod cluster;
 mod database;
+mod encodings;
 mod erasure;
 #[cfg(feature = "serde")]
 mod handles;
@@ -19,7 +20,6 @@ mod network;
 mod oracle;
 #[cfg(feature = "serde")]
 mod pairs;
-mod release;
 mod session;
 mod storage;
 mod users;
@@ -230,7 +230,6 @@ fn every_mutant_violates_its_property() {
             DocRule::FullStateDeletesText
             | DocRule::LaterWriteWins
             | DocRule::UnresolvedTextIsRequested => Property::Merge,
-            DocRule::EncodingsAreNegotiated => Property::Compatibility,
             DocRule::UndoIsLocal
             | DocRule::RestoredMarksKeepTheirTime
             | DocRule::TextUndoIsLocal
@@ -263,13 +262,13 @@ fn every_mutant_violates_its_property() {
         };
         let has_theme = |&seed: &u64| bulk::Theme::of(seed) == theme;
         let recorded = match rule {
-            DocRule::OrderFollowsMerges => 436,
+            DocRule::OrderFollowsMerges => 106,
             DocRule::UnresolvedTextIsRequested => 271,
-            DocRule::UndoKeepsOthersEdits => 216,
+            DocRule::UndoKeepsOthersEdits => 117,
             DocRule::LaterWriteWins => 21,
-            DocRule::LoadedLogIsRewritten => 42,
-            DocRule::LostRowsAreAppendedAgain | DocRule::TextReturnsToItsPosition => 17,
-            DocRule::ReconciliationKeepsText => 73,
+            DocRule::LoadedLogIsRewritten => 50,
+            DocRule::MarksFollowMerges => 25,
+            DocRule::LostRowsAreAppendedAgain => 17,
             DocRule::IndicesAreSequential => 24,
             DocRule::LinksRetry => 16,
             DocRule::RestoredMarksKeepTheirTime => 13,
@@ -278,7 +277,8 @@ fn every_mutant_violates_its_property() {
             DocRule::StoreBeforeSend
             | DocRule::RewriteAfterFailure
             | DocRule::AuthorsConflict
-            | DocRule::MarksFollowMerges
+            | DocRule::TextReturnsToItsPosition
+            | DocRule::ReconciliationKeepsText
             | DocRule::TextUndoIsLocal => 3,
             _ => 2,
         };

@@ -86,7 +86,6 @@ fn restore(doc: &mut Doc, now: Micros, saved: &Doc) -> bool {
 fn tidy(doc: &mut Doc, now: Micros) -> bool {
     let before = (shown(doc), formatting(doc));
     op!(doc, sweep(now)).unwrap();
-    op!(doc, repair(now)).unwrap();
     assert_eq!((shown(doc), formatting(doc)), before);
     assert_eq!(doc.sweep(now), Ok(false), "a sweep has left something");
     true
@@ -102,10 +101,8 @@ fn write_struct(doc: &mut Doc, random: &mut Random, now: Micros) -> bool {
     if random.chance(500) {
         *draft = record.clone();
         op!(edit, update(draft)).unwrap();
-    } else if record.number == 0 {
-        op!(edit.map("record"), store(&record)).unwrap();
     } else {
-        op!(edit.map("record"), assign(&record)).unwrap();
+        op!(edit.map("record"), store(&record)).unwrap();
     }
     assert_eq!(*doc.map("record").draft::<Record>().unwrap(), record);
     true
@@ -164,14 +161,11 @@ fn check_untouched(base: &Value, sides: [&Value; 2], merged: &Value) {
 }
 
 fn exchange(left: &mut Doc, right: &mut Doc) {
-    // A merge can cause a repair, which has to travel too.
-    for _ in 0..3 {
-        if let Some(update) = left.answer(&right.greeting()) {
-            right.accept(&update).unwrap();
-        }
-        if let Some(update) = right.answer(&left.greeting()) {
-            left.accept(&update).unwrap();
-        }
+    if let Some(update) = left.answer(&right.greeting()) {
+        right.accept(&update).unwrap();
+    }
+    if let Some(update) = right.answer(&left.greeting()) {
+        left.accept(&update).unwrap();
     }
     left.check_invariants();
     assert_eq!(

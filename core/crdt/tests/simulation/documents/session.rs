@@ -10,20 +10,17 @@ use quorate_testing::op;
 use serde_json::{Value, json};
 
 use super::bulk::{self, Bulk};
+use super::encodings;
 use super::marks::model::Model;
 use super::mirror;
 use super::network::{ALL, CHUNK, LAST_CHUNK};
 use super::oracle::{Call, Oracle, Property, Verdict, Witness};
-use super::release::{self, Release};
 use super::users::Users;
 
 pub(super) struct Session {
     pub(super) doc: SyncedDoc,
     pub(super) witness: Witness,
     pub(super) is_in_step: bool,
-    pub(super) release: Release,
-    /// A link on which messages for an earlier session, of another release, can still arrive.
-    pub(super) lossy: Option<LinkId>,
     history: Option<HistoryId>,
     /// What an application and its editors would show that follow the change events, if it has subscribed.
     copy: Option<Value>,
@@ -55,8 +52,6 @@ impl Session {
             doc,
             witness: oracle.new_witness(),
             is_in_step: false,
-            release: Release::of(seed),
-            lossy: None,
             history: None,
             copy: None,
             editors: BTreeMap::new(),
@@ -197,8 +192,7 @@ impl Session {
     }
 
     pub(super) fn next_message(&mut self, link: LinkId) -> Option<Vec<u8>> {
-        let mut messages = std::iter::from_fn(|| op!(self.doc, next_message(link)));
-        messages.find_map(|message| self.release.translate(&message).map(Vec::from))
+        op!(self.doc, next_message(link))
     }
 
     pub(super) fn receive(
@@ -208,13 +202,6 @@ impl Session {
         link: LinkId,
         message: &[u8],
     ) -> Verdict<Result<(), SyncError>> {
-        let is_readable = self.release.reads(message);
-        Property::Compatibility.require(is_readable || self.lossy == Some(link), || {
-            format!("{:?} is sent {:.60}", self.release, format!("{message:?}"))
-        })?;
-        let Some(message) = self.release.translate(message).filter(|_| is_readable) else {
-            return Ok(Ok(()));
-        };
         let kind = match message[0] {
             CHUNK => {
                 self.chunked.entry(link).or_insert(message[1]);
@@ -229,10 +216,8 @@ impl Session {
         oracle.reached.extend(match kind {
             ALL if has_reconciled => Some("reconciliation"),
             CHUNK => Some("chunk"),
-            _ if release::is_partial(message) => Some("partial state"),
-            _ if release::is_packed(message) => Some("packed update"),
-            _ if release::starts_extended_stream(message) => Some("extended stream"),
-            12..=15 if self.release == Release::Second => Some("stream to an older release"),
+            _ if encodings::is_partial(message) => Some("partial state"),
+            _ if encodings::is_packed(message) => Some("packed update"),
             12..=15 => Some("stream update"),
             _ => None,
         });
@@ -345,7 +330,10 @@ impl Session {
 /// Checks that one of the three images loads as the same document, and previews as the same contents.
 fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
     let bytes = [Doc::encode, Doc::encode_compact, Doc::encode_packed][image](doc);
-    let (reloaded, json) = (Doc::decode(&bytes).expect("its own bytes"), doc.to_json());
+    let (reloaded, json) = (
+        Doc::load_as_saved(&bytes).expect("its own bytes"),
+        doc.to_json(),
+    );
     reloaded.check_invariants();
     let preview = Preview::open(&bytes).inspect(|_| _ = oracle.reached.insert("preview"));
     let is_same = reloaded == *doc
@@ -362,7 +350,7 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
 
 /// Checks that a saved document has the same contents.
 fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
-    let (doc, saved) = (synced.doc(), Doc::decode(&synced.encode()));
+    let (doc, saved) = (synced.doc(), Doc::load_as_saved(&synced.encode()));
     let saved = saved.expect("its own bytes");
     if saved.store().horizon() == doc.store().horizon() {
         return Ok(());
@@ -370,7 +358,7 @@ fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     oracle.reached.insert("tombstones left out of an image");
     let mut pruned = doc.store().clone();
     pruned.raise_horizon(saved.store().horizon());
-    let is_same =
-        *saved.store() == pruned && Doc::decode(&synced.encode_packed()) == Ok(saved.clone());
+    let is_same = *saved.store() == pruned
+        && Doc::load_as_saved(&synced.encode_packed()) == Ok(saved.clone());
     Property::Convergence.require(is_same, || "saving is more than pruning".into())
 }

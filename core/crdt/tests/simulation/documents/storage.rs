@@ -97,7 +97,7 @@ impl Store {
         Ok(())
     }
 
-    /// What a restart after a power failure would load now, before any repair.
+    /// What a restart after a power failure would load now.
     pub(super) fn contents(&self) -> Verdict<SyncedDoc> {
         let mut doc = SyncedDoc::new(0);
         let id = doc.attach_store(self.layout);

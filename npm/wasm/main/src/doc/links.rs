@@ -5,7 +5,6 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, number, to_js};
-use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
 
 /// In the order of `ROLES` in `sync/link.js`.
@@ -87,17 +86,5 @@ impl DocState {
     pub fn participants(&self) -> JsValue {
         let participants = self.synced.encode_presence();
         participants.map_or(JsValue::UNDEFINED, |bytes| to_js(&bytes))
-    }
-
-    /// Merges a presence message. Without one, forgets everyone who came with this origin.
-    #[wasm_bindgen(js_name = applyPresence)]
-    pub fn apply_presence(&mut self, bytes: &JsValue, origin: u32) -> Result<(), QuorateError> {
-        if bytes.is_undefined() {
-            self.synced.forget_presence(Origin(origin));
-            return Ok(());
-        }
-        Ok(self
-            .synced
-            .apply_presence(&argument::bytes(bytes, "bytes")?, Origin(origin))?)
     }
 }

@@ -225,7 +225,7 @@ impl DocState {
             return Ok(Some(self.synced.full_update()));
         }
         let mut version = argument::bytes(version, "version")?;
-        // This replica's own version says nothing about what the receiver can read, so drop its capabilities.
+        // An update since this replica's own version has no known receiver that could complete a partial state.
         if is_own && let Ok(plain) = Greeting::decode(&version) {
             version = plain.encode();
         }
@@ -284,7 +284,7 @@ impl DocState {
         loaded.map_or_else(|| self.synced.encode(), Clone::clone)
     }
 
-    /// The same in fewer bytes, which versions without this method cannot read.
+    /// The same in fewer bytes.
     #[wasm_bindgen(js_name = encodeCompact)]
     pub fn encode_compact(&self) -> Vec<u8> {
         compact(self.synced.encode())

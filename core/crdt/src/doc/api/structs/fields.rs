@@ -97,12 +97,11 @@ pub(super) fn edits<'a>(
         let stored_key = alias.map_or(key, |alias| alias);
         let version = |side: &BTreeMap<&str, &'a Value>| match side.get(key) {
             Some(&value) => Some(Cow::Borrowed(value)),
-            None if switches || method == Method::Assign || !old.is_object() => None,
+            None if switches || !old.is_object() => None,
             None => site.skipped(field).map(Cow::Owned),
         };
         // A merge can leave two variants of a flattened enum, of which only one was read.
-        let is_unread = method != Method::Assign
-            && new.value.kind == Kind::Map
+        let is_unread = new.value.kind == Kind::Map
             && field.is_field()
             && !olds.contains_key(key)
             && stored.seen.contains_key(key)

@@ -77,7 +77,6 @@ struct Base {
 /// The public method that writes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Method {
-    Assign,
     Store,
     Update,
 }
@@ -114,13 +113,13 @@ impl Edit<'_> {
     ///
     /// A changed field keeps its kind of container: a text gets the insertions and deletions, a counter the difference,
     /// and a list or a set the added and removed items. Changes inside a container that was deleted since are dropped.
-    /// A new sequence becomes a list, unless the struct has plain arrays and no list, as after [`MapMut::assign`].
+    /// A new sequence becomes a list, unless the struct has plain arrays and no list.
     /// The draft is consumed, because a second write would repeat its additions.
     ///
     /// # Errors
     ///
     /// Fails with [`DocError::Deleted`] if the map was deleted, with [`DocError::Unreadable`] if your changes would
-    /// make it unreadable, and otherwise like [`MapMut::assign`].
+    /// make it unreadable, and otherwise like [`MapMut::store`].
     pub fn update<T: Serialize>(&mut self, draft: Draft<T>) -> Result<(), DocError> {
         let Draft { value, base } = draft;
         if !self.doc.exists(&base.map) {
@@ -143,8 +142,8 @@ impl MapMut<'_> {
     ///
     /// # Errors
     ///
-    /// Fails with [`DocError::Unreadable`] if the map would not read back as this value, and otherwise like
-    /// [`assign`](Self::assign).
+    /// Fails with [`DocError::Unreadable`] if the map would not read back as this value. Also fails if the value does not
+    /// serialize as a JSON object, or if the map [is not writable](Edit#errors).
     pub fn store<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<(), DocError> {
         let new = Value::of(value)?;
         let fingerprint = new.fingerprint();
@@ -168,27 +167,6 @@ impl MapMut<'_> {
                 }
             }
             base.write(doc, now, &new, Method::Store)
-        })
-    }
-
-    /// Like [`store`](Self::store), but of concurrent edits of one sequence, only the later stays.
-    ///
-    /// Only fields that differ from the map's current contents are written. Containers keep their kinds, and keys that
-    /// `T` does not know stay. A new nested struct or map becomes a map. A new sequence or enum becomes a plain value.
-    ///
-    /// To change a struct that you read earlier, use a [`Draft`]: `assign` would revert the edits that arrived since.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the value does not serialize as a JSON object, or if the map [is not writable](Edit#errors).
-    pub fn assign<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<(), DocError> {
-        self.0.with(|doc, now, map| {
-            let new = Value::of(value)?;
-            let base = match Draft::<T>::read(doc, map) {
-                Ok(draft) => draft.base,
-                Err(_) => Base::of_unreadable(doc, map, &new, probe::read::<T>),
-            };
-            base.write(doc, now, &new, Method::Assign)
         })
     }
 }
@@ -232,7 +210,6 @@ impl Base {
             return Err(DocError::WrongShape { is: Shape::Map });
         }
         let creates_lists = match method {
-            Method::Assign => false,
             Method::Store => true,
             // Every release has to derive the same events from a template.
             Method::Update if doc.is_template => false,

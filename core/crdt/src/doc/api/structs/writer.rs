@@ -93,7 +93,7 @@ impl Writer<'_> {
                 old: edit.old.as_deref().unwrap_or(&absent),
                 new: change.new.part(value),
             };
-            if !edit.replaces || self.is_as_released() {
+            if !edit.replaces || self.updates_template() {
                 self.entry(map, &entry, change, stamp)?;
             } else if let Some(shape) = shape.filter(|&shape| outlasts_switch(shape, value)) {
                 self.switch_container(&entry, shape, change, stamp)?;
@@ -127,7 +127,7 @@ impl Writer<'_> {
             return Ok(false);
         };
         // Every release has to derive the same events from a template.
-        if self.is_as_released() || self.doc.is_template {
+        if self.doc.is_template {
             return Ok(false);
         }
         let entry = map.entry(Key::Name(edit.key));
@@ -139,15 +139,16 @@ impl Writer<'_> {
         self.doc.carry_field(&entry, &map.entry(Key::Name(tag)))
     }
 
-    /// Whether to write the events of version 0.4.0, which templates depend on.
-    fn is_as_released(&self) -> bool {
-        self.method == Method::Assign || self.method == Method::Update && self.doc.is_template
+    /// Whether this is `update` in a template. It keeps the events of version 0.4.0, because they decide the ID of the
+    /// template.
+    fn updates_template(&self) -> bool {
+        self.method == Method::Update && self.doc.is_template
     }
 
     /// See [`variants`](super::variants). All are taken before a tag is written.
     fn stamps(&self, map: &Place, edits: &[FieldEdit<'_>]) -> Vec<Option<Stamp>> {
         let stamp_of = |edit: &FieldEdit<'_>| {
-            let (tag, index) = edit.variant.filter(|_| !self.is_as_released())?;
+            let (tag, index) = edit.variant.filter(|_| !self.updates_template())?;
             let stamp =
                 self.doc
                     .tag_stamp(self.now, &map.entry(Key::Name(tag)), index, edit.replaces);
@@ -194,7 +195,6 @@ impl Writer<'_> {
         // Writing a whole struct also stores the fields that were filled in by their defaults.
         let is_complete = match self.method {
             Method::Update => true,
-            Method::Assign => held.is_some() && !old.is_object(),
             Method::Store => held.is_some() && !old.is_object() && old.kind != Kind::Sequence,
         };
         if is_complete && old.json == new.value.json {
@@ -272,7 +272,7 @@ impl Writer<'_> {
         let (Change { old, new, .. }, absent) = (change, &Value::default());
         if place.shape == Shape::List {
             let has_defaults =
-                change.seen.is_empty() && old.kind == Kind::Sequence && !self.is_as_released();
+                change.seen.is_empty() && old.kind == Kind::Sequence && !self.updates_template();
             let old = if has_defaults { old } else { absent };
             self.insert_defaults(&place, new.with(old))?;
             return self.list(&place, None, Change { seen: "", old, new });
@@ -290,7 +290,7 @@ impl Writer<'_> {
                 continue;
             };
             let now = self.now;
-            if is_default(value) && !self.is_as_released() {
+            if is_default(value) && !self.updates_template() {
                 // Each user who stored these items would bring back those that another removes.
                 if value.kind == Kind::Sequence
                     && !value.parts.is_empty()

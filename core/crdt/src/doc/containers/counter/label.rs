@@ -1,7 +1,7 @@
 //! The kinds of event in the rows of a document.
 //!
 //! A row belongs to one replica, and each of its events has an amount. The time of such an event decides no conflict,
-//! so it carries a label instead. Releases up to 0.2.0 store and forward labels unchanged, and add up the amounts.
+//! so it carries a label instead.
 
 use super::sums::UNNAMED;
 use crate::collections::integers::narrow;
@@ -40,7 +40,7 @@ pub(crate) enum Label {
     /// An unnamed sum that undo restored. The number is a hash of the original's dot.
     Restored(u64),
     /// The first addition to a sum. It never changes. A copy restores the versions `upto` this one, despite other
-    /// deletions. Releases up to 0.4.0 ignore that limit.
+    /// deletions.
     First { name: u64, is_copy: bool, upto: u16 },
     /// The total of the `version` additions after the first. `session` is the writer's tag, or `None` in a copy.
     Rest {
@@ -67,15 +67,15 @@ pub(crate) enum Label {
     Undone(Shape),
     /// Counts as contents of such a container, after a user has removed something from it.
     Kept(Shape),
-    /// What releases up to 0.2.0 have to add to show the right value. This release ignores it.
+    /// A [repair](crate::doc::migrations) for releases up to 0.2.0, which does not count.
     Correction,
-    /// The same for release 0.3.0, which takes it for the sum with the name zero.
+    /// The same for release 0.3.0. It has the label of the sum with the name zero.
     Supplement,
-    /// The same for release 0.4.0, which takes it for the sum with the last name.
+    /// The same for release 0.4.0. It has the label of the sum with the last name.
     Adjustment,
 }
 
-/// Releases up to 0.3.0 take each part for an unnamed sum, so the parts of a cutoff add up to zero.
+/// The amounts of the parts of a cutoff add up to zero.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CutoffPart {
     /// Negated, as in a baseline.
@@ -218,7 +218,7 @@ impl Label {
         matches!(self, Self::Cutoff { .. })
     }
 
-    /// Whether the event exists only for older releases.
+    /// Whether the event is a [repair](crate::doc::migrations).
     pub(in crate::doc) fn is_repair(self) -> bool {
         matches!(self, Self::Correction | Self::Supplement | Self::Adjustment)
     }
@@ -228,8 +228,8 @@ impl Label {
         matches!(self, Self::Undone(_) | Self::Kept(_))
     }
 
-    /// Whether releases up to 0.2.0 write such events too.
-    pub(in crate::doc) fn is_legacy(self) -> bool {
+    /// Whether the event is an unnamed sum, or a copy of one.
+    pub(in crate::doc) fn is_unnamed(self) -> bool {
         matches!(self, Self::Unnamed | Self::Restored(_))
     }
 }

@@ -155,10 +155,7 @@ impl Doc {
     ) -> Result<(), DocError> {
         let mut uncleared = self.sums(counter);
         uncleared.retain(|sum| sum.value(counter).is_some());
-        self.clear_sums(now, counter, &uncleared, true)?;
-        self.repairs.request(counter.clone());
-        self.repairs.note_edit();
-        self.repair(now)
+        self.clear_sums(now, counter, &uncleared, true)
     }
 
     /// Gives each of these sums a baseline at its newest version.
@@ -170,7 +167,7 @@ impl Doc {
         removes_unnamed: bool,
     ) -> Result<(), DocError> {
         self.remove_rows(now, counter, &|label| match label {
-            // An older release changes its sum without a version, so no baseline could follow it.
+            // An unnamed sum has no versions, so no baseline could follow it.
             Label::Unnamed | Label::Restored(_) => removes_unnamed,
             Label::Baseline { name, .. } => find(uncleared, name).baseline.is_some(),
             _ => false,
@@ -290,7 +287,7 @@ impl Doc {
         let adder = core::mem::take(&mut self.adder);
         let mut missing = Vec::new();
         for event in before.iter() {
-            let label = Label::of(event).filter(|&label| !label.is_legacy() && !label.is_repair());
+            let label = Label::of(event).filter(|&label| !label.is_unnamed() && !label.is_repair());
             if label.is_some() && self.store.get(event.dot) != Some(event) {
                 missing.push(event);
             }
@@ -344,7 +341,6 @@ impl Doc {
             }
             self.copy_rows(&counter, &copies)?;
             self.undone.touch(events[0].path);
-            self.repairs.request(counter);
         }
         Ok(())
     }

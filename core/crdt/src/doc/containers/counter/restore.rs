@@ -25,9 +25,6 @@ impl Doc {
             self.keep(counter)?;
             self.restore_unnamed_sums(now, saved, &counter.path)?;
             self.restore_named_sums(now, saved, &counter.path)?;
-            self.repairs.request(counter.path.clone());
-            self.repairs.note_edit();
-            self.repair(now)?;
         }
         self.add_difference(saved, counter)
     }
@@ -48,7 +45,7 @@ impl Doc {
         };
         let (mut kept, mut copies) = (Vec::new(), Vec::new());
         for event in rows(&saved.store, counter) {
-            if Label::from_time(event.at).is_legacy() && !is_also_in(self, event) {
+            if Label::from_time(event.at).is_unnamed() && !is_also_in(self, event) {
                 kept.push(identity(event));
                 copies.push(event);
             }
@@ -56,7 +53,7 @@ impl Doc {
         sort(&mut kept);
         self.record(now, counter, None, &|event| {
             is_in_counter(event, counter)
-                && Label::from_time(event.at).is_legacy()
+                && Label::from_time(event.at).is_unnamed()
                 && !is_also_in(saved, event)
                 && kept.binary_search(&identity(event)).is_err()
         })?;

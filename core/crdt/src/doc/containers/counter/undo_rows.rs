@@ -107,7 +107,7 @@ impl Doc {
         sort(&mut begun);
         let mut names = Vec::new();
         for added in events(notes, true) {
-            // A redone addition is this user's to take back, whoever else has restored it.
+            // A redone addition is this user's to take back, even if others have restored it too.
             let Some(name) = restored_sum(notes, added).filter(|name| !redone.contains(name))
             else {
                 continue;

@@ -3,7 +3,7 @@
 //! The store knows the order of positions, and nothing of how many there are before one. A sorted vector
 //! would know, and move half of itself for every insertion. This is a list of runs of at most 256 items, and
 //! sums over their lengths (a Fenwick tree), which find the run of an index, and the index of a run, in
-//! O(log n). The sums are made anew when a run splits or ends, which is rare.
+//! O(log n). The sums are rebuilt when a run splits or ends, which is rare.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;

@@ -14,7 +14,7 @@ impl MapMut<'_> {
 
     containers!("under this key.");
 
-    /// Sets a key to a value, stored as JSON. The value is replaced as a whole; use [`assign`](Self::assign) for
+    /// Sets a key to a value, stored as JSON. The value is replaced as a whole; use [`store`](Self::store) for
     /// fields that merge.
     ///
     /// # Errors

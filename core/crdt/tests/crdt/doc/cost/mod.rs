@@ -5,7 +5,6 @@
 mod growth;
 mod shapes;
 
-use quorate::codec::put_varint;
 use quorate::crdt::doc::TextOp;
 use quorate::crdt::sync::{Event, LinkOptions, Origin, Role, SyncError, SyncedDoc};
 use quorate::crdt::{Answer, Delta, VersionVector};
@@ -153,23 +152,6 @@ fn a_client_that_was_refused_for_its_tombstones_succeeds_with_its_next_sync() {
     let response = client.update_for(&server.version()).unwrap().unwrap();
     receive(&mut server, &[&[UPDATE], &response[..]].concat()).unwrap();
     assert_eq!(server.doc().count(&votes), 140_000);
-}
-
-#[test]
-fn a_stream_message_has_no_more_events_than_an_encoder_writes() {
-    for (events, is_accepted) in [(16, true), (17, false)] {
-        // The start of a stream, one new replica, and events of which nothing is left.
-        let mut message = vec![13];
-        for number in [1, 0, 5, 0, 0, events] {
-            put_varint(&mut message, number);
-        }
-        message.extend((0..events).map(|_| 0));
-        let checksum = xxhash_rust::xxh3::xxh3_64(&message).to_le_bytes();
-        message.extend(&checksum[..4]);
-        let mut server = SyncedDoc::new(1);
-        assert_eq!(receive(&mut server, &message).is_ok(), is_accepted);
-        assert_eq!(server.doc().context().is_empty(), !is_accepted);
-    }
 }
 
 /// Long positions and stacks of restored characters are merged by code that short histories do not reach.

@@ -205,14 +205,6 @@ impl Ledger {
         Ok(())
     }
 
-    /// A repair writes nothing that this release reads. It is credited with no removal, so any would be reported.
-    pub(super) fn check_repair(&self, own: Option<ChangeId>) -> Verdict {
-        let added = own
-            .and_then(|own| self.changes[own].added.first())
-            .map(|&id| self.write(id));
-        Property::Intention.require(added.is_none(), || format!("a merge wrote {added:?}"))
-    }
-
     /// A reconciliation keeps a copy of everything that its replica held.
     pub(super) fn check_reconciliation(&mut self, before: &View, after: &View) -> Verdict {
         self.has_reuse = true;

@@ -62,7 +62,7 @@ impl Oracle {
         }
     }
 
-    /// Checks what a store holds, given a document that has loaded it and made no repairs.
+    /// Checks what a store holds, given a document that has loaded it.
     pub(in super::super) fn check_store(&mut self, doc: &Doc, store: usize) -> Verdict<View> {
         let view = self.ledger.read(doc, None)?;
         self.ledger.check_saved(&view, 1 << store)?;

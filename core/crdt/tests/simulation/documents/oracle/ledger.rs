@@ -11,7 +11,7 @@ use quorate::crdt::{Dot, Path, PathRef, ReplicaId, Replicated, VersionVector};
 
 use super::counters::{Calls, Precision};
 use super::marks::Intent;
-use super::write::{Content, EntryId, Write, is_repair};
+use super::write::{Content, EntryId, Write};
 use super::{Property, Verdict, Violation};
 
 pub(super) type ChangeId = usize;
@@ -22,8 +22,8 @@ pub(super) enum Kind {
     Edit,
     /// An undo or a redo.
     Undo,
-    /// What a replica does by itself after a merge.
-    Repair,
+    /// Any other call. It must make no event.
+    Other,
     Reconciliation,
 }
 
@@ -118,7 +118,7 @@ impl View {
             .is_some_and(|&(_, has_last)| has_last)
     }
 
-    /// A call that repairs sends two updates, so a replica can have a part of its change.
+    /// Whether a replica has the first event of a change. Under a reused ID, it can lack the others.
     pub(super) fn has_part_of(&self, change: ChangeId) -> bool {
         self.changes
             .get(change)
@@ -169,7 +169,7 @@ impl Ledger {
     /// Identifies everything that a document holds. New writes must be from its `own` change.
     pub(super) fn read(&mut self, doc: &Doc, own: Option<ChangeId>) -> Verdict<View> {
         let mut ids = Vec::new();
-        for live in doc.store().iter().filter(|&live| !is_repair(live)) {
+        for live in doc.store().iter() {
             ids.push(self.identify((live.dot, live.at, live.path, live.payload), own)?);
         }
         for stored in doc.stored_characters() {

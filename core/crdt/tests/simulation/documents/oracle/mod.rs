@@ -53,8 +53,6 @@ pub(super) enum Property {
     Liveness,
     /// Only the edits of a read-only client are declined, and none of them is stored.
     Access,
-    /// A session of an older release is sent nothing that it cannot read.
-    Compatibility,
     /// After an erasure, no deleted key, value or text is in a store or is sent to a new client.
     Erasure,
     /// No assertion fails.
@@ -75,7 +73,7 @@ pub(super) enum Call<'a> {
     Edit(&'a Edit),
     UndoOrRedo,
     Reconcile,
-    /// Any other call. It may merge and repair.
+    /// Any other call. It may merge, but makes no event.
     Other,
 }
 
@@ -144,7 +142,7 @@ impl Oracle {
             Call::Edit(_) => Kind::Edit,
             Call::UndoOrRedo => Kind::Undo,
             Call::Reconcile => Kind::Reconciliation,
-            Call::Other => Kind::Repair,
+            Call::Other => Kind::Other,
         };
         self.ledger.reuses_ids = self.reuses_ids;
         let (ledger, before) = (&mut self.ledger, &witness.view);
@@ -166,9 +164,7 @@ impl Oracle {
             Call::UndoOrRedo => ledger.check_undo(before, &after, own)?,
             Call::Reconcile => ledger.check_reconciliation(before, &after)?,
             Call::Other => {
-                ledger.check_repair(own)?;
-                self.reached
-                    .extend(own.map(|_| "repair for older releases"));
+                Property::Intention.require(own.is_none(), || "a merge made an event".into())?;
             }
         }
         ledger

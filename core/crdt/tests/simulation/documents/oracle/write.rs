@@ -5,7 +5,7 @@ use std::fmt;
 
 use quorate::Micros;
 use quorate::codec::Reader;
-use quorate::crdt::{Dot, Live, Path};
+use quorate::crdt::{Dot, Path};
 
 /// What makes a value, an element or a character unique in a run. A character's token is its code point.
 pub(in super::super) type Token = u32;
@@ -17,10 +17,7 @@ pub(in super::super) const FIRST_VALUE: Token = 1 << 21;
 pub(super) const BASELINE: u8 = 0x23;
 const UNDONE: u8 = 0x24;
 const KEPT: u8 = 0x25;
-const CORRECTION: u8 = 0x26;
 const CUTOFFS: std::ops::RangeInclusive<u8> = 0x29..=0x2b;
-const SUPPLEMENT: Micros = Micros(0x21 << 56);
-const ADJUSTMENT: Micros = Micros(0x21ff_ffff_ffff_0000);
 
 /// The number of a map key or a list item, by its path.
 pub(super) type EntryId = usize;
@@ -190,14 +187,6 @@ fn marked_text(path: &Path) -> Option<Path> {
         nested => Path::of(nested),
     };
     Some(entry.child(b"\xfcT"))
-}
-
-/// Whether an event is only for older releases. The ledger leaves those out, so nothing may depend on them.
-pub(super) fn is_repair(live: Live<'_>) -> bool {
-    live.at == Micros::ZERO && matches!(live.payload, [0, 0x80..=0xff, ..])
-        || live.at.0.to_be_bytes()[0] == CORRECTION
-        || live.at == SUPPLEMENT
-        || live.at == ADJUSTMENT
 }
 
 /// The token of a value that has `#` and a number in it.

@@ -55,9 +55,6 @@ impl World {
             op!(doc, set_presence_owner(link, owner));
         }
         op!(doc, start(link));
-        if role == Role::Peer {
-            self.session(process).lossy = Some(link);
-        }
         let (own, mut witness) = (self.session(process).witness.session, None);
         for other in &mut self.channels[channel].members {
             other.witness.get_or_insert(own);

@@ -202,6 +202,24 @@ fn an_update_depends_on_the_creator_of_each_container_that_it_writes_to() {
     assert_eq!(needed, [(1, 1), (2, 1), (3, 1)]);
 }
 
+#[test]
+fn an_update_within_an_undone_container_depends_on_its_marker() {
+    let ([mut undoer, mut writer], inner) = ([1, 2].map(doc), within(&map(), "a", Shape::Map));
+    let undo = step(&mut undoer, |doc| set(doc, &inner, "x"));
+    writer.merge(&undoer).unwrap();
+    undoer.undo(NOW, &undo).unwrap();
+    set(&mut writer, &inner, "y");
+    let own = writer.context().get(writer.store().replica());
+    writer.merge(&undoer).unwrap();
+    let before = writer.context().clone();
+    assert_eq!(before.get(writer.store().replica()), own, "a merge wrote");
+    set(&mut writer, &inner, "z");
+    let Update::Delta(delta) = writer.update_since(&before) else {
+        panic!("nothing was pruned");
+    };
+    assert!(delta.since.covers(undoer.context()));
+}
+
 /// A random edit, mostly of the few containers that make replicas conflict.
 fn edit(doc: &mut Doc, random: &mut Random, now: Micros) {
     let shape = [Shape::Counter, Shape::Text, Shape::Map][random.index(3)];
@@ -266,8 +284,8 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (673_553, 0x40d9_4e25_c5a4_fbfe),
-            (9_515, 0x29fb_90f7_5417_71a7)
+            (668_886, 0x529a_c1d2_68ff_b623),
+            (9_515, 0xd043_3d8b_8ab5_a132)
         ]
     );
 }

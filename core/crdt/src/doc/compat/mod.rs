@@ -1,3 +1,0 @@
-//! Code that exists only for earlier releases.
-
-pub(super) mod repair;
