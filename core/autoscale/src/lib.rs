@@ -54,7 +54,7 @@
 //!
 //! Some strategies reproduce another autoscaler, such as the Kubernetes HPA, and use floating point where the original
 //! does. They use only operations that give the same result on every platform.
-#![no_std]
+#![cfg_attr(not(test), no_std)]
 #![forbid(unsafe_code)]
 #![deny(clippy::float_arithmetic)]
 #![warn(clippy::missing_errors_doc)]

@@ -14,10 +14,6 @@
 )]
 
 pub mod autoscale;
-#[cfg(feature = "everything")]
-pub mod autoscale_hpa;
-#[cfg(feature = "everything")]
-pub mod autoscale_kpa;
 pub mod codec;
 #[cfg(feature = "everything")]
 pub mod crdt;

@@ -29,6 +29,4 @@ pub mod saved;
 #[cfg(feature = "serde")]
 pub mod step_scaling;
 #[cfg(feature = "serde")]
-pub mod vectors;
-#[cfg(feature = "serde")]
 pub mod wpa;

@@ -119,7 +119,7 @@ impl ScalingRules {
     }
 
     /// Returns the longest period of any policy, or zero if there are no policies.
-    pub fn longest_period(&self) -> Micros {
+    pub(crate) fn longest_period(&self) -> Micros {
         self.policies
             .iter()
             .map(|policy| policy.period)
@@ -131,7 +131,7 @@ impl ScalingRules {
     ///
     /// After recent scale-ups, the result may be below `current`. Treat such a result as `current`, not as a reason to
     /// scale down.
-    pub fn scale_up_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
+    pub(crate) fn scale_up_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
         let limits = self.policies.iter().map(|policy| {
             let replicas_at_start = events.at_start_of(policy.period, current, now);
             match policy.kind {
@@ -153,7 +153,7 @@ impl ScalingRules {
     ///
     /// After recent scale-downs, the result may be above `current`. Treat such a result as `current`, not as a reason
     /// to scale up.
-    pub fn scale_down_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
+    pub(crate) fn scale_down_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
         let limits = self.policies.iter().map(|policy| {
             let replicas_at_start = events.at_start_of(policy.period, current, now);
             match policy.kind {
@@ -177,7 +177,7 @@ impl EventLog {
     ///
     /// `rules` is `None` for an HPA without a `behavior`. Such an HPA never reads the log, so nothing is recorded.
     /// O(n).
-    pub fn store(&mut self, rules: Option<&ScalingRules>, change: i32, now: Micros) {
+    pub(crate) fn store(&mut self, rules: Option<&ScalingRules>, change: i32, now: Micros) {
         if let Some(rules) = rules {
             self.record(rules.longest_period(), change, now);
         }

@@ -202,7 +202,7 @@ pub enum MetricSource {
 
 impl MetricSource {
     /// Returns the `ScalingActive` reason that is reported when a metric of this source type fails.
-    pub const fn failure(self) -> &'static str {
+    pub(crate) const fn failure(self) -> &'static str {
         match self {
             Self::Resource => "FailedGetResourceMetric",
             Self::ContainerResource => "FailedGetContainerResourceMetric",

@@ -13,7 +13,7 @@ use super::fleet_metric::propose_for_fleet;
 use super::limit::{ReplicaBounds, to_replicas};
 use super::pod::{ConditionStatus, Phase, Pod, PodClass, Readiness, ResourceName, Sample, StartUp};
 use super::proposal::{MetricError, Proposal, propose_average, propose_utilization};
-use super::reconcile::{HpaState, Selector, Target, decide_from_proposals, decide_without_metrics};
+use super::reconcile::{HpaState, Target, decide_from_proposals, decide_without_metrics};
 use super::record::{HpaRecord, MetricRecord, PodCounts};
 use super::settings::{Hpa, HpaMetric};
 use super::sums::PodSums;
@@ -49,7 +49,6 @@ impl Hpa {
                 min: to_replicas(input.bounds.min_nodes()),
                 max: to_replicas(input.bounds.max_nodes()),
             },
-            selector: Selector::Valid,
         };
         // As in Kubernetes, autoscaling turns off when someone else scales the fleet to zero.
         if input.was_stopped {

@@ -14,14 +14,14 @@ use crate::Micros;
 /// A completed change of the replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct ScaleEvent {
+pub(crate) struct ScaleEvent {
     /// The number of replicas added or removed. Never negative in events that this module records.
-    pub change: i32,
+    pub(crate) change: i32,
     /// The time of the change.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
-    pub at: Micros,
+    pub(crate) at: Micros,
     /// Whether the event is too old for every rate limit, so that a new event may overwrite it.
-    pub outdated: bool,
+    pub(crate) outdated: bool,
 }
 
 /// A bounded log of recent scale events in one direction, used to enforce rate limits.
@@ -31,30 +31,31 @@ pub struct ScaleEvent {
     feature = "serde",
     serde(from = "Vec<ScaleEvent>", into = "Vec<ScaleEvent>")
 )]
-pub struct EventLog {
+pub(crate) struct EventLog {
     /// Holds at most [`Self::CAPACITY`] events.
     entries: Vec<ScaleEvent>,
 }
 
 impl EventLog {
     /// The maximum number of events in the log. When the log is full, a new event replaces the oldest.
-    pub const CAPACITY: usize = 4096;
+    pub(crate) const CAPACITY: usize = 4096;
 
     /// Creates a log from the last [`Self::CAPACITY`] of `entries`, keeping their order.
-    pub fn new(mut entries: Vec<ScaleEvent>) -> Self {
+    pub(crate) fn new(mut entries: Vec<ScaleEvent>) -> Self {
         let surplus = entries.len().saturating_sub(Self::CAPACITY);
         entries.drain(..surplus);
         Self { entries }
     }
 
     /// Returns the events in storage order, which need not be chronological.
-    pub fn entries(&self) -> &[ScaleEvent] {
+    #[cfg(test)]
+    pub(crate) fn entries(&self) -> &[ScaleEvent] {
         &self.entries
     }
 
     /// Returns the total number of replicas added or removed by the events younger than `period`. The sum saturates.
     /// O(n).
-    pub fn change_within(&self, period: Micros, now: Micros) -> i32 {
+    pub(crate) fn change_within(&self, period: Micros, now: Micros) -> i32 {
         self.entries
             .iter()
             .filter(|event| now.since(event.at) < period)
@@ -112,16 +113,16 @@ impl From<EventLog> for Vec<ScaleEvent> {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct Events {
+pub(crate) struct Events {
     /// The log of scale-up events.
-    pub up: EventLog,
+    pub(crate) up: EventLog,
     /// The log of scale-down events.
-    pub down: EventLog,
+    pub(crate) down: EventLog,
 }
 
 impl Events {
     /// Returns the replica count at the time `now - period`, by undoing the later events on the `current` count.
-    pub fn at_start_of(&self, period: Micros, current: i32, now: Micros) -> i32 {
+    pub(crate) fn at_start_of(&self, period: Micros, current: i32, now: Micros) -> i32 {
         let added = i64::from(self.up.change_within(period, now));
         let removed = i64::from(self.down.change_within(period, now));
         let start = i64::from(current) - added + removed;

@@ -17,11 +17,11 @@ use crate::policy::double::to_i32;
 /// The minimum and maximum replica counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct ReplicaBounds {
+pub(crate) struct ReplicaBounds {
     /// The minimum replica count (`minReplicas`).
-    pub min: i32,
+    pub(crate) min: i32,
     /// The maximum replica count (`maxReplicas`).
-    pub max: i32,
+    pub(crate) max: i32,
 }
 
 /// Converts a node count to the `i32` replica count of the Kubernetes API, saturating at `i32::MAX`.
@@ -97,7 +97,7 @@ impl fmt::Display for LimitReason {
 
 /// The scale-up limit of an HPA without a `behavior`: at most `max(factor * current, minimum)` replicas.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct ScaleUpLimit {
+pub(crate) struct ScaleUpLimit {
     /// The largest growth factor of one step. Always finite.
     factor: f64,
     /// The replica count that one step may always reach. Always finite.
@@ -108,12 +108,13 @@ impl ScaleUpLimit {
     /// Creates a limit that allows growth to `factor` times the current replicas or to `minimum`, whichever is larger.
     ///
     /// Returns `None` unless both numbers are finite.
-    pub fn new(factor: f64, minimum: f64) -> Option<Self> {
+    #[cfg(test)]
+    pub(crate) fn new(factor: f64, minimum: f64) -> Option<Self> {
         (factor.is_finite() && minimum.is_finite()).then_some(Self { factor, minimum })
     }
 
     /// Returns the largest replica count that one scale-up from `current` may reach.
-    pub fn of(self, current: i32) -> i32 {
+    pub(crate) fn of(self, current: i32) -> i32 {
         to_i32((self.factor * f64::from(current)).max(self.minimum))
     }
 }
@@ -129,7 +130,7 @@ impl Default for ScaleUpLimit {
 }
 
 /// Clamps `desired` to `bounds` and to the scale-up limit of an HPA without a `behavior`.
-pub fn limit_by_default(
+pub(crate) fn limit_by_default(
     current: i32,
     desired: i32,
     bounds: ReplicaBounds,
@@ -156,7 +157,7 @@ pub fn limit_by_default(
 }
 
 /// Clamps `desired` to `bounds` and to the rate limits of `behavior`, given the recent scale `events`.
-pub fn limit_by_behavior(
+pub(crate) fn limit_by_behavior(
     current: i32,
     desired: i32,
     bounds: ReplicaBounds,

@@ -4,31 +4,17 @@
 //! recommendations delay a scale-down, and rate limits restrict the change. The edge cases, such as missing samples and
 //! rounding, follow Kubernetes too.
 //!
-//! Each step is a separate function that takes its state and the time as arguments, so you can check the step against
+//! Each step is a separate function that takes its state and the time as arguments, so that it can be checked against
 //! Kubernetes' test tables.
 //!
-//! | step | API |
+//! | step | file |
 //! |---|---|
-//! | which pods count | [`classify`], [`PodSums`] |
-//! | proposal by pods | [`propose_utilization`], [`propose_average`], with [`Tolerance`] |
-//! | proposal by totals | [`propose_total`], [`propose_average_of_total`] |
-//! | stabilization | [`RecommendationLog`] |
-//! | rate of change | [`ScalingRules`], [`EventLog`], [`Events`] |
-//! | bounds and limits | [`limit_by_default`], [`limit_by_behavior`] |
-//! | the whole evaluation | [`reconcile`], with [`HpaState`] and [`Conditions`] |
-//!
-//! ```
-//! use quorate::autoscale::hpa::{PodClass, PodSums, Tolerance, propose_utilization};
-//!
-//! let target_percent = 30;
-//! let mut pods = PodSums::for_utilization(target_percent);
-//! for usage in [600, 1_000, 1_400] {
-//!     pods.add(PodClass::Ready, Some(usage), Some(2_000));
-//! }
-//! let proposal = propose_utilization(&pods, target_percent, 3, Tolerance::default())?;
-//! assert_eq!(proposal.replicas, 5);
-//! # Ok::<(), quorate::autoscale::hpa::MetricError>(())
-//! ```
+//! | which pods count | `pod`, `sums` |
+//! | proposal by pods or by totals | `proposal`, `tolerance` |
+//! | stabilization | `recommendation` |
+//! | rate of change | `behavior`, `event` |
+//! | bounds and limits | `limit` |
+//! | the whole evaluation | `reconcile`, `condition` |
 //!
 //! [`Hpa`] combines these steps for a fleet of nodes, and [`HpaRecord`] holds the intermediate values.
 //!
@@ -39,7 +25,7 @@
 //! # Choosing types
 //!
 //! To run the strategy, you need only [`Hpa`] and its settings. Use the records, rules and reasons to explain a
-//! decision, and the individual steps to compare results with Kubernetes.
+//! decision.
 
 mod behavior;
 mod condition;
@@ -57,27 +43,19 @@ mod settings;
 mod sums;
 mod tolerance;
 
+#[cfg(all(test, feature = "serde"))]
+mod tests;
+
 pub use behavior::{Behavior, ScalingPolicy, ScalingPolicyKind, ScalingRules, SelectPolicy};
 pub use condition::{AbleToScale, Conditions, MetricSource, ScalingActive, ScalingLimited};
-pub use event::{EventLog, Events, ScaleEvent};
-pub use limit::{
-    LimitReason, Limited, ReplicaBounds, ScaleUpLimit, limit_by_behavior, limit_by_default,
-};
-pub use pod::{
-    ConditionStatus, Grouping, Phase, Pod, PodClass, Readiness, ResourceName, Sample, StartUp,
-    classify,
-};
-pub use proposal::{
-    Basis, MetricError, Proposal, Usage, propose_average, propose_average_of_total, propose_total,
-    propose_utilization, sum_of_average_values, sum_of_values,
-};
-pub use recommendation::{Recommendation, RecommendationLog, Windows};
-pub use reconcile::{
-    Course, HpaState, MetricReading, MetricValue, Reconciliation, Selector, Spec, Target, reconcile,
-};
+pub use limit::{LimitReason, Limited};
+pub use pod::{ConditionStatus, ResourceName};
+pub use proposal::{Basis, MetricError, Usage};
+pub use reconcile::Course;
 pub use record::{HpaRecord, HpaRule, MetricRecord, Outcome, PodCounts};
 pub use settings::{
     BehaviorSettings, Direction, DirectionSettings, Hpa, HpaError, HpaMetric, HpaSettings,
 };
-pub use sums::PodSums;
-pub use tolerance::Tolerance;
+
+pub(crate) use reconcile::HpaState;
+pub(crate) use tolerance::Tolerance;

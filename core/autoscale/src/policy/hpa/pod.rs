@@ -8,15 +8,13 @@
 //! The rules follow `groupPods` in Kubernetes (`pkg/controller/podautoscaler/replica_calculator.go`), including its
 //! strict comparisons of times.
 
-use alloc::vec::Vec;
-
 use crate::Micros;
 
 /// The lifecycle phase of a pod, as reported by the kubelet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
-pub enum Phase {
+pub(crate) enum Phase {
     /// The pod was accepted, but not all of its containers are running yet.
     Pending,
     /// The pod is bound to a machine, and at least one container is running.
@@ -43,61 +41,49 @@ pub enum ConditionStatus {
 /// The `Ready` condition of a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Readiness {
+pub(crate) struct Readiness {
     /// Whether the pod is ready.
-    pub status: ConditionStatus,
+    pub(crate) status: ConditionStatus,
     /// The time when the status last changed.
     ///
     /// The kubelet reports the first status when the pod starts. For a pod that was never ready, `changed_at` is
     /// therefore close to the pod's start time.
     #[cfg_attr(feature = "serde", serde(rename = "changed_at_micros"))]
-    pub changed_at: Micros,
+    pub(crate) changed_at: Micros,
 }
 
 /// One metric sample of one pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Sample {
+pub(crate) struct Sample {
     /// The measured value in milli-units: 1,000 is one core, or one unit of the metric.
-    pub value: i64,
+    pub(crate) value: i64,
     /// The end time of the measurement window.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
-    pub at: Micros,
+    pub(crate) at: Micros,
     /// The length of the measurement window.
     #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]
-    pub window: Micros,
+    pub(crate) window: Micros,
 }
 
 /// A pod's phase, readiness, request and sample, as input to the evaluation of one metric.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
-pub struct Pod {
+pub(crate) struct Pod {
     /// The pod's lifecycle phase.
-    pub phase: Phase,
+    pub(crate) phase: Phase,
     /// Whether the pod is being deleted (`deletionTimestamp` is set).
-    pub deleting: bool,
+    pub(crate) deleting: bool,
     /// The time when the kubelet first saw the pod, or `None` if the kubelet has not seen the pod yet.
     #[cfg_attr(feature = "serde", serde(rename = "started_at_micros"))]
-    pub started_at: Option<Micros>,
+    pub(crate) started_at: Option<Micros>,
     /// The pod's `Ready` condition, or `None` if no such condition has been reported yet.
-    pub readiness: Option<Readiness>,
+    pub(crate) readiness: Option<Readiness>,
     /// The pod's resource request in milli-units. Only utilization metrics use it.
-    pub request: Option<i64>,
+    pub(crate) request: Option<i64>,
     /// The pod's metric sample, or `None` if the metric is missing for this pod.
-    pub sample: Option<Sample>,
-}
-
-impl Pod {
-    /// Returns whether the pod is running and its `Ready` condition is true.
-    ///
-    /// [`propose_total`](super::propose_total) scales in proportion to the number of pods for which this is true.
-    pub fn is_ready(&self) -> bool {
-        self.phase == Phase::Running
-            && self
-                .readiness
-                .is_some_and(|readiness| readiness.status == ConditionStatus::True)
-    }
+    pub(crate) sample: Option<Sample>,
 }
 
 /// The resource that a metric measures: CPU or memory. CPU samples of a starting pod may be ignored, because start-up
@@ -128,7 +114,7 @@ impl ResourceName {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
-pub enum PodClass {
+pub(crate) enum PodClass {
     /// The pod has a usable sample.
     Ready,
     /// The pod is pending or still starting, so its sample is not used.
@@ -143,22 +129,27 @@ pub enum PodClass {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
-pub struct StartUp {
+pub(crate) struct StartUp {
     /// The length of a pod's start-up period (`--horizontal-pod-autoscaler-cpu-initialization-period`).
     ///
     /// During this period, a CPU sample is used only if the pod was ready for the whole measurement window.
     #[cfg_attr(feature = "serde", serde(rename = "cpu_initialization_period_micros"))]
-    pub cpu_initialization_period: Micros,
+    pub(crate) cpu_initialization_period: Micros,
     /// The time allowed for a new pod's first readiness report (`--horizontal-pod-autoscaler-initial-readiness-delay`).
     ///
     /// An unready pod counts as never having been ready if its readiness last changed within this time of its start.
     #[cfg_attr(feature = "serde", serde(rename = "initial_readiness_delay_micros"))]
-    pub initial_readiness_delay: Micros,
+    pub(crate) initial_readiness_delay: Micros,
 }
 
 impl StartUp {
     /// Classifies `pod` as ready, unready, missing or ignored for a metric of `resource` at `now`.
-    pub fn classify(&self, pod: &Pod, resource: Option<ResourceName>, now: Micros) -> PodClass {
+    pub(crate) fn classify(
+        &self,
+        pod: &Pod,
+        resource: Option<ResourceName>,
+        now: Micros,
+    ) -> PodClass {
         if pod.deleting || matches!(pod.phase, Phase::Succeeded | Phase::Failed) {
             return PodClass::Ignored;
         }
@@ -201,40 +192,4 @@ impl Default for StartUp {
             initial_readiness_delay: Micros::from_secs(30),
         }
     }
-}
-
-/// A workload's pods grouped by class for one metric, as indexes into the slice that was classified.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Grouping {
-    /// The number of pods with a usable sample.
-    pub ready_count: usize,
-    /// The indexes of the unready pods, in ascending order.
-    pub unready: Vec<usize>,
-    /// The indexes of the pods without a sample, in ascending order.
-    pub missing: Vec<usize>,
-    /// The indexes of the deleted and terminated pods, in ascending order.
-    pub ignored: Vec<usize>,
-}
-
-/// Groups `pods` into ready, unready, missing and ignored for a metric of `resource` at `now`.
-///
-/// For a custom metric, pass `None` as `resource`. O(n).
-///
-/// If you only need a proposal, use [`PodSums`](super::PodSums), which allocates no lists.
-pub fn classify(
-    pods: &[Pod],
-    resource: Option<ResourceName>,
-    start_up: &StartUp,
-    now: Micros,
-) -> Grouping {
-    let mut grouping = Grouping::default();
-    for (index, pod) in pods.iter().enumerate() {
-        match start_up.classify(pod, resource, now) {
-            PodClass::Ready => grouping.ready_count += 1,
-            PodClass::Unready => grouping.unready.push(index),
-            PodClass::Missing => grouping.missing.push(index),
-            PodClass::Ignored => grouping.ignored.push(index),
-        }
-    }
-    grouping
 }

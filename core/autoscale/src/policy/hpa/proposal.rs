@@ -21,17 +21,17 @@ use crate::policy::double::{from_i64, to_i32, to_i64};
 
 /// The replica count that one metric proposes, with the measurement behind it.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Proposal {
+pub(crate) struct Proposal {
     /// The size of the fleet that would bring the metric to its target.
-    pub replicas: i32,
+    pub(crate) replicas: i32,
     /// The measured usage.
-    pub usage: Usage,
+    pub(crate) usage: Usage,
     /// The ratio of usage to target, before missing and unready pods are filled in.
     ///
     /// [`propose_average_of_total`] reports zero if there are no pods.
-    pub ratio: f64,
+    pub(crate) ratio: f64,
     /// The rule by which `replicas` was computed.
-    pub basis: Basis,
+    pub(crate) basis: Basis,
 }
 
 /// The measured value of a metric, in the same form as its target: a utilization, a per-pod average or a total.
@@ -118,7 +118,7 @@ pub enum MetricError {
 ///
 /// Fails if the target is not positive, there are no pods or no usable samples, a pod has no request, or the requests
 /// of the ready pods add up to zero.
-pub fn propose_utilization(
+pub(crate) fn propose_utilization(
     sums: &PodSums,
     target_percent: i32,
     current: i32,
@@ -162,7 +162,7 @@ pub fn propose_utilization(
 /// # Errors
 ///
 /// Fails if the target is not positive, or if there are no pods or no usable samples.
-pub fn propose_average(
+pub(crate) fn propose_average(
     sums: &PodSums,
     target: i64,
     current: i32,
@@ -211,7 +211,7 @@ pub fn propose_average(
 ///
 /// Fails if the target is not positive. Also fails if `ready_pods` is `None` but is needed, that is, when `current` is
 /// not zero and the ratio is outside the tolerance.
-pub fn propose_total(
+pub(crate) fn propose_total(
     total: i64,
     target: i64,
     current: i32,
@@ -246,7 +246,7 @@ pub fn propose_total(
 /// # Errors
 ///
 /// Fails if the target is not positive.
-pub fn propose_average_of_total(
+pub(crate) fn propose_average_of_total(
     total: i64,
     target: i64,
     status_replicas: i32,
@@ -274,34 +274,6 @@ pub fn propose_average_of_total(
         ratio,
         basis,
     })
-}
-
-/// Returns the saturating sum of external metric values for a `value` target, in milli-units.
-pub fn sum_of_values(values: &[i64]) -> i64 {
-    let mut sum = 0_i64;
-    for &value in values {
-        match sum.checked_add(value) {
-            Some(next) => sum = next,
-            // As in Kubernetes, a positive overflow ends the sum, and the remaining values are ignored.
-            None if value > 0 => return i64::MAX,
-            None => sum = i64::MIN,
-        }
-    }
-    sum
-}
-
-/// Returns the saturating sum of external metric values for an `averageValue` target, in milli-units.
-///
-/// As in Kubernetes, a negative running sum counts as an overflow and gives `i64::MAX`.
-pub fn sum_of_average_values(values: &[i64]) -> i64 {
-    let mut sum = 0_i64;
-    for &value in values {
-        match sum.checked_add(value) {
-            Some(next) if next >= 0 => sum = next,
-            _ => return i64::MAX,
-        }
-    }
-    sum
 }
 
 /// The total usage and requests of the pods that are included in a usage ratio.

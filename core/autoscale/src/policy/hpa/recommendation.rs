@@ -18,12 +18,12 @@ use crate::Micros;
 /// A recommended replica count with its timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Recommendation {
+pub(crate) struct Recommendation {
     /// The replica count that the metrics proposed, before stabilization and limits.
-    pub replicas: i32,
+    pub(crate) replicas: i32,
     /// The time of the recommendation.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
-    pub at: Micros,
+    pub(crate) at: Micros,
 }
 
 /// A bounded log of recent replica recommendations, used for stabilization windows.
@@ -33,7 +33,7 @@ pub struct Recommendation {
     feature = "serde",
     serde(from = "Vec<Recommendation>", into = "Vec<Recommendation>")
 )]
-pub struct RecommendationLog {
+pub(crate) struct RecommendationLog {
     /// Holds at most [`Self::CAPACITY`] recommendations.
     entries: Vec<Recommendation>,
 }
@@ -43,17 +43,18 @@ impl RecommendationLog {
     ///
     /// This is enough for one evaluation per second over an hour. When the log is full, a new entry replaces the
     /// oldest.
-    pub const CAPACITY: usize = 4096;
+    pub(crate) const CAPACITY: usize = 4096;
 
     /// Creates a log from the last [`Self::CAPACITY`] of `entries`, keeping their order.
-    pub fn new(mut entries: Vec<Recommendation>) -> Self {
+    pub(crate) fn new(mut entries: Vec<Recommendation>) -> Self {
         let surplus = entries.len().saturating_sub(Self::CAPACITY);
         entries.drain(..surplus);
         Self { entries }
     }
 
     /// Returns the recommendations in storage order, which need not be chronological.
-    pub fn entries(&self) -> &[Recommendation] {
+    #[cfg(test)]
+    pub(crate) fn entries(&self) -> &[Recommendation] {
         &self.entries
     }
 
@@ -61,7 +62,7 @@ impl RecommendationLog {
     /// `desired`. O(n).
     ///
     /// A brief dip in the recommendations therefore causes no scale-down.
-    pub fn stabilize(&mut self, desired: i32, window: Micros, now: Micros) -> i32 {
+    pub(crate) fn stabilize(&mut self, desired: i32, window: Micros, now: Micros) -> i32 {
         let mut highest = desired;
         let mut reusable = None;
         for (slot, entry) in self.entries.iter().enumerate() {
@@ -79,7 +80,7 @@ impl RecommendationLog {
     ///
     /// The result is `current`, clamped between the lowest recommendation in the `up` window and the highest in the
     /// `down` window. Both windows include `desired`. O(n).
-    pub fn stabilize_both_ways(
+    pub(crate) fn stabilize_both_ways(
         &mut self,
         current: i32,
         desired: i32,
@@ -139,9 +140,9 @@ impl From<RecommendationLog> for Vec<Recommendation> {
 
 /// The lengths of the scale-up and scale-down stabilization windows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Windows {
+pub(crate) struct Windows {
     /// The scale-up window: the fleet grows to at most the lowest recommendation within this time.
-    pub up: Micros,
+    pub(crate) up: Micros,
     /// The scale-down window: the fleet shrinks no further than the highest recommendation within this time.
-    pub down: Micros,
+    pub(crate) down: Micros,
 }

@@ -8,165 +8,66 @@
 //! 3. Stabilization is applied to the winning proposal, before any limit.
 //! 4. The bounds and rate limits are applied to the stabilized count.
 //!
-//! [`reconcile`] only decides. The caller applies the change and reports it with [`HpaState::written`]. Only then does
+//! A reconcile only decides. The caller applies the change and reports it with [`HpaState::written`]. Only then does
 //! the change count towards the rate limits.
 //!
 //! Source: `reconcileAutoscaler` and `computeReplicasForMetrics` in Kubernetes' `horizontal.go`.
 
-use alloc::format;
-use alloc::string::String;
 use alloc::vec;
-use alloc::vec::Vec;
 
 use super::behavior::Behavior;
 use super::condition::{AbleToScale, Conditions, MetricSource, ScalingActive, ScalingLimited};
 use super::event::Events;
 use super::limit::{Limited, ReplicaBounds, ScaleUpLimit, limit_by_behavior, limit_by_default};
 use super::pod::ConditionStatus;
-use super::proposal::{
-    MetricError, Proposal, propose_average, propose_average_of_total, propose_total,
-    propose_utilization,
-};
+use super::proposal::MetricError;
 use super::recommendation::{Recommendation, RecommendationLog, Windows};
-use super::sums::PodSums;
 use super::tolerance::Tolerance;
 use crate::Micros;
 
-/// One metric's measurement and target value, as input to [`reconcile`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct MetricReading {
-    /// The metric's source type.
-    pub source: MetricSource,
-    /// The metric's value and target.
-    pub value: MetricValue,
-}
-
-/// A metric's measured value and its target. Values other than percentages are in milli-units.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MetricValue {
-    /// Resource usage relative to the pods' requests; see [`propose_utilization`].
-    Utilization {
-        /// The pod sums, created by [`PodSums::for_utilization`] with the same target.
-        sums: PodSums,
-        /// The target utilization in percent (`averageUtilization`).
-        target_percent: i32,
-    },
-    /// A value per pod, see [`propose_average`].
-    Average {
-        /// The pod sums, created by [`PodSums::for_average`].
-        sums: PodSums,
-        /// The target value per pod, in milli-units (`averageValue`).
-        target: i64,
-    },
-    /// One total for all pods, see [`propose_total`].
-    Total {
-        /// The measured total, in milli-units.
-        total: i64,
-        /// The target for the total, in milli-units (`value`).
-        target: i64,
-        /// The number of ready pods, or `None` if there are no pods.
-        ready_pods: Option<u32>,
-    },
-    /// A total with a per-pod target; see [`propose_average_of_total`].
-    AverageOfTotal {
-        /// The measured total, in milli-units.
-        total: i64,
-        /// The target value per pod, in milli-units (`averageValue`).
-        target: i64,
-        /// The number of pods that exist.
-        status_replicas: i32,
-    },
-    /// The metric could not be fetched.
-    Failed(MetricError),
-}
-
-impl MetricReading {
-    /// Returns the replica count that this metric alone proposes for `current` replicas. O(1).
-    ///
-    /// # Errors
-    ///
-    /// Fails if the metric could not be fetched, or if the `propose_*` function for its [`MetricValue`] fails.
-    pub fn propose(&self, current: i32, tolerance: Tolerance) -> Result<Proposal, MetricError> {
-        match self.value {
-            MetricValue::Utilization {
-                sums,
-                target_percent,
-            } => propose_utilization(&sums, target_percent, current, tolerance),
-            MetricValue::Average { sums, target } => {
-                propose_average(&sums, target, current, tolerance)
-            }
-            MetricValue::Total {
-                total,
-                target,
-                ready_pods,
-            } => propose_total(total, target, current, ready_pods, tolerance),
-            MetricValue::AverageOfTotal {
-                total,
-                target,
-                status_replicas,
-            } => propose_average_of_total(total, target, status_replicas, tolerance),
-            MetricValue::Failed(error) => Err(error),
-        }
-    }
-}
-
 /// The configuration of an HPA, apart from its metrics and replica bounds.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Spec {
+pub(crate) struct Spec {
     /// How far a metric may deviate from its target without causing scaling.
-    pub tolerance: Tolerance,
+    pub(crate) tolerance: Tolerance,
     /// The scale-up and scale-down rules. If `None`, `downscale_stabilization` and `scale_up_limit` apply.
-    pub behavior: Option<Behavior>,
+    pub(crate) behavior: Option<Behavior>,
     /// The scale-down stabilization window that applies without a `behavior`
     /// (`--horizontal-pod-autoscaler-downscale-stabilization`, 5 minutes by default).
-    pub downscale_stabilization: Micros,
+    pub(crate) downscale_stabilization: Micros,
     /// The scale-up limit that applies without a `behavior`.
-    pub scale_up_limit: ScaleUpLimit,
+    pub(crate) scale_up_limit: ScaleUpLimit,
 }
 
 /// The workload that an HPA scales (Kubernetes' scale target), as seen at the start of a reconcile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Target {
+pub(crate) struct Target {
     /// The workload's current replica setting (`spec.replicas`).
-    pub current: i32,
+    pub(crate) current: i32,
     /// The minimum and maximum replica counts.
-    pub bounds: ReplicaBounds,
-    /// Whether the workload's pod selector is valid.
-    pub selector: Selector,
-}
-
-/// The result of checking the label selector that finds the workload's pods.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Selector {
-    /// The selector is valid, and no other autoscaler selects the same pods.
-    #[default]
-    Valid,
-    /// The workload has no selector, or one that cannot be read.
-    Invalid,
-    /// Another autoscaler selects the same pods.
-    Ambiguous,
+    pub(crate) bounds: ReplicaBounds,
 }
 
 /// The state that an HPA keeps between evaluations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct HpaState {
+pub(crate) struct HpaState {
     /// The recent recommendations, or `None` before the first reconcile.
     ///
     /// The first reconcile records the current size as a recommendation, so that a newly started controller does not
     /// scale down immediately.
-    pub recommendations: Option<RecommendationLog>,
+    pub(crate) recommendations: Option<RecommendationLog>,
     /// The recent scale events, which count towards the rate limits.
-    pub events: Events,
+    pub(crate) events: Events,
     /// The most recently reported status conditions.
-    pub conditions: Conditions,
+    pub(crate) conditions: Conditions,
 }
 
 impl HpaState {
     /// Records that the caller changed the replica count from `from` to `to` at `now`, so that the change counts
     /// towards the rate limits of `behavior`.
-    pub fn written(&mut self, behavior: Option<&Behavior>, from: i32, to: i32, now: Micros) {
+    pub(crate) fn written(&mut self, behavior: Option<&Behavior>, from: i32, to: i32, now: Micros) {
         self.conditions.able_to_scale = Some(AbleToScale::SucceededRescale { to });
         if self.is_disabled() {
             // If the HPA itself scaled to zero, a reconcile before this call may have mistaken that for a manual change
@@ -182,40 +83,8 @@ impl HpaState {
         }
     }
 
-    /// Records that updating the replica count failed. The attempt counts towards no rate limit.
-    pub const fn write_failed(&mut self) {
-        self.conditions.able_to_scale = Some(AbleToScale::FailedUpdateScale);
-    }
-
-    /// Records that the current replica count could not be read, so no reconcile is possible.
-    pub const fn scale_unavailable(&mut self) {
-        self.conditions.able_to_scale = Some(AbleToScale::FailedGetScale);
-    }
-
     fn is_disabled(&self) -> bool {
         self.conditions.scaling_active == Some(ScalingActive::ScalingDisabled)
-    }
-}
-
-/// The result of one HPA reconcile, with its intermediate values.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Reconciliation {
-    /// The replica count before the reconcile.
-    pub current: i32,
-    /// The replica count to set. Equal to `current` if there is no change.
-    pub replicas: i32,
-    /// The case that decided `replicas`: the metrics, a bound, a failure, or autoscaling being off.
-    pub course: Course,
-    /// Each metric's proposal, in the order of the metrics. Empty if the metrics were not evaluated.
-    pub proposals: Vec<Result<Proposal, MetricError>>,
-    /// The HPA's status conditions before the new replica count is applied.
-    pub conditions: Conditions,
-}
-
-impl Reconciliation {
-    /// Returns whether the reconcile changes the replica count.
-    pub const fn rescales(&self) -> bool {
-        self.replicas != self.current
     }
 }
 
@@ -261,64 +130,6 @@ impl Course {
             Self::ByMetrics { limited, .. } => limited.replicas,
         }
     }
-
-    /// Returns the reason that Kubernetes reports in the `SuccessfulRescale` event for a change from `current`.
-    ///
-    /// `name` maps a metric's index to its name. The reason is empty if no bound or metric asked for a change.
-    pub fn rescale_reason(self, current: i32, name: impl FnOnce(u32) -> String) -> String {
-        match self {
-            Self::AboveMaximum { .. } => {
-                String::from("Current number of replicas above Spec.MaxReplicas")
-            }
-            Self::BelowMinimum { .. } => {
-                String::from("Current number of replicas below Spec.MinReplicas")
-            }
-            Self::ByMetrics {
-                metric, desired, ..
-            } if desired > current => format!("{} above target", name(metric)),
-            Self::ByMetrics { desired, .. } if desired < current => {
-                String::from("All metrics below target")
-            }
-            Self::Disabled | Self::Failed | Self::ByMetrics { .. } => String::new(),
-        }
-    }
-}
-
-/// Runs one HPA evaluation and returns the new replica count for `target`, given its `metrics` at `now`.
-///
-/// After you apply the change, call [`HpaState::written`]. O(m + l) for m metrics and l log entries.
-pub fn reconcile(
-    spec: &Spec,
-    state: &mut HpaState,
-    target: Target,
-    metrics: &[MetricReading],
-    now: Micros,
-) -> Reconciliation {
-    let current = target.current;
-    let mut proposals = Vec::new();
-    let course = decide_without_metrics(state, target, now).unwrap_or_else(|| {
-        let propose = |metric: &MetricReading| metric.propose(current, spec.tolerance);
-        proposals.extend(metrics.iter().map(propose));
-        let sources = metrics.iter().map(|metric| metric.source);
-        decide_from_proposals(
-            spec,
-            state,
-            target,
-            sources.zip(
-                proposals
-                    .iter()
-                    .map(|proposal| proposal.map(|proposal| proposal.replicas)),
-            ),
-            now,
-        )
-    });
-    Reconciliation {
-        current,
-        replicas: course.replicas(current),
-        course,
-        proposals,
-        conditions: state.conditions,
-    }
 }
 
 /// Runs the steps of a reconcile that need no metric. Returns `None` if the metrics must decide.
@@ -350,13 +161,7 @@ pub(super) fn decide_without_metrics(
     if current < bounds.min {
         return Some(Course::BelowMinimum { min: bounds.min });
     }
-    let selector_failure = match target.selector {
-        Selector::Valid => return None,
-        Selector::Invalid => ScalingActive::InvalidSelector,
-        Selector::Ambiguous => ScalingActive::AmbiguousSelector,
-    };
-    state.conditions.scaling_active = Some(selector_failure);
-    Some(Course::Failed)
+    None
 }
 
 /// Runs the remaining steps of a reconcile: selects the largest proposal, stabilizes it and limits it.

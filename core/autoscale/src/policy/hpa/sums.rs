@@ -6,12 +6,11 @@
 //!
 //! The sums have 128 bits, so they are exact for any real fleet and do not depend on the order of the pods.
 
-use super::pod::{Pod, PodClass, ResourceName, StartUp};
-use crate::Micros;
+use super::pod::PodClass;
 
 /// The pod counts, usage sums and request sums from which one metric's proposal is computed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct PodSums {
+pub(crate) struct PodSums {
     /// The number of pods in the workload's pod list, in all classes.
     pub(super) listed: u32,
     /// The number of samples received, including unusable ones and those from pods that are not in the pod list.
@@ -45,7 +44,7 @@ pub(super) struct ClassSum {
 
 impl PodSums {
     /// Creates empty sums for a metric with an average-value target.
-    pub fn for_average() -> Self {
+    pub(crate) fn for_average() -> Self {
         Self::for_utilization(0)
     }
 
@@ -53,40 +52,17 @@ impl PodSums {
     ///
     /// A missing pod must not look idle and cause a scale-down. A scale-down therefore assumes that the pod uses 100%
     /// of its request, or `target_percent` if that is higher.
-    pub fn for_utilization(target_percent: i32) -> Self {
+    pub(crate) fn for_utilization(target_percent: i32) -> Self {
         Self {
             assumed_percent: target_percent.max(100),
             ..Self::default()
         }
     }
 
-    /// Classifies `pods` for a metric of `resource` and adds them to the sums. O(n).
+    /// Adds `pods` identical pods of `class`, each with its `usage` and its resource `request` in milli-units. O(1).
     ///
-    /// For a custom metric, pass `None` as `resource`.
-    #[must_use]
-    pub fn with_pods(
-        mut self,
-        pods: &[Pod],
-        resource: Option<ResourceName>,
-        start_up: &StartUp,
-        now: Micros,
-    ) -> Self {
-        for pod in pods {
-            let class = start_up.classify(pod, resource, now);
-            self.add(class, pod.sample.map(|sample| sample.value), pod.request);
-        }
-        self
-    }
-
-    /// Adds one pod of `class` to the sums, with its `usage` and its resource `request` in milli-units.
-    ///
-    /// If `class` is `Ready` but `usage` is `None`, the pod counts as missing.
-    pub fn add(&mut self, class: PodClass, usage: Option<i64>, request: Option<i64>) {
-        self.add_alike(1, class, usage, request);
-    }
-
-    /// Adds `pods` identical pods at once; see [`add`](Self::add). O(1).
-    pub fn add_alike(
+    /// If `class` is `Ready` but `usage` is `None`, the pods count as missing.
+    pub(crate) fn add_alike(
         &mut self,
         pods: u32,
         class: PodClass,
@@ -117,13 +93,14 @@ impl PodSums {
     ///
     /// As in Kubernetes, such a pod counts as a replica. Its usage counts towards an average-value target, but not
     /// towards a utilization target.
-    pub fn add_foreign(&mut self, usage: i64) {
+    #[cfg(test)]
+    pub(crate) fn add_foreign(&mut self, usage: i64) {
         self.samples = self.samples.saturating_add(1);
         self.foreign.add(1, usage, 0);
     }
 
     /// Returns the number of pods in `class`.
-    pub const fn pods(&self, class: PodClass) -> u32 {
+    pub(crate) const fn pods(&self, class: PodClass) -> u32 {
         match class {
             PodClass::Ready => self.ready.pods,
             PodClass::Unready => self.unready.pods,
@@ -137,7 +114,8 @@ impl PodSums {
     }
 
     /// Returns the total number of pods in all classes.
-    pub const fn listed(&self) -> u32 {
+    #[cfg(test)]
+    pub(crate) const fn listed(&self) -> u32 {
         self.listed
     }
 }

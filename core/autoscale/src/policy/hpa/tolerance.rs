@@ -7,7 +7,7 @@
 ///
 /// As in Kubernetes, the comparison uses doubles and includes both ends: `1 - down <= ratio <= 1 + up`.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Tolerance {
+pub(crate) struct Tolerance {
     /// The tolerance below a ratio of 1. Always finite.
     down: f64,
     /// The tolerance above a ratio of 1. Always finite.
@@ -16,31 +16,22 @@ pub struct Tolerance {
 
 impl Tolerance {
     /// Creates a tolerance that accepts ratios from `1 - down` to `1 + up`. Returns `None` unless both are finite.
-    pub fn new(down: f64, up: f64) -> Option<Self> {
+    #[cfg(test)]
+    pub(crate) fn new(down: f64, up: f64) -> Option<Self> {
         (down.is_finite() && up.is_finite()).then_some(Self { down, up })
     }
 
     /// Creates a tolerance from values in millionths, as the settings store them. For example, 100,000 gives exactly
     /// the `f64` value `0.1`.
-    pub fn from_millionths(down: u32, up: u32) -> Self {
+    pub(crate) fn from_millionths(down: u32, up: u32) -> Self {
         Self {
             down: f64::from(down) / 1e6,
             up: f64::from(up) / 1e6,
         }
     }
 
-    /// Returns how far the usage ratio may fall below 1 without causing a scale-down.
-    pub const fn down(self) -> f64 {
-        self.down
-    }
-
-    /// Returns how far the usage ratio may rise above 1 without causing a scale-up.
-    pub const fn up(self) -> f64 {
-        self.up
-    }
-
     /// Returns whether the usage-to-target `ratio` is within the tolerance.
-    pub fn contains(self, ratio: f64) -> bool {
+    pub(crate) fn contains(self, ratio: f64) -> bool {
         (1.0 - self.down) <= ratio && ratio <= (1.0 + self.up)
     }
 }

@@ -50,7 +50,7 @@ const MIN_NEWEST_WEIGHT: f64 = 0.2;
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(try_from = "StoredWindow"))]
-pub struct AverageWindow {
+pub(crate) struct AverageWindow {
     aggregation: Aggregation,
     /// The length of the window.
     #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]
@@ -76,7 +76,7 @@ impl AverageWindow {
     /// # Errors
     ///
     /// Fails if `window` or `granularity` is zero, or if the window needs more than 3,600 buckets.
-    pub fn new(
+    pub(crate) fn new(
         window: Micros,
         granularity: Micros,
         aggregation: Aggregation,
@@ -100,17 +100,22 @@ impl AverageWindow {
     }
 
     /// Returns the time span of one bucket.
-    pub const fn granularity(&self) -> Micros {
+    pub(crate) const fn granularity(&self) -> Micros {
         self.granularity
     }
 
     /// Returns the number of buckets.
-    pub const fn buckets(&self) -> u64 {
+    pub(crate) const fn buckets(&self) -> u64 {
         self.buckets.len() as u64
     }
 
     /// Returns whether the window was created with this length, granularity and aggregation.
-    pub fn is_like(&self, window: Micros, granularity: Micros, aggregation: Aggregation) -> bool {
+    pub(crate) fn is_like(
+        &self,
+        window: Micros,
+        granularity: Micros,
+        aggregation: Aggregation,
+    ) -> bool {
         (self.window, self.granularity, self.aggregation) == (window, granularity, aggregation)
     }
 
@@ -121,7 +126,7 @@ impl AverageWindow {
     /// # Errors
     ///
     /// Fails if `value` is infinite or NaN.
-    pub fn record(&mut self, at: Micros, value: f64) -> Result<(), NotFinite> {
+    pub(crate) fn record(&mut self, at: Micros, value: f64) -> Result<(), NotFinite> {
         if !value.is_finite() {
             return Err(NotFinite);
         }
@@ -148,14 +153,14 @@ impl AverageWindow {
     }
 
     /// Returns whether no sample was recorded within the window that ends at `now`.
-    pub fn is_empty(&self, now: Micros) -> bool {
+    pub(crate) fn is_empty(&self, now: Micros) -> bool {
         self.written.is_none_or(|(_, last)| {
             self.duration_of(self.bucket_at(now).saturating_sub(last)) > self.window
         })
     }
 
     /// Returns the average over the window that ends at `now`, or zero if it has no samples.
-    pub fn average(&self, now: Micros) -> f64 {
+    pub(crate) fn average(&self, now: Micros) -> f64 {
         let Some((first, last)) = self.written else {
             return 0.0;
         };
@@ -285,7 +290,7 @@ fn to_double(count: u64) -> f64 {
 
 /// Invalid parameters or saved state for an averaging window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum WindowError {
+pub(crate) enum WindowError {
     /// The window length or the bucket width is zero.
     #[error("a window and its buckets must be longer than 0")]
     Empty,

@@ -21,55 +21,55 @@ use crate::text::impl_display;
 
 /// The unvalidated parameters of a [`Decider`], as in Knative's `DeciderSpec`.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct DeciderSpec {
+pub(crate) struct DeciderSpec {
     /// The target load per pod.
-    pub target: f64,
+    pub(crate) target: f64,
     /// The maximum load that one pod can handle.
-    pub total_per_pod: f64,
+    pub(crate) total_per_pod: f64,
     /// The spare capacity to keep for bursts, in units of load, or -1 for unlimited. It affects only
     /// [`Tick::excess_burst`], not the pod count.
-    pub target_burst_capacity: f64,
+    pub(crate) target_burst_capacity: f64,
     /// The ratio of needed pods to ready pods at which panic mode starts.
-    pub panic_threshold: f64,
+    pub(crate) panic_threshold: f64,
     /// The largest factor by which the pod count may grow in one tick.
-    pub max_scale_up_rate: f64,
+    pub(crate) max_scale_up_rate: f64,
     /// The largest factor by which the pod count may shrink in one tick.
-    pub max_scale_down_rate: f64,
+    pub(crate) max_scale_down_rate: f64,
     /// How long the load must stay below the panic threshold before panic mode ends.
-    pub stable_window: Micros,
+    pub(crate) stable_window: Micros,
     /// How long a lower pod count must have been sufficient before scaling down.
     ///
     /// The delay is read once, when the [`State`] is created. Later changes have no effect on that state.
-    pub scale_down_delay: Micros,
+    pub(crate) scale_down_delay: Micros,
     /// Whether requests can still reach the pods. If `false`, a scale-down is neither limited nor delayed.
-    pub reachable: bool,
+    pub(crate) reachable: bool,
     /// The minimum pod count whenever there is any load.
-    pub activation_scale: u32,
+    pub(crate) activation_scale: u32,
 }
 
 /// Knative's scaling calculation, which turns the stable and panic load averages into a pod count.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Decider {
+pub(crate) struct Decider {
     /// The validated parameters. All numbers are finite, and the target, rates and panic threshold are positive.
     spec: DeciderSpec,
 }
 
 /// The input of one tick: the number of ready pods, and the load averaged over the stable and panic windows.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Load {
+pub(crate) struct Load {
     /// The number of ready pods.
-    pub ready_pods: u32,
+    pub(crate) ready_pods: u32,
     /// The load of the whole fleet, averaged over the stable window.
-    pub stable: f64,
+    pub(crate) stable: f64,
     /// The load of the whole fleet, averaged over the panic window.
-    pub panic: f64,
+    pub(crate) panic: f64,
 }
 
 /// The state that a [`Decider`] keeps between ticks: its panic mode and its scale-down delay.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct State {
+pub(crate) struct State {
     /// The time when panic mode began or was last extended, or `None` in stable mode.
     panic_since: Option<Micros>,
     /// The highest pod count desired since panic mode began. The count does not fall below it until panic mode ends.
@@ -83,7 +83,7 @@ impl State {
     ///
     /// With more than one pod, the autoscaler starts in panic mode, which removes no pods. A restart loses the
     /// averages, and this keeps the fleet from shrinking before there are new averages.
-    pub fn created(spec: &DeciderSpec, ready_pods: u32, now: Micros) -> Self {
+    pub(crate) fn created(spec: &DeciderSpec, ready_pods: u32, now: Micros) -> Self {
         Self {
             panic_since: (ready_pods > 1).then_some(now),
             max_panic_pods: ready_pods,
@@ -93,7 +93,8 @@ impl State {
 
     /// Returns this state in panic mode, entered at `since` and with a peak of `max_pods` desired pods.
     #[must_use]
-    pub fn in_panic(self, since: Micros, max_pods: u32) -> Self {
+    #[cfg(test)]
+    pub(crate) fn in_panic(self, since: Micros, max_pods: u32) -> Self {
         Self {
             panic_since: Some(since),
             max_panic_pods: max_pods,
@@ -102,20 +103,16 @@ impl State {
     }
 
     /// Returns the current mode: stable or panic.
-    pub const fn mode(&self) -> Mode {
+    pub(crate) const fn mode(&self) -> Mode {
         match self.panic_since {
             Some(_) => Mode::Panic,
             None => Mode::Stable,
         }
     }
 
-    /// Returns when panic mode began or was last extended, or `None` in stable mode.
-    pub const fn panic_since(&self) -> Option<Micros> {
-        self.panic_since
-    }
-
     /// Returns the highest pod count desired since panic mode began.
-    pub const fn max_panic_pods(&self) -> u32 {
+    #[cfg(test)]
+    pub(crate) const fn max_panic_pods(&self) -> u32 {
         self.max_panic_pods
     }
 
@@ -186,7 +183,7 @@ impl Decider {
     /// - A number is not finite.
     /// - The target, the panic threshold or a rate is not positive.
     /// - A capacity is negative, except for a burst capacity of -1.
-    pub fn new(spec: DeciderSpec) -> Result<Self, SpecError> {
+    pub(crate) fn new(spec: DeciderSpec) -> Result<Self, SpecError> {
         let positive = [
             (SpecField::Target, spec.target),
             (SpecField::PanicThreshold, spec.panic_threshold),
@@ -210,7 +207,7 @@ impl Decider {
     }
 
     /// Returns the decider's parameters.
-    pub const fn spec(&self) -> &DeciderSpec {
+    pub(crate) const fn spec(&self) -> &DeciderSpec {
         &self.spec
     }
 
@@ -225,7 +222,12 @@ impl Decider {
     /// # Errors
     ///
     /// Fails if a load average is infinite or NaN. `state` is then unchanged.
-    pub fn tick(&self, state: &mut State, load: &Load, now: Micros) -> Result<Tick, NotFinite> {
+    pub(crate) fn tick(
+        &self,
+        state: &mut State,
+        load: &Load,
+        now: Micros,
+    ) -> Result<Tick, NotFinite> {
         if !(load.stable.is_finite() && load.panic.is_finite()) {
             return Err(NotFinite);
         }
@@ -343,4 +345,4 @@ pub enum SpecError {
 /// The error for a load value that is infinite or NaN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the load is not a finite number")]
-pub struct NotFinite;
+pub(crate) struct NotFinite;

@@ -13,12 +13,12 @@ use alloc::collections::VecDeque;
 use crate::Micros;
 
 /// The time between two ticks, which is also the width of a bucket in a [`DelayWindow`].
-pub const TICK_INTERVAL: Micros = Micros::from_secs(2);
+pub(crate) const TICK_INTERVAL: Micros = Micros::from_secs(2);
 
 /// A sliding-window maximum of desired pod counts, which implements the scale-down delay.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct DelayWindow {
+pub(crate) struct DelayWindow {
     /// The number of buckets in the window. At least one.
     buckets: u64,
     /// The counts that can still become the maximum, as `(bucket number, pod count)`, at most one per bucket. Bucket
@@ -30,7 +30,7 @@ impl DelayWindow {
     /// Creates a window that postpones scale-downs by `delay`, or returns `None` if `delay` is zero.
     ///
     /// Even the shortest delay above zero has an effect: a count cannot fall below an earlier count in the same bucket.
-    pub fn new(delay: Micros) -> Option<Self> {
+    pub(crate) fn new(delay: Micros) -> Option<Self> {
         (delay > Micros::ZERO).then(|| Self {
             buckets: delay.0.div_ceil(TICK_INTERVAL.0),
             maxima: VecDeque::new(),
@@ -40,7 +40,7 @@ impl DelayWindow {
     /// Records the pod count desired at `now`, and returns the largest count in the window.
     ///
     /// If the clock goes backwards, the count is recorded in the newest bucket.
-    pub fn record(&mut self, now: Micros, pods: u32) -> u32 {
+    pub(crate) fn record(&mut self, now: Micros, pods: u32) -> u32 {
         let newest = self.maxima.back().map_or(0, |&(bucket, _)| bucket);
         let bucket = (now.0 / TICK_INTERVAL.0).max(newest);
         while self

@@ -23,7 +23,7 @@ const MAX_BUCKETS: u64 = 3_600;
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct KpaState {
+pub(crate) struct KpaState {
     /// The decider's state, or `None` before the first evaluation with load data.
     decider: Option<State>,
     /// The averaging windows, or `None` before the first evaluation.
@@ -42,14 +42,6 @@ struct Windows {
     /// The time up to which buckets have been filled. A bucket also counts as filled if its evaluation had no sample.
     #[cfg_attr(feature = "serde", serde(rename = "covered_micros"))]
     covered: Option<Micros>,
-}
-
-impl KpaState {
-    /// Returns the decider's state, which tracks panic mode and the scale-down delay. Returns `None` before the first
-    /// evaluation with load data.
-    pub const fn decider(&self) -> Option<&State> {
-        self.decider.as_ref()
-    }
 }
 
 impl Kpa {

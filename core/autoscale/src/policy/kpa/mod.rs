@@ -25,7 +25,7 @@
 //! # Choosing types
 //!
 //! To run the strategy, you need only [`Kpa`] and its settings. Use the records, rules and reasons to explain a
-//! decision, and the individual stages to compare results with Knative.
+//! decision.
 
 mod average_window;
 mod decider;
@@ -35,10 +35,17 @@ mod record;
 mod scale_to_zero;
 mod settings;
 
-pub use average_window::{Aggregation, AverageWindow, WindowError};
-pub use decider::{Decider, DeciderSpec, Load, Mode, NotFinite, SpecError, SpecField, State, Tick};
-pub use delay_window::{DelayWindow, TICK_INTERVAL};
-pub use evaluate::KpaState;
+#[cfg(all(test, feature = "serde"))]
+mod tests;
+
+pub use average_window::Aggregation;
+pub use decider::{Mode, SpecError, SpecField, Tick};
 pub use record::{KpaRecord, KpaRule, Reading, Sleep};
-pub use scale_to_zero::{Activity, ScaleToZero, ZeroDecision, apply_bounds};
+pub use scale_to_zero::{ScaleToZero, ZeroDecision};
 pub use settings::{Kpa, KpaError, KpaSettings, Percentage};
+
+pub(crate) use average_window::AverageWindow;
+pub(crate) use decider::{Decider, DeciderSpec, Load, NotFinite, State};
+pub(crate) use delay_window::DelayWindow;
+pub(crate) use evaluate::KpaState;
+pub(crate) use scale_to_zero::Activity;

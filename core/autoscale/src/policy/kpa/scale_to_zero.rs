@@ -45,7 +45,7 @@ impl Default for ScaleToZero {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
-pub enum Activity {
+pub(crate) enum Activity {
     /// Pods were requested, but none is ready yet.
     Activating {
         /// The time when activation began.
@@ -90,7 +90,7 @@ pub enum ZeroDecision {
 impl ScaleToZero {
     /// Decides whether the last pod of an idle workload may be removed at `now`. A `desired` count above zero is passed
     /// through unchanged.
-    pub fn decide(
+    pub(crate) fn decide(
         &self,
         desired: u32,
         activity: Activity,
@@ -156,18 +156,5 @@ impl ScaleToZero {
                 remaining: Some(remaining),
             },
         }
-    }
-}
-
-/// Clamps `pods` to Knative's bounds, where a `max_pods` of zero means no upper limit.
-///
-/// `min_pods` is checked first, which matters only if `min_pods` is above `max_pods`.
-pub const fn apply_bounds(min_pods: u32, max_pods: u32, pods: u32) -> u32 {
-    if pods < min_pods {
-        min_pods
-    } else if max_pods != 0 && pods > max_pods {
-        max_pods
-    } else {
-        pods
     }
 }

@@ -106,9 +106,6 @@ pub struct Kpa {
 }
 
 impl Kpa {
-    /// How often Knative's autoscaler evaluates.
-    pub const USUAL_INTERVAL: Micros = super::TICK_INTERVAL;
-
     /// Validates `settings` and creates a scaling strategy that reproduces the Knative Pod Autoscaler.
     ///
     /// ```
@@ -118,7 +115,7 @@ impl Kpa {
     /// let kpa = Kpa::new(KpaSettings { target_percentage: 60, ..KpaSettings::default() })?;
     /// // This strategy can scale to zero.
     /// let policy = Policy::new(Strategy::Kpa(kpa), Guards::within(Bounds::new(0, 20)?))?;
-    /// assert_eq!(policy.evaluation_interval(), Kpa::USUAL_INTERVAL);
+    /// assert_eq!(policy.evaluation_interval().as_secs(), 2);
     /// # Ok::<(), Box<dyn core::error::Error>>(())
     /// ```
     ///

@@ -9,7 +9,7 @@ use crate::fixed::Decimal;
 use crate::text::impl_display;
 
 /// The placeholder count that marks an action as a dry run, which changes nothing.
-pub const DRY_RUN_COUNT: i64 = -1;
+pub(crate) const DRY_RUN_COUNT: i64 = -1;
 
 /// A scaling direction, ordered from the riskiest (down) to the safest (up).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -27,7 +27,7 @@ pub enum Direction {
 
 impl Direction {
     /// Returns the direction of a change from `current` to `wanted`.
-    pub const fn between(current: i64, wanted: i64) -> Self {
+    pub(crate) const fn between(current: i64, wanted: i64) -> Self {
         if wanted > current {
             Self::Up
         } else if wanted < current {
@@ -130,7 +130,7 @@ pub struct Meta {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Action {
-    /// The desired node count. Ignore it if `direction` is [`Direction::None`]. In a dry run, it is [`DRY_RUN_COUNT`].
+    /// The desired node count. Ignore it if `direction` is [`Direction::None`].
     pub count: i64,
     /// The scaling direction, relative to the current count.
     pub direction: Direction,
@@ -142,7 +142,7 @@ pub struct Action {
 
 impl Action {
     /// The action that changes nothing.
-    pub const NONE: Self = Self {
+    pub(crate) const NONE: Self = Self {
         count: 0,
         direction: Direction::None,
         reason: None,
@@ -174,7 +174,7 @@ impl Action {
     /// keeps the direction `Up`, although it adds none. A dry run is not capped.
     ///
     /// If `min` exceeds `max`, a count below `min` becomes `min`, and any other count becomes `max`.
-    pub fn cap(&mut self, min: i64, max: i64) {
+    pub(crate) fn cap(&mut self, min: i64, max: i64) {
         let capped = if self.count < min {
             min
         } else if self.count > max {
@@ -191,12 +191,6 @@ impl Action {
             to: capped,
         });
         self.count = capped;
-    }
-
-    /// Turns the action into a dry run, which is reported but does not change the count.
-    pub const fn set_dry_run(&mut self) {
-        self.meta.dry_run_count = Some(self.count);
-        self.count = DRY_RUN_COUNT;
     }
 
     fn push_reason(&mut self, reason: Reason) {

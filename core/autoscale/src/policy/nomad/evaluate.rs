@@ -24,7 +24,7 @@ const MAX_SAMPLES: usize = 64;
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct NomadState {
+pub(crate) struct NomadState {
     /// The state machine that queues actions and enforces the cooldown.
     handler: Handler,
     /// The samples of each check, in the order of the checks.
@@ -43,11 +43,6 @@ struct Series {
 }
 
 impl NomadState {
-    /// Returns the state machine that tracks whether the policy is idle, waiting, scaling or in cooldown.
-    pub const fn handler(&self) -> &Handler {
-        &self.handler
-    }
-
     /// Records that `change` was executed, and starts the cooldown.
     pub(crate) fn executed(&mut self, nomad: &Nomad, change: Executed) {
         let direction = Direction::between(i64::from(change.from), i64::from(change.to));

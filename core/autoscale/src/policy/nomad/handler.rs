@@ -13,23 +13,17 @@ use super::{Action, Direction};
 use crate::Micros;
 
 /// The waiting times before the next scaling action: one after a scale-up, and one after any other action.
-///
-/// In JSON, the scale-up cooldown defaults to the general cooldown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "serde", serde(from = "WrittenCooldowns"))]
-pub struct Cooldowns {
+pub(crate) struct Cooldowns {
     /// The cooldown after every action except a scale-up.
-    #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
-    pub cooldown: Micros,
+    pub(crate) cooldown: Micros,
     /// The cooldown after a scale-up. It is usually shorter, so that the fleet can follow a surge.
-    #[cfg_attr(feature = "serde", serde(rename = "cooldown_on_scale_up_micros"))]
-    pub cooldown_on_scale_up: Micros,
+    pub(crate) cooldown_on_scale_up: Micros,
 }
 
 impl Cooldowns {
     /// Creates cooldowns of the same length for both directions.
-    pub const fn both(cooldown: Micros) -> Self {
+    pub(crate) const fn both(cooldown: Micros) -> Self {
         Self {
             cooldown,
             cooldown_on_scale_up: cooldown,
@@ -37,7 +31,7 @@ impl Cooldowns {
     }
 
     /// Returns the cooldown that follows an action in `direction`.
-    pub const fn after(self, direction: Direction) -> Micros {
+    pub(crate) const fn after(self, direction: Direction) -> Micros {
         match direction {
             Direction::Up => self.cooldown_on_scale_up,
             Direction::None | Direction::Down => self.cooldown,
@@ -52,33 +46,11 @@ impl Default for Cooldowns {
     }
 }
 
-/// The serialized form of [`Cooldowns`], in which both fields are optional.
-#[cfg(feature = "serde")]
-#[derive(serde::Deserialize)]
-#[serde(deny_unknown_fields)]
-struct WrittenCooldowns {
-    cooldown_micros: Option<Micros>,
-    cooldown_on_scale_up_micros: Option<Micros>,
-}
-
-#[cfg(feature = "serde")]
-impl From<WrittenCooldowns> for Cooldowns {
-    fn from(written: WrittenCooldowns) -> Self {
-        let general = written.cooldown_micros.map_or(Self::default(), Self::both);
-        Self {
-            cooldown_on_scale_up: written
-                .cooldown_on_scale_up_micros
-                .unwrap_or(general.cooldown_on_scale_up),
-            ..general
-        }
-    }
-}
-
 /// The state of a [`Handler`]: idle, waiting for its turn, scaling or in cooldown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
-pub enum HandlerState {
+pub(crate) enum HandlerState {
     /// No action is pending, and a new action may start.
     #[default]
     Idle,
@@ -93,7 +65,7 @@ pub enum HandlerState {
     },
 }
 
-/// The outcome of submitting an action to a [`Handler`]: the action is queued, blocked or unnecessary.
+/// The outcome of submitting an action: the action is queued, blocked or unnecessary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -109,7 +81,7 @@ pub enum Offer {
     Waiting,
     /// Another action is currently being executed.
     Scaling,
-    /// The action is queued. The caller should request a slot, and call [`Handler::granted`] once it has one.
+    /// The action is queued. It runs once it has a slot.
     RequestSlot,
 }
 
@@ -117,33 +89,22 @@ pub enum Offer {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct Handler {
+pub(crate) struct Handler {
     state: HandlerState,
     /// The most recently submitted action that scales up or down.
     next: Option<Action>,
 }
 
 impl Handler {
-    /// Creates a handler for a fleet that was last scaled at `last_event`.
-    ///
-    /// The handler starts in a cooldown that is counted from `last_event`, so that a restart does not skip the
-    /// cooldown. It uses the shorter of the two cooldowns, because the direction of that event is unknown.
-    pub fn created(cooldowns: Cooldowns, last_event: Option<Micros>, now: Micros) -> Self {
-        let shorter = cooldowns.cooldown.min(cooldowns.cooldown_on_scale_up);
-        let state = match last_event.map(|at| at + shorter) {
-            Some(until) if until > now => HandlerState::Cooldown { until },
-            _ => HandlerState::Idle,
-        };
-        Self { state, next: None }
-    }
-
     /// Returns whether the handler is idle, waiting, scaling or in cooldown.
-    pub const fn state(&self) -> HandlerState {
+    #[cfg(test)]
+    pub(crate) const fn state(&self) -> HandlerState {
         self.state
     }
 
     /// Returns the most recently submitted action that scales up or down. [`Handler::succeeded`] resets it to `None`.
-    pub const fn next_action(&self) -> Option<&Action> {
+    #[cfg(test)]
+    pub(crate) const fn next_action(&self) -> Option<&Action> {
         self.next.as_ref()
     }
 
@@ -151,7 +112,7 @@ impl Handler {
     ///
     /// A cooldown still blocks an action at exactly `until`. After that time, the state remains `Cooldown` until an
     /// action that scales up or down is submitted.
-    pub fn offer(&mut self, action: Action, now: Micros) -> Offer {
+    pub(crate) fn offer(&mut self, action: Action, now: Micros) -> Offer {
         if action.direction == Direction::None {
             return Offer::NotNeeded;
         }
@@ -170,7 +131,7 @@ impl Handler {
     }
 
     /// Records that the slot was granted, and returns the action to execute. Returns `None` if no action is waiting.
-    pub fn granted(&mut self) -> Option<&Action> {
+    pub(crate) fn granted(&mut self) -> Option<&Action> {
         if self.state != HandlerState::WaitingTurn {
             return None;
         }
@@ -179,15 +140,10 @@ impl Handler {
     }
 
     /// Records that the action completed at `now`, and starts the cooldown for `direction`.
-    pub fn succeeded(&mut self, direction: Direction, cooldowns: Cooldowns, now: Micros) {
+    pub(crate) fn succeeded(&mut self, direction: Direction, cooldowns: Cooldowns, now: Micros) {
         self.state = HandlerState::Cooldown {
             until: now + cooldowns.after(direction),
         };
         self.next = None;
-    }
-
-    /// Records that the action failed or timed out in the queue, and returns the handler to idle.
-    pub fn failed(&mut self) {
-        self.state = HandlerState::Idle;
     }
 }

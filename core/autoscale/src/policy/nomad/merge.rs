@@ -21,39 +21,24 @@ pub enum OnError {
 
 /// Returns how to handle a failed check. The check's own setting takes precedence over the policy's. If neither is set,
 /// the result is `Ignore`.
-pub fn on_error(check: Option<OnError>, policy: Option<OnError>) -> OnError {
+pub(crate) fn on_error(check: Option<OnError>, policy: Option<OnError>) -> OnError {
     check.or(policy).unwrap_or_default()
 }
 
-/// One check's proposed action and its group, as input to [`merge()`].
+/// One check's proposed action and its group, as input to [`winner`].
 #[derive(Clone, Copy, Debug)]
-pub struct Vote<'a> {
+pub(crate) struct Vote<'a> {
     /// The name of the check's group, or an empty string if it has no group.
-    pub group: &'a str,
+    pub(crate) group: &'a str,
     /// The action that the check proposes, or `None` if it has no result.
-    pub action: Option<&'a Action>,
+    pub(crate) action: Option<&'a Action>,
 }
 
-/// Returns the safer of two actions: scaling up beats no change, which beats scaling down.
-///
-/// For the same direction, the higher count wins. A tie goes to `first`.
-pub fn preempt<'a>(first: &'a Action, second: &'a Action) -> &'a Action {
-    if second_is_safer(first, second) {
-        second
-    } else {
-        first
-    }
-}
-
-/// Returns the index of the vote with the safest action, or `None` if no vote has an action.
+/// Returns the index of the vote with the safest action, or `None` if no vote has an action. `vote(index)` returns the
+/// vote for each index in `0..count`.
 ///
 /// Within a named group, votes for no change count only if the whole group votes for no change. One check can therefore
 /// scale down although the rest of its group wants no change. A tie goes to the earliest vote. O(n²) for n votes.
-pub fn merge(votes: &[Vote<'_>]) -> Option<usize> {
-    winner(votes.len(), |index| votes[index])
-}
-
-/// Like [`merge()`], but the votes need not be in a slice: `vote(index)` returns the vote for each index in `0..count`.
 pub(super) fn winner<'a>(count: usize, vote: impl Fn(usize) -> Vote<'a>) -> Option<usize> {
     let safer = |winner: usize, other: usize| match (vote(winner).action, vote(other).action) {
         (Some(first), Some(second)) if !second_is_safer(first, second) => winner,

@@ -23,7 +23,7 @@
 //! # Choosing types
 //!
 //! To run the strategy, you need only [`Nomad`] and its settings. Use the records, rules and reasons to explain a
-//! decision, and the individual stages to compare results with Nomad.
+//! decision.
 
 mod action;
 mod evaluate;
@@ -33,12 +33,16 @@ mod record;
 mod settings;
 mod strategy;
 
-pub use action::{Action, DRY_RUN_COUNT, Direction, Meta, Reason};
-pub use evaluate::NomadState;
-pub use handler::{Cooldowns, Handler, HandlerState, Offer};
-pub use merge::{OnError, Vote, merge, on_error, preempt};
+#[cfg(all(test, feature = "serde"))]
+mod tests;
+
+pub use action::{Action, Direction, Meta, Reason};
+pub use handler::Offer;
+pub use merge::OnError;
 pub use record::{CheckRecord, NomadRecord, NomadRule};
 pub use settings::{Nomad, NomadCheck, NomadError, NomadSettings};
-pub use strategy::{
-    Check, FixedValue, PassThrough, StrategyError, TargetValue, Tier, TierChange, direction,
-};
+pub use strategy::{Check, FixedValue, PassThrough, StrategyError, TargetValue, Tier, TierChange};
+
+pub(crate) use evaluate::NomadState;
+pub(crate) use handler::{Cooldowns, Handler};
+pub(crate) use merge::{Vote, on_error};

@@ -209,9 +209,6 @@ pub struct Nomad {
 }
 
 impl Nomad {
-    /// How often Nomad's agent evaluates a policy.
-    pub const USUAL_INTERVAL: Micros = Micros::from_secs(10);
-
     /// The maximum number of checks in a policy.
     pub const MAX_CHECKS: usize = 64;
 
@@ -275,7 +272,7 @@ impl Nomad {
     }
 
     /// Returns the two cooldowns: one after a scale-up, and one after any other action.
-    pub const fn cooldowns(&self) -> Cooldowns {
+    pub(crate) const fn cooldowns(&self) -> Cooldowns {
         Cooldowns {
             cooldown: self.settings.cooldown,
             cooldown_on_scale_up: self.settings.cooldown_on_scale_up,

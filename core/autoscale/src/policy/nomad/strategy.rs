@@ -118,7 +118,7 @@ impl Check {
     ///
     /// Fails if a number is not finite, if a node count, `max_scale_up` or `max_scale_down` is negative, or if a
     /// `threshold` strategy has no bound.
-    pub fn validate(&self) -> Result<(), StrategyError> {
+    pub(crate) fn validate(&self) -> Result<(), StrategyError> {
         match self {
             Self::TargetValue(strategy) => strategy.validate(),
             Self::Threshold(strategy) => strategy.validate(),
@@ -131,7 +131,7 @@ impl Check {
     }
 
     /// Returns the action that the strategy proposes for the current `count` and the `samples`, oldest first.
-    pub fn run(&self, count: i64, samples: &[f64]) -> Action {
+    pub(crate) fn run(&self, count: i64, samples: &[f64]) -> Action {
         match self {
             Self::TargetValue(strategy) => strategy.run(count, samples),
             Self::Threshold(strategy) => strategy.run(count, samples),
@@ -161,7 +161,7 @@ impl TargetValue {
     }
 
     /// Returns the scaling factor: `metric` divided by the target, or `metric` itself if the target is zero.
-    pub fn factor(&self, metric: f64) -> f64 {
+    pub(crate) fn factor(&self, metric: f64) -> f64 {
         if self.target.abs() > 0.0 {
             metric / self.target
         } else {
@@ -170,7 +170,7 @@ impl TargetValue {
     }
 
     /// Returns the action that scales `count` by the ratio of the newest finite sample to the target.
-    pub fn run(&self, count: i64, samples: &[f64]) -> Action {
+    pub(crate) fn run(&self, count: i64, samples: &[f64]) -> Action {
         let Some(metric) = newest_finite(samples) else {
             return Action::NONE;
         };
@@ -206,7 +206,7 @@ impl TargetValue {
 /// Returns the scaling direction for `factor`. A factor within `threshold` of 1 means no change.
 ///
 /// If `count` is zero, any positive factor means scaling up, and any other factor means no change.
-pub fn direction(count: i64, factor: f64, threshold: f64) -> Direction {
+pub(crate) fn direction(count: i64, factor: f64, threshold: f64) -> Direction {
     if count == 0 {
         if factor > 0.0 {
             Direction::Up
@@ -241,7 +241,7 @@ impl Tier {
     }
 
     /// Returns the action that applies the change to `count`, if enough `samples` lie within the bounds.
-    pub fn run(&self, count: i64, samples: &[f64]) -> Action {
+    pub(crate) fn run(&self, count: i64, samples: &[f64]) -> Action {
         let within = samples.iter().filter(|sample| self.contains(**sample));
         let required = usize::try_from(self.within_bounds_trigger).unwrap_or(usize::MAX);
         if samples.is_empty() || within.count() < required {
@@ -281,7 +281,7 @@ impl TierChange {
 
 impl FixedValue {
     /// Returns the action that changes `count` to the fixed value.
-    pub fn run(&self, count: i64) -> Action {
+    pub(crate) fn run(self, count: i64) -> Action {
         let fixed = self.fixed;
         match Direction::between(count, fixed) {
             Direction::None => Action::NONE,
@@ -292,7 +292,7 @@ impl FixedValue {
 
 impl PassThrough {
     /// Returns the action that changes `count` to the newest finite sample, within the step limits.
-    pub fn run(&self, count: i64, samples: &[f64]) -> Action {
+    pub(crate) fn run(&self, count: i64, samples: &[f64]) -> Action {
         let Some(sample) = newest_finite(samples) else {
             return Action::NONE;
         };

@@ -21,16 +21,20 @@ pub enum AdjustmentType {
 /// A capacity adjustment: a relative change, an exact capacity or a percentage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Adjustment {
+#[expect(
+    clippy::struct_field_names,
+    reason = "these are the names in the API of AWS"
+)]
+pub(crate) struct Adjustment {
     /// Whether `value` is relative, absolute or a percentage.
-    pub adjustment_type: AdjustmentType,
+    pub(crate) adjustment_type: AdjustmentType,
     /// The size of the adjustment, in instances or percent.
-    pub value: i64,
+    pub(crate) value: i64,
     /// The minimum number of instances that a non-zero percentage adds or removes.
-    pub min_adjustment_magnitude: u32,
+    pub(crate) min_adjustment_magnitude: u32,
 }
 
-/// The result of applying an [`Adjustment`]: the new capacity, and the change before and after rounding.
+/// The result of applying an adjustment: the new capacity, and the change before and after rounding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Adjusted {
@@ -44,7 +48,7 @@ pub struct Adjusted {
 
 impl Adjustment {
     /// Applies the adjustment to `current` instances. Takes O(1) time, and saturates instead of overflowing.
-    pub fn apply(&self, current: u32) -> Adjusted {
+    pub(crate) fn apply(&self, current: u32) -> Adjusted {
         let exact = match self.adjustment_type {
             AdjustmentType::ChangeInCapacity => i128::from(self.value) * 1_000,
             AdjustmentType::ExactCapacity => (i128::from(self.value) - i128::from(current)) * 1_000,
@@ -78,7 +82,7 @@ impl Adjustment {
 /// Rounds a change in thousandths of an instance to whole instances, as EC2 Auto Scaling does.
 ///
 /// The change is rounded towards zero, except that a non-zero change of less than one instance becomes 1 or -1.
-pub const fn round_change(milli: i64) -> i64 {
+pub(crate) const fn round_change(milli: i64) -> i64 {
     let toward_zero = milli / 1_000;
     if toward_zero == 0 {
         milli.signum()

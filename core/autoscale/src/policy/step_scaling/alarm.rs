@@ -37,21 +37,21 @@ pub struct Alarm {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct AlarmState {
+pub(crate) struct AlarmState {
     /// The number of consecutive breaching evaluations, capped at the number that triggers the alarm.
     breaches: u32,
 }
 
 impl AlarmState {
     /// Returns the number of consecutive breaching evaluations, up to the number that triggers the alarm.
-    pub const fn breaches(&self) -> u32 {
+    pub(crate) const fn breaches(self) -> u32 {
         self.breaches
     }
 }
 
 impl Alarm {
     /// Returns whether `metric` breaches the alarm's threshold.
-    pub const fn is_breached_by(&self, metric: i64) -> bool {
+    pub(crate) const fn is_breached_by(&self, metric: i64) -> bool {
         match self.comparison {
             Comparison::AtOrAbove => metric >= self.threshold,
             Comparison::Above => metric > self.threshold,
@@ -61,14 +61,14 @@ impl Alarm {
     }
 
     /// Returns `metric` minus the threshold, which is negative if the metric is below the threshold.
-    pub const fn breach(&self, metric: i64) -> i64 {
+    pub(crate) const fn breach(&self, metric: i64) -> i64 {
         metric.saturating_sub(self.threshold)
     }
 
     /// Records one evaluation and returns whether the alarm is firing.
     ///
     /// A missing metric counts as insufficient data and resets the breach count.
-    pub fn observe(&self, state: &mut AlarmState, metric: Option<i64>) -> bool {
+    pub(crate) fn observe(&self, state: &mut AlarmState, metric: Option<i64>) -> bool {
         let needed = self.evaluation_periods.max(1);
         state.breaches = match metric {
             Some(metric) if self.is_breached_by(metric) => {

@@ -107,7 +107,7 @@ impl Bands {
     /// the alarm threshold. Takes O(bands) time.
     ///
     /// If two bands meet exactly at the threshold, a breach of zero selects the upper one.
-    pub fn find(&self, breach: i64) -> Option<usize> {
+    pub(crate) fn find(&self, breach: i64) -> Option<usize> {
         // Tests `[lower, upper)`, for a metric at or above the threshold.
         let contains_from_lower = |band: &StepAdjustment| {
             band.lower_bound.is_none_or(|lower| breach >= lower)

@@ -16,7 +16,7 @@ use crate::{Executed, Rule};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct StepScalingState {
+pub(crate) struct StepScalingState {
     /// The state of each policy's alarm, in the order of the policies.
     alarms: Vec<AlarmState>,
     /// The recently launched instances that are still warming up.

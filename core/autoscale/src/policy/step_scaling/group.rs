@@ -16,20 +16,21 @@ use crate::Micros;
 
 /// The instance counts of an Auto Scaling group: desired, in service, warming up and terminating.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Capacity {
+pub(crate) struct Capacity {
     /// The desired capacity as last set.
-    pub desired: u32,
+    pub(crate) desired: u32,
     /// The number of instances that are in service and have warmed up.
-    pub in_service: u32,
+    pub(crate) in_service: u32,
     /// The number of instances that are starting or warming up.
-    pub warming: u32,
+    pub(crate) warming: u32,
     /// The number of instances that are terminating.
-    pub terminating: u32,
+    pub(crate) terminating: u32,
 }
 
 impl Capacity {
     /// Creates the counts for a group with `capacity` instances in service and none warming up or terminating.
-    pub const fn settled(capacity: u32) -> Self {
+    #[cfg(test)]
+    pub(crate) const fn settled(capacity: u32) -> Self {
         Self {
             desired: capacity,
             in_service: capacity,
@@ -42,11 +43,11 @@ impl Capacity {
 /// The size limits of an Auto Scaling group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Group {
+pub(crate) struct Group {
     /// The minimum number of instances.
-    pub min_size: u32,
+    pub(crate) min_size: u32,
     /// The maximum number of instances.
-    pub max_size: u32,
+    pub(crate) max_size: u32,
 }
 
 /// The rule that determined a group's desired capacity after an adjustment.
@@ -84,7 +85,7 @@ impl Group {
     /// Applies `adjustment` to the group, accounting for its size limits and for warming and terminating instances.
     ///
     /// O(1).
-    pub fn step(self, adjustment: &Adjustment, capacity: &Capacity) -> GroupStep {
+    pub(crate) fn step(self, adjustment: &Adjustment, capacity: &Capacity) -> GroupStep {
         let in_service = capacity.in_service;
         let scale_out = adjustment.apply(in_service);
         if scale_out.capacity > in_service {
@@ -148,7 +149,7 @@ impl Group {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct WarmUp {
+pub(crate) struct WarmUp {
     /// One `(end of warm-up, number of instances)` entry per launch, oldest first. There are at most [`WarmUp::MAX`]
     /// entries.
     until: VecDeque<(Micros, u32)>,
@@ -157,10 +158,10 @@ pub struct WarmUp {
 impl WarmUp {
     /// The maximum number of launches that are tracked separately. To make room, the oldest launch is merged into the
     /// second-oldest.
-    pub const MAX: usize = 64;
+    pub(crate) const MAX: usize = 64;
 
     /// Records that `instances` were launched and will finish warming up at `until`.
-    pub fn launched(&mut self, instances: u32, until: Micros) {
+    pub(crate) fn launched(&mut self, instances: u32, until: Micros) {
         if instances == 0 {
             return;
         }
@@ -177,7 +178,7 @@ impl WarmUp {
     }
 
     /// Records that `instances` were terminated. The most recently launched instances are assumed to go first.
-    pub fn terminated(&mut self, mut instances: u32) {
+    pub(crate) fn terminated(&mut self, mut instances: u32) {
         while let Some((_, newest)) = self.until.back_mut() {
             if *newest > instances {
                 *newest -= instances;
@@ -189,7 +190,7 @@ impl WarmUp {
     }
 
     /// Returns the number of instances still warming up at `now`, and forgets those that have finished.
-    pub fn warming(&mut self, now: Micros) -> u32 {
+    pub(crate) fn warming(&mut self, now: Micros) -> u32 {
         while self.until.front().is_some_and(|&(until, _)| until <= now) {
             self.until.pop_front();
         }

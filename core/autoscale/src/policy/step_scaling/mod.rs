@@ -14,7 +14,7 @@
 //! [`StepScaling`] combines these stages for a fleet of nodes, and [`StepScalingRecord`] holds the intermediate values.
 //!
 //! All arithmetic is on integers, and metrics are in thousandths. A percentage change is rounded to whole instances as
-//! AWS documents it: see [`round_change`].
+//! AWS documents it.
 //!
 //! Sources: "Step and simple scaling policies" in the Amazon EC2 Auto Scaling User Guide, and the API reference of
 //! `StepAdjustment`.
@@ -22,7 +22,7 @@
 //! # Choosing types
 //!
 //! To run the strategy, you need only [`StepScaling`] and its settings. Use the records and rules to explain a
-//! decision, and the individual stages to compare results with EC2 Auto Scaling.
+//! decision.
 
 mod adjustment;
 mod alarm;
@@ -32,10 +32,17 @@ mod group;
 mod record;
 mod settings;
 
-pub use adjustment::{Adjusted, Adjustment, AdjustmentType, round_change};
-pub use alarm::{Alarm, AlarmState, Comparison};
+#[cfg(all(test, feature = "serde"))]
+mod tests;
+
+pub use adjustment::{Adjusted, AdjustmentType};
+pub use alarm::{Alarm, Comparison};
 pub use bands::{BandError, Bands, StepAdjustment};
-pub use evaluate::StepScalingState;
-pub use group::{Capacity, Group, GroupRule, GroupStep, WarmUp};
+pub use group::{GroupRule, GroupStep};
 pub use record::{PolicyRecord, StepScalingRecord, StepScalingRule};
 pub use settings::{StepPolicy, StepScaling, StepScalingError, StepScalingSettings};
+
+pub(crate) use adjustment::Adjustment;
+pub(crate) use alarm::AlarmState;
+pub(crate) use evaluate::StepScalingState;
+pub(crate) use group::{Capacity, Group, WarmUp};

@@ -137,9 +137,6 @@ pub struct StepScaling {
 }
 
 impl StepScaling {
-    /// The default interval between alarm evaluations: 60 seconds.
-    pub const USUAL_INTERVAL: Micros = Micros::from_secs(60);
-
     /// The maximum number of step policies.
     pub const MAX_POLICIES: usize = 50;
 

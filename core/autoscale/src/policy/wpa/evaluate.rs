@@ -19,16 +19,11 @@ use crate::{Executed, Rule};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct WpaState {
+pub(crate) struct WpaState {
     status: Status,
 }
 
 impl WpaState {
-    /// Returns the time of the last change, and the times since which metrics have been beyond their watermarks.
-    pub const fn status(&self) -> &Status {
-        &self.status
-    }
-
     /// Records an executed change. A change in either direction starts the cooldowns (forbidden windows) of both
     /// directions.
     pub(crate) const fn executed(&mut self, change: Executed) {

@@ -8,23 +8,23 @@ use crate::text::impl_display;
 /// The replica bounds and the limits on the size of one scaling step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Limits {
+pub(crate) struct Limits {
     /// The minimum replica count.
     ///
     /// Zero is a special case: the scale-down velocity limit does not apply, and the effective minimum is one pod.
-    pub min: u32,
+    pub(crate) min: u32,
     /// The maximum replica count.
-    pub max: u32,
+    pub(crate) max: u32,
     /// The largest scale-up step, in thousandths of a percent of the current count.
     ///
     /// For example, 50,000 allows 50%. Any factor above zero allows at least one pod. A factor of zero forbids scaling
     /// up.
-    pub scale_up_factor: i64,
+    pub(crate) scale_up_factor: i64,
     /// The largest scale-down step, in thousandths of a percent of the current count.
     ///
     /// For example, 20,000 allows 20%. Any factor above zero allows at least one pod. A factor of zero forbids scaling
     /// down.
-    pub scale_down_factor: i64,
+    pub(crate) scale_down_factor: i64,
 }
 
 /// The bound or velocity limit, if any, that changed the proposed replica count.
@@ -66,7 +66,7 @@ pub struct Normalized {
 
 impl Limits {
     /// Returns the highest replica count that one scale-up from `current` may reach.
-    pub fn scale_up_limit(&self, current: u32) -> u32 {
+    pub(crate) fn scale_up_limit(&self, current: u32) -> u32 {
         if self.scale_up_factor == 0 {
             return current;
         }
@@ -75,7 +75,7 @@ impl Limits {
     }
 
     /// Returns the lowest replica count that one scale-down from `current` may reach.
-    pub fn scale_down_limit(&self, current: u32) -> u32 {
+    pub(crate) fn scale_down_limit(&self, current: u32) -> u32 {
         if self.scale_down_factor == 0 {
             return current;
         }
@@ -89,7 +89,7 @@ impl Limits {
     /// replica count, or at `min` if that is higher. If fewer pods than that are `ready`, the scale-down is cancelled
     /// instead, because the unready pods have already removed more capacity than one step may. It is not cancelled if
     /// no pod is ready.
-    pub fn normalize(&self, current: u32, desired: u32, ready: u32) -> Normalized {
+    pub(crate) fn normalize(&self, current: u32, desired: u32, ready: u32) -> Normalized {
         let (lowest, reason) = self.lower_limit(current, desired, ready);
         if desired < lowest {
             return Normalized {

@@ -27,7 +27,7 @@
 //! # Choosing types
 //!
 //! To run the strategy, you need only [`Wpa`] and its settings. Use the records, rules and reasons to explain a
-//! decision, and the individual stages to compare results with Datadog's controller.
+//! decision.
 
 mod evaluate;
 mod limits;
@@ -38,13 +38,20 @@ mod record;
 mod settings;
 mod watermark;
 
-pub use evaluate::WpaState;
-pub use limits::{LimitReason, Limits, Normalized};
-pub use patience::{Countdown, Patience, Permission, Regime, Status};
-pub use readiness::{Availability, NotAvailable};
-pub use reconcile::{ReconcileRule, Reconciled, Scale, reconcile};
+#[cfg(all(test, feature = "serde"))]
+mod tests;
+
+pub use limits::{LimitReason, Normalized};
+pub use patience::{Countdown, Patience, Permission, Regime};
+pub use readiness::NotAvailable;
+pub use reconcile::{ReconcileRule, Reconciled};
 pub use record::{MetricRecord, Outcome, WpaRecord, WpaRule};
 pub use settings::{Wpa, WpaError, WpaMetric, WpaSettings};
-pub use watermark::{
-    Algorithm, Converge, Outside, Position, Proposal, Usage, WatermarkError, Watermarks, combine,
-};
+pub use watermark::{Algorithm, Converge, Position, Proposal, WatermarkError, Watermarks};
+
+pub(crate) use evaluate::WpaState;
+pub(crate) use limits::Limits;
+pub(crate) use patience::Status;
+pub(crate) use readiness::Availability;
+pub(crate) use reconcile::{Scale, reconcile};
+pub(crate) use watermark::{Outside, Usage};

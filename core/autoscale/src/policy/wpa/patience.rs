@@ -51,16 +51,16 @@ impl Default for Patience {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
-pub struct Status {
+pub(crate) struct Status {
     /// The time when the replica count last changed, or `None` if it has never changed.
     #[cfg_attr(feature = "serde", serde(rename = "last_scale_micros"))]
-    pub last_scale: Option<Micros>,
+    pub(crate) last_scale: Option<Micros>,
     /// The time since which some metric has been above its high watermark, or `None` if none is.
     #[cfg_attr(feature = "serde", serde(rename = "above_since_micros"))]
-    pub above_since: Option<Micros>,
+    pub(crate) above_since: Option<Micros>,
     /// The time since which some metric has been below its low watermark, or `None` if none is.
     #[cfg_attr(feature = "serde", serde(rename = "below_since_micros"))]
-    pub below_since: Option<Micros>,
+    pub(crate) below_since: Option<Micros>,
 }
 
 impl Status {
@@ -68,7 +68,7 @@ impl Status {
     ///
     /// `above_since` resets when no metric is above its high watermark. `below_since` resets when no metric is below
     /// its low watermark.
-    pub fn observe(&mut self, outside: Outside, now: Micros) {
+    pub(crate) fn observe(&mut self, outside: Outside, now: Micros) {
         self.above_since = outside.above.then(|| self.above_since.unwrap_or(now));
         self.below_since = outside.below.then(|| self.below_since.unwrap_or(now));
     }
@@ -119,7 +119,7 @@ pub enum Permission {
 
 impl Patience {
     /// Returns how long after `now` the forbidden windows still block scaling up and scaling down.
-    pub fn countdown(&self, status: &Status, now: Micros) -> Countdown {
+    pub(crate) fn countdown(&self, status: &Status, now: Micros) -> Countdown {
         let Some(last) = status.last_scale else {
             return Countdown::default();
         };
@@ -134,7 +134,7 @@ impl Patience {
     /// `now`.
     ///
     /// As in Datadog's controller, the first change is always allowed, regardless of the delays.
-    pub fn permission(
+    pub(crate) fn permission(
         &self,
         status: &Status,
         (current, desired): (u32, u32),

@@ -5,13 +5,13 @@
 
 /// The pod counts for checking whether enough pods are ready to scale on their metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Availability {
+pub(crate) struct Availability {
     /// The number of ready pods.
-    pub ready: u32,
+    pub(crate) ready: u32,
     /// The total number of pods, ready or not.
-    pub pods: u32,
+    pub(crate) pods: u32,
     /// The requested replica count.
-    pub current: u32,
+    pub(crate) current: u32,
 }
 
 impl Availability {
@@ -26,7 +26,7 @@ impl Availability {
     /// # Errors
     ///
     /// Fails if there are no pods, no pod is ready, or the share of ready pods is below `min_percentage`.
-    pub fn check(&self, min_percentage: u32) -> Result<u32, NotAvailable> {
+    pub(crate) fn check(&self, min_percentage: u32) -> Result<u32, NotAvailable> {
         if self.pods == 0 {
             return Err(NotAvailable::NoPods);
         }

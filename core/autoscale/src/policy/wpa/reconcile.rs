@@ -11,15 +11,15 @@ use crate::Micros;
 
 /// The requested, existing, ready and proposed pod counts that [`reconcile`] takes as input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Scale {
+pub(crate) struct Scale {
     /// The most recently requested replica count. Only zero matters: it disables the autoscaler.
-    pub ordered: u32,
+    pub(crate) ordered: u32,
     /// The number of pods that exist.
-    pub current: u32,
+    pub(crate) current: u32,
     /// The number of ready pods.
-    pub ready: u32,
+    pub(crate) ready: u32,
     /// The replica count that the metrics propose.
-    pub proposed: u32,
+    pub(crate) proposed: u32,
 }
 
 /// The rule that determined the replica count in one evaluation.
@@ -57,7 +57,7 @@ pub struct Reconciled {
 }
 
 /// Computes the desired replica count by applying bounds, velocity limits and waiting times to a proposal.
-pub fn reconcile(
+pub(crate) fn reconcile(
     limits: &Limits,
     patience: &Patience,
     status: &Status,

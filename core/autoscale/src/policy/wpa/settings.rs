@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use super::{Limits, Patience, WatermarkError, Watermarks};
 use crate::Bounds;
-use crate::Micros;
 use crate::checked::checked;
 use crate::policy::signal::Signal;
 
@@ -94,9 +93,6 @@ pub struct Wpa {
 }
 
 impl Wpa {
-    /// The default evaluation interval of Datadog's controller: 15 seconds.
-    pub const USUAL_INTERVAL: Micros = Micros::from_secs(15);
-
     /// The maximum number of metrics in a policy.
     pub const MAX_METRICS: usize = 64;
 
@@ -147,7 +143,7 @@ impl Wpa {
     }
 
     /// Returns the limits on the size of one scaling step, combined with the fleet size `bounds`.
-    pub const fn limits(&self, bounds: Bounds) -> Limits {
+    pub(crate) const fn limits(&self, bounds: Bounds) -> Limits {
         Limits {
             min: bounds.min_nodes(),
             max: bounds.max_nodes(),

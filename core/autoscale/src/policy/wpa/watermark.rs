@@ -71,17 +71,17 @@ pub struct Watermarks {
 
 /// A metric's value and the pod counts from which a proposal is computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Usage {
+pub(crate) struct Usage {
     /// The metric's value in thousandths, before any division by the ready pods.
-    pub sum: i64,
+    pub(crate) sum: i64,
     /// The number of ready pods.
-    pub ready: u32,
+    pub(crate) ready: u32,
     /// The requested replica count.
-    pub current: u32,
+    pub(crate) current: u32,
     /// The minimum replica count. Only [`Converge`] uses it, to limit changes between the watermarks.
-    pub min: u32,
+    pub(crate) min: u32,
     /// The maximum replica count. Only [`Converge`] uses it, to limit changes between the watermarks.
-    pub max: u32,
+    pub(crate) max: u32,
 }
 
 /// Where a metric lies relative to its watermarks.
@@ -138,7 +138,7 @@ impl Watermarks {
     /// # Errors
     ///
     /// Fails if `low` is not positive, `high` is below `low`, `tolerance` is outside 0 to 1,000, or `modulo` is zero.
-    pub const fn validate(&self) -> Result<(), WatermarkError> {
+    pub(crate) const fn validate(&self) -> Result<(), WatermarkError> {
         if self.low <= 0 {
             Err(WatermarkError::LowNotPositive)
         } else if self.high < self.low {
@@ -156,7 +156,7 @@ impl Watermarks {
     }
 
     /// Compares `usage` with the watermarks and returns the proposed replica count.
-    pub fn propose(&self, usage: &Usage) -> Proposal {
+    pub(crate) fn propose(&self, usage: &Usage) -> Proposal {
         let compared = match self.algorithm {
             Algorithm::Absolute => from_i64(usage.sum),
             Algorithm::Average => from_i64(usage.sum) / from_i64(i64::from(usage.ready.max(1))),
@@ -255,27 +255,14 @@ impl Watermarks {
     }
 }
 
-/// Returns the largest replica count in `proposals`, and which watermarks any of the metrics has crossed.
-///
-/// Returns `None` if `proposals` is empty.
-pub fn combine(proposals: &[Proposal]) -> Option<(u32, Outside)> {
-    let replicas = proposals.iter().map(|proposal| proposal.replicas).max()?;
-    let any_is = |position| proposals.iter().any(|each| each.position == position);
-    let outside = Outside {
-        above: any_is(Position::Above),
-        below: any_is(Position::Below),
-    };
-    Some((replicas, outside))
-}
-
 /// Whether any metric is above its high watermark or below its low one. With several metrics, both can be true.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Outside {
+pub(crate) struct Outside {
     /// Some metric is above its high watermark.
-    pub above: bool,
+    pub(crate) above: bool,
     /// Some metric is below its low watermark.
-    pub below: bool,
+    pub(crate) below: bool,
 }
 
 fn ready_pods(usage: &Usage) -> f64 {

@@ -1,6 +1,5 @@
 //! The controller: single flight, terms, drains, failures, restarts, and its laws on random inputs.
 pub(crate) mod bench;
-mod door;
 mod drain;
 mod driver;
 mod failure;
@@ -10,3 +9,4 @@ pub(crate) mod laws;
 #[cfg(feature = "serde")]
 mod restart;
 mod terms;
+mod validation;

@@ -51,7 +51,7 @@ impl Asked {
         decide(&self.policy, &mut self.state, observation, at(second))
     }
 
-    /// What a strategy without a memory decides.
+    /// What a strategy with a fresh state decides.
     pub(crate) fn first(&self, observation: &Observation) -> Decision {
         decide(&self.policy, &mut State::new(), observation, at(100))
     }

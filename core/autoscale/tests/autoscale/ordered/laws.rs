@@ -29,7 +29,7 @@ proptest! {
         }
     }
 
-    /// With the order said, nothing has to be guessed: the memory of another size changes nothing.
+    /// If the ordered size is given, nothing is guessed: a state with another size changes nothing.
     #[test]
     fn what_is_said_counts(
         kind in proptest::sample::select(Scaling::KINDS.to_vec()),

@@ -1,6 +1,0 @@
-//! The Watermark Pod Autoscaler: its proposals, limits and windows, and laws that hold for any load.
-mod fleet;
-mod hostile;
-mod laws;
-mod reconcile;
-mod vectors;
