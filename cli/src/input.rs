@@ -1,6 +1,7 @@
-//! Files and options, parsed at the door.
+//! Reads and validates files and options.
 
 use std::fs;
+use std::io::{self, Read};
 use std::path::Path;
 use std::str::FromStr;
 
@@ -8,6 +9,7 @@ use jiff::SignedDuration;
 use quorate::Micros;
 use quorate_json::without_position;
 use quorate_sim::{Scenario, presets};
+use quorate_traces::{Encoding, decoded};
 
 use crate::failure::Failure;
 
@@ -46,6 +48,29 @@ impl FromStr for Delay {
     }
 }
 
+/// Decodes the bytes of a file. See [`quorate_traces::Decoder`].
+pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
+    let encoding = encoding_rs::Encoding::for_label(encoding.label().as_bytes());
+    let encoding = encoding.expect("the label is a standard one");
+    encoding.decode_with_bom_removal(bytes).0.into_owned()
+}
+
+/// Reads a file in UTF-8 or UTF-16.
+pub(crate) fn text(path: &Path) -> Result<String, Failure> {
+    fs::read(path)
+        .and_then(|bytes| decoded(&bytes, decode))
+        .map_err(|error| Failure::Unreadable(path.into(), error))
+}
+
+/// Reads standard input in UTF-8 or UTF-16.
+pub(crate) fn standard_input() -> Result<String, Failure> {
+    let mut bytes = Vec::new();
+    io::stdin()
+        .read_to_end(&mut bytes)
+        .and_then(|_| decoded(&bytes, decode))
+        .map_err(Failure::Stream)
+}
+
 /// Reads a scenario from a file, or takes the built-in one of that name.
 pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
     if let Some(preset) = presets::find(name) {
@@ -55,8 +80,7 @@ pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
     if !path.exists() {
         return Err(Failure::UnknownScenario(name.into()));
     }
-    let json = fs::read_to_string(path).map_err(|error| Failure::Unreadable(path.into(), error))?;
-    Scenario::parse(&json).map_err(|error| Failure::Scenario(path.into(), error))
+    Scenario::parse(&text(path)?).map_err(|error| Failure::Scenario(path.into(), error))
 }
 
 /// What is wrong with JSON, the place first.

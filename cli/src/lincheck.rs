@@ -1,7 +1,5 @@
 //! `quorate lincheck`: was there one order for what clients saw?
 
-use std::fs;
-use std::io::{self, Read};
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -11,6 +9,7 @@ use quorate_lincheck::{DEFAULT_STEPS, Numbering, Participant, Report, Verdict, W
 use serde_json::{Value, json};
 
 use crate::failure::Failure;
+use crate::input;
 use crate::output::count;
 
 /// Which history, in which format.
@@ -32,13 +31,16 @@ pub(crate) struct LincheckArguments {
 
 /// Judges the history and prints the verdict.
 pub(crate) fn run(arguments: &LincheckArguments) -> Result<ExitCode, Failure> {
-    let bytes = read(&arguments.history)?;
+    let text = match arguments.history.as_str() {
+        "-" => input::standard_input()?,
+        path => input::text(Path::new(path))?,
+    };
     let refuse = |error| Failure::History(arguments.history.clone(), error);
     let format = match arguments.format {
         Some(format) => format,
-        None => Format::guess(&bytes).map_err(refuse)?,
+        None => Format::guess(&text).map_err(refuse)?,
     };
-    let (recorded, numbering) = Recorded::read_numbered(&bytes, format).map_err(refuse)?;
+    let (recorded, numbering) = Recorded::read_numbered(&text, format).map_err(refuse)?;
     let report = recorded.check(arguments.steps);
     if arguments.json {
         println!("{}", to_json(&report, format, numbering));
@@ -50,16 +52,6 @@ pub(crate) fn run(arguments: &LincheckArguments) -> Result<ExitCode, Failure> {
         Verdict::NotLinearizable(_) => ExitCode::from(1),
         Verdict::Undecided { .. } => ExitCode::from(2),
     })
-}
-
-fn read(name: &str) -> Result<Vec<u8>, Failure> {
-    if name == "-" {
-        let mut bytes = Vec::new();
-        let read = io::stdin().lock().read_to_end(&mut bytes);
-        return read.map(|_| bytes).map_err(Failure::Stream);
-    }
-    let path = Path::new(name);
-    fs::read(path).map_err(|error| Failure::Unreadable(path.into(), error))
 }
 
 fn print(report: &Report, steps: u64, numbering: Numbering) {

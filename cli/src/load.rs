@@ -9,17 +9,18 @@ use clap::{Args, ValueEnum};
 use quorate_advisor::study::Columns;
 use quorate_traces::{
     BadRows, Choice, Choices, DateOrder, DecimalSign, LoadUnit, Meaning, OpenError, Opened,
-    ReadReport, TimeUnit, Trace,
+    ReadReport, TextFile, TimeUnit, Trace,
 };
 
 use crate::failure::Failure;
+use crate::input::decode;
 use crate::progress::Progress;
 
 /// A recorded load, and how it was read.
 #[derive(Debug)]
 pub(crate) struct Load {
     pub(crate) trace: Arc<Trace>,
-    pub(crate) read_as: Option<String>,
+    pub(crate) read_as: String,
 }
 
 /// What is said about a file that does not say it itself.
@@ -159,48 +160,36 @@ impl LoadArguments {
 
 /// A file that can be read more than once, and how to read it.
 pub(crate) struct Source {
-    bytes: Box<dyn Rereadable>,
-    length: u64,
+    file: TextFile<'static>,
     choices: Choices,
 }
-
-trait Rereadable: Read + Seek {}
-
-impl<T: Read + Seek> Rereadable for T {}
 
 impl Source {
     fn new(path: &Path, choices: Choices) -> Result<Self, Failure> {
         let unreadable = |error| Failure::Unreadable(path.into(), error);
         let mut file = File::open(path).map_err(unreadable)?;
-        let (length, bytes): (u64, Box<dyn Rereadable>) = if file.stream_position().is_ok() {
-            (file.metadata().map_or(0, |data| data.len()), Box::new(file))
+        let file = if file.stream_position().is_ok() {
+            TextFile::new(file, decode)
         } else {
             // A pipe can be read only once.
             let mut bytes = Vec::new();
             file.read_to_end(&mut bytes).map_err(unreadable)?;
-            (bytes.len() as u64, Box::new(Cursor::new(bytes)))
+            TextFile::new(Cursor::new(bytes), decode)
         };
         Ok(Self {
-            bytes,
-            length,
+            file: file.map_err(unreadable)?,
             choices,
         })
     }
 
     /// Reads the file from its start. With `has_unit`, it recognizes CPU usage.
     pub(crate) fn open(&mut self, path: &Path, has_unit: bool) -> Result<Opened, Failure> {
-        self.bytes
-            .rewind()
-            .map_err(|error| Failure::Unreadable(path.into(), error))?;
+        self.choices.detects_unit = has_unit;
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        let progress = Progress::new(READING, "");
-        let mut show = |done| progress.show(done, self.length);
-        let opened = if has_unit {
-            Trace::open_with_unit(&name, &mut self.bytes, &self.choices, &mut show)
-        } else {
-            Trace::open(&name, &mut self.bytes, &self.choices, &mut show)
-        }
-        .map_err(|error| Failure::Load(path.into(), error))?;
+        let (progress, length) = (Progress::new(READING, ""), self.file.length());
+        let mut show = |done| progress.show(done, length);
+        let opened = Trace::open(&name, &mut self.file, &self.choices, &mut show)
+            .map_err(|error| Failure::Load(path.into(), error))?;
         drop(progress);
         for note in &opened.notes {
             eprintln!("note: {note}");
@@ -211,28 +200,21 @@ impl Source {
 
     /// The other columns of the opened file.
     pub(crate) fn columns(&mut self, opened: &Opened) -> impl Columns {
-        (opened, &mut self.bytes, &self.choices)
+        (opened, &mut self.file, &self.choices)
     }
 }
 
-/// Reads the file that a scenario was recorded with. Versions that did not ask which of several columns is the
-/// load took the first one, and the scenario goes on with it.
-pub(crate) fn open_again(
-    arguments: &LoadArguments,
-    path: &Path,
-) -> Result<(Trace, Option<String>), Failure> {
-    match arguments.open(path) {
+/// Reads the file that a scenario was recorded with.
+///
+/// If several columns could be the load, a stored scenario may have been recorded with the first, without a question.
+pub(crate) fn open_again(arguments: &LoadArguments, path: &Path) -> Result<Opened, Failure> {
+    let mut source = Source::new(path, arguments.choices()?)?;
+    match source.open(path, false) {
         Err(Failure::Load(_, OpenError::Unclear(_))) => {
-            let bytes =
-                std::fs::read(path).map_err(|error| Failure::Unreadable(path.into(), error))?;
-            let name = path
-                .file_name()
-                .map_or_else(String::new, |name| name.to_string_lossy().into());
-            let trace = Trace::parse(&name, &bytes)
-                .map_err(|error| Failure::Load(path.into(), error.into()))?;
-            Ok((trace, None))
+            source.choices = Choices::lenient();
+            source.open(path, false)
         }
-        opened => opened.map(|opened| (opened.trace, Some(opened.form.to_string()))),
+        opened => opened,
     }
 }
 

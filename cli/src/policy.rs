@@ -1,15 +1,14 @@
 //! Policies by name or from a file.
 
 use std::path::Path;
-use std::{fs, io};
 
 use quorate::autoscale::{Guards, Policy, Strategy};
 use quorate_advisor::study::{Manifest, Subject};
 use quorate_manifests::CloudFault;
 use quorate_manifests::hpa::{Identity, MetricSource, NodeSize};
-use quorate_traces::decoded;
 
 use crate::failure::Failure;
+use crate::input;
 
 /// A policy, and what to call it.
 #[derive(Clone, Debug)]
@@ -42,13 +41,13 @@ pub(crate) fn find(text: &str, size: NodeSize) -> Result<Named, Failure> {
     if !path.exists() {
         return Err(Failure::UnknownPolicy(text.to_owned()));
     }
-    let content = read(path)?;
+    let content = input::text(path)?;
     let stem = path.file_stem().map(|stem| stem.to_string_lossy());
     let own = chosen.and_then(|chosen| chosen.rsplit('/').next());
     let name = own.map_or_else(|| stem.unwrap_or_default().into(), str::to_owned);
     if !quorate_manifests::is_manifest(&content) {
         let policy = serde_json::from_str(&content)
-            .map_err(|error| Failure::Policy(path.into(), crate::input::json_error(&error)))?;
+            .map_err(|error| Failure::Policy(path.into(), input::json_error(&error)))?;
         return Ok(of(Subject::new(name, policy)));
     }
     let option = |autoscaler: &str| format!("--policy {file}#{autoscaler}");
@@ -65,13 +64,6 @@ fn of(subject: Subject) -> Named {
         manifest: None,
         subject,
     }
-}
-
-/// The text of a file.
-pub(crate) fn read(path: &Path) -> Result<String, Failure> {
-    fs::read(path)
-        .and_then(|bytes| decoded(&bytes).map_err(io::Error::other))
-        .map_err(|error| Failure::Unreadable(path.into(), error))
 }
 
 /// The policy of a manifest: of the autoscaler that `chosen` names, or of the only one. `option` says how

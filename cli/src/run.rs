@@ -109,13 +109,12 @@ fn prepare(arguments: &RunArguments) -> Result<(Scenario, Option<Load>), Failure
         }
         return Ok((scenario, None));
     };
-    let (trace, read_as) = if let LoadSpec::Trace(_) = scenario.load {
+    let opened = if let LoadSpec::Trace(_) = scenario.load {
         load::open_again(&arguments.reading, path)?
     } else {
-        let opened = arguments.reading.open(path)?;
-        (opened.trace, Some(opened.form.to_string()))
+        arguments.reading.open(path)?
     };
-    let trace = Arc::new(trace);
+    let (trace, read_as) = (Arc::new(opened.trace), opened.form.to_string());
     // A scenario that was recorded with a trace takes that trace and no other.
     let mut spec = match scenario.load {
         LoadSpec::Trace(wanted) => wanted,

@@ -205,23 +205,13 @@ fn command(seed: u64, until: Micros) -> String {
         if SWEEP_OPTIONS.contains(&&*argument) {
             arguments.next();
         } else if !SWEEP_OPTIONS.contains(&name) && argument != "--json" {
-            words.push(quote(&argument));
+            words.push(argument.into_owned());
         }
     }
     // `--until` does not accept zero.
     let micros = until.0.max(1);
     let (whole, fraction) = (micros / 1_000_000, micros % 1_000_000);
-    format!(
-        "{} --seed {seed} --until {whole}.{fraction:06}s",
-        words.join(" ")
-    )
-}
-
-/// Quotes a word for a POSIX shell, if it needs that.
-fn quote(word: &str) -> String {
-    let is_plain = |letter: char| letter.is_alphanumeric() || "-_./:=,".contains(letter);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', r"'\''"))
+    let command =
+        shlex::try_join(words.iter().map(String::as_str)).expect("an argument has no NUL");
+    format!("{command} --seed {seed} --until {whole}.{fraction:06}s")
 }

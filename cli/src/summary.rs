@@ -73,7 +73,7 @@ struct TraceFacts {
     rows: usize,
     gaps: u64,
     hash: String,
-    read_as: Option<String>,
+    read_as: String,
 }
 
 /// A cluster that did nothing up to the end.
@@ -289,9 +289,7 @@ impl fmt::Display for Summary {
             } = trace;
             let gaps = count(gaps, "gap");
             writeln!(f, "load       {name}: {rows} rows, {gaps}, hash {hash}")?;
-            if let Some(read_as) = read_as {
-                writeln!(f, "           {read_as}")?;
-            }
+            writeln!(f, "           {read_as}")?;
         }
         #[allow(
             clippy::cast_precision_loss,

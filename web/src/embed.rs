@@ -29,7 +29,7 @@ pub fn EmbedBar() -> impl IntoView {
 /// An `<iframe>` that shows the moment `fragment` of the laboratory at the address `page`.
 pub fn code(page: &str, fragment: &str, subject: &str) -> String {
     let source = format!("{page}?embed#{fragment}");
-    let source = source.replace('&', "&amp;").replace('"', "%22");
+    let source = html_escape::encode_double_quoted_attribute(&source);
     format!(
         r#"<iframe src="{source}" title="Quorate: {subject}" width="100%" height="720" style="border:0"></iframe>"#
     )
@@ -41,7 +41,7 @@ mod tests {
     fn the_address_is_escaped_for_html() {
         let code = super::code("/lab/", "v1.abc&t=2&rule=\"", "Merges");
         assert!(
-            code.starts_with(r#"<iframe src="/lab/?embed#v1.abc&amp;t=2&amp;rule=%22" title="#)
+            code.starts_with(r#"<iframe src="/lab/?embed#v1.abc&amp;t=2&amp;rule=&quot;" title="#)
         );
     }
 }

@@ -153,10 +153,8 @@ pub(crate) fn observe(
 /// The command line as one would type it.
 pub(crate) fn line(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
-    words
-        .map(|word| quote(&word.to_string_lossy()))
-        .collect::<Vec<_>>()
-        .join(" ")
+    let words: Vec<_> = words.map(OsStr::to_string_lossy).collect();
+    shlex::try_join(words.iter().map(|word| &**word)).expect("a command has no NUL")
 }
 
 /// The first executable file of this name on PATH.
@@ -250,15 +248,6 @@ pub(crate) fn not_started(command: &Command, source: io::Error) -> Error {
     }
 }
 
-fn quote(word: &str) -> String {
-    let plain = |c: char| c.is_alphanumeric() || "-_./=:@+,%".contains(c);
-    if !word.is_empty() && word.chars().all(plain) {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
-}
-
 fn is_cargo_run_variable(name: &str) -> bool {
     name.starts_with("CARGO_PKG_") || matches!(name, "CARGO_MANIFEST_DIR" | "CARGO_MANIFEST_PATH")
 }
@@ -273,7 +262,7 @@ mod tests {
     fn a_shown_line_can_be_typed_again() {
         let mut command = command("sh");
         command.args(["-c", "echo 'a b'", "plain"]);
-        assert_eq!(line(&command), r"sh -c 'echo '\''a b'\''' plain");
+        assert_eq!(line(&command), r#"sh -c "echo 'a b'" plain"#);
     }
 
     #[test]

@@ -170,11 +170,8 @@ fn publish(
         .inspect(|()| eprintln!("{} is built.", pages[0]));
     if let Err(error) = &result {
         eprintln!("error: {} was not built: {error}", pages[0]);
-        let reason = error
-            .to_string()
-            .replace('&', "&amp;")
-            .replace('<', "&lt;")
-            .replace('"', "&quot;");
+        let message = error.to_string();
+        let reason = html_escape::encode_double_quoted_attribute(&message);
         let text = format!(
             "This page failed to build: {reason}. Fix the error and save a source file to try again."
         );
@@ -233,8 +230,10 @@ mod tests {
         .unwrap_err();
         let page = fs::read_to_string(site.join(MANUAL[1])).unwrap();
         fs::remove_dir_all(site).unwrap();
-        assert!(page.contains("failed to build: no &lt;npm>") && !page.contains("still building"));
-        assert!(page.contains(r#"data-error="no &lt;npm>""#));
+        assert!(
+            page.contains("failed to build: no &lt;npm&gt;") && !page.contains("still building")
+        );
+        assert!(page.contains(r#"data-error="no &lt;npm&gt;""#));
     }
 
     #[test]

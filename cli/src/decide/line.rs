@@ -31,7 +31,7 @@ struct Unchecked {
     executed: Option<Change>,
 }
 
-/// What was carried out. A field that is not known is a mistake here; in a memory it may come from a
+/// What was carried out. An unknown field is a mistake here, but in saved state it may come from a
 /// newer version.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

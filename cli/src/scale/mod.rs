@@ -100,7 +100,7 @@ impl Outcome<'_> {
     ) -> Result<ExitCode, Failure> {
         if let Some(path) = &arguments.html {
             let command = command_line(std::env::args().skip(1));
-            write(path, &self.report(&command).to_html_with(&self.findings))?;
+            write(path, &self.report(&command).to_html(Some(&self.findings)))?;
         }
         if arguments.json {
             println!("{}", json::of(self));
@@ -125,7 +125,7 @@ fn compare_all(arguments: &StudyArguments, prepared: &Prepared) -> Result<Compar
     if arguments.html.is_some() {
         let progress = Progress::new(TICKS, "policies explained");
         comparison
-            .give_words(&recording, |now| progress.show(now.done, now.total))
+            .add_explanations(&recording, |now| progress.show(now.done, now.total))
             .map_err(Failure::Comparison)?;
     }
     Ok(comparison)
@@ -155,18 +155,10 @@ fn write(path: &Path, content: &str) -> Result<(), Failure> {
 
 /// The command as it can be typed again.
 fn command_line(arguments: impl Iterator<Item = String>) -> String {
-    let plain = |c: char| c.is_ascii_alphanumeric() || "-_./=,:".contains(c);
-    let quoted = arguments.map(|argument| {
-        if !argument.is_empty() && argument.chars().all(plain) {
-            argument
-        } else {
-            format!("'{}'", argument.replace('\'', "'\\''"))
-        }
-    });
-    std::iter::once("quorate".to_owned())
-        .chain(quoted)
-        .collect::<Vec<_>>()
-        .join(" ")
+    let words: Vec<_> = std::iter::once("quorate".to_owned())
+        .chain(arguments)
+        .collect();
+    shlex::try_join(words.iter().map(String::as_str)).expect("an argument has no NUL")
 }
 
 #[cfg(test)]
@@ -178,7 +170,7 @@ mod tests {
         let typed = ["scale", "a b.csv", "--series", "code=200", "it's"];
         assert_eq!(
             command_line(typed.map(str::to_owned).into_iter()),
-            r"quorate scale 'a b.csv' --series code=200 'it'\''s'"
+            r#"quorate scale 'a b.csv' --series 'code=200' "it's""#
         );
     }
 }

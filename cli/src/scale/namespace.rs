@@ -1,7 +1,7 @@
 //! `quorate advise --prometheus`: fetches a recording for each autoscaler of a namespace, and judges it.
 
 use std::error::Error;
-use std::io::{self, Cursor, IsTerminal, Read};
+use std::io::{self, IsTerminal};
 use std::ops::RangeInclusive;
 use std::path::Path;
 use std::process::ExitCode;
@@ -13,7 +13,7 @@ use std::{fs, thread};
 use quorate_advisor::study::{Findings, Manifest, Study, Subject, Tuning};
 use quorate_manifests::Excerpt;
 use quorate_manifests::hpa::NodeSize;
-use quorate_traces::{Choices, Trace, decoded};
+use quorate_traces::{Choices, TextFile, Trace};
 
 use super::options::StudyArguments;
 use super::overview::{Judged, Overview};
@@ -22,7 +22,7 @@ use crate::progress::Progress;
 use crate::prometheus::options::PrometheusArguments;
 use crate::prometheus::recorder::{Recorder, STEP};
 use crate::prometheus::{Client, now, queries};
-use crate::{atomic, policy};
+use crate::{atomic, input};
 
 /// More requests at once would burden a server that also evaluates alerts.
 const MAX_THREADS: usize = 4;
@@ -81,19 +81,14 @@ fn read_manifests(files: &[String]) -> Result<Vec<Excerpt>, Failure> {
     let (origin, text) = if !files.is_empty() {
         let texts: Result<Vec<_>, _> = files
             .iter()
-            .map(|file| policy::read(Path::new(file)))
+            .map(|file| input::text(Path::new(file)))
             .collect();
         (files.join(", "), texts?.join("\n---\n"))
     } else if io::stdin().is_terminal() {
         let message = "pipe `kubectl get deploy,sts,hpa -o yaml` into this command, or name a file with --policy";
         return Err(Failure::Options(message.to_owned()));
     } else {
-        let mut bytes = Vec::new();
-        io::stdin()
-            .read_to_end(&mut bytes)
-            .map_err(Failure::Stream)?;
-        let text = decoded(&bytes).map_err(|error| Failure::Stream(io::Error::other(error)))?;
-        ("standard input".to_owned(), text)
+        ("standard input".to_owned(), input::standard_input()?)
     };
     quorate_manifests::excerpts(&text).map_err(|error| Failure::Manifest(origin.into(), error))
 }
@@ -161,8 +156,9 @@ impl Survey<'_> {
         }
 
         // The recording takes the way of a file, so that the saved one gives the same answer.
-        let choices = Choices::default();
-        let opened = Trace::open_with_unit(&stem, Cursor::new(&csv), &choices, &mut |_| {})?;
+        let (mut file, mut choices) = (TextFile::from_text(&csv), Choices::default());
+        choices.detects_unit = true;
+        let opened = Trace::open(&stem, &mut file, &choices, &mut |_| {})?;
         let subject = Subject::imported(
             &excerpt.name,
             found,
@@ -175,7 +171,7 @@ impl Survey<'_> {
                 || quorate_advisor::reads_metric(&subject.policy, &it.metric)
         });
         judged.options = StudyArguments::repeated(std::env::args().skip(1), &inputs.mappings);
-        let mut columns = (&opened, Cursor::new(&csv), &choices);
+        let mut columns = (&opened, &mut file, &choices);
         let study = Study::new(&opened.trace, ticks, &mut columns, &[subject], &inputs)
             .map_err(Failure::Study)?;
         if let Some(unscored) = study.findings().unscored.first() {

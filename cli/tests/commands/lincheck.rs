@@ -30,6 +30,16 @@ fn a_linearizable_history_is_said_to_be_one() {
 }
 
 #[test]
+fn a_history_may_have_a_byte_order_mark_but_no_invalid_bytes() {
+    let ran = quorate_with(&["lincheck", "-"], &format!("\u{feff}{GOOD}"));
+    assert_eq!(ran.code, Some(0), "{}", ran.stderr);
+    let path = file("damaged.jsonl", "");
+    std::fs::write(&path, b"{}\n\xff").unwrap();
+    let said = refusal(&["lincheck", &path]);
+    assert!(said.contains("line 2: invalid UTF-8"), "{said}");
+}
+
+#[test]
 fn a_history_without_an_order_is_shown_where_it_breaks() {
     let ran = quorate_with(&["lincheck", "-"], BAD);
     assert_eq!(ran.code, Some(1), "{}", ran.stderr);

@@ -213,11 +213,21 @@ fn options_that_make_no_sense_are_refused() {
     }
 }
 
+#[test]
+fn a_scenario_may_have_a_byte_order_mark() {
+    let scenario = quorate_sim::presets::find("five-nodes").unwrap().scenario;
+    let path = file("marked.json", &format!("\u{feff}{}", scenario.to_json()));
+    let digest = |scenario| json(&["run", scenario, "--until", "1s", "--json"])["digest"].take();
+    assert!(digest(&path).is_string());
+    assert_eq!(digest(&path), digest("five-nodes"));
+}
+
 /// A scenario that was recorded with a trace runs with that trace and with no other.
 #[test]
 fn a_recorded_scenario_asks_for_its_trace() {
     let mut scenario = quorate_sim::presets::find("flash-crowd").unwrap().scenario;
-    let trace = quorate_traces::Trace::parse("flash_day.csv", &fs::read(FLASH_DAY).unwrap());
+    let trace =
+        quorate_traces::Trace::parse("flash_day.csv", &fs::read_to_string(FLASH_DAY).unwrap());
     let spec = quorate_traces::TraceSpec::of(&trace.unwrap());
     scenario.load = quorate_traces::LoadSpec::Trace(spec);
     let path = file("recorded.json", &scenario.to_json());

@@ -10,8 +10,8 @@
 //!
 //! let mut saved = Saved::<State>::read(r#"{"last_evaluation_micros": 5, "weather": "fine"}"#)?;
 //! assert_eq!(saved.unknown().collect::<Vec<_>>(), ["weather"]);
-//! // The field `memory` holds the deserialized state. Replacing it keeps the unknown fields.
-//! saved.memory = State::new();
+//! // Replacing the state keeps the unknown fields.
+//! saved.state = State::new();
 //! assert!(saved.write().contains(r#""weather":"fine""#));
 //!
 //! let damaged = Saved::<State>::read(r#"{"guards": {"clock": "noon"}}"#).unwrap_err();
@@ -30,7 +30,7 @@ use serde_json::Value;
 
 /// Autoscaler state loaded from JSON, which preserves unknown fields written by other versions.
 ///
-/// `M` is a [`State`](super::State) or a [`ControllerState`](super::controller::ControllerState). Older and newer
+/// `S` is a [`State`](super::State) or a [`ControllerState`](super::controller::ControllerState). Older and newer
 /// versions can share saved state without losing each other's fields.
 ///
 /// ```
@@ -43,9 +43,9 @@ use serde_json::Value;
 /// ```
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
-pub struct Saved<M> {
-    /// The autoscaler's state (not its memory usage), without the fields that this version does not recognize.
-    pub memory: M,
+pub struct Saved<S> {
+    /// The autoscaler's state, without the fields that this version does not recognize.
+    pub state: S,
     /// The fields that this version does not recognize.
     unknown: Vec<UnknownField>,
 }
@@ -71,11 +71,11 @@ enum PathSegment {
     Entry(usize, Value),
 }
 
-impl<M: Serialize + DeserializeOwned> Saved<M> {
+impl<S: Serialize + DeserializeOwned> Saved<S> {
     /// Wraps state that has no unknown fields to preserve.
-    pub const fn new(memory: M) -> Self {
+    pub const fn new(state: S) -> Self {
         Self {
-            memory,
+            state,
             unknown: Vec::new(),
         }
     }
@@ -84,22 +84,22 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     ///
     /// # Errors
     ///
-    /// Fails if `json` is not valid JSON, or if a field that `M` requires is missing or has an invalid value.
+    /// Fails if `json` is not valid JSON, or if a field that `S` requires is missing or has an invalid value.
     pub fn read(json: &str) -> Result<Self, SavedError> {
         let to_error = |error| SavedError::new(json, &error);
-        let memory: M = serde_json::from_str(json).map_err(to_error)?;
+        let state: S = serde_json::from_str(json).map_err(to_error)?;
         let tree: Value = serde_json::from_str(json).map_err(to_error)?;
-        // The JSON is parsed twice: `memory` has only the fields that this version recognizes, and `tree` has all
+        // The JSON is parsed twice: `state` has only the fields that this version recognizes, and `tree` has all
         // fields. `beside` compares the two to find the unknown fields.
-        Ok(Self::beside(memory, tree))
+        Ok(Self::beside(state, tree))
     }
 
     /// Wraps state that you have already deserialized, and keeps the unknown fields of its JSON beside it.
     ///
-    /// `tree` is the parsed JSON, and `memory` is the state that you deserialized from it. If you have the JSON as
+    /// `tree` is the parsed JSON, and `state` is the state that you deserialized from it. If you have the JSON as
     /// text, use [`Saved::read`] instead.
-    pub fn beside(memory: M, tree: Value) -> Self {
-        let mut saved = Self::new(memory);
+    pub fn beside(state: S, tree: Value) -> Self {
+        let mut saved = Self::new(state);
         // Serializing the state again yields exactly the fields that this version recognizes.
         let recognized = saved.state_as_json();
         saved.collect_unknown(tree, &recognized, "", &mut Vec::new());
@@ -126,7 +126,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     }
 
     fn state_as_json(&self) -> Value {
-        serde_json::to_value(&self.memory).expect("plain data has a JSON form")
+        serde_json::to_value(&self.state).expect("plain data has a JSON form")
     }
 
     /// Adds to `self.unknown` every field that `tree` has and `recognized` lacks, recursively. `path` and `parent` both

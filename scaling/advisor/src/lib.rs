@@ -9,7 +9,7 @@
 //! use quorate_traces::Trace;
 //! use quorate_advisor::{Model, PolicyScaler, replay};
 //!
-//! let recording = b"period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
+//! let recording = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
 //! let trace = Trace::parse("two minutes", recording)?;
 //! let policy = Policy::new(Strategy::of_kind("hpa").unwrap(), Guards::default())?;
 //! let mut scaler = PolicyScaler::new(&policy, trace.step())?;
@@ -56,7 +56,6 @@ mod model;
 mod number;
 mod oracle;
 mod policy_scaler;
-mod quorate_scaler;
 mod run;
 mod scaler;
 mod score;
@@ -67,7 +66,6 @@ pub use policy_scaler::PolicyScaler;
 pub use quorate_manifests::mapping::{MappingError, MetricMapping, Source, decimal, thousandths};
 #[doc(inline)]
 pub use quorate_manifests::unmeasured::{MEASURED, reads_metric, unmeasured};
-pub use quorate_scaler::QuorateScaler;
 pub use run::{Replay, replay};
 pub use scaler::{Scaler, Tick};
 pub use score::{Elasticity, Score, Share};

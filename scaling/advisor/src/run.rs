@@ -17,15 +17,16 @@ use super::{Model, ModelError, Scaler, Score, Tick, Timing};
 ///
 /// ```
 /// use quorate::Micros;
-/// use quorate_advisor::{Model, QuorateScaler, Replay};
+/// use quorate::autoscale::Policy;
+/// use quorate_advisor::{Model, PolicyScaler, Replay};
 ///
 /// let mut replay = Replay::new(Model::default(), 600_000, Micros::from_secs(60))?;
-/// let mut scaler = QuorateScaler::default();
+/// let mut scaler = PolicyScaler::new(&Policy::default(), Micros::from_secs(60))?;
 /// for count_milli in [60_000, 600_000, 300_000] {
 ///     replay.step(count_milli, &mut scaler);
 /// }
 /// assert_eq!(replay.score().duration, Micros::from_secs(180));
-/// # Ok::<(), quorate_advisor::ModelError>(())
+/// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Clone, Debug)]
 pub struct Replay {

@@ -1,4 +1,4 @@
-//! What a scaler sees of a tick.
+//! The interface of an autoscaler in a replay.
 
 use quorate_base::Micros;
 use quorate_traces::arithmetic::{product, scaled};

@@ -1,4 +1,4 @@
-//! What came of a replay.
+//! The score of a replay.
 //!
 //! One number would hide a trade: the time in which the fleet was too small, the node-hours and
 //! the flips stand side by side, and none may be shown alone. The elasticity measures of the
@@ -141,37 +141,6 @@ impl Elasticity {
         let sum = shares.iter().map(power).fold(0_u128, u128::saturating_add);
         Share(fifth_root(sum))
     }
-
-    /// Returns how many times better than `other` the fleet followed demand: the geometric mean of the four ratios of
-    /// the amount (θ) and time (τ) of under- and over-provisioning.
-    ///
-    /// A value above one means that `self` is better. Returns `None` if one of those four metrics of `self` is zero,
-    /// which would make the ratio infinite.
-    pub fn speed_up_over(&self, other: &Self) -> Option<f64> {
-        let pairs = [
-            (other.theta_under, self.theta_under),
-            (other.theta_over, self.theta_over),
-            (other.tau_under, self.tau_under),
-            (other.tau_over, self.tau_over),
-        ];
-        if pairs.iter().any(|(_, own)| own.0 == 0) {
-            return None;
-        }
-        let product: f64 = pairs
-            .iter()
-            .map(|&(theirs, own)| ratio(theirs, own))
-            .product();
-        // Two square roots, which are exact on every platform; a power would not be.
-        Some(product.sqrt().sqrt())
-    }
-}
-
-#[allow(
-    clippy::cast_precision_loss,
-    reason = "a share has far fewer than 53 bits"
-)]
-fn ratio(theirs: Share, own: Share) -> f64 {
-    theirs.0 as f64 / own.0 as f64
 }
 
 /// The largest number whose fifth power is not above `value`.

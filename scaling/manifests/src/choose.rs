@@ -5,8 +5,7 @@
 use std::rc::Rc;
 
 use super::yaml::{self, Node, Place, Value};
-use super::{CloudError, CloudFault, Note};
-use crate::note::NO_AUTOSCALER;
+use super::{CloudError, CloudFault, Note, NoteKind};
 
 /// An autoscaler that has not been converted yet.
 #[derive(Clone)]
@@ -108,8 +107,9 @@ pub(super) fn objects(text: &str) -> Result<Vec<Node>, CloudError> {
 pub(super) fn skipped(object: &Node) -> Note {
     Note::new(
         object.text_at(&["kind"]).unwrap_or("document"),
-        format!("{}: skipped, because it is {NO_AUTOSCALER}", object.place),
+        format!("{}: skipped, because it is not an autoscaler", object.place),
     )
+    .with_kind(NoteKind::Incidental)
 }
 
 /// Puts the kind before the name of a Kubernetes object that an autoscaler in another format would hide.

@@ -1,4 +1,4 @@
-//! What can be wrong with a document of a cloud, and where.
+//! Errors in manifests, with their positions.
 
 use std::fmt;
 

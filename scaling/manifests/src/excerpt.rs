@@ -83,13 +83,11 @@ pub fn excerpts(text: &str) -> Result<Vec<Excerpt>, CloudError> {
 }
 
 /// Returns the reason why a change to the autoscaler called `name` would have no effect.
-#[doc(hidden)]
 pub fn obstacle(text: &str, name: Option<&str>) -> Option<String> {
     obstacle_of(&Selected::of(text, name).ok()?.candidate.node)
 }
 
 /// Returns the autoscaler that Flagger copies to the one called `name`.
-#[doc(hidden)]
 pub fn copied_from(text: &str, name: Option<&str>) -> Option<String> {
     source(&Selected::of(text, name).ok()?.candidate.node).map(str::to_owned)
 }
@@ -159,7 +157,7 @@ fn owns(object: &Node, hpa: &Node) -> bool {
 
 fn unindented(text: &str, item: &Syntax) -> String {
     let before = text[..item.range.start]
-        .rsplit(['\n', '\u{feff}'])
+        .rsplit('\n')
         .next()
         .unwrap_or_default();
     let after = text[item.range.end..].lines().next().unwrap_or_default();

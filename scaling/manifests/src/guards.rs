@@ -1,4 +1,4 @@
-//! What no cloud has: the guards beyond the bounds.
+//! Notes on the guards that other systems lack: all but the bounds.
 
 use quorate_autoscale::Guards;
 use quorate_autoscale::guard::GuardSettings;

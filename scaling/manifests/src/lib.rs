@@ -32,8 +32,8 @@ mod yaml;
 
 pub use error::{CloudError, CloudFault};
 pub use excerpt::{Excerpt, copied_from, excerpts, obstacle};
-pub use import::{Found, is_manifest, is_policy, names, read, recognize};
-pub use note::Note;
+pub use import::{Found, is_manifest, names, read, recognize};
+pub use note::{Note, NoteKind};
 pub use pod::Pod;
 pub use quantity::{Quantity, QuantityError};
 pub use yaml::{Place, YamlFault};

@@ -2,12 +2,8 @@
 
 use std::fmt;
 
-// `Note` is released and cannot gain a field for its kind, so its writers and readers share these markers.
+/// The end of the message of every unmodelled setting.
 const UNMODELLED: &str = " (not modelled)";
-pub(crate) const MUST_SUPPLY: &str = "you must supply";
-pub(crate) const NO_AUTOSCALER: &str = "not an autoscaler";
-pub(crate) const NODE_SHARE: &str = "share of a node";
-pub(crate) const CONTAINER_FIELD: &str = "containerResource.container";
 
 /// A warning that an import or export dropped or approximated a setting.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
@@ -16,36 +12,34 @@ pub struct Note {
     pub path: String,
     /// A description of how the setting was handled.
     pub message: String,
+    /// The subject of the note. JSON leaves it out.
+    #[serde(skip)]
+    pub kind: NoteKind,
+}
+
+/// The subject of a [`Note`], from which a tool decides where to show it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NoteKind {
+    /// A setting was dropped or approximated.
+    Setting,
+    /// A setting changes the real autoscaler's decisions, but not the policy's.
+    Unmodelled,
+    /// A metric measures one container, but the policy measures the whole node. This is unmodelled too.
+    OneContainer,
+    /// The policy needs a custom metric, which you must supply.
+    NeedsMetric,
+    /// The note is about bookkeeping, another object in the file, or the assumed size of a node.
+    Incidental,
 }
 
 impl Note {
-    /// Returns whether the note is about a metric that measures one container.
-    #[doc(hidden)]
-    pub fn is_about_container(&self) -> bool {
-        self.path.ends_with(CONTAINER_FIELD)
-    }
-
-    /// Returns whether the note only says that the policy needs a custom metric.
-    #[doc(hidden)]
-    pub fn asks_for_metric(&self) -> bool {
-        self.message.contains(MUST_SUPPLY) && !self.is_unmodelled()
-    }
-
-    /// Returns whether the note is about bookkeeping, other objects or the size of a pod, which a study states itself.
-    #[doc(hidden)]
-    pub fn is_incidental(&self) -> bool {
-        !self.is_unmodelled()
-            && (self.path.starts_with("metadata")
-                || self.path == "status"
-                || self.message.ends_with(NO_AUTOSCALER)
-                || self.message.contains(NODE_SHARE))
-    }
-
     /// Creates a warning that an import or export dropped or approximated the autoscaler setting at `path`.
     pub fn new(path: impl Into<String>, message: impl Into<String>) -> Self {
         Self {
             path: path.into(),
             message: message.into(),
+            kind: NoteKind::Setting,
         }
     }
 
@@ -64,13 +58,32 @@ impl Note {
     /// assert!(!Note::new("metadata.labels", "ignored").is_unmodelled());
     /// ```
     pub fn unmodelled(path: impl Into<String>, message: impl Into<String>) -> Self {
-        Self::new(path, message.into() + UNMODELLED)
+        Self::new(path, message.into() + UNMODELLED).with_kind(NoteKind::Unmodelled)
+    }
+
+    /// Reads a note from its displayed text, which is how the workbench's links store it.
+    ///
+    /// The text tells only the unmodelled kinds. Any other note becomes a [`NoteKind::Setting`].
+    pub fn from_text(text: &str) -> Option<Self> {
+        let (path, message) = text.split_once(": ")?;
+        let kind = if !message.ends_with(UNMODELLED) {
+            NoteKind::Setting
+        } else if path.ends_with("containerResource.container") {
+            NoteKind::OneContainer
+        } else {
+            NoteKind::Unmodelled
+        };
+        Some(Self::new(path, message).with_kind(kind))
     }
 
     /// Returns whether the real autoscaler may decide differently because of this setting. Show such notes beside the
     /// results of a replay.
-    pub fn is_unmodelled(&self) -> bool {
-        self.message.ends_with(UNMODELLED)
+    pub const fn is_unmodelled(&self) -> bool {
+        matches!(self.kind, NoteKind::Unmodelled | NoteKind::OneContainer)
+    }
+
+    pub(crate) fn with_kind(self, kind: NoteKind) -> Self {
+        Self { kind, ..self }
     }
 }
 

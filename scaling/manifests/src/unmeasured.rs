@@ -1,4 +1,4 @@
-//! What a policy looks at and a recording does not have.
+//! The metrics that a policy needs and a recording lacks.
 //!
 //! To a policy such a metric is one whose source is down, and most then keep every node that there is. The score
 //! says that the policy is expensive; the recording is the reason.

@@ -26,20 +26,24 @@ mod trace;
 
 pub use curve::{LoadCurve, LoadError, MAX_REQUESTS_PER_SECOND, TraceLoad};
 pub use file::{
-    Answer, Choice, Choices, DateOrder, DecimalSign, Form, Meaning, OpenError, Opened, Question,
-    TimeUnit, decoded,
+    Answer, Choice, Choices, DateOrder, DecimalSign, Decoder, Encoding, Form, Meaning, OpenError,
+    Opened, Question, TextFile, TimeUnit, decoded,
 };
 pub use spec::{LoadSpec, TraceSpec};
 pub use synthetic::{Diurnal, FlashCrowd};
 pub use trace::{
     BadRows, Column, Combine, FieldFault, GapRule, Gaps, Interpolation, Limits, LoadUnit,
-    MAX_PARTS, MAX_REPORTED, MAX_TICKS, Numbers, ReadOptions, ReadReport, Reading, Refinement,
-    RefinementError, Row, SeriesChoice, Ticks, Trace, TraceError, TraceHash,
+    MAX_PARTS, MAX_REPORTED, MAX_TICKS, ReadReport, Refinement, RefinementError, Row, SeriesChoice,
+    Ticks, Trace, TraceError, TraceHash,
 };
 
 // The advisor looks for the same column.
 #[doc(hidden)]
 pub use file::counts_replicas;
+
+// The workbench quotes its command line in the same way as a `Choice`.
+#[doc(hidden)]
+pub use file::shell_word;
 
 // Manifests parse their quantities with these.
 #[doc(hidden)]

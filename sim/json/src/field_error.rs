@@ -1,4 +1,4 @@
-//! What is wrong, and where.
+//! Errors with the path of the invalid field.
 
 use std::fmt;
 use std::ops::Deref;

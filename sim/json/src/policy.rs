@@ -39,13 +39,11 @@ pub fn policy(tree: Value) -> Result<Policy, FieldError> {
 /// Serializes a policy as a tree.
 // The simulator and the advisor do not depend on each other. If this crate did not instantiate the serializers, each
 // would compile its own copy, and the workbench would download both.
-#[doc(hidden)]
 pub fn policy_tree(policy: &Policy) -> Value {
     serde_json::to_value(policy).expect("a policy has a JSON form")
 }
 
 /// Serializes a policy as indented text. It is here for the same reason.
-#[doc(hidden)]
 pub fn policy_text(policy: &Policy) -> String {
     serde_json::to_string_pretty(policy).expect("a policy has a JSON form")
 }

@@ -21,9 +21,9 @@ fn every_recorded_history_has_its_known_verdict() {
     let expected = json["expected_linearizable"].as_object().unwrap();
     assert_eq!(expected.len(), 24);
     for (name, linearizable) in expected {
-        let bytes = std::fs::read(folder().join(name)).unwrap();
-        let format = Format::guess(&bytes).unwrap();
-        let report = Recorded::read(&bytes, format).unwrap().check(DEFAULT_STEPS);
+        let text = std::fs::read_to_string(folder().join(name)).unwrap();
+        let format = Format::guess(&text).unwrap();
+        let report = Recorded::read(&text, format).unwrap().check(DEFAULT_STEPS);
         let found = report.verdict == Verdict::Linearizable;
         assert_eq!(Some(found), linearizable.as_bool(), "{name}: {report:?}");
         let undecided = matches!(report.verdict, Verdict::Undecided { .. });
@@ -38,7 +38,7 @@ fn a_hard_history_and_each_of_its_keys_take_few_steps() {
     let keys = (0..10).map(|key| format!(":key \"{key}\""));
     for part in keys.chain([String::new()]) {
         let lines: Vec<&str> = text.lines().filter(|line| line.contains(&part)).collect();
-        let recorded = Recorded::read(lines.join("\n").as_bytes(), Format::KeyValue).unwrap();
+        let recorded = Recorded::read(&lines.join("\n"), Format::KeyValue).unwrap();
         let report = recorded.check(DEFAULT_STEPS);
         assert!(
             matches!(report.verdict, Verdict::NotLinearizable(_)),

@@ -3,6 +3,7 @@
 //! Each batch has an ID that follows from the whole input, and the cluster remembers those. An import that is repeated
 //! therefore continues where it stopped, and brings back nothing that was changed or removed since.
 
+use std::borrow::Cow;
 use std::fmt::Write;
 use std::io::{self, IsTerminal};
 use std::mem;
@@ -56,20 +57,18 @@ pub(super) struct Batches {
 
 impl Import {
     pub(crate) fn run(&self) -> Result {
-        let input = read(&self.file)?;
-        if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] = input[..] {
-            return Err("the file is UTF-16; save it as UTF-8".into());
-        }
-        if input.ends_with(INCOMPLETE) {
+        let bytes = read(&self.file)?;
+        if bytes.ends_with(INCOMPLETE) {
             return Err(
                 "nothing was imported, because the export was cut short; take it again".into(),
             );
         }
+        let input = text(&bytes).map_err(|error| format!("nothing was imported. {error}"))?;
         let checking = progress("Checking {wide_bar} {percent}%", input.len() as u64);
         let (mut batches, mut report, mut errors) = (Batches::default(), String::new(), 0);
-        for (number, line) in (1_u64..).zip(without_mark(&input).split(|&byte| byte == b'\n')) {
+        for (number, line) in (1_u64..).zip(input.split('\n')) {
             checking.inc(line.len() as u64 + 1);
-            match json::parse(line) {
+            match json::parse(line.as_bytes()) {
                 Ok(object) => batches.add(object),
                 Err(_) if line.trim_ascii().is_empty() => {}
                 Err(error) => {
@@ -85,6 +84,7 @@ impl Import {
             }
         }
         drop((checking, input));
+        drop(bytes);
         if errors > 0 {
             return Err(format!("nothing was imported. Invalid lines: {errors}{report}").into());
         }
@@ -190,7 +190,20 @@ impl Upload {
     }
 }
 
-/// Drops the byte order mark that Windows programs write.
-pub(super) fn without_mark(text: &[u8]) -> &[u8] {
-    text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text)
+/// Decodes a file in UTF-8, or in UTF-16 with a byte order mark.
+pub(super) fn text(bytes: &[u8]) -> Result<Cow<'_, str>> {
+    let (text, encoding, is_malformed) = encoding_rs::UTF_8.decode(bytes);
+    // With replacement characters, different keys would become the same.
+    if is_malformed {
+        let line = 1 + text
+            .lines()
+            .take_while(|line| !line.contains('\u{fffd}'))
+            .count();
+        return Err(format!(
+            "line {line}: invalid {}; save the file as UTF-8",
+            encoding.name()
+        )
+        .into());
+    }
+    Ok(text)
 }

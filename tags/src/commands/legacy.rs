@@ -7,7 +7,7 @@ use clap::Args;
 use quorate_crdt::seed::TombstoneOrSet;
 use quorate_crdt::seed::json::{JsonLimits, SeedSyncBatch};
 
-use super::import::{Batches, Upload, without_mark};
+use super::import::{Batches, Upload, text};
 use super::{Result, read};
 use crate::json::{Label, Object};
 
@@ -27,7 +27,7 @@ impl Legacy {
     pub(crate) fn run(&self) -> Result {
         let mut sets = BTreeMap::new();
         for file in &self.files {
-            let merged = self.merge(without_mark(&read(file)?), &mut sets);
+            let merged = text(&read(file)?).and_then(|json| self.merge(json.as_bytes(), &mut sets));
             merged.map_err(|error| format!("nothing was imported. {}: {error}", file.display()))?;
         }
         let mut batches = Batches::default();

@@ -36,7 +36,7 @@ fn item(state: State, entry: Entry) -> impl IntoView {
     let is_open = RwSignal::new(false);
     // The notes on unmodelled settings are among the warnings.
     let mut remarks = entry.notes.clone();
-    remarks.retain(|it| !Note::new("", it).is_unmodelled());
+    remarks.retain(|it| !Note::from_text(it).is_some_and(|note| note.is_unmodelled()));
     let main = Parameter::all(&entry.original)
         .into_iter()
         .next()

@@ -3,6 +3,7 @@
 use quorate::autoscale::Strategy;
 use quorate_advisor::study::Capacity;
 use quorate_advisor::{Timing, decimal};
+use quorate_traces::shell_word;
 
 use super::results::Results;
 use super::setup::Member;
@@ -17,11 +18,11 @@ pub fn of(results: &Results) -> String {
     };
     let mut parts = vec![format!(
         "quorate {verb} {}",
-        quoted(recording.trace().name())
+        shell_word(recording.trace().name())
     )];
     parts.extend(recording.attempt.flags());
     let mut option = |name: &str, value: Option<String>| {
-        parts.extend(value.map(|value| format!("--{name} {}", quoted(&value))));
+        parts.extend(value.map(|value| format!("--{name} {}", shell_word(&value))));
     };
     let mut mappings: Vec<_> = inputs.mappings.iter().map(ToString::to_string).collect();
     for member in &setup.members {
@@ -102,16 +103,5 @@ fn argument(
         }
         Some(argument) => argument.clone(),
         None => format!("{}.json", entry.name),
-    }
-}
-
-fn quoted(argument: &str) -> String {
-    if argument
-        .chars()
-        .all(|c| c.is_ascii_alphanumeric() || "-_./=:".contains(c))
-    {
-        argument.into()
-    } else {
-        format!("'{}'", argument.replace('\'', r"'\''"))
     }
 }

@@ -122,7 +122,7 @@ fn html(results: &Results, headline: Vec<String>) -> Result<String, Box<dyn Erro
     let mut comparison = compare(&recording, &contenders, options, |it| {
         slices.report("Writing the report", it.done, it.total);
     })?;
-    comparison.give_words(&recording, |it| {
+    comparison.add_explanations(&recording, |it| {
         slices.report("Explaining decisions", it.done, it.total);
     })?;
     let tuned = results.tuned.borrow();
@@ -136,5 +136,5 @@ fn html(results: &Results, headline: Vec<String>) -> Result<String, Box<dyn Erro
         sweep: None,
         command: &command::of(results),
     };
-    Ok(report.to_html_with(&findings))
+    Ok(report.to_html(Some(&findings)))
 }

@@ -122,8 +122,5 @@ fn excerpt(
         let count = recording.rate(row.count_milli) * factor * STEP.as_secs() as f64;
         writeln!(csv, "{},{count:.0}", trace.date_time(at))?;
     }
-    Ok(Trace::parse(
-        &format!("{} (excerpt)", trace.name()),
-        csv.as_bytes(),
-    )?)
+    Ok(Trace::parse(&format!("{} (excerpt)", trace.name()), &csv)?)
 }

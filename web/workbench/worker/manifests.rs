@@ -4,10 +4,10 @@ use std::io::Read;
 use std::rc::Rc;
 
 use quorate_advisor::study::{Manifest, Subject};
-use quorate_engine::run::file::GivenFile;
+use quorate_engine::run::file::{GivenFile, decode};
 use quorate_manifests::hpa::NodeSize;
 use quorate_manifests::{CloudError, Found};
-use quorate_traces::decoded;
+use quorate_traces::{Encoding, decoded};
 use serde_json::Value;
 use web_sys::File;
 
@@ -16,8 +16,7 @@ use crate::settings::{Entry, Origin};
 /// A larger file is always read as a recording.
 const MAX_BYTES: u64 = 16 << 20;
 
-/// The byte order marks of UTF-8, UTF-16LE and UTF-16BE.
-const MARKS: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
+const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 #[derive(Default)]
 pub struct Manifests(Vec<Rc<Imported>>);
@@ -29,20 +28,24 @@ pub struct Imported {
     pub manifest: Option<Manifest>,
     origin: Origin,
     policy: Value,
-    /// The byte order mark of the file, or nothing.
-    mark: &'static [u8],
+    encoding: Encoding,
+    has_mark: bool,
 }
 
 impl Imported {
     /// Encodes a changed text as the file was encoded.
     pub fn encode(&self, text: &str) -> Vec<u8> {
-        let mut bytes = self.mark.to_vec();
-        match self.mark {
-            [0xff, _] => bytes.extend(text.encode_utf16().flat_map(u16::to_le_bytes)),
-            [0xfe, _] => bytes.extend(text.encode_utf16().flat_map(u16::to_be_bytes)),
-            _ => bytes.extend(text.bytes()),
-        }
-        bytes
+        let mark = if self.has_mark { BYTE_ORDER_MARK } else { "" };
+        encoded(&[mark, text].concat(), self.encoding)
+    }
+}
+
+/// Encodes a manifest, which is in UTF-8 or UTF-16. `TextEncoder` writes only UTF-8.
+fn encoded(text: &str, encoding: Encoding) -> Vec<u8> {
+    match encoding {
+        Encoding::Utf16Le => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        Encoding::Utf16Be => text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        _ => text.into(),
     }
 }
 
@@ -67,12 +70,13 @@ impl Manifests {
     }
 
     fn import(&mut self, file: &str, bytes: &[u8]) -> Option<Result<Vec<Entry>, CloudError>> {
-        let text = decoded(bytes).ok()?;
+        let text = decoded(bytes, decode).ok()?;
         let all = match quorate_manifests::recognize(&text, NodeSize::default())? {
             Ok(all) => all,
             Err(error) => return Some(Err(error)),
         };
-        let mark = MARKS.into_iter().find(|mark| bytes.starts_with(mark));
+        let encoding = Encoding::of(bytes);
+        let has_mark = bytes.starts_with(&encoded(BYTE_ORDER_MARK, encoding));
         // `all` lacks the autoscalers that cannot be read, but these still make it necessary to name the others.
         let names = quorate_manifests::names(&text).unwrap_or_default();
         let is_readable = |name: &&String| {
@@ -104,7 +108,8 @@ impl Manifests {
                 manifest: subject.manifest.filter(|_| !names.is_empty()),
                 origin,
                 policy: entry.original.clone(),
-                mark: mark.unwrap_or_default(),
+                encoding,
+                has_mark,
             }));
             entry
         });

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use quorate_advisor::report::duration_text;
 use quorate_engine::format::{sentence, thousands};
-use quorate_engine::run::file::GivenFile;
+use quorate_engine::run::file::text_file;
 use quorate_traces::{BadRows, Choice, Choices, LoadUnit, Meaning, OpenError, Opened, Trace};
 use web_sys::File;
 
@@ -93,9 +93,11 @@ impl Recording {
     pub fn column(&self, name: &str) -> Result<Vec<Option<u64>>, String> {
         let mut columns = self.columns.borrow_mut();
         if !columns.contains_key(name) {
-            let source =
-                GivenFile::new(self.attempt.file.clone().into()).map_err(|it| it.to_string())?;
-            let values = self.opened.column(name, source, &self.attempt.choices());
+            let mut source =
+                text_file(self.attempt.file.clone().into()).map_err(|it| it.to_string())?;
+            let values = self
+                .opened
+                .column(name, &mut source, &self.attempt.choices());
             columns.insert(name.into(), values.map_err(|it| it.to_string())?);
         }
         Ok(columns[name].clone())
@@ -133,10 +135,10 @@ impl Attempt {
     }
 
     pub fn read(&self) -> Result<Recording, OpenError> {
-        let (name, source) = (self.file.name(), GivenFile::new(self.file.clone().into())?);
+        let (name, mut source) = (self.file.name(), text_file(self.file.clone().into())?);
         let (activity, length, mut slices) =
             (format!("Reading {name}"), source.length(), Slices::new());
-        let opened = Trace::open_with_unit(&name, source, &self.choices(), &mut |done| {
+        let opened = Trace::open(&name, &mut source, &self.choices(), &mut |done| {
             slices.report(&activity, done, length);
         })?;
         Ok(Recording {
@@ -163,6 +165,7 @@ impl Attempt {
             .cloned()
             .fold(Choices::default(), Choices::with);
         choices.bad_rows = self.bad_rows;
+        choices.detects_unit = true;
         choices
     }
 }

@@ -60,10 +60,8 @@ impl Member {
         subject.pod = entry.pod;
         subject.is_built_in = entry.has_default_guards();
         subject.mappings.clone_from(&entry.mappings);
-        let notes = entry.notes.iter().filter_map(|it| it.split_once(": "));
-        subject.notes = notes
-            .map(|(path, message)| Note::new(path, message))
-            .collect();
+        let notes = entry.notes.iter();
+        subject.notes = notes.filter_map(|it| Note::from_text(it)).collect();
         subject.manifest = match (&file, &argument) {
             (Some(file), Some(_)) => file.manifest.clone(),
             // A link lacks the text. The study still derives its sizes from the policy, and lists values to change.

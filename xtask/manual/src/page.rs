@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::Path;
 
+use html_escape::encode_text;
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd, html};
 
 use crate::paths::{is_markdown, relative, resolve, served_at};
@@ -44,7 +45,7 @@ impl Page {
         TEMPLATE
             .replace("{root}", &relative(&address, ""))
             .replace("{stylesheet}", &relative(&address, STYLESHEET))
-            .replace("{title}", &escape(&self.title))
+            .replace("{title}", &encode_text(&self.title))
             .replace("{tree}", tree)
             .replace("{contents}", &contents(&self.sections))
             .replace("{body}", &self.body)
@@ -90,10 +91,6 @@ fn embedded_run(source: &str, html: &str) -> Option<String> {
     Some(format!(
         r#"<iframe src="{page}?embed#{subject}" title="The laboratory: {subject}" loading="lazy"></iframe>"#
     ))
-}
-
-pub(crate) fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;")
 }
 
 /// Rewrites the links and headings of one page, and collects them.
@@ -224,7 +221,7 @@ fn location(path: &str, text: &str) -> String {
     if text.trim_end_matches('/') == path {
         return String::new();
     }
-    let path = escape(path);
+    let path = encode_text(path);
     format!(" <span class=\"source\">(<code>{path}</code> in the repository)</span>")
 }
 
@@ -242,7 +239,7 @@ fn contents(all: &[Section]) -> String {
         writeln!(
             list,
             "<li><a href=\"#{anchor}\">{}</a></li>",
-            escape(heading)
+            encode_text(heading)
         )
         .expect("writing to a string cannot fail");
     }

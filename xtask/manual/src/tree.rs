@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use crate::page::{Page, escape};
+use html_escape::encode_text;
+
+use crate::page::Page;
 use crate::paths::{relative, served_at};
 
 const HOME: &str = "docs/README.md";
@@ -56,7 +58,7 @@ impl Tree {
             let _ = write!(
                 html,
                 "<details{open}><summary>{}</summary><ul>",
-                escape(group)
+                encode_text(group)
             );
             for (source, title) in pages {
                 let link = relative(&served_at(current), &served_at(source));
@@ -68,7 +70,7 @@ impl Tree {
                 let _ = write!(
                     html,
                     "<li><a href=\"{link}\"{mark}>{}</a></li>",
-                    escape(title)
+                    encode_text(title)
                 );
             }
             html.push_str("</ul></details>\n");

@@ -290,16 +290,12 @@ impl Toolbox {
     fn export_line(&self) -> String {
         let quoted = self.directories.iter().map(|directory| {
             let text = directory.to_string_lossy();
-            text.chars().fold(String::new(), |mut quoted, character| {
-                if "\"\\$`".contains(character) {
-                    quoted.push('\\');
-                }
-                quoted.push(character);
-                quoted
-            })
+            shlex::try_quote(&text)
+                .expect("a path has no NUL")
+                .into_owned()
         });
-        let parts: Vec<String> = quoted.chain(["$PATH".to_owned()]).collect();
-        format!("export PATH=\"{}\"", parts.join(":"))
+        let parts: Vec<String> = quoted.chain([r#""$PATH""#.to_owned()]).collect();
+        format!("export PATH={}", parts.join(":"))
     }
 }
 
@@ -336,7 +332,7 @@ mod tests {
             directories: vec![PathBuf::from("a b/$x"), PathBuf::from("c")],
             ..Toolbox::default()
         };
-        assert_eq!(toolbox.export_line(), r#"export PATH="a b/\$x:c:$PATH""#);
+        assert_eq!(toolbox.export_line(), r#"export PATH='a b/$x':c:"$PATH""#);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Memories that another version wrote, and memories that are damaged.
+//! Saved state that another version wrote, or that is damaged.
 use quorate::autoscale::controller::{
     Controller, ControllerSettings, ControllerState, Driver, InMemoryFleet,
 };
@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use super::every::{fleets, policies};
 
-/// The memory of an autoscaler that has run for a while.
-fn memory(policy: &Policy) -> State {
+/// The state of an autoscaler that has run for a while.
+fn state_after_a_while(policy: &Policy) -> State {
     let mut day = fleets::Day::new(11);
     let mut state = State::new();
     let mut size = 6;
@@ -23,7 +23,7 @@ fn memory(policy: &Policy) -> State {
     state
 }
 
-/// The memory of a controller with an order that is open.
+/// The state of a controller with an order that is open.
 fn controller_state(policy: &Policy) -> ControllerState {
     let controller = Controller::new(policy.clone(), ControllerSettings::default()).unwrap();
     let fleet = InMemoryFleet::new(6, Micros::from_secs(20), Micros::from_secs(500));
@@ -77,12 +77,12 @@ fn add_everywhere(tree: &mut Value, path: &str) -> usize {
 #[test]
 fn what_a_newer_version_remembers_is_kept() {
     for (name, policy) in policies::all() {
-        let state = memory(&policy);
+        let state = state_after_a_while(&policy);
         let mut tree = serde_json::to_value(&state).unwrap();
         let added = add_everywhere(&mut tree, "");
         assert!(added > 5, "{name}");
         let saved = Saved::<State>::read(&tree.to_string()).unwrap();
-        assert_eq!(saved.memory, state, "{name}");
+        assert_eq!(saved.state, state, "{name}");
         assert_eq!(saved.unknown().count(), added, "{name}");
         assert_eq!(
             serde_json::from_str::<Value>(&saved.write()).unwrap(),
@@ -105,7 +105,7 @@ fn what_a_newer_controller_remembers_is_kept() {
     assert!(tree["open"].is_object(), "{tree}");
     let added = add_everywhere(&mut tree, "");
     let saved = Saved::<ControllerState>::read(&tree.to_string()).unwrap();
-    assert_eq!((saved.unknown().count(), &saved.memory), (added, &state));
+    assert_eq!((saved.unknown().count(), &saved.state), (added, &state));
     assert_eq!(serde_json::from_str::<Value>(&saved.write()).unwrap(), tree);
 }
 
@@ -118,7 +118,7 @@ fn what_is_forgotten_takes_its_fields_with_it() {
     unknown.sort_unstable();
     let entry = "strategy.hpa.recommendations[0].by";
     assert_eq!(unknown, ["guards.zone", "strategy.hpa.metric", entry]);
-    saved.memory = State::new();
+    saved.state = State::new();
     let tree: Value = serde_json::from_str(&saved.write()).unwrap();
     assert_eq!(
         (&tree["strategy"], &tree["guards"]["zone"]),
@@ -149,9 +149,9 @@ fn numbers(tree: &Value, path: &str, found: &mut Vec<(String, String)>) {
 }
 
 #[test]
-fn a_damaged_memory_is_refused_with_the_path_of_the_mistake() {
+fn a_damaged_state_is_refused_with_the_path_of_the_mistake() {
     for (name, policy) in policies::all() {
-        let tree = serde_json::to_value(memory(&policy)).unwrap();
+        let tree = serde_json::to_value(state_after_a_while(&policy)).unwrap();
         let mut found = Vec::new();
         numbers(&tree, "", &mut found);
         assert!(found.len() > 10, "{name}");
@@ -169,8 +169,8 @@ fn a_damaged_memory_is_refused_with_the_path_of_the_mistake() {
 }
 
 #[test]
-fn a_memory_that_breaks_off_is_refused() {
-    let text = serde_json::to_string(&memory(&policies::all()[2].1)).unwrap();
+fn a_state_that_breaks_off_is_refused() {
+    let text = serde_json::to_string(&state_after_a_while(&policies::all()[2].1)).unwrap();
     for end in (0..text.len()).step_by(7) {
         let error = Saved::<State>::read(&text[..end]).unwrap_err();
         assert_eq!(error.line, 1, "{error}");
@@ -197,10 +197,10 @@ fn strange_number(random: &mut Random) -> Value {
 
 /// Numbers of the right kind that no program has written: an answer comes all the same.
 #[test]
-fn a_memory_with_strange_numbers_is_answered() {
+fn a_state_with_strange_numbers_is_answered() {
     let mut random = Random::new(3);
     for (name, policy) in policies::all() {
-        let tree = serde_json::to_value(memory(&policy)).unwrap();
+        let tree = serde_json::to_value(state_after_a_while(&policy)).unwrap();
         let mut found = Vec::new();
         numbers(&tree, "", &mut found);
         for _ in 0..150 {
@@ -215,7 +215,7 @@ fn a_memory_with_strange_numbers_is_answered() {
             let mut day = fleets::Day::new(random.next_u64());
             for now in [1_000, 2_000, 2_015].map(Micros::from_secs) {
                 let seen = day.observe(6, now);
-                let decision = decide(&policy, &mut saved.memory, &seen, now);
+                let decision = decide(&policy, &mut saved.state, &seen, now);
                 assert!(decision.target <= 100, "{name}: {decision}");
             }
         }

@@ -64,7 +64,7 @@ fn check_history(record: &Record) {
     if let Ok(path) = env::var("QUORATE_CHAOS_HISTORY") {
         fs::write(path, &record.history).unwrap();
     }
-    let history = Recorded::read(record.history.as_bytes(), Format::JsonLines).unwrap();
+    let history = Recorded::read(&record.history, Format::JsonLines).unwrap();
     let verdict = history.check(DEFAULT_STEPS).verdict;
     assert!(matches!(verdict, Verdict::Linearizable), "{verdict:?}");
 }

@@ -1,7 +1,5 @@
 //! `quorate advise` for JavaScript.
 
-use std::io::Cursor;
-
 use quorate_advisor::study::{
     Capacity, Inputs, Manifest, Study, StudyError, Subject, Tuning, own_period,
 };
@@ -43,8 +41,9 @@ pub fn advise(
     let known = [&trace::FIELDS[..], &["unit"]].concat();
     let fields = Fields::of(recording, "trace", &known)?;
     let name = argument::text(&fields.get("name")?, "trace.name")?;
-    let bytes = argument::bytes(&fields.get("bytes")?, "trace.bytes")?;
+    let mut file = trace::file(&fields)?;
     let mut choices = trace::said(&fields, Choices::default())?;
+    choices.detects_unit = true;
     if let Some(unit) = text(&fields, "unit")? {
         let names: Vec<_> = LoadUnit::ALL.iter().map(|it| it.name()).collect();
         let unknown = || {
@@ -55,12 +54,11 @@ pub fn advise(
         };
         choices.unit = Some(LoadUnit::named(&unit).ok_or_else(unknown)?);
     }
-    let opened = Trace::open_with_unit(&name, Cursor::new(&bytes), &choices, &mut |_| {})
-        .map_err(trace::refusal)?;
+    let opened = Trace::open(&name, &mut file, &choices, &mut |_| {}).map_err(trace::refusal)?;
 
     let refused = |error: StudyError| QuorateError::bad_argument(error.to_string());
     let ticks = own_period(&opened.trace, &subject.policy);
-    let mut columns = (&opened, Cursor::new(&bytes), &choices);
+    let mut columns = (&opened, &mut file, &choices);
     let study = Study::new(
         &opened.trace,
         ticks,

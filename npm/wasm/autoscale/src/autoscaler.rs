@@ -1,4 +1,4 @@
-//! A policy with its memory.
+//! A policy with its state.
 
 use js_sys::{Array, WeakMap};
 use quorate_autoscale::{Decision, Executed, Policy, Saved, State, decide};
@@ -37,7 +37,7 @@ impl Autoscaler {
     ) -> Result<Autoscaler, QuorateError> {
         Ok(Self {
             policy: quorate_wasm::policy::policy(policy, "policy")?,
-            saved: memory(saved)?,
+            saved: read_saved(saved)?,
             words: WeakMap::new(),
         })
     }
@@ -53,11 +53,11 @@ impl Autoscaler {
     ) -> Result<JsValue, QuorateError> {
         let now = moment(now, Micros::ZERO)?;
         let seen = observation(seen)?;
-        let mut memory = self.saved.memory.clone();
-        let decision = decide(&self.policy, &mut memory, &seen, now);
+        let mut state = self.saved.state.clone();
+        let decision = decide(&self.policy, &mut state, &seen, now);
         let answer = plain(&decision)?;
         let lines = explanation(&decision);
-        if let seconds @ 1.. = latest_time(&self.saved.memory).since(now).as_secs() {
+        if let seconds @ 1.. = latest_time(&self.saved.state).since(now).as_secs() {
             // The decision counts the time left from the latest time, and so understates the wait.
             let headline = format!(
                 "{decision} The clock has gone back {seconds} s, which prolongs cooldowns and windows. \
@@ -66,7 +66,7 @@ impl Autoscaler {
             lines.set(0, headline.into());
         }
         // A decision that cannot be shown was not made.
-        self.saved.memory = memory;
+        self.saved.state = state;
         self.words.set(answer.unchecked_ref(), &lines);
         Ok(answer)
     }
@@ -89,7 +89,7 @@ impl Autoscaler {
             })
         };
         let time = fields.get("at_micros")?;
-        let at = match self.saved.memory.last_evaluation() {
+        let at = match self.saved.state.last_evaluation() {
             _ if !time.is_undefined() => Micros(argument::whole(&time, "change.at_micros")?),
             Some(last) => last,
             None => moment(&time, Micros::ZERO)?,
@@ -99,7 +99,7 @@ impl Autoscaler {
             to: nodes("to")?,
             at,
         };
-        self.saved.memory.executed(&self.policy, change);
+        self.saved.state.executed(&self.policy, change);
         Ok(())
     }
 
@@ -143,16 +143,16 @@ pub(super) fn explanation(decision: &Decision) -> Array {
         .collect()
 }
 
-/// The memory in `value`: the text, or the object that it is the JSON of.
-fn memory(value: &JsValue) -> Result<Saved<State>, QuorateError> {
+/// The state in `value`: the text, or the object that it is the JSON of.
+fn read_saved(value: &JsValue) -> Result<Saved<State>, QuorateError> {
     if value.is_undefined() {
         return Ok(Saved::default());
     }
     // `Saved::read` would bring a second reader of JSON for every type.
     let tree = saved_tree(value)?;
-    let memory = json::read(&tree)
+    let state = json::read(&tree)
         .map_err(|error| QuorateError::new(Code::BadMemory, error.within("saved").to_string()))?;
-    Ok(Saved::beside(memory, tree))
+    Ok(Saved::beside(state, tree))
 }
 
 /// Parses saved state, which is JSON text or an object.

@@ -2,7 +2,7 @@
 //!
 //! Policies, observations, decisions and reports have the names of the files and of the command line.
 //!
-//! - `autoscaler`: a policy with its memory; `observation`: what it is shown.
+//! - `autoscaler`: a policy with its state; `observation`: what it is shown.
 //! - `controller`: the control loop that turns decisions into scaling orders.
 //! - `replay`: recorded load against policies.
 

@@ -1,4 +1,4 @@
-//! What an autoscaler is shown.
+//! Reads the observation of a fleet.
 //!
 //! Everything that `quorate decide` reads is read here, and three things may be shorter: a node without a
 //! number gets the next one, a node without a state is ready, and a value may be a plain number.

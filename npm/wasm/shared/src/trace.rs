@@ -6,11 +6,12 @@
 use std::fmt::Write as _;
 use std::io::Cursor;
 
-use js_sys::JSON;
+use js_sys::{JSON, Object, Reflect};
 use quorate_traces::{
-    Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, Question,
-    ReadOptions, TimeUnit, Trace, TraceError,
+    Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Opened,
+    Question, TextFile, TimeUnit, Trace, TraceError,
 };
+use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::argument::{self, Fields, shown};
 use crate::error::{Code, QuorateError};
@@ -47,31 +48,49 @@ const WORDS: [(&str, &str, Choice); 15] = [
     ("times", "days", Choice::Times(TimeUnit::Days)),
 ];
 
+#[wasm_bindgen]
+extern "C" {
+    type TextDecoder;
+    #[wasm_bindgen(constructor)]
+    fn new(label: &str) -> TextDecoder;
+    #[wasm_bindgen(method)]
+    fn decode(this: &TextDecoder, bytes: &[u8], options: &Object) -> String;
+}
+
 /// Reads the trace that has these fields.
 pub fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
-    read(fields, |name, bytes, choices| {
-        Trace::open(name, Cursor::new(bytes), choices, &mut |_| {})
-    })
+    read(fields, Trace::open)
 }
 
 /// Like [`trace`], but refuses JSON. Its readers would enlarge a small module by a tenth.
 pub fn trace_without_json(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
-    read(fields, |name, bytes, choices| {
-        Trace::open_without_json(name, Cursor::new(bytes), choices, &mut |_| {})
-    })
+    read(fields, Trace::open_without_json)
+}
+
+/// The text of the trace that has these fields.
+pub fn file(fields: &Fields<'_>) -> Result<TextFile<'static>, QuorateError> {
+    let bytes = argument::bytes(&fields.get("bytes")?, "trace.bytes")?;
+    TextFile::new(Cursor::new(bytes), decode).map_err(|error| refusal(error.into()))
+}
+
+fn decode(encoding: Encoding, bytes: &[u8]) -> String {
+    // Node 20 and 22 decode Windows-1252 as Latin-1, which lacks `€` and `’`, unless they stream.
+    let options = Object::new();
+    let streams = encoding == Encoding::Windows1252;
+    Reflect::set(&options, &"stream".into(), &streams.into()).expect("the object is new");
+    TextDecoder::new(encoding.label()).decode(bytes, &options)
 }
 
 fn read(
     fields: &Fields<'_>,
-    reader: impl Fn(&str, &[u8], &Choices) -> Result<Opened, OpenError>,
+    reader: impl Fn(&str, &mut TextFile<'_>, &Choices, &mut dyn FnMut(u64)) -> Result<Opened, OpenError>,
 ) -> Result<Trace, QuorateError> {
     let name = argument::text(&fields.get("name")?, "trace.name")?;
-    let bytes = argument::bytes(&fields.get("bytes")?, "trace.bytes")?;
-    let open = |choices: &Choices| reader(&name, &bytes, choices);
-    // Of several columns the first is taken, as ever.
-    let mut opened = open(&said(fields, Choices::from(&ReadOptions::default()))?);
+    let mut file = file(fields)?;
+    let mut open = |choices: &Choices| reader(&name, &mut file, choices, &mut |_| {});
+    let mut opened = open(&said(fields, Choices::lenient())?);
     if let Err(OpenError::Refused(TraceError::SeveralSeries { .. })) = opened {
-        // Without that rule the question has answers.
+        // The default options ask a question with answers instead.
         opened = open(&said(fields, Choices::default())?);
     }
     opened.map(|opened| opened.trace).map_err(refusal)

@@ -1,4 +1,4 @@
-//! What came of a comparison: the data behind a page and a report.
+//! The results of a comparison: the data behind a page and a report.
 //!
 //! Everything is a whole number. Node-time is in seconds, shares are in ten thousandths of the
 //! whole, work is in thousandths of what a node does in a tick: a reader in JavaScript, whose

@@ -12,7 +12,7 @@ use quorate_autoscale::Decision;
 use super::super::{Model, PolicyScaler, Scaler, Tick};
 use super::contender::{Contender, scaler};
 use super::error::ComparisonError;
-use super::moments::Words;
+use super::moments::Explanation;
 use super::recording::Recording;
 
 /// Replays a recorded load against the autoscaling policy `contender`, and returns its decision, with reasons, in the
@@ -77,9 +77,9 @@ pub(super) fn words(
     model: Model,
     contender: &Contender,
     ticks: &BTreeSet<u64>,
-) -> Result<BTreeMap<u64, Words>, ComparisonError> {
+) -> Result<BTreeMap<u64, Explanation>, ComparisonError> {
     let decisions = explain_each(recording, model, contender, ticks)?;
-    let in_words = |decision: &Decision| Words {
+    let in_words = |decision: &Decision| Explanation {
         reason: decision.to_string(),
         would_change: decision.what_would_change_it(),
     };

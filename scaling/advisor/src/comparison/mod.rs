@@ -25,7 +25,7 @@ pub use data::{Comparison, DemandSeries, OracleRow, PolicyRun, ScoreRow, Series,
 pub use error::ComparisonError;
 pub use explain::{explain, explain_each};
 pub use figures::Figures;
-pub use moments::{Breach, Moment, Moments, Words};
+pub use moments::{Breach, Explanation, Moment, Moments};
 pub use recording::Recording;
 pub use run::{Comparing, ComparisonOptions, Progress, compare};
 pub use timeline::{Supply, Timeline};

@@ -42,8 +42,8 @@ pub struct Moment {
     pub ready: u32,
     /// The fewest nodes that would have met the service level.
     pub demanded: u32,
-    /// The explanation of the decision, if [`Comparison::give_words`](super::Comparison::give_words) was called.
-    pub words: Option<Words>,
+    /// The explanation of the decision, if [`Comparison::add_explanations`](super::Comparison::add_explanations) was called.
+    pub words: Option<Explanation>,
 }
 
 /// A shortage in a load replay: consecutive time steps in which fewer nodes were ready than needed.
@@ -60,9 +60,9 @@ pub struct Breach {
     pub missing_max: u32,
     /// The number of missing nodes, summed over the ticks of the shortage.
     pub missing_node_ticks: u64,
-    /// The explanation of the decision in the first tick, if [`Comparison::give_words`](super::Comparison::give_words)
+    /// The explanation of the decision in the first tick, if [`Comparison::add_explanations`](super::Comparison::add_explanations)
     /// was called.
-    pub words: Option<Words>,
+    pub words: Option<Explanation>,
 }
 
 /// [`Moments`] that are being collected.
@@ -155,8 +155,8 @@ impl Moments {
         moments.chain(self.breaches.iter().map(|breach| breach.tick))
     }
 
-    /// Gives each of them the words of its tick, where `words` has any.
-    pub(super) fn give(&mut self, words: &BTreeMap<u64, Words>) {
+    /// Gives each moment the explanation of its tick, if there is one.
+    pub(super) fn give(&mut self, words: &BTreeMap<u64, Explanation>) {
         for moments in [&mut self.first, &mut self.last, &mut self.flips] {
             for moment in moments {
                 moment.words = words.get(&moment.tick).cloned();
@@ -207,7 +207,7 @@ impl<T> Largest<T> {
 
 /// A human-readable explanation of a scaling decision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Words {
+pub struct Explanation {
     /// The decision, its evidence and the rule that determined the size, in one line.
     pub reason: String,
     /// A description of the change in inputs that would have led to a different decision.

@@ -54,7 +54,7 @@ pub struct Progress {
 /// Replays a recorded load against each autoscaling policy in `contenders`, and returns their scores and time series.
 /// `progress` is called periodically, and at the end.
 ///
-/// The moments have no explanations until you call [`Comparison::give_words`].
+/// The moments have no explanations until you call [`Comparison::add_explanations`].
 ///
 /// # Errors
 ///
@@ -68,7 +68,7 @@ pub struct Progress {
 /// use quorate_advisor::comparison::{ComparisonOptions, Contender, Recording, compare};
 /// use quorate_traces::{Refinement, Trace};
 ///
-/// let csv = b"period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
+/// let csv = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
 /// let trace = Trace::parse("two minutes", csv)?;
 /// let recording = Recording::new(&trace, Refinement::default())?;
 /// let policy = Policy::new(Strategy::of_kind("hpa").unwrap(), Guards::default())?;
@@ -235,7 +235,7 @@ impl Comparison {
     /// # Errors
     ///
     /// Fails if `recording` ends before one of the moments, or if the model or a policy is invalid.
-    pub fn give_words(
+    pub fn add_explanations(
         &mut self,
         recording: &Recording<'_>,
         mut progress: impl FnMut(Progress),

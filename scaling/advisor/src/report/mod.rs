@@ -39,14 +39,10 @@ pub struct Report<'a> {
 }
 
 impl Report<'_> {
-    /// Renders the report as one HTML file.
-    pub fn to_html(&self) -> String {
-        page::html(self, None)
-    }
-
-    /// Renders the report as one HTML file that begins with the headline, assumptions, warnings and advice of a study.
-    pub fn to_html_with(&self, findings: &Findings) -> String {
-        page::html(self, Some(findings))
+    /// Renders the report as one HTML file. With `findings`, it begins with the headline, assumptions, warnings and
+    /// advice of that study.
+    pub fn to_html(&self, findings: Option<&Findings>) -> String {
+        page::html(self, findings)
     }
 
     /// Renders the charts and the scores as one SVG file, 1,200 units wide.

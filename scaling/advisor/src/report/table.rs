@@ -2,7 +2,7 @@
 
 use quorate_base::Micros;
 
-use super::super::comparison::{Breach, Comparison, Moment, PolicyRun, Words};
+use super::super::comparison::{Breach, Comparison, Explanation, Moment, PolicyRun};
 use super::super::sweep::{Axes, Sweep, plain};
 use super::calendar::Calendar;
 use super::key::Key;
@@ -273,7 +273,7 @@ pub(super) fn moments<'a>(
     end(out);
 }
 
-struct Reason<'a>(Option<&'a Words>);
+struct Reason<'a>(Option<&'a Explanation>);
 
 impl std::fmt::Display for Reason<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {

@@ -26,20 +26,12 @@ pub(super) struct Escaped<'a>(pub(super) &'a str);
 
 impl fmt::Display for Escaped<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for character in self.0.chars() {
-            match character {
-                '&' => f.write_str("&amp;")?,
-                '<' => f.write_str("&lt;")?,
-                '>' => f.write_str("&gt;")?,
-                '"' => f.write_str("&quot;")?,
-                '\'' => f.write_str("&#39;")?,
-                '\t' | '\n' => f.write_char(character)?,
-                '\u{fffe}' | '\u{ffff}' => f.write_char('\u{fffd}')?,
-                _ if character.is_control() => f.write_char('\u{fffd}')?,
-                _ => f.write_char(character)?,
-            }
-        }
-        Ok(())
+        let is_forbidden = |character: char| {
+            character.is_control() && !matches!(character, '\t' | '\n')
+                || matches!(character, '\u{fffe}' | '\u{ffff}')
+        };
+        let text = self.0.replace(is_forbidden, "\u{fffd}");
+        f.write_str(&html_escape::encode_quoted_attribute(&text))
     }
 }
 
@@ -60,7 +52,10 @@ mod tests {
     fn foreign_text_stays_text() {
         let text = "<script>\"&'\u{0}\u{1b}é\n";
         let escaped = Escaped(text).to_string();
-        assert_eq!(escaped, "&lt;script&gt;&quot;&amp;&#39;\u{fffd}\u{fffd}é\n");
+        assert_eq!(
+            escaped,
+            "&lt;script&gt;&quot;&amp;&#x27;\u{fffd}\u{fffd}é\n"
+        );
     }
 
     #[test]

@@ -1,11 +1,9 @@
 //! The policies and the facts that the user brings to a study.
 
-use std::io::{Read, Seek};
-
 use quorate_autoscale::{Bounds, Guards, Policy};
 use quorate_base::Micros;
-use quorate_manifests::{Found, Note, Pod};
-use quorate_traces::{Choices, Opened};
+use quorate_manifests::{Found, Note, NoteKind, Pod};
+use quorate_traces::{Choices, Opened, TextFile};
 use serde::{Deserialize, Serialize};
 
 use crate::{MetricMapping, Timing};
@@ -73,8 +71,11 @@ impl Subject {
             notes: found
                 .notes
                 .into_iter()
-                .filter(|it| !it.asks_for_metric() && !it.is_incidental())
-                .filter(|it| !(pod.is_one_container && it.is_about_container()))
+                .filter(|it| match it.kind {
+                    NoteKind::NeedsMetric | NoteKind::Incidental => false,
+                    NoteKind::OneContainer => !pod.is_one_container,
+                    _ => true,
+                })
                 .collect(),
             manifest: Some(manifest),
             ..Self::new(name, found.policy)
@@ -231,8 +232,8 @@ impl Columns for NoColumns {
     }
 }
 
-/// The columns of a file: the opened recording, its source, and the choices with which it was opened.
-impl<S: Read + Seek> Columns for (&Opened, S, &Choices) {
+/// The columns of a file: the opened recording, its text, and the choices with which it was opened.
+impl Columns for (&Opened, &mut TextFile<'_>, &Choices) {
     fn names(&self) -> &[String] {
         self.0.columns()
     }
@@ -243,7 +244,6 @@ impl<S: Read + Seek> Columns for (&Opened, S, &Choices) {
 
     fn read(&mut self, name: &str) -> Result<Vec<Option<u64>>, String> {
         let (opened, source, choices) = self;
-        source.rewind().map_err(|error| error.to_string())?;
         opened
             .column(name, source, choices)
             .map_err(|error| error.to_string())

@@ -1,7 +1,7 @@
 //! The settings that advice may change. A value that rests on an assumption stays as it is.
 
 use quorate_autoscale::Policy;
-use quorate_manifests::Note;
+use quorate_manifests::NoteKind;
 use quorate_manifests::edit::{Role, Unit};
 
 use super::dials::{Dial, Dials, highest_cpu_level};
@@ -43,7 +43,8 @@ impl Scope<'_> {
 
     /// The reason why a target may give another number of replicas in reality.
     fn doubt(&self, dial: &Dial) -> Option<&'static str> {
-        let is_of_container = self.subject.notes.iter().any(Note::is_about_container);
+        let mut notes = self.subject.notes.iter();
+        let is_of_container = notes.any(|note| note.kind == NoteKind::OneContainer);
         match self.source(dial) {
             Some(Source::Concurrency | Source::Queue)
                 if self.study.sizing.duration_assumption.basis == Basis::Assumed =>

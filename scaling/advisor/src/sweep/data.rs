@@ -1,4 +1,4 @@
-//! What came of a search.
+//! The results of a sweep.
 
 use quorate_autoscale::Policy;
 use quorate_base::Micros;

@@ -37,7 +37,7 @@ const MAX_REPORTED: usize = 16;
 /// use quorate_traces::{Refinement, Trace};
 /// use quorate_advisor::sweep::{Setting, SweepOptions, sweep};
 ///
-/// let csv = b"period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
+/// let csv = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
 /// let trace = Trace::parse("two minutes", csv)?;
 /// let recording = Recording::new(&trace, Refinement::default())?;
 /// let policy = Policy::new(Strategy::of_kind("quorate").unwrap(), Guards::default())?;

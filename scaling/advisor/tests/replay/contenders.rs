@@ -4,7 +4,9 @@ use quorate::Micros;
 use quorate::autoscale::hpa::{Hpa, HpaMetric, HpaSettings, ResourceName};
 use quorate::autoscale::quorate::{Quorate, QuorateSettings};
 use quorate::autoscale::{Guards, MetricName, Policy, Strategy, Threshold};
-use quorate_advisor::{PolicyScaler, QuorateScaler, Scaler};
+use quorate_advisor::{PolicyScaler, Scaler};
+
+use crate::quorate_scaler::QuorateScaler;
 
 /// A column of the table.
 #[derive(Clone, Copy, Debug)]

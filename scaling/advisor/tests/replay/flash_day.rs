@@ -2,13 +2,14 @@
 
 use quorate::autoscale::Strategy;
 use quorate::autoscale::quorate::Quorate;
-use quorate_advisor::{QuorateScaler, Scaler, Score, replay};
+use quorate_advisor::{Scaler, Score, replay};
 use quorate_traces::Trace;
 
 use crate::contenders::{CONTENDERS, Service, shipped};
 use crate::model::prompt;
+use crate::quorate_scaler::QuorateScaler;
 
-const FLASH_DAY: &[u8] = include_bytes!("../../../traces/data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../../traces/data/flash_day.csv");
 
 fn trace() -> Trace {
     Trace::parse("flash_day.csv", FLASH_DAY).unwrap()

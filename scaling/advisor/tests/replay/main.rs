@@ -14,6 +14,7 @@ mod pods;
 #[cfg(feature = "traces")]
 mod published;
 #[cfg(feature = "traces")]
+mod quorate_scaler;
 mod rounds;
 mod seasons;
 mod study;

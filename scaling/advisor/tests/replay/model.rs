@@ -139,21 +139,6 @@ fn elasticity_counts_missing_and_surplus_nodes_per_demanded_node() {
 }
 
 #[test]
-fn twice_as_elastic_is_a_speed_up_of_two() {
-    let counts = [320, 320, 640, 160];
-    let (score, _) = play(ten_nodes(), &counts, &[2, 4, 4, 4]);
-    let own = score.elasticity;
-    let mut worse = own;
-    worse.theta_under.0 *= 4;
-    worse.tau_over.0 *= 4;
-    assert_eq!(own.speed_up_over(&own), Some(1.0));
-    assert_eq!(own.speed_up_over(&worse), Some(2.0));
-    let mut perfect = own;
-    perfect.tau_under.0 = 0;
-    assert_eq!(perfect.speed_up_over(&own), None);
-}
-
-#[test]
 fn the_oracle_pays_for_a_start_or_keeps_running_whichever_is_less() {
     let billed = |counts: &[u64]| {
         let (score, _) = play(ten_nodes(), counts, &[]);

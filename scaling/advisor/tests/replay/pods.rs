@@ -2,14 +2,13 @@
 
 use std::fmt::Write as _;
 use std::fs;
-use std::io::Cursor;
 use std::path::Path;
 
 use quorate::Micros;
 use quorate_advisor::comparison::{Figures, Timeline};
 use quorate_advisor::study::{Capacity, Findings, Inputs, Study, Tuning, WarningKind, own_period};
 use quorate_manifests::Pod;
-use quorate_traces::{Choice, Choices, Trace};
+use quorate_traces::{Choice, Choices, TextFile, Trace};
 
 use crate::study::subject;
 
@@ -53,14 +52,16 @@ pub(crate) fn open(
     manifest: &str,
     inputs: &Inputs,
 ) -> Result<(Trace, Study), String> {
-    let opened = Trace::open_with_unit("load", Cursor::new(csv), choices, &mut |_| {})
-        .map_err(|it| it.to_string())?;
+    let (mut file, mut choices) = (TextFile::from_text(csv), choices.clone());
+    choices.detects_unit = true;
+    let opened =
+        Trace::open("load", &mut file, &choices, &mut |_| {}).map_err(|it| it.to_string())?;
     let subject = subject(manifest);
     let ticks = own_period(&opened.trace, &subject.policy);
     let study = Study::new(
         &opened.trace,
         ticks,
-        &mut (&opened, Cursor::new(csv), choices),
+        &mut (&opened, &mut file, &choices),
         &[subject],
         inputs,
     );

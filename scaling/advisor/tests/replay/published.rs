@@ -183,7 +183,14 @@ fn the_other_scores_are_as_published() {
     assert_eq!((score.actions, whole_percent(&score)), (2_543, 94));
     let score = default_on("WC-B");
     assert_eq!((score.actions, whole_percent(&score)), (1_679, 14));
-    assert!(score.elasticity.speed_up_over(&shares) > Some(1.0));
+    // The elastic speed-up, a geometric mean of four ratios, is above one.
+    let [own, other] = [score.elasticity, shares].map(|it| {
+        let four = [it.theta_under, it.theta_over, it.tau_under, it.tau_over];
+        four.map(|share| u128::from(share.0))
+            .iter()
+            .product::<u128>()
+    });
+    assert!(0 < own && own < other);
 }
 
 #[test]

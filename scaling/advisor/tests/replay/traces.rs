@@ -152,5 +152,5 @@ fn read(directory: &Path, name: &str) -> Result<Option<Trace>, Box<dyn Error>> {
     if !path.exists() {
         return Ok(None);
     }
-    Ok(Some(Trace::parse(name, &std::fs::read(path)?)?))
+    Ok(Some(Trace::parse(name, &std::fs::read_to_string(path)?)?))
 }

@@ -195,7 +195,7 @@ fn moments_get_the_words_of_their_decisions() {
     let recording = Recording::new(&trace, Refinement::default()).unwrap();
     let mut found = compared(&trace, ComparisonOptions::default());
     assert!(found.policies[0].moments.first[0].words.is_none());
-    found.give_words(&recording, |_| ()).unwrap();
+    found.add_explanations(&recording, |_| ()).unwrap();
     for run in &found.policies {
         for moment in run.moments.first.iter().chain(&run.moments.last) {
             let words = moment.words.as_ref().unwrap();

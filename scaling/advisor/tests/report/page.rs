@@ -32,7 +32,7 @@ fn both(comparison: &Comparison, sweep: Option<&Sweep>, command: &str) -> [Strin
         sweep,
         command,
     };
-    [report.to_html(), report.to_svg()]
+    [report.to_html(None), report.to_svg()]
 }
 
 /// Every tag that is opened is closed, in order.
@@ -103,7 +103,7 @@ fn foreign_text_is_escaped() {
     ];
     let options = ComparisonOptions::default();
     let mut comparison = compare(&recording, &contenders, options, |_| ()).unwrap();
-    comparison.give_words(&recording, |_| ()).unwrap();
+    comparison.add_explanations(&recording, |_| ()).unwrap();
     // A comparison may come from a file of somebody else.
     comparison.trace.start = String::from("<script>");
     comparison.trace.hash = String::from("<script>");

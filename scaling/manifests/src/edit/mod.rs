@@ -192,7 +192,7 @@ impl Setting {
 ///
 /// Fails if [`read`](super::read) fails.
 pub fn settings(text: &str, name: Option<&str>) -> Result<Vec<Setting>, CloudError> {
-    if super::is_policy(text) && !super::is_manifest(text) {
+    if super::import::is_policy(text) && !super::is_manifest(text) {
         return Ok(Vec::new());
     }
     Ok(settings_of(&Selected::of(text, name)?))

@@ -11,8 +11,7 @@ use super::manifest::{
     SelectPolicy,
 };
 use super::{Imported, NodeSize};
-use crate::note::{CONTAINER_FIELD, MUST_SUPPLY};
-use crate::{CloudError, CloudFault, Note, Place};
+use crate::{CloudError, CloudFault, Note, NoteKind, Place};
 
 /// The policy that `manifest` describes, `notes` so far included.
 pub(super) fn policy(
@@ -80,10 +79,15 @@ fn metric(
         }
         MetricSource::ContainerResource { name, container } => {
             let resource = resource(name, &format!("{path}.containerResource.name"))?;
-            notes.push(Note::unmodelled(
-                format!("{path}.{CONTAINER_FIELD}"),
-                format!("the policy measures the whole node, not only the container {container}"),
-            ));
+            notes.push(
+                Note::unmodelled(
+                    format!("{path}.containerResource.container"),
+                    format!(
+                        "the policy measures the whole node, not only the container {container}"
+                    ),
+                )
+                .with_kind(NoteKind::OneContainer),
+            );
             Ok(of_resource(resource, metric.target, size, path, notes))
         }
         MetricSource::Pods { metric: identifier } => Ok(HpaMetric::NodeAverage {
@@ -94,14 +98,17 @@ fn metric(
             object,
             metric: identifier,
         } => {
-            notes.push(Note::new(
-                format!("{path}.object.describedObject"),
-                format!(
-                    "imported as a fleet metric with the same name; {MUST_SUPPLY} its value \
+            notes.push(
+                Note::new(
+                    format!("{path}.object.describedObject"),
+                    format!(
+                        "imported as a fleet metric with the same name; you must supply its value \
                      from {} {}",
-                    object.kind, object.name
-                ),
-            ));
+                        object.kind, object.name
+                    ),
+                )
+                .with_kind(NoteKind::NeedsMetric),
+            );
             let name = name(&identifier.name, &format!("{path}.object.metric.name"))?;
             Ok(of_fleet(name, metric.target))
         }

@@ -11,7 +11,7 @@ use super::read::{MAX_INT32, behavior};
 use super::triggers::{self, OWN, Triggers};
 use super::{NodeSize, import};
 use crate::yaml::{Fields, Node};
-use crate::{CloudError, Note};
+use crate::{CloudError, Note, NoteKind};
 
 /// The default of `maxReplicaCount`.
 const DEFAULT_MAX: u32 = 100;
@@ -230,7 +230,7 @@ fn generated(manifest: &Manifest) -> Note {
     let message = format!(
         "KEDA generates the autoscaler {name} from this ScaledObject: edit the ScaledObject, not the autoscaler"
     );
-    Note::new("metadata.name", message)
+    Note::new("metadata.name", message).with_kind(NoteKind::Incidental)
 }
 
 fn fallback(mut fields: Fields<'_>, notes: &mut Vec<Note>) -> Result<Option<Fallback>, CloudError> {

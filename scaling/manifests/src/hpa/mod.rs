@@ -30,8 +30,7 @@ use quorate_autoscale::{Bounds, Guards, Policy, PolicyError, Strategy};
 
 use super::choose::{self, Candidate, Format};
 use super::sketch::{self, Sketch};
-use super::{CloudError, Exported, Note, Quantity};
-use crate::note::NODE_SHARE;
+use super::{CloudError, Exported, Note, NoteKind, Quantity};
 
 impl Manifest {
     /// Parses the only autoscaler in a YAML or JSON file, which may also hold other objects. The notes list the file's
@@ -159,8 +158,8 @@ impl NodeSize {
         notes: &mut Vec<Note>,
     ) -> i64 {
         let (whole, name) = (self.of(resource), resource.as_str());
-        let message = format!("{value} is read as a {NODE_SHARE} with {whole} of {name}");
-        notes.push(Note::new(path, message));
+        let message = format!("{value} is read as a share of a node with {whole} of {name}");
+        notes.push(Note::new(path, message).with_kind(NoteKind::Incidental));
         let share = i128::from(value.milli) * 1_000 / i128::from(whole.milli.max(1));
         i64::try_from(share).unwrap_or(i64::MAX).max(1)
     }

@@ -9,7 +9,7 @@ use super::manifest::{
 };
 use super::older;
 use crate::error::{CloudError, CloudFault};
-use crate::note::Note;
+use crate::note::{Note, NoteKind};
 use crate::quantity::{Precision, Quantity, QuantityError, millionths};
 use crate::yaml::{Fields, Node, as_text};
 
@@ -30,13 +30,33 @@ pub(super) fn object(mut node: Node, notes: &mut Vec<Note>) -> Result<Manifest, 
     let mut metadata = fields.mapping("metadata")?;
     let name = metadata.text("name")?;
     let namespace = metadata.optional_text("namespace")?;
-    metadata.leave(notes, "ignored: a policy does not use it");
+    notes.extend(
+        metadata
+            .rest()
+            .map(|field| unused(field, NoteKind::Incidental)),
+    );
     let mut spec = fields.mapping("spec")?;
     let identity = target(&mut spec, name, namespace, notes)?;
     let manifest = self::spec(&mut spec, identity, notes)?;
     spec.leave(notes, UNKNOWN);
-    fields.leave(notes, "ignored: a policy does not use it");
+    for field in fields.rest() {
+        // Any other field may be a misplaced setting.
+        let kind = if field.0 == "status" {
+            NoteKind::Incidental
+        } else {
+            NoteKind::Setting
+        };
+        notes.push(unused(field, kind));
+    }
     Ok(manifest)
+}
+
+fn unused((path, line): (String, usize), kind: NoteKind) -> Note {
+    Note::new(
+        path,
+        format!("line {line}: ignored: a policy does not use it"),
+    )
+    .with_kind(kind)
 }
 
 fn version(object: &Node) -> Result<&str, CloudError> {

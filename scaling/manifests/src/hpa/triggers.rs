@@ -5,9 +5,8 @@ use quorate_autoscale::keda::{CronTrigger, Keda, KedaError, KedaSettings};
 use super::manifest::{Identity, MetricIdentifier, MetricSource, MetricSpec, MetricTarget};
 use super::read::{MAX_INT32, positive};
 use super::{scalers, time_zones};
-use crate::note::MUST_SUPPLY;
 use crate::yaml::Fields;
-use crate::{CloudError, Note, Quantity};
+use crate::{CloudError, Note, NoteKind, Quantity};
 
 /// The note on a field that does not affect the number of replicas.
 pub(super) const OWN: &str = "ignored: it does not affect the number of replicas";
@@ -224,9 +223,10 @@ fn external(
     let target = fields
         .keyword("metricType", "AverageValue, Value", &targets)?
         .unwrap_or(targets[0]);
-    notes.push(fields.note(&format!(
-        "imported as the fleet metric {name}; {MUST_SUPPLY} the value that KEDA would measure"
-    )));
+    let message = format!(
+        "imported as the fleet metric {name}; you must supply the value that KEDA would measure"
+    );
+    notes.push(fields.note(&message).with_kind(NoteKind::NeedsMetric));
     if fields.flag("useCachedMetrics")? == Some(true) {
         let message =
             "the policy reads the metric at every evaluation, not once per pollingInterval";

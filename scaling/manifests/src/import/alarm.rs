@@ -5,9 +5,8 @@ use quorate_autoscale::step_scaling::{
     AdjustmentType, Alarm, BandError, Bands, Comparison, StepAdjustment, StepPolicy,
 };
 
-use crate::note::MUST_SUPPLY;
 use crate::yaml::Fields;
-use crate::{CloudError, Note, Quantity};
+use crate::{CloudError, Note, NoteKind, Quantity};
 
 /// The adjustments of a scaling policy.
 #[derive(Default)]
@@ -90,9 +89,10 @@ pub(super) fn signal(
     } else if name == "queue" {
         Signal::Queue
     } else {
-        notes.push(fields.note(&format!(
-            "imported as the fleet metric {name}; {MUST_SUPPLY} the value that CloudWatch reports"
-        )));
+        let message = format!(
+            "imported as the fleet metric {name}; you must supply the value that CloudWatch reports"
+        );
+        notes.push(fields.note(&message).with_kind(NoteKind::NeedsMetric));
         Signal::Fleet(fields.metric_name(name)?)
     })
 }

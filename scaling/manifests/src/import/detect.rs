@@ -33,9 +33,9 @@ const UNSUPPORTED: [(&str, &str, &str); 4] = [
 /// Returns whether the text looks like a policy file or a manifest, as opposed to a load trace.
 ///
 /// Only the first mebibyte is examined.
-pub fn is_policy(text: &str) -> bool {
+pub(crate) fn is_policy(text: &str) -> bool {
     let end = (0..=text.len().min(MAX_BYTES)).rfind(|&end| text.is_char_boundary(end));
-    let text = trimmed(&text[..end.unwrap_or(0)]);
+    let text = text[..end.unwrap_or(0)].trim_start();
     let Some(body) = json_body(text) else {
         let starts_manifest = |line: &str| {
             line.split_once(':')
@@ -54,15 +54,11 @@ pub fn is_policy(text: &str) -> bool {
 
 /// Returns whether a text that configures an autoscaler is a manifest, as opposed to a Quorate policy file.
 pub fn is_manifest(text: &str) -> bool {
-    json_body(trimmed(text)).is_none_or(|body| {
+    json_body(text.trim_start()).is_none_or(|body| {
         MANIFEST_FIELDS
             .iter()
             .any(|name| body.contains(&format!("\"{name}\"")))
     })
-}
-
-fn trimmed(text: &str) -> &str {
-    text.trim_start_matches('\u{feff}').trim_start()
 }
 
 /// The text after the opening brace of a JSON object.
@@ -72,7 +68,7 @@ fn json_body(text: &str) -> Option<&str> {
 
 /// Whether an unindented line opens a block of Nomad or Terraform.
 pub(super) fn is_hcl(text: &str) -> bool {
-    trimmed(text).lines().any(|line| {
+    text.trim_start().lines().any(|line| {
         line.split_once(' ').is_some_and(|(block, rest)| {
             matches!(block, "job" | "group" | "scaling" | "resource") && rest.contains('{')
         })

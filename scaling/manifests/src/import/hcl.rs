@@ -17,7 +17,7 @@ pub(super) fn parse(text: &str) -> Result<Node, CloudError> {
         ));
     }
     let mut parser = Parser {
-        rest: text.trim_start_matches('\u{feff}'),
+        rest: text,
         place: Place::START,
     };
     parser.body(Node::mapping(Place::START), 0)

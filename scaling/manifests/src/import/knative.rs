@@ -10,7 +10,7 @@ use quorate_autoscale::{Policy, Signal, Strategy};
 use super::bounded;
 use crate::hpa::NodeSize;
 use crate::yaml::{Fields, Node};
-use crate::{CloudError, Note, Quantity};
+use crate::{CloudError, Note, NoteKind, Quantity};
 
 const PREFIX: &str = "autoscaling.knative.dev/";
 /// Replaces Knative's unlimited `max-scale`, since a policy needs a maximum.
@@ -117,7 +117,7 @@ pub(super) fn policy(
     if !revision.path.is_empty() && has_annotation(object, PREFIX) {
         let message =
             "ignored: Knative reads autoscaling annotations only in spec.template.metadata";
-        notes.push(Note::new("metadata.annotations", message));
+        notes.push(Note::new("metadata.annotations", message).with_kind(NoteKind::Incidental));
     }
     if revision.is_cloud_run {
         let message = "Cloud Run has its own autoscaler, which Knative's only approximates";

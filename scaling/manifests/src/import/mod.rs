@@ -9,7 +9,8 @@ pub(super) mod knative;
 mod nomad;
 mod watermarks;
 
-pub use detect::{is_manifest, is_policy};
+pub use detect::is_manifest;
+pub(super) use detect::is_policy;
 pub(super) use hcl::LABEL;
 
 use quorate_autoscale::{Bounds, Guards, Policy, Strategy};
@@ -17,7 +18,7 @@ use quorate_base::Micros;
 
 use super::choose::{self, Candidate, Format};
 use super::hpa::{self, Identity, MetricSource, NodeSize};
-use super::yaml::{Fields, Node};
+use super::yaml::{Fields, Node, split_mark};
 use super::{CloudError, Note, Place, meaning};
 use crate::mapping::MetricMapping;
 
@@ -146,7 +147,7 @@ fn read_all(text: &str, size: NodeSize) -> Result<Vec<Found>, CloudError> {
 }
 
 fn policy_file(text: &str) -> Result<Found, CloudError> {
-    let tree = serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|error| {
+    let tree = serde_json::from_str(text).map_err(|error| {
         let place = Place {
             line: error.line(),
             column: error.column(),
@@ -175,6 +176,7 @@ struct File {
 
 impl File {
     fn parse(text: &str) -> Result<Self, CloudError> {
+        let (_, text) = split_mark(text);
         let mut file = Self::default();
         if detect::is_hcl(text) {
             file.candidates = nomad::candidates(&hcl::parse(text)?);

@@ -10,9 +10,8 @@ use quorate_base::Micros;
 use super::hcl::LABEL;
 use super::{IGNORED, bounded};
 use crate::choose::{Candidate, Format};
-use crate::note::MUST_SUPPLY;
 use crate::yaml::{Fields, Node};
-use crate::{CloudError, Note};
+use crate::{CloudError, Note, NoteKind};
 
 /// The step of the range queries that the Prometheus plugin sends.
 const PROMETHEUS_STEP: Micros = Micros::from_secs(1);
@@ -162,8 +161,8 @@ fn signal(fields: &mut Fields<'_>, notes: &mut Vec<Note>) -> Result<(Signal, f64
     let path = fields.path("query");
     let Some(share) = own_share(&query).or_else(|| prometheus_share(&query)) else {
         let message =
-            format!("imported as the fleet metric {name}; {MUST_SUPPLY} the result of the query");
-        notes.push(Note::new(path, message));
+            format!("imported as the fleet metric {name}; you must supply the result of the query");
+        notes.push(Note::new(path, message).with_kind(NoteKind::NeedsMetric));
         return Ok((Signal::Fleet(fields.metric_name(&name)?), 1.0));
     };
     notes.extend(share.caveat.map(|caveat| Note::unmodelled(path, caveat)));

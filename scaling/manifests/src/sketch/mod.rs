@@ -1,4 +1,4 @@
-//! What of a policy other systems have words for.
+//! The parts of a policy that other systems can express.
 //!
 //! Clouds scale on a metric that passes a threshold, by so many nodes or percent, and then wait.
 //! Every strategy is brought into this form once; what does not fit is noted once, in the words of

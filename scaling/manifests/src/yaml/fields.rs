@@ -174,7 +174,7 @@ impl<'a> Fields<'a> {
 
     /// A note that the whole mapping changes decisions and is not modelled.
     pub(crate) fn unmodelled(&self, message: &str) -> Note {
-        let Note { path, message } = self.note(message);
+        let Note { path, message, .. } = self.note(message);
         Note::unmodelled(path, message)
     }
 

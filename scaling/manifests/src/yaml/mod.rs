@@ -18,7 +18,7 @@ mod writer;
 pub(super) use fields::{Fields, as_text};
 pub(super) use patch::{Change, Step, set};
 pub(super) use syntax::{Kind, Syntax};
-pub(super) use tree::{MAX_BYTES, MAX_DEPTH, documents};
+pub(super) use tree::{MAX_BYTES, MAX_DEPTH, documents, split_mark};
 pub(super) use writer::Writer;
 
 use std::fmt;

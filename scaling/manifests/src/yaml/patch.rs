@@ -7,6 +7,7 @@ use std::ops::Range;
 
 use saphyr_parser::ScalarStyle;
 
+use super::split_mark;
 use super::syntax::{Kind, Syntax};
 use super::{Node, Place, Value, documents};
 
@@ -40,6 +41,7 @@ const COMPANIONS: [(&str, &str, &str); 4] = [
 
 /// Returns the edited text, or `None` if the value cannot be set without changing another one.
 pub(crate) fn set(text: &str, change: &Change<'_>) -> Option<String> {
+    let (mark, text) = split_mark(text);
     let mut expected = list(documents(text).ok()?);
     let root = Syntax::parse(text)?;
     let object = root.mapping_at(change.object)?;
@@ -56,7 +58,7 @@ pub(crate) fn set(text: &str, change: &Change<'_>) -> Option<String> {
         change.path,
         change,
     )?;
-    is_same(&expected, &list(documents(&edited).ok()?)).then_some(edited)
+    is_same(&expected, &list(documents(&edited).ok()?)).then(|| [mark, &edited].concat())
 }
 
 /// The bytes to replace, and their replacement.
@@ -342,7 +344,7 @@ fn indentation(text: &str, at: usize) -> String {
 }
 
 fn line_before(text: &str, at: usize) -> &str {
-    let mut lines = text[..at].rsplit(['\n', '\r', '\u{feff}']);
+    let mut lines = text[..at].rsplit(['\n', '\r']);
     lines.next().unwrap_or_default()
 }
 

@@ -28,9 +28,8 @@ pub(crate) enum Kind {
 impl Syntax {
     /// Parses a text into a list of its documents.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let body = text.strip_prefix('\u{feff}').unwrap_or(text);
-        let offsets = Offsets::of(text, text.len() - body.len());
-        build(body, text, &offsets).or_else(|| build(&unpasted(body), text, &offsets))
+        let offsets = Offsets::of(text);
+        build(text, text, &offsets).or_else(|| build(&unpasted(text), text, &offsets))
     }
 
     /// Finds the mapping that begins at `place`.
@@ -69,9 +68,9 @@ struct Offsets {
 }
 
 impl Offsets {
-    fn of(text: &str, start: usize) -> Self {
+    fn of(text: &str) -> Self {
         let (mut characters, mut lines) = (Vec::new(), vec![0]);
-        for (offset, c) in text.char_indices().filter(|(offset, _)| *offset >= start) {
+        for (offset, c) in text.char_indices() {
             characters.push(offset);
             if c == '\n' || c == '\r' && !text[offset..].starts_with("\r\n") {
                 lines.push(characters.len());

@@ -15,11 +15,19 @@ pub(crate) fn documents(text: &str) -> Result<Vec<Node>, (Place, YamlFault)> {
     if text.len() > MAX_BYTES {
         return Err((Place { line: 1, column: 1 }, YamlFault::TooLong));
     }
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let (_, text) = split_mark(text);
     match parsed(text) {
         Err((_, YamlFault::Syntax(_))) if text.contains(['\u{a0}', '`']) => parsed(&unpasted(text)),
         result => result,
     }
+}
+
+/// Splits a text into its byte order mark, which may be empty, and the rest.
+///
+/// A decoder drops the mark, but `fs::read_to_string` and Node's `readFileSync` leave it in the text.
+pub(crate) fn split_mark(text: &str) -> (&str, &str) {
+    let rest = text.strip_prefix('\u{feff}').unwrap_or(text);
+    text.split_at(text.len() - rest.len())
 }
 
 fn parsed(text: &str) -> Result<Vec<Node>, (Place, YamlFault)> {

@@ -295,7 +295,7 @@ fn a_diff_has_one_hunk_for_each_group_of_changes() {
          @@ -7,4 +7,5 @@\n g\n h\n i\n-j\n{end}+j\n+k\n{end}"
     );
     assert_eq!(edit::diff("./x y", old, new), expected);
-    assert!(edit::diff("x", "", "a\n").ends_with("@@ -0,0 +1,1 @@\n+a\n"));
+    assert!(edit::diff("x", "", "a\n").ends_with("@@ -0,0 +1 @@\n+a\n"));
     assert_eq!(edit::diff("x", old, old), "");
 }
 

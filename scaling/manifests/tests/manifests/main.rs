@@ -12,5 +12,6 @@ mod keda;
 mod limits;
 mod manifest;
 mod meaning;
+mod notes;
 mod older;
 mod policies;

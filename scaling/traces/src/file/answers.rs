@@ -1,4 +1,4 @@
-//! What monitoring systems answer in JSON, as series of a time and a number each.
+//! Reads the JSON responses of monitoring systems as time series.
 //!
 //! Every system wraps its points in its own way, and every one is told by names that no other has. The
 //! answers of Prometheus, which are the longest, are read apart (`prometheus.rs`), and rows that are objects

@@ -1,10 +1,11 @@
-//! What can be said about a file that does not say it itself, and the questions that ask for it.
+//! Options for reading an ambiguous file, and the questions that ask for them.
 
+use std::borrow::Cow;
 use std::fmt;
 
 use quorate_base::Micros;
 
-use crate::trace::{BadRows, Combine, Limits, LoadUnit, ReadOptions, SeriesChoice, TraceError};
+use crate::trace::{BadRows, Combine, Limits, LoadUnit, SeriesChoice, TraceError};
 
 /// Options for reading a load file. Omitted options are detected from the file, or requested by a [`Question`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,12 +27,17 @@ pub struct Choices {
     pub decimal: Option<DecimalSign>,
     /// The unit of times that are plain numbers.
     pub times: Option<TimeUnit>,
-    /// The unit of the load. Only [`Trace::open_with_unit`](crate::Trace::open_with_unit) uses it.
+    /// Whether to determine the [unit](crate::Trace::unit) of the load, which is otherwise taken for requests.
+    ///
+    /// CPU usage may be a total, one series for each pod, cumulative counters, or an average beside a column of replica
+    /// counts.
+    pub detects_unit: bool,
+    /// The unit of the load. It needs [`detects_unit`](Self::detects_unit).
     pub unit: Option<LoadUnit>,
     /// Whether an implausible reading, such as a latency taken as the load, is a [`Question`] instead of a note.
-    /// True by default, and false when converted from [`ReadOptions`].
+    /// True by default.
     pub strict: bool,
-    /// Takes the first column of several, as versions did that had no question for it.
+    /// Takes the first of several columns that could be the load, instead of asking.
     pub(crate) takes_first: bool,
 }
 
@@ -50,6 +56,7 @@ impl Default for Choices {
             dates: None,
             decimal: None,
             times: None,
+            detects_unit: false,
             unit: None,
             strict: true,
             takes_first: false,
@@ -57,21 +64,23 @@ impl Default for Choices {
     }
 }
 
-impl From<&ReadOptions> for Choices {
-    fn from(options: &ReadOptions) -> Self {
+impl Choices {
+    /// Returns the options of [`Trace::parse`](crate::Trace::parse), for a caller that can ask few questions.
+    ///
+    /// If several columns could be the load, the first is taken. An implausible reading is a note. A file may have
+    /// 256 MiB and 8,000,000 rows, which is three months of seconds.
+    pub fn lenient() -> Self {
         Self {
-            limits: options.limits,
-            bad_rows: options.bad_rows,
-            numbers: options.numbers.map(Into::into),
-            series: options.series.clone(),
+            limits: Limits {
+                bytes: 256 << 20,
+                rows: 8_000_000,
+            },
             strict: false,
             takes_first: true,
             ..Self::default()
         }
     }
-}
 
-impl Choices {
     pub(super) fn is_cpu(&self) -> bool {
         self.unit.is_some_and(|unit| unit != LoadUnit::Requests)
     }
@@ -106,15 +115,6 @@ pub enum Meaning {
     Increases,
     /// Each row is one request, whatever its numbers are.
     Events,
-}
-
-impl From<crate::Numbers> for Meaning {
-    fn from(numbers: crate::Numbers) -> Self {
-        match numbers {
-            crate::Numbers::Counts => Self::Counts,
-            crate::Numbers::Rates => Self::Rates,
-        }
-    }
 }
 
 /// The order of day, month and year in a numeric date that does not begin with a four-digit year.
@@ -227,9 +227,9 @@ pub enum Choice {
 impl fmt::Display for Choice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Column(name) => write!(f, "--column {}", quoted(name)),
+            Self::Column(name) => write!(f, "--column {}", shell_word(name)),
             Self::Series { label, value } => {
-                write!(f, "--series {}", quoted(&format!("{label}={value}")))
+                write!(f, "--series {}={}", shell_word(label), shell_word(value))
             }
             Self::Times(unit) => write!(f, "--times {}", unit.names()[0]),
             Self::Unit(unit) => write!(f, "--unit {}", unit.name()),
@@ -247,14 +247,11 @@ impl fmt::Display for Choice {
     }
 }
 
-/// A word as a shell takes it.
-fn quoted(word: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "-_./=:@+%".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
+/// Quotes a word for a POSIX shell, if it needs that.
+pub fn shell_word(word: &str) -> Cow<'_, str> {
+    // The word is only shown, and a name from a file may contain anything.
+    let quoter = shlex::Quoter::new().allow_nul(true);
+    quoter.quote(word).expect("only NUL can fail")
 }
 
 /// One way to resolve an ambiguity in a load file.

@@ -1,9 +1,6 @@
 //! Reads the columns that a recording has besides its load, such as the number of replicas.
 
-use std::io::{Read, Seek};
-
-use super::source::Source;
-use super::{Choices, Meaning, OpenError, Opened, find, refused};
+use super::{Choices, Meaning, OpenError, Opened, TextFile, find, refused};
 use crate::Row;
 
 impl Opened {
@@ -28,30 +25,20 @@ impl Opened {
     /// # Examples
     ///
     /// ```
-    /// use std::io::Cursor;
-    /// use quorate_traces::{Choices, Trace};
+    /// use quorate_traces::{Choices, TextFile, Trace};
     ///
     /// let csv = "time,requests,replicas\n08:00,600,2\n08:01,900,\n08:02,1500,3\n";
-    /// let choices = Choices::default();
-    /// let opened = Trace::open("web", Cursor::new(csv), &choices, &mut |_| {})?;
+    /// let (mut file, choices) = (TextFile::from_text(csv), Choices::default());
+    /// let opened = Trace::open("web", &mut file, &choices, &mut |_| {})?;
     /// assert_eq!(opened.columns(), ["replicas"]);
-    /// let replicas = opened.column("replicas", Cursor::new(csv), &choices)?;
+    /// let replicas = opened.column("replicas", &mut file, &choices)?;
     /// assert_eq!(replicas, [Some(2_000), None, Some(3_000)]);
     /// # Ok::<(), quorate_traces::OpenError>(())
     /// ```
     pub fn column(
         &self,
         name: &str,
-        source: impl Read + Seek,
-        choices: &Choices,
-    ) -> Result<Vec<Option<u64>>, OpenError> {
-        self.read_column(name, Source::new(source, choices.limits.bytes)?, choices)
-    }
-
-    fn read_column(
-        &self,
-        name: &str,
-        mut source: Source<'_>,
+        source: &mut TextFile<'_>,
         choices: &Choices,
     ) -> Result<Vec<Option<u64>>, OpenError> {
         if !self
@@ -73,7 +60,7 @@ impl Opened {
             ..choices.clone()
         };
         let head = source.head()?;
-        let content = find(&mut source, &head, &choices, &mut |_| {})?.content;
+        let content = find(source, &head, &choices, &mut |_| {})?.content;
         let rows = self.trace.rows();
         let Some((_, start)) = content.start else {
             return Ok(vec![None; rows.len()]);

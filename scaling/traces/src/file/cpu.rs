@@ -1,63 +1,45 @@
 //! Recognizes recordings of CPU usage, and turns them into the total load of all replicas.
 
-use std::io::{Read, Seek};
-
 use super::names::{counts_replicas, counts_requests, has_word};
-use super::{Answer, Choice, Choices, Meaning, OpenError, Opened, Question};
-use crate::{Combine, LoadUnit, Trace};
+use super::{Answer, Choice, Choices, Meaning, OpenError, Opened, Question, TextFile, read};
+use crate::{Combine, LoadUnit};
 
-impl Trace {
-    /// Reads a recording like [`Trace::open`], and also determines its [unit](Trace::unit).
-    ///
-    /// CPU usage may be a total, one series for each pod, cumulative counters, or an average beside a column of
-    /// replica counts.
-    ///
-    /// # Errors
-    ///
-    /// Fails like [`Trace::open`], and with a [`Question`] if the names leave the column or the unit open.
-    pub fn open_with_unit(
-        name: &str,
-        mut source: impl Read + Seek,
-        choices: &Choices,
-        progress: &mut dyn FnMut(u64),
-    ) -> Result<Opened, OpenError> {
-        let mut choices = choices.clone();
-        let mut opened = match Self::open(name, &mut source, &choices, progress) {
-            Err(OpenError::Unclear(question)) if choices.column.is_none() => {
-                choices.column = Some(only_usage(&question).ok_or(question)?);
-                Self::open(name, rewound(&mut source)?, &choices, progress)?
-            }
-            result => result?,
+/// Reads a recording and determines its unit. Asks if the names leave the column or the unit open.
+pub(super) fn read_with_unit(
+    name: &str,
+    source: &mut TextFile<'_>,
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Opened, OpenError> {
+    let mut choices = choices.clone();
+    let mut opened = match read(name, source, &choices, progress) {
+        Err(OpenError::Unclear(question)) if choices.column.is_none() => {
+            choices.column = Some(only_usage(&question).ok_or(question)?);
+            read(name, source, &choices, progress)?
+        }
+        result => result?,
+    };
+    check_reservation(&opened, source, &choices)?;
+    if choices.unit.is_none() {
+        choices.unit = match unit_of(&opened) {
+            Ok(unit) if choices.numbers.is_none() => unit,
+            // If the caller chose how to read the numbers, they are not converted.
+            Ok(Some(unit)) if !is_average(unit) => Some(unit),
+            Err(question) if choices.numbers.is_none() => return Err(question.into()),
+            _ => Some(LoadUnit::Requests),
         };
-        check_reservation(&opened, &mut source, &choices)?;
-        if choices.unit.is_none() {
-            choices.unit = match unit_of(&opened) {
-                Ok(unit) if choices.numbers.is_none() => unit,
-                // If the caller chose how to read the numbers, they are not converted.
-                Ok(Some(unit)) if !is_average(unit) => Some(unit),
-                Err(question) if choices.numbers.is_none() => return Err(question.into()),
-                _ => Some(LoadUnit::Requests),
-            };
-        }
-        if choices.is_cpu() {
-            choices.numbers.get_or_insert(meaning_of(&opened));
-            opened = Self::open(name, rewound(&mut source)?, &choices, progress)?;
-            let is_sum = choices.series.combine == Combine::Sum
-                && (opened.report.series.len() > 1 || opened.form.load.contains(" + "));
-            if choices.unit.is_some_and(is_average) && !is_sum {
-                multiply_by_replicas(&mut opened, &mut source, &choices)?;
-            }
-        }
-        opened.trace.unit = choices.unit;
-        Ok(opened)
     }
-}
-
-fn rewound<S: Seek>(source: &mut S) -> Result<&mut S, OpenError> {
-    source
-        .rewind()
-        .map_err(|error| OpenError::Unreadable(error.to_string()))?;
-    Ok(source)
+    if choices.is_cpu() {
+        choices.numbers.get_or_insert(meaning_of(&opened));
+        opened = read(name, source, &choices, progress)?;
+        let is_sum = choices.series.combine == Combine::Sum
+            && (opened.report.series.len() > 1 || opened.form.load.contains(" + "));
+        if choices.unit.is_some_and(is_average) && !is_sum {
+            multiply_by_replicas(&mut opened, source, &choices)?;
+        }
+    }
+    opened.trace.unit = choices.unit;
+    Ok(opened)
 }
 
 fn mentions(name: &str, parts: &[&str]) -> bool {
@@ -104,7 +86,7 @@ fn only_usage(question: &Question) -> Option<String> {
 /// In Kubernetes, "requests" also means reserved CPU. That stands beside limits, or beside a usage of similar size.
 fn check_reservation(
     opened: &Opened,
-    source: &mut (impl Read + Seek),
+    source: &mut TextFile<'_>,
     choices: &Choices,
 ) -> Result<(), OpenError> {
     let name = &opened.name;
@@ -122,7 +104,7 @@ fn check_reservation(
         .iter()
         .filter(|it| mentions(it, &["usage", "used", "cores"]))
     {
-        let values = opened.column(column, rewound(source)?, choices)?;
+        let values = opened.column(column, source, choices)?;
         let peak = values.into_iter().flatten().max().unwrap_or(0);
         is_ambiguous |= (peak / 4..=peak.saturating_mul(20)).contains(&opened.trace.peak_milli());
     }
@@ -245,7 +227,7 @@ fn meaning_of(opened: &Opened) -> Meaning {
 
 fn multiply_by_replicas(
     opened: &mut Opened,
-    source: &mut (impl Read + Seek),
+    source: &mut TextFile<'_>,
     choices: &Choices,
 ) -> Result<(), OpenError> {
     // An average is taken over the replicas that run, not over those that were asked for.
@@ -261,7 +243,7 @@ fn multiply_by_replicas(
             ..ask("", &[LoadUnit::Requests])
         }));
     };
-    let replicas = opened.column(column, rewound(source)?, choices)?;
+    let replicas = opened.column(column, source, choices)?;
     opened.trace = opened.trace.multiplied(&replicas)?;
     let mut counts = replicas.iter();
     opened

@@ -6,9 +6,9 @@ use super::choices::{Choices, Meaning, OpenError};
 use super::lenient::put_right;
 use super::objects::Objects;
 use super::outline::{Outline, syntax_error};
-use super::source::{Source, line_end};
-use super::{Found, Origin, answers, artillery, partial, prometheus, refused, text};
-use crate::trace::{BadRows, LineHash, ReadReport, TraceError};
+use super::text_file::{TextFile, line_end};
+use super::{Found, Origin, answers, artillery, partial, prometheus, refused, starts_json};
+use crate::trace::{BadRows, LineHash, ReadReport};
 
 /// A list of rows may be wrapped in this many objects.
 const MOST_WRAPPERS: usize = 3;
@@ -16,33 +16,27 @@ const MOST_WRAPPERS: usize = 3;
 const MOST_BYTES: usize = 64 << 20;
 
 /// Whether a file that begins so is JSON.
-pub(super) fn is_json(head: &[u8]) -> bool {
-    let mut head = head.to_vec();
+pub(super) fn is_json(head: &str) -> bool {
+    let mut head = head.as_bytes().to_vec();
     put_right(&mut head);
-    text::starts_json(&head)
+    starts_json(&head)
 }
 
 /// Reads whichever it is.
 pub(super) fn find(
-    source: &mut Source<'_>,
+    source: &mut TextFile<'_>,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
-    let mut head = source.head()?;
+    let mut head = source.head()?.into_bytes();
     put_right(&mut head);
     if is_by_line(&head) {
         return by_line(source, choices, progress);
     }
-    let mut bytes = source.held()?;
-    let mut hash = LineHash::default();
-    hash.update(&bytes);
+    let (text, hash) = source.held()?;
+    let mut bytes = text.into_bytes();
     put_right(&mut bytes);
-    let text = str::from_utf8(&bytes).map_err(|error| TraceError::Json {
-        line: bytes[..error.valid_up_to()]
-            .split(|&byte| byte == b'\n')
-            .count() as u64,
-        what: "the text is not UTF-8".into(),
-    })?;
+    let text = str::from_utf8(&bytes).expect("only whole characters were replaced");
     let outline = Outline::parse(text).map_err(|error| syntax_error(&error, 1))?;
     let notes = partial::notes(&outline.metadata());
     if prometheus::is_answer(&outline) {
@@ -155,7 +149,7 @@ fn is_by_line(head: &[u8]) -> bool {
 }
 
 fn by_line(
-    source: &mut Source<'_>,
+    source: &mut TextFile<'_>,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
@@ -163,9 +157,9 @@ fn by_line(
     let mut broken = ReadReport::default();
     let stops = choices.bad_rows == BadRows::Refuse;
     let mut json = Vec::new();
-    let hash = source.lines(progress, &mut |line, bytes| {
+    let hash = source.lines(progress, &mut |line, text| {
         json.clear();
-        json.extend_from_slice(bytes);
+        json.extend_from_slice(text.as_bytes());
         put_right(&mut json);
         if json.trim_ascii().is_empty() || stops && broken.skipped > 0 {
             return;

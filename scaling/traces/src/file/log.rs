@@ -4,10 +4,9 @@ use super::cell::Cell;
 use super::choices::{Choices, DateOrder, Meaning, OpenError};
 use super::events::{self, Events};
 use super::sample::Sample;
-use super::source::Source;
 use super::stamp::{self, Stamp};
 use super::time::Orders;
-use super::{Found, form, names, spacing, text};
+use super::{Found, TextFile, form, names, spacing};
 use crate::trace::{Instant, ReadReport, SeriesChoice, TraceError};
 
 /// This many lines tell whether a file is a log.
@@ -19,11 +18,8 @@ const REQUESTS: [&str; 8] = [
 ];
 
 /// The kind of timestamp in a file that is a log. `None` if it is a table, or neither.
-pub(super) fn detect(head: &[u8], sample: &Sample, choices: &Choices) -> Option<Stamp> {
-    let head = String::from_utf8_lossy(head);
-    let lines = head
-        .split(['\n', '\r'])
-        .filter(|line| !is_filler(line.as_bytes()));
+pub(super) fn detect(head: &str, sample: &Sample, choices: &Choices) -> Option<Stamp> {
+    let lines = head.split(['\n', '\r']).filter(|line| !is_filler(line));
     let lines: Vec<&str> = lines.take(SAMPLED).collect();
     let are_most =
         |such: fn(&str) -> bool| 2 * lines.iter().filter(|line| such(line)).count() >= lines.len();
@@ -60,7 +56,7 @@ pub(super) fn detect(head: &[u8], sample: &Sample, choices: &Choices) -> Option<
 
 /// Counts the lines that are requests or, if hardly any look like one, all lines with a timestamp.
 pub(super) fn read(
-    source: &mut Source,
+    source: &mut TextFile,
     stamp: Stamp,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
@@ -73,9 +69,9 @@ pub(super) fn read(
     let (mut all, mut requests) = (Events::default(), Events::default());
     let mut report = ReadReport::default();
     let mut latest = 0;
-    let hash = source.lines(progress, &mut |number, bytes| {
-        let line = text::text(bytes);
-        match stamp.find(&line, order).filter(|_| !line.starts_with('#')) {
+    let hash = source.lines(progress, &mut |number, untrimmed| {
+        let line = untrimmed.trim();
+        match stamp.find(line, order).filter(|_| !line.starts_with('#')) {
             Some((_, (clock, Instant(mut time)))) => {
                 if stamp == Stamp::Yearless {
                     // January follows December.
@@ -83,12 +79,12 @@ pub(super) fn read(
                     latest = time;
                 }
                 all.count((clock, Instant(time)), 1_000);
-                if is_request(&line) {
+                if is_request(line) {
                     requests.count((clock, Instant(time)), 1_000);
                 }
             }
             // The first line may be a header.
-            None if is_filler(bytes) || number == 1 => {}
+            None if is_filler(untrimmed) || number == 1 => {}
             // Other programs write into such logs, too.
             None => report.skip(TraceError::Json {
                 line: number,
@@ -122,20 +118,19 @@ pub(super) fn read(
 }
 
 /// The order of day and month, from the head of the file or, if that leaves it open, from all of it.
-fn date_order(source: &mut Source, progress: &mut dyn FnMut(u64)) -> Result<DateOrder, OpenError> {
+fn date_order(
+    source: &mut TextFile,
+    progress: &mut dyn FnMut(u64),
+) -> Result<DateOrder, OpenError> {
     let mut orders = Orders::new();
-    let mut see = |line: &[u8]| {
-        let line = text::text(line);
+    let mut see = |line: &str| {
+        let line = line.trim();
         let found = DateOrder::ALL
             .into_iter()
-            .find_map(|order| Stamp::Dated.find(&line, order));
+            .find_map(|order| Stamp::Dated.find(line, order));
         !line.starts_with('#') && found.is_some_and(|(text, _)| orders.see(&text, None))
     };
-    let mut is_clear = source
-        .head()?
-        .split(|&byte| byte == b'\n')
-        .take(SAMPLED)
-        .any(&mut see);
+    let mut is_clear = source.head()?.split('\n').take(SAMPLED).any(&mut see);
     if !is_clear {
         source.lines(progress, &mut |_, line| is_clear = is_clear || see(line))?;
     }
@@ -143,8 +138,8 @@ fn date_order(source: &mut Source, progress: &mut dyn FnMut(u64)) -> Result<Date
 }
 
 /// Whether a line is empty, a comment, or the continuation of an entry such as a stack trace.
-fn is_filler(line: &[u8]) -> bool {
-    let text = line.trim_ascii_start();
+fn is_filler(line: &str) -> bool {
+    let text = line.as_bytes().trim_ascii_start();
     let is_indented = text.len() < line.len();
     text.first()
         .is_none_or(|&first| first == b'#' || is_indented && first.is_ascii_alphabetic())

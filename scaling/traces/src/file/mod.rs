@@ -10,6 +10,7 @@ mod cell;
 mod choices;
 mod columns;
 mod cpu;
+mod encoding;
 mod events;
 mod foreign;
 mod form;
@@ -22,11 +23,10 @@ mod plausibility;
 mod record;
 mod sample;
 mod series;
-mod source;
 mod spacing;
 mod stamp;
 mod table;
-mod text;
+mod text_file;
 mod time;
 mod writing;
 
@@ -49,16 +49,15 @@ mod prometheus;
 
 pub use choices::{
     Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question, TimeUnit,
+    shell_word,
 };
+pub use encoding::{Decoder, Encoding, decoded};
 pub use form::Form;
 pub use names::counts_replicas;
-pub use text::decoded;
-
-use std::io::{Read, Seek};
+pub use text_file::TextFile;
 
 use layout::{Layout, Load};
 use sample::Sample;
-use source::Source;
 use spacing::Spacing;
 use time::TimeForm;
 use writing::Writing;
@@ -178,43 +177,63 @@ impl Trace {
     ///
     /// # Errors
     ///
-    /// Fails if `source` cannot be read, is not a valid trace within the limits, or has an ambiguity that `choices`
-    /// does not resolve.
+    /// Fails if `file` cannot be read, is not a valid trace within the limits, or has an ambiguity that `choices` does
+    /// not resolve.
     pub fn open(
         name: &str,
-        source: impl Read + Seek,
+        file: &mut TextFile<'_>,
         choices: &Choices,
         progress: &mut dyn FnMut(u64),
     ) -> Result<Opened, OpenError> {
-        open_with(find, name, source, choices, progress)
+        if choices.detects_unit {
+            cpu::read_with_unit(name, file, choices, progress)
+        } else {
+            read(name, file, choices, progress)
+        }
     }
 
-    /// Like [`Trace::open`], but refuses JSON, so that the linker can drop its readers from a WebAssembly module.
+    /// Like [`Trace::open`], but refuses JSON and detects no unit, so that the linker can drop that code from a
+    /// WebAssembly module.
     #[doc(hidden)]
     pub fn open_without_json(
         name: &str,
-        source: impl Read + Seek,
+        file: &mut TextFile<'_>,
         choices: &Choices,
         progress: &mut dyn FnMut(u64),
     ) -> Result<Opened, OpenError> {
-        open_with(without_json, name, source, choices, progress)
+        read_with(without_json, name, file, choices, progress)
     }
 }
 
-fn open_with(
-    find: impl FnOnce(&mut Source, &[u8], &Choices, &mut dyn FnMut(u64)) -> Result<Found, OpenError>,
+/// Reads a trace in any format, without its unit.
+pub(crate) fn read(
     name: &str,
-    source: impl Read + Seek,
+    file: &mut TextFile<'_>,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Opened, OpenError> {
-    let mut source = Source::new(source, choices.limits.bytes)?;
-    let head = source.head()?;
-    if let Some(what) = foreign::of_head(&head) {
+    read_with(find, name, file, choices, progress)
+}
+
+fn read_with(
+    find: impl FnOnce(&mut TextFile, &str, &Choices, &mut dyn FnMut(u64)) -> Result<Found, OpenError>,
+    name: &str,
+    file: &mut TextFile<'_>,
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Opened, OpenError> {
+    let bytes = usize::try_from(file.length()).unwrap_or(usize::MAX);
+    let limit = choices.limits.bytes;
+    if bytes > limit {
+        return Err(TraceError::TooManyBytes { bytes, limit }.into());
+    }
+    let start = file.head_bytes()?;
+    if let Some(what) = foreign::of_head(&start) {
         return Err(refused(what));
     }
-    let mut found = find(&mut source, &head, choices, progress)?;
-    if str::from_utf8(&head).is_err_and(|error| error.error_len().is_some()) {
+    let head = file.head()?;
+    let mut found = find(file, &head, choices, progress)?;
+    if str::from_utf8(&start).is_err_and(|error| error.error_len().is_some()) {
         found
             .notes
             .push("the text is not UTF-8, and was read as Windows-1252".into());
@@ -231,8 +250,8 @@ fn refused(what: &str) -> OpenError {
 
 #[cfg(feature = "all-traces")]
 fn find(
-    source: &mut Source,
-    head: &[u8],
+    source: &mut TextFile,
+    head: &str,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
@@ -246,25 +265,36 @@ fn find(
 use without_json as find;
 
 fn without_json(
-    source: &mut Source,
-    head: &[u8],
+    source: &mut TextFile,
+    head: &str,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
-    if text::starts_json(head) {
+    if starts_json(head.as_bytes()) {
         return Err(refused("this build cannot read JSON traces; use CSV"));
     }
     table(source, head, choices, progress)
 }
 
+/// Whether a text starts like JSON, and not like a log line with a time or a level in brackets.
+fn starts_json(head: &[u8]) -> bool {
+    match head.trim_ascii_start() {
+        [b'[', rest @ ..] => matches!(
+            rest.trim_ascii_start(),
+            [] | [b'{' | b'[' | b']' | b'"', ..]
+        ),
+        other => other.starts_with(b"{"),
+    }
+}
+
 /// The rows of a table or, if the text turns out to be a log, its lines.
 fn table(
-    source: &mut Source,
-    head: &[u8],
+    source: &mut TextFile,
+    head: &str,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
-    let sample = Sample::of(head, source.is_whole(head));
+    let sample = Sample::of(head, text_file::is_whole(head));
     if let Some(advice) = foreign::of_table(&sample) {
         return Err(refused(advice));
     }
@@ -275,8 +305,8 @@ fn table(
         return Err(source.located(without_rows(&sample)));
     };
     let writing = Writing::of(source, &sample, &layout, choices)?;
-    let (read, hash) = source.watched(progress, |bytes| {
-        table::read(bytes, &layout, writing, choices)
+    let (read, hash) = source.watched(progress, |text| {
+        table::read(text, &layout, writing, choices)
     })?;
     let mut content = read.map_err(|error| match error {
         OpenError::Refused(error) => source.located(error),
@@ -398,20 +428,20 @@ fn finish(name: &str, mut found: Found, choices: &Choices) -> Result<Opened, Ope
     let seconds = (numbers == Meaning::Rates).then_some(found.seconds.unwrap_or(1));
     let zone = found.content.start.map(|(clock, _)| clock);
     let selection = found.selection(numbers, choices);
-    let reading = Trace::of(name, found.content, seconds, found.hash.finish(&selection))?;
+    let (trace, report) = Trace::of(name, found.content, seconds, found.hash.finish(&selection))?;
     let form = Form {
         times: found.times,
         load: found.load,
         numbers,
         seconds: seconds.unwrap_or(1),
-        step: reading.trace.step(),
-        rows: reading.trace.rows().len(),
-        start: reading.trace.start(),
+        step: trace.step(),
+        rows: trace.rows().len(),
+        start: trace.start(),
         zone: zone.map_or("", form::zone),
     };
     let mut opened = Opened {
-        trace: reading.trace,
-        report: reading.report,
+        trace,
+        report,
         form,
         notes: found.notes,
         columns: found.columns,

@@ -1,4 +1,4 @@
-//! What the names of columns say.
+//! Recognizes columns by their names.
 
 use super::choices::TimeUnit;
 

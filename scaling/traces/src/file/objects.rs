@@ -1,13 +1,12 @@
 //! Rows that are JSON objects, in a list or one a line, as a table.
 
 use std::collections::BTreeMap;
-use std::io::Cursor;
 
+use csv::{QuoteStyle, WriterBuilder};
 use serde_json::{Map, Value};
 
 use super::choices::{Choices, OpenError};
-use super::record::write;
-use super::source::{MOST_HELD, Source};
+use super::text_file::{MOST_HELD, TextFile};
 use super::{Found, refused, table};
 use crate::trace::TraceError;
 
@@ -31,7 +30,7 @@ impl Objects {
         if is_row(&object) && !self.is_full() {
             self.lines.push(u32::try_from(line).unwrap_or(u32::MAX));
             self.pending.push(object);
-            if self.lines.len() >= FIRST {
+            if self.pending.len() >= FIRST {
                 self.flush();
             }
         }
@@ -56,7 +55,8 @@ impl Objects {
                 *line = self.lines.get(object).map_or(1, |&line| line.into());
             }
         };
-        let mut source = Source::new(Cursor::new(&self.csv), usize::MAX)?;
+        let csv = str::from_utf8(&self.csv).expect("the cells are text");
+        let mut source = TextFile::from_text(csv);
         let head = source.head()?;
         let mut result = table(&mut source, &head, choices, &mut |_| {});
         match &mut result {
@@ -77,7 +77,13 @@ impl Objects {
     }
 
     fn flush(&mut self) {
-        if self.csv.is_empty() {
+        const FITS: &str = "each row has a cell for each name, and goes to memory";
+        let is_first = self.csv.is_empty();
+        // Quotes keep a semicolon or a space in a cell from being taken for the separator.
+        let mut csv = WriterBuilder::new()
+            .quote_style(QuoteStyle::Always)
+            .from_writer(&mut self.csv);
+        if is_first {
             for name in self
                 .pending
                 .iter()
@@ -87,13 +93,14 @@ impl Objects {
                     self.names.push(name.to_owned());
                 }
             }
-            write(self.names.iter().map(String::as_str), &mut self.csv);
+            csv.write_record(&self.names).expect(FITS);
         }
         for object in self.pending.drain(..) {
             let row = cells(&object);
             let cell = |name: &String| row.get(name.as_str()).map_or("", String::as_str);
-            write(self.names.iter().map(cell), &mut self.csv);
+            csv.write_record(self.names.iter().map(cell)).expect(FITS);
         }
+        csv.flush().expect(FITS);
     }
 }
 

@@ -1,10 +1,10 @@
 //! The first records of a table, and what separates their cells.
 
-use csv::ByteRecord;
+use csv::StringRecord;
 
 use super::cell::Cell;
+use super::names;
 use super::record::{self, Records};
-use super::{names, text};
 
 /// So many records tell what the columns are.
 const MOST_RECORDS: usize = 2_000;
@@ -24,11 +24,12 @@ pub(super) struct Sample {
 
 impl Sample {
     /// Takes the text at the beginning of a file apart, at the sign that makes the most rows.
-    pub(super) fn of(head: &[u8], is_whole: bool) -> Self {
+    pub(super) fn of(head: &str, is_whole: bool) -> Self {
+        let head = head.as_bytes();
         let first = head.split(|&byte| byte == b'\n').next().unwrap_or_default();
         let said = first.trim_ascii().strip_prefix(b"sep=");
         let candidates = match said {
-            Some(said) if !said.is_empty() => &said[..1],
+            Some(said) if said.first().is_some_and(u8::is_ascii) => &said[..1],
             _ => b",;\t| ",
         };
         let mut best = Self::split(head, is_whole, candidates[0]);
@@ -47,13 +48,13 @@ impl Sample {
     fn split(mut head: &[u8], mut is_whole: bool, separator: u8) -> Self {
         let mut found = Records::of(&mut head, separator);
         let (mut records, mut places) = (Vec::new(), Vec::new());
-        let mut record = ByteRecord::default();
+        let mut record = StringRecord::default();
         while found.read(&mut record).unwrap_or(false) {
             if records.len() == MOST_RECORDS {
                 is_whole = false;
                 break;
             }
-            let cells = record.iter().map(|cell| Cell::of(&text::text(cell)));
+            let cells = record.iter().map(|cell| Cell::of(cell.trim()));
             records.push(cells.collect());
             places.push(record::place(&record));
         }

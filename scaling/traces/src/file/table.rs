@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use csv::ByteRecord;
+use csv::StringRecord;
 
 use super::choices::{Choices, Meaning, OpenError};
 use super::events::Events;
@@ -11,7 +11,6 @@ use super::names;
 use super::number::{self, is_absent};
 use super::record::{self, Records};
 use super::series::{self, Labels};
-use super::text::text;
 use super::time::TimeForm;
 use super::writing::Writing;
 use crate::trace::{
@@ -43,7 +42,7 @@ pub(super) fn read(
         report: ReadReport::default(),
     };
     let mut records = Records::of(source, writing.separator);
-    let mut record = ByteRecord::default();
+    let mut record = StringRecord::default();
     let mut place = 0;
     while records.read(&mut record)? {
         place += 1;
@@ -121,8 +120,8 @@ struct Rows<'a> {
 }
 
 impl Rows<'_> {
-    fn take(&mut self, record: &ByteRecord) -> Result<(), OpenError> {
-        if record[0].starts_with(b"#") && names::is_directive(&text(&record[0])) {
+    fn take(&mut self, record: &StringRecord) -> Result<(), OpenError> {
+        if record[0].starts_with('#') && names::is_directive(record[0].trim()) {
             return Ok(());
         }
         match self.row(record) {
@@ -143,15 +142,15 @@ impl Rows<'_> {
         }
     }
 
-    fn is_header(&self, record: &ByteRecord) -> bool {
+    fn is_header(&self, record: &StringRecord) -> bool {
         let names = self.layout.header.iter().flatten();
-        record.iter().map(text).eq(names.map(String::as_str))
+        record.iter().map(str::trim).eq(names.map(String::as_str))
     }
 
-    fn row(&mut self, record: &ByteRecord) -> Result<(), TraceError> {
+    fn row(&mut self, record: &StringRecord) -> Result<(), TraceError> {
         let width = self.layout.width;
         let line = record::place(record);
-        let is_blank = |cell: &[u8]| cell.trim_ascii().is_empty();
+        let is_blank = |cell: &str| cell.trim_ascii().is_empty();
         if record.len() != width && !record.iter().skip(width).all(is_blank) || record.len() < width
         {
             let has_time = || self.any_time(record).is_some();
@@ -163,23 +162,23 @@ impl Rows<'_> {
                 expected: width,
                 found: record.len(),
             };
-            if has_time() || !self.ends(&text(&record[0])) {
+            if has_time() || !self.ends(record[0].trim()) {
                 return Err(ragged);
             }
             self.end(ragged);
             return Ok(());
         }
         let Some(moment) = self.time(record) else {
-            let cell = text(&record[self.layout.time]);
+            let cell = record[self.layout.time].trim();
             // A row of units has no digits.
-            let has_digits = record.iter().flatten().any(u8::is_ascii_digit);
+            let has_digits = record.as_slice().bytes().any(|byte| byte.is_ascii_digit());
             let has_begun = self.has_begun
                 || has_digits && self.value(record).is_ok_and(|value| value.is_some());
             if record.iter().all(is_blank) || !has_begun {
                 return Ok(());
             }
-            let error = self.error(line, self.layout.time, FieldFault::NotATime(cut(&cell)));
-            if !self.has_begun || !self.ends(&cell) {
+            let error = self.error(line, self.layout.time, FieldFault::NotATime(cut(cell)));
+            if !self.has_begun || !self.ends(cell) {
                 return Err(error);
             }
             self.end(error);
@@ -214,7 +213,7 @@ impl Rows<'_> {
         pushed.map_err(|fault| {
             let fault = match fault {
                 FieldFault::OtherClock(_) => {
-                    FieldFault::OtherClock(cut(&text(&record[self.layout.time])))
+                    FieldFault::OtherClock(cut(record[self.layout.time].trim()))
                 }
                 other => other,
             };
@@ -249,8 +248,8 @@ impl Rows<'_> {
         }
     }
 
-    fn time(&mut self, record: &ByteRecord) -> Option<(Clock, Instant)> {
-        let cell = record.get(self.layout.time)?;
+    fn time(&mut self, record: &StringRecord) -> Option<(Clock, Instant)> {
+        let cell = record.get(self.layout.time)?.as_bytes();
         if self.layout.clock.is_some() || !matches!(self.writing.form, TimeForm::Text(_)) {
             return self.any_time(record);
         }
@@ -262,22 +261,22 @@ impl Rows<'_> {
         Some(time)
     }
 
-    fn any_time(&self, record: &ByteRecord) -> Option<(Clock, Instant)> {
-        let cell = text(record.get(self.layout.time)?);
+    fn any_time(&self, record: &StringRecord) -> Option<(Clock, Instant)> {
+        let cell = record.get(self.layout.time)?.trim();
         match self.layout.clock {
-            None => self.writing.form.read(&cell, None),
+            None => self.writing.form.read(cell, None),
             Some(clock) => self
                 .writing
                 .form
-                .read(&cell, Some(&text(record.get(clock)?))),
+                .read(cell, Some(record.get(clock)?.trim())),
         }
     }
 
     /// What the row adds to the load, in thousandths; `None` if nothing was measured.
-    fn value(&mut self, record: &ByteRecord) -> Result<Option<u64>, (usize, FieldFault)> {
+    fn value(&mut self, record: &StringRecord) -> Result<Option<u64>, (usize, FieldFault)> {
         let columns = match &self.layout.load {
             Load::Events(only) => {
-                let counts = |(column, value): (usize, &str)| text(&record[column]) == value;
+                let counts = |(column, value): (usize, &str)| record[column].trim() == value;
                 return Ok(only.is_none_or(counts).then_some(1_000));
             }
             Load::Columns(columns) => columns,
@@ -289,17 +288,17 @@ impl Rows<'_> {
             && !self.layout.is_descending;
         let (mut sum, mut found) = (0_u64, 0);
         for &column in columns {
-            let milli = if let Some(milli) = number::whole(&record[column]) {
+            let milli = if let Some(milli) = number::whole(record[column].as_bytes()) {
                 milli
             } else {
-                let cell = text(&record[column]);
-                if is_absent(&cell) {
+                let cell = record[column].trim();
+                if is_absent(cell) {
                     continue;
                 }
                 let (milli, unit) =
-                    number::read(&cell, self.writing.decimal).map_err(|fault| (column, fault))?;
+                    number::read(cell, self.writing.decimal).map_err(|fault| (column, fault))?;
                 if !unit.is_empty() && unit != self.unit.get_or_insert_with(|| unit.to_owned()) {
-                    return Err((column, FieldFault::NotANumber(cut(&cell))));
+                    return Err((column, FieldFault::NotANumber(cut(cell))));
                 }
                 milli
             };
@@ -319,11 +318,11 @@ impl Rows<'_> {
     }
 
     /// The series of a row.
-    fn series(&mut self, record: &ByteRecord) -> &mut Series {
+    fn series(&mut self, record: &StringRecord) -> &mut Series {
         let labels = &self.layout.labels;
         let is_same = |series: &Series| {
             let mut cells = labels.iter().zip(&series.key);
-            cells.all(|(&column, value)| text(&record[column]) == *value)
+            cells.all(|(&column, value)| record[column].trim() == *value)
         };
         if !self.series.get(self.current).is_some_and(is_same) {
             let known = self.series.iter().position(is_same);
@@ -332,7 +331,7 @@ impl Rows<'_> {
                 content.is_descending = self.layout.is_descending;
                 let key = labels
                     .iter()
-                    .map(|&column| text(&record[column]).into_owned());
+                    .map(|&column| record[column].trim().to_owned());
                 self.series.push(Series {
                     key: key.collect(),
                     content,

@@ -1,16 +1,13 @@
 //! How the cells of a table are written: its times and its decimal sign.
 
-use std::borrow::Cow;
+use csv::StringRecord;
 
-use csv::ByteRecord;
-
+use super::TextFile;
 use super::choices::{Choices, DecimalSign, OpenError};
 use super::layout::{Layout, Load};
 use super::number::Signs;
 use super::record::Records;
 use super::sample::Sample;
-use super::source::Source;
-use super::text::text;
 use super::time::{Orders, TimeForm};
 
 /// How the cells of a table are written.
@@ -24,7 +21,7 @@ pub(super) struct Writing {
 impl Writing {
     /// What the first rows tell or, if they leave it open, the rest of the file.
     pub(super) fn of(
-        source: &mut Source<'_>,
+        source: &mut TextFile<'_>,
         sample: &Sample,
         layout: &Layout,
         choices: &Choices,
@@ -38,13 +35,14 @@ impl Writing {
             has_sign: sample.separator == b',' || choices.decimal.is_some(),
         };
         for record in sample.records.iter().skip(layout.skipped) {
-            evidence.see(&|column| Some(Cow::Borrowed(&*record.get(column)?.text)));
+            evidence.see(&|column| Some(&record.get(column)?.text));
         }
         if !evidence.is_clear() && !sample.is_whole {
-            let mut records = Records::of(source.rewound()?, sample.separator);
-            let mut record = ByteRecord::default();
+            let mut text = source.rewound()?;
+            let mut records = Records::of(&mut text, sample.separator);
+            let mut record = StringRecord::default();
             while !evidence.is_clear() && records.read(&mut record)? {
-                evidence.see(&|column| record.get(column).map(text));
+                evidence.see(&|column| record.get(column).map(str::trim));
             }
         }
         let form = match (layout.form, choices.dates) {
@@ -74,16 +72,16 @@ struct Evidence<'a> {
 
 impl Evidence<'_> {
     /// Learns from a row, whose cells have these texts.
-    fn see<'a>(&mut self, cell: &dyn Fn(usize) -> Option<Cow<'a, str>>) {
+    fn see<'a>(&mut self, cell: &dyn Fn(usize) -> Option<&'a str>) {
         if let Some(time) = cell(self.layout.time)
             && !self.has_order
         {
             let clock = self.layout.clock.and_then(cell);
-            self.has_order = self.orders.see(&time, clock.as_deref());
+            self.has_order = self.orders.see(time, clock);
         }
         if let Load::Columns(columns) = &self.layout.load {
             for &column in columns {
-                self.signs.see(&cell(column).unwrap_or_default());
+                self.signs.see(cell(column).unwrap_or_default());
             }
             self.has_sign |= self.signs.are_clear();
         }

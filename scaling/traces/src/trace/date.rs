@@ -1,6 +1,7 @@
 //! Dates and times in the usual ways: `1998-04-30`, `1998-04-30 21:31:00`, `1998-04-30T21:31:00.250+02:00`.
 //!
 //! A fast path: `file::moment` accepts these too, but reading a CSV file through it takes about 30 % longer.
+//! Jiff's parser saves 40 ns a date, but adds up to 50 kB after gzip to every WebAssembly module that reads a trace.
 
 use jiff::civil::DateTime;
 

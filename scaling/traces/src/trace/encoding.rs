@@ -97,7 +97,7 @@ mod tests {
             let text = format!(
                 "time,count\n1969-12-31 23:58:00,5\n1969-12-31 23:59:00,{count}\n1970-01-02 00:00:00,0"
             );
-            let trace = Trace::parse("load.csv", text.as_bytes()).unwrap();
+            let trace = Trace::parse("load.csv", &text).unwrap();
             assert_eq!(Trace::decode("load.csv", &trace.encode()), Ok(trace));
         }
     }

@@ -1,4 +1,4 @@
-//! What can be wrong with a file, and where.
+//! Errors in trace files, with their positions.
 
 use std::fmt;
 
@@ -127,9 +127,6 @@ pub struct Column {
 /// The reason why a field of a trace file is invalid. Quoted text is truncated to 40 characters.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FieldFault {
-    /// The bytes are not UTF-8.
-    #[error("the field is not UTF-8 text")]
-    NotText,
     /// The text is not a time.
     #[error("`{0}` is not a time (YYYY-MM-DD hh:mm:ss, ISO 8601, or seconds since 1970)")]
     NotATime(String),

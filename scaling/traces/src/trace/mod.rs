@@ -21,9 +21,7 @@ mod unit;
 
 pub use error::{Column, FieldFault, TraceError};
 pub use hash::TraceHash;
-pub use options::{
-    BadRows, Combine, Limits, MAX_REPORTED, Numbers, ReadOptions, ReadReport, SeriesChoice,
-};
+pub use options::{BadRows, Combine, Limits, MAX_REPORTED, ReadReport, SeriesChoice};
 pub use refinement::{GapRule, Interpolation, MAX_PARTS, MAX_TICKS, Refinement, RefinementError};
 pub use rows::Row;
 pub use ticks::Ticks;
@@ -38,12 +36,11 @@ pub(super) use number::fixed_point;
 pub(super) use rows::{Content, MAX_COUNT_MILLI, count_milli, cut};
 
 use std::collections::BTreeMap;
-use std::io::Cursor;
 
 use jiff::civil::DateTime;
 use quorate_base::Micros;
 
-use super::{Choices, OpenError};
+use super::{Choices, OpenError, TextFile, file};
 
 /// Numbers by a time or a span in microseconds or seconds. One type for all that is added up, so that a
 /// WebAssembly module has its code once.
@@ -62,15 +59,6 @@ pub struct Gaps {
     pub early_rows: u64,
 }
 
-/// A parsed trace, with a report on the rows that were skipped.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Reading {
-    /// The trace that was read.
-    pub trace: Trace,
-    /// The report on skipped and repeated rows.
-    pub report: ReadReport,
-}
-
 /// A recorded load: request counts over time.
 ///
 /// # Examples
@@ -79,7 +67,7 @@ pub struct Reading {
 /// use quorate::Micros;
 /// use quorate_traces::Trace;
 ///
-/// let csv = b"period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
+/// let csv = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
 /// let trace = Trace::parse("two minutes", csv)?;
 /// assert_eq!(trace.step(), Micros::from_secs(60));
 /// assert_eq!(trace.peak_milli(), 600_000);
@@ -101,48 +89,18 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// Parses a trace from a file's content. `name` is its display name.
+    /// Parses a trace from a file's text. `name` is its display name.
     ///
     /// [`Trace::open`] lists the formats. If several columns could be the load, this takes the one named `count`,
     /// `value` or `requests`, or else the first numeric one.
     ///
     /// # Errors
     ///
-    /// Fails if the content is not a valid trace, is ambiguous, or exceeds the default limits.
-    pub fn parse(name: &str, bytes: &[u8]) -> Result<Self, TraceError> {
-        Self::read(name, bytes, &ReadOptions::default()).map(|reading| reading.trace)
-    }
-
-    /// Parses a trace like [`Trace::parse`], with custom size limits.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the content is not a valid trace, is ambiguous, or exceeds `limits`.
-    pub fn parse_within(name: &str, bytes: &[u8], limits: Limits) -> Result<Self, TraceError> {
-        let options = ReadOptions {
-            limits,
-            ..ReadOptions::default()
-        };
-        Self::read(name, bytes, &options).map(|reading| reading.trace)
-    }
-
-    /// Parses a trace like [`Trace::parse`], with options to skip invalid rows and to select or sum series.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the content is not a valid trace under `options`, is ambiguous, or exceeds the limits.
-    pub fn read(name: &str, bytes: &[u8], options: &ReadOptions) -> Result<Reading, TraceError> {
-        let opened = Self::open(
-            name,
-            Cursor::new(bytes),
-            &Choices::from(options),
-            &mut |_| {},
-        );
-        match opened {
-            Ok(opened) => Ok(Reading {
-                trace: opened.trace,
-                report: opened.report,
-            }),
+    /// Fails if the text is not a valid trace, is ambiguous, or exceeds the limits of [`Choices::lenient`].
+    pub fn parse(name: &str, text: &str) -> Result<Self, TraceError> {
+        let mut file = TextFile::from_text(text);
+        match file::read(name, &mut file, &Choices::lenient(), &mut |_| {}) {
+            Ok(opened) => Ok(opened.trace),
             Err(OpenError::Refused(error)) => Err(error),
             Err(other) => Err(TraceError::Json {
                 line: 1,
@@ -157,7 +115,7 @@ impl Trace {
         content: Content,
         seconds: Option<u64>,
         hash: TraceHash,
-    ) -> Result<Reading, TraceError> {
+    ) -> Result<(Self, ReadReport), TraceError> {
         let Content {
             mut rows,
             start,
@@ -174,7 +132,7 @@ impl Trace {
             }
         }
         let trace = Self::with_rows(name, rows, step, start, hash);
-        Ok(Reading { trace, report })
+        Ok((trace, report))
     }
 
     fn with_rows(
@@ -222,7 +180,7 @@ impl Trace {
         ))
     }
 
-    /// Returns the unit of the file, or `None` if [`Trace::open_with_unit`] found no sign of one.
+    /// Returns the unit of the file, or `None` if [`Choices::detects_unit`] found no sign of one.
     ///
     /// For CPU usage, a row's count is the total of all replicas, times the seconds of a step.
     pub const fn unit(&self) -> Option<LoadUnit> {

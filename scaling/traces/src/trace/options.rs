@@ -18,20 +18,6 @@ use std::fmt::Write as _;
 
 use super::error::TraceError;
 
-/// Options for parsing a recorded load file with [`Trace::read`](super::Trace::read), such as size limits and whether
-/// to skip invalid rows.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ReadOptions {
-    /// The limits on the file's size.
-    pub limits: Limits,
-    /// Whether an invalid row is an error or is skipped.
-    pub bad_rows: BadRows,
-    /// Whether the values are counts or rates. `None` means counts in CSV, and rates in Prometheus JSON.
-    pub numbers: Option<Numbers>,
-    /// The series to read, if the file has several. A CSV file has only one.
-    pub series: SeriesChoice,
-}
-
 /// The handling of invalid rows in a trace file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum BadRows {
@@ -40,15 +26,6 @@ pub enum BadRows {
     Refuse,
     /// An invalid row is skipped and reported.
     Skip,
-}
-
-/// Whether the values in a trace file are counts or rates.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Numbers {
-    /// Each value is the number of requests in one time step.
-    Counts,
-    /// Each value is a rate in requests per second. It is multiplied by the step and rounded half up to give a count.
-    Rates,
 }
 
 /// The selection of series to read from a Prometheus response.
@@ -127,14 +104,4 @@ pub struct Limits {
     pub bytes: usize,
     /// The maximum number of rows.
     pub rows: usize,
-}
-
-impl Default for Limits {
-    /// 256 MiB and 8,000,000 rows: three months of seconds.
-    fn default() -> Self {
-        Self {
-            bytes: 256 << 20,
-            rows: 8_000_000,
-        }
-    }
 }

@@ -1,4 +1,4 @@
-//! What is asked of a trace that is to be played in ticks of another length.
+//! Options for resampling a trace.
 //!
 //! A minute's count says nothing about its seconds. Playing it at a finer tick invents something, and
 //! how bursty the invention is decides which autoscaler wins; so it is asked for by name and, where

@@ -1,9 +1,7 @@
 //! What monitoring systems answer in JSON: the same three hours from each.
 
-use std::io::Cursor;
-
 use quorate::Micros;
-use quorate_traces::{Choices, Trace};
+use quorate_traces::{Choices, TextFile, Trace};
 
 use crate::support::{assert_noted, opened};
 
@@ -11,7 +9,7 @@ use crate::support::{assert_noted, opened};
 fn read(text: &str) -> Vec<u64> {
     let opened = Trace::open(
         "answer.json",
-        Cursor::new(text),
+        &mut TextFile::from_text(text),
         &Choices::default(),
         &mut |_| {},
     );
@@ -104,7 +102,7 @@ fn requests_of_k6_are_counted() {
         + &point("http_reqs", 2);
     let opened = Trace::open(
         "k6.json",
-        Cursor::new(text),
+        &mut TextFile::from_text(&text),
         &Choices::default(),
         &mut |_| {},
     )

@@ -1,9 +1,8 @@
 //! The columns that a recording has besides its load.
 
 use std::fmt::Write as _;
-use std::io::Cursor;
 
-use quorate_traces::{Choice, Choices, Meaning};
+use quorate_traces::{Choice, Choices, Meaning, TextFile};
 use serde_json::json;
 
 use crate::support::{open, opened, requests};
@@ -12,7 +11,9 @@ use crate::support::{open, opened, requests};
 #[track_caller]
 fn column(text: &str, name: &str, choices: &Choices) -> Vec<i64> {
     let opened = open(text.as_bytes(), choices).unwrap();
-    let values = opened.column(name, Cursor::new(text), choices).unwrap();
+    let values = opened
+        .column(name, &mut TextFile::from_text(text), choices)
+        .unwrap();
     assert_eq!(values.len(), opened.trace.rows().len());
     let whole = |value: Option<u64>| value.map_or(-1, |milli| milli.cast_signed() / 1_000);
     values.into_iter().map(whole).collect()
@@ -30,7 +31,7 @@ fn other_columns_are_gauges_on_the_rows_of_the_load() {
     let increases = choices.clone().with(Choice::Numbers(Meaning::Increases));
     assert_eq!(column(text, "replicas", &increases), [2, 4]);
     let error = opened
-        .column("memory", Cursor::new(text), &choices)
+        .column("memory", &mut TextFile::from_text(text), &choices)
         .unwrap_err();
     assert!(
         error.to_string().contains("it has replicas, cpu"),

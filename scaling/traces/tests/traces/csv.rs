@@ -2,20 +2,22 @@
 
 use proptest::prelude::*;
 use quorate::Micros;
-use quorate_traces::{Column, FieldFault, Gaps, Limits, Trace, TraceError};
+use quorate_traces::{
+    Choices, Column, FieldFault, Gaps, Limits, OpenError, Opened, Trace, TraceError,
+};
+
+use crate::support::open;
 
 const fn secs(secs: u64) -> Micros {
     Micros::from_secs(secs)
 }
 
 fn parse(text: &str) -> Trace {
-    Trace::parse("test.csv", text.as_bytes()).unwrap()
+    Trace::parse("test.csv", text).unwrap()
 }
 
 fn refuse(text: &str) -> String {
-    Trace::parse("test.csv", text.as_bytes())
-        .unwrap_err()
-        .to_string()
+    Trace::parse("test.csv", text).unwrap_err().to_string()
 }
 
 #[test]
@@ -187,18 +189,18 @@ fn files_that_are_no_traces_are_refused() {
         refuse("period,count\n0,1\n"),
         "a trace needs at least two rows, the file has 1"
     );
-    let binary = Trace::parse("x", b"period,count\n0,\xff\n60,2\n").unwrap_err();
+    let binary = open(b"period,count\n0,\xff\n60,2\n", &Choices::lenient()).unwrap_err();
     let column = Column {
         number: 2,
         name: Some("count".to_owned()),
     };
     assert_eq!(
         binary,
-        TraceError::Field {
+        OpenError::Refused(TraceError::Field {
             line: 2,
             column,
             fault: FieldFault::NotANumber("ÿ".to_owned())
-        }
+        })
     );
     let long = refuse(&format!("0,1\n60,{}\n", "x".repeat(10_000)));
     assert!(long.len() < 100, "{long}");
@@ -206,19 +208,24 @@ fn files_that_are_no_traces_are_refused() {
 
 #[test]
 fn limits_hold() {
-    let text = b"period,count\n0,1\n60,2\n120,3\n";
-    let within = |bytes, rows| Trace::parse_within("x", text, Limits { bytes, rows });
+    let text = "period,count\n0,1\n60,2\n120,3\n";
+    let within = |bytes, rows| {
+        let mut choices = Choices::lenient();
+        choices.limits = Limits { bytes, rows };
+        open(text.as_bytes(), &choices)
+    };
     assert!(within(text.len(), 3).is_ok());
     assert_eq!(
         within(text.len() - 1, 3),
         Err(TraceError::TooManyBytes {
             bytes: text.len(),
             limit: text.len() - 1
-        })
+        }
+        .into())
     );
     assert_eq!(
         within(text.len(), 2),
-        Err(TraceError::TooManyRows { line: 4, limit: 2 })
+        Err(TraceError::TooManyRows { line: 4, limit: 2 }.into())
     );
 }
 
@@ -259,7 +266,7 @@ proptest! {
             0..300,
         ),
     ) {
-        if let Ok(trace) = Trace::parse("noise", &bytes) {
+        if let Ok(Opened { trace, .. }) = open(&bytes, &Choices::lenient()) {
             prop_assert!(trace.rows().len() >= 2);
             prop_assert!(trace.rows().windows(2).all(|pair| pair[0].offset < pair[1].offset));
         }

@@ -6,14 +6,14 @@ use proptest::prelude::*;
 use quorate::Micros;
 use quorate_traces::{Gaps, LoadCurve, LoadError, LoadSpec, Trace, TraceSpec};
 
-const FLASH_DAY: &[u8] = include_bytes!("../../data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../data/flash_day.csv");
 
 const fn secs(secs: u64) -> Micros {
     Micros::from_secs(secs)
 }
 
 fn parse(text: &str) -> Trace {
-    Trace::parse("test.csv", text.as_bytes()).unwrap()
+    Trace::parse("test.csv", text).unwrap()
 }
 
 fn synthetic(json: &str) -> LoadCurve {

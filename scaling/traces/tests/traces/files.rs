@@ -4,9 +4,11 @@ use std::fmt::Write as _;
 use std::io::{self, Cursor, Read, Seek, SeekFrom};
 
 use quorate::Micros;
-use quorate_traces::{Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Trace};
+use quorate_traces::{
+    Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, TextFile, Trace,
+};
 
-use crate::support::{ask, open};
+use crate::support::{ask, decode, open};
 
 /// Requests from 2025-06-16 08:00 on, hour by hour.
 const HOURS: [u64; 12] = [
@@ -259,7 +261,7 @@ fn the_column_with_the_load() {
         assert_eq!(counts(text.as_bytes(), &choices), HOURS);
     }
     // Programs that were written before there was a question get the answer that they got.
-    let trace = Trace::parse("load", text.as_bytes()).unwrap();
+    let trace = Trace::parse("load", &text).unwrap();
     assert_eq!(trace.rows()[0].count_milli, 329_000);
 }
 
@@ -449,7 +451,8 @@ fn an_interrupted_read_is_repeated() {
             file: Cursor::new(text.as_bytes()),
             is_due: false,
         };
-        let interrupted = Trace::open("load", source, &Choices::default(), &mut |_| {});
+        let mut file = TextFile::new(source, decode).unwrap();
+        let interrupted = Trace::open("load", &mut file, &Choices::default(), &mut |_| {});
         let expected = open(text.as_bytes(), &Choices::default());
         assert_eq!(format!("{interrupted:?}"), format!("{expected:?}"));
     }

@@ -8,6 +8,7 @@ mod answers;
 mod columns;
 mod csv;
 mod curves;
+mod encodings;
 mod files;
 mod logs;
 mod plausibility;

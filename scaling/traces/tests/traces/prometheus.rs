@@ -5,43 +5,49 @@ use std::fmt::Write as _;
 use proptest::prelude::*;
 use quorate::Micros;
 use quorate_traces::{
-    BadRows, Combine, Limits, MAX_REPORTED, Numbers, ReadOptions, Reading, Row, SeriesChoice, Trace,
+    BadRows, Choice, Choices, Combine, Limits, MAX_REPORTED, Meaning, OpenError, Opened, Row,
+    SeriesChoice, TextFile, Trace,
 };
 
-fn options() -> ReadOptions {
-    ReadOptions::default()
+fn options() -> Choices {
+    Choices::lenient()
 }
 
-fn skipping() -> ReadOptions {
-    ReadOptions {
-        bad_rows: BadRows::Skip,
-        ..options()
-    }
+fn skipping() -> Choices {
+    let mut choices = options();
+    choices.bad_rows = BadRows::Skip;
+    choices
 }
 
-fn choosing(labels: &[(&str, &str)], combine: Combine) -> ReadOptions {
+fn choosing(labels: &[(&str, &str)], combine: Combine) -> Choices {
     let labels = labels
         .iter()
         .map(|&(name, value)| (name.to_owned(), value.to_owned()))
         .collect();
-    ReadOptions {
-        series: SeriesChoice { labels, combine },
-        ..options()
-    }
+    let mut choices = options();
+    choices.series = SeriesChoice { labels, combine };
+    choices
 }
 
-fn read(text: &str, options: &ReadOptions) -> Reading {
-    Trace::read("x.json", text.as_bytes(), options).unwrap()
+fn open(text: &str, options: &Choices) -> Result<Opened, OpenError> {
+    Trace::open(
+        "x.json",
+        &mut TextFile::from_text(text),
+        options,
+        &mut |_| {},
+    )
 }
 
-fn refuse(text: &str, options: &ReadOptions) -> String {
-    Trace::read("x.json", text.as_bytes(), options)
-        .unwrap_err()
-        .to_string()
+fn read(text: &str, options: &Choices) -> Opened {
+    open(text, options).unwrap()
+}
+
+fn refuse(text: &str, options: &Choices) -> String {
+    open(text, options).unwrap_err().to_string()
 }
 
 /// The rows as seconds and thousandths.
-fn rows(reading: &Reading) -> Vec<(u64, u64)> {
+fn rows(reading: &Opened) -> Vec<(u64, u64)> {
     let pair = |row: &Row| (row.offset.as_secs(), row.count_milli);
     reading.trace.rows().iter().map(pair).collect()
 }
@@ -101,15 +107,9 @@ fn the_answer_may_be_bare() {
         let reading = read(text, &options());
         assert_eq!(rows(&reading), [(0, 60_000), (60, 120_000), (120, 180_000)]);
         assert_eq!(reading.report.series, ["{}"]);
-        assert_eq!(
-            Trace::parse("x.json", text.as_bytes()).unwrap(),
-            reading.trace
-        );
+        assert_eq!(Trace::parse("x.json", text).unwrap(), reading.trace);
     }
-    let counts = ReadOptions {
-        numbers: Some(Numbers::Counts),
-        ..options()
-    };
+    let counts = options().with(Choice::Numbers(Meaning::Counts));
     let counted = read(result, &counts);
     assert_eq!(rows(&counted), [(0, 1_000), (60, 2_000), (120, 3_000)]);
     assert_ne!(counted.trace.hash(), read(result, &options()).trace.hash());
@@ -247,9 +247,10 @@ fn the_list_of_skipped_rows_is_bounded() {
 #[test]
 fn limits_hold_for_json_too() {
     let text = one("[0, \"1\"],\n[60, \"1\"],\n[120, \"1\"]");
-    let within = |bytes, rows| ReadOptions {
-        limits: Limits { bytes, rows },
-        ..options()
+    let within = |bytes, rows| {
+        let mut choices = options();
+        choices.limits = Limits { bytes, rows };
+        choices
     };
     assert_eq!(refuse(&text, &within(1_000, 2)), "line 4: more than 2 rows");
     assert_eq!(
@@ -260,10 +261,7 @@ fn limits_hold_for_json_too() {
 
 #[test]
 fn rates_become_counts() {
-    let rates = ReadOptions {
-        numbers: Some(Numbers::Rates),
-        ..options()
-    };
+    let rates = options().with(Choice::Numbers(Meaning::Rates));
     let reading = read("0,0.333\n60,2\n120,0\n", &rates);
     assert_eq!(rows(&reading), [(0, 19_980), (60, 120_000), (120, 0)]);
     let largest = read("0,1e12\n86400,0\n172800,0\n", &rates);
@@ -280,7 +278,7 @@ proptest! {
             .iter()
             .map(|(time, value)| format!("[{}, \"{value}\"]", time * 60))
             .collect();
-        let Ok(reading) = Trace::read("x", one(&values.join(",\n")).as_bytes(), &skipping()) else {
+        let Ok(reading) = open(&one(&values.join(",\n")), &skipping()) else {
             return Ok(());
         };
         let rows = reading.trace.rows();
@@ -292,6 +290,6 @@ proptest! {
 
     #[test]
     fn no_text_breaks_the_reader(noise in "[\\[{][\\[\\]{}\",:0-9a-z \n]{0,60}") {
-        let _ = Trace::read("x", noise.as_bytes(), &skipping());
+        let _ = open(&noise, &skipping());
     }
 }

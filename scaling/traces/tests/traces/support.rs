@@ -2,10 +2,16 @@
 
 use std::io::Cursor;
 
-use quorate_traces::{Choices, OpenError, Opened, Question, Trace};
+use quorate_traces::{Choices, Encoding, OpenError, Opened, Question, TextFile, Trace};
+
+pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
+    let encoding = encoding_rs::Encoding::for_label(encoding.label().as_bytes()).unwrap();
+    encoding.decode_with_bom_removal(bytes).0.into_owned()
+}
 
 pub(crate) fn open(bytes: &[u8], choices: &Choices) -> Result<Opened, OpenError> {
-    Trace::open("load", Cursor::new(bytes), choices, &mut |_| {})
+    let mut file = TextFile::new(Cursor::new(bytes), decode)?;
+    Trace::open("load", &mut file, choices, &mut |_| {})
 }
 
 pub(crate) fn opened(text: &str) -> Opened {

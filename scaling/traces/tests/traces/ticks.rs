@@ -4,10 +4,10 @@ use proptest::prelude::*;
 use quorate::Micros;
 use quorate_traces::{GapRule, Interpolation, Refinement, Trace};
 
-const FLASH_DAY: &[u8] = include_bytes!("../../data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../data/flash_day.csv");
 
 fn trace(text: &str) -> Trace {
-    Trace::parse("test.csv", text.as_bytes()).unwrap()
+    Trace::parse("test.csv", text).unwrap()
 }
 
 fn asking(tick_s: u64, within: Interpolation, gaps: GapRule) -> Refinement {

@@ -10,8 +10,8 @@ fn read(name: &str) -> Trace {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../../../shared/data/traces")
         .join(name);
-    let bytes = std::fs::read(&path).unwrap();
-    Trace::parse(name, &bytes).unwrap()
+    let text = std::fs::read_to_string(&path).unwrap();
+    Trace::parse(name, &text).unwrap()
 }
 
 #[test]

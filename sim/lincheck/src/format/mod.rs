@@ -34,7 +34,7 @@ pub enum Format {
 /// use quorate_lincheck::format::{Format, Recorded};
 /// use quorate_lincheck::{DEFAULT_STEPS, Verdict};
 ///
-/// let file = br#"{"client":1,"type":"invoke","op":"write","key":"x","value":3}
+/// let file = r#"{"client":1,"type":"invoke","op":"write","key":"x","value":3}
 /// {"client":1,"type":"ok"}"#;
 /// let recorded = Recorded::read(file, Format::guess(file)?)?;
 /// assert_eq!(recorded.check(DEFAULT_STEPS).verdict, Verdict::Linearizable);
@@ -67,12 +67,6 @@ pub enum ReadError {
         /// The conflict with the earlier events.
         error: HistoryError,
     },
-    /// The file is not valid UTF-8.
-    #[error("line {line}: invalid UTF-8")]
-    NotText {
-        /// The number of the first line with invalid UTF-8, starting at 1.
-        line: u64,
-    },
     /// The file contains no events.
     #[error("the history has no events")]
     Empty,
@@ -104,9 +98,8 @@ impl Format {
     ///
     /// # Errors
     ///
-    /// Fails if `bytes` is empty, is not valid UTF-8, or matches no known format.
-    pub fn guess(bytes: &[u8]) -> Result<Self, ReadError> {
-        let text = text(bytes)?;
+    /// Fails if `text` is empty or matches no known format.
+    pub fn guess(text: &str) -> Result<Self, ReadError> {
         let (line, first) = lines(text).next().ok_or(ReadError::Empty)?;
         if first.starts_with('{') && jepsen::is_json(text) && !starts_with_process(text) {
             return Ok(Self::JsonLines);
@@ -122,9 +115,9 @@ impl Recorded {
     ///
     /// # Errors
     ///
-    /// Fails if `bytes` is not valid UTF-8 or is empty, or if an event is malformed or conflicts with earlier events.
-    pub fn read(bytes: &[u8], format: Format) -> Result<Self, ReadError> {
-        Self::read_numbered(bytes, format).map(|(recorded, _)| recorded)
+    /// Fails if `text` is empty, or if an event is malformed or conflicts with earlier events.
+    pub fn read(text: &str, format: Format) -> Result<Self, ReadError> {
+        Self::read_numbered(text, format).map(|(recorded, _)| recorded)
     }
 
     /// Parses a file of client operations to check for linearizability, and also returns whether its events are
@@ -132,9 +125,8 @@ impl Recorded {
     ///
     /// # Errors
     ///
-    /// Fails if `bytes` is not valid UTF-8 or is empty, or if an event is malformed or conflicts with earlier events.
-    pub fn read_numbered(bytes: &[u8], format: Format) -> Result<(Self, Numbering), ReadError> {
-        let text = text(bytes)?;
+    /// Fails if `text` is empty, or if an event is malformed or conflicts with earlier events.
+    pub fn read_numbered(text: &str, format: Format) -> Result<(Self, Numbering), ReadError> {
         match format {
             Format::JsonLines => Ok((jsonl::read(text)?, Numbering::Lines)),
             Format::Jepsen => jepsen::read(text, None),
@@ -161,15 +153,6 @@ fn starts_with_process(text: &str) -> bool {
 fn lines(text: &str) -> impl Iterator<Item = (u64, &str)> {
     let numbered = (1..).zip(text.lines().map(str::trim));
     numbered.filter(|(_, line)| !line.is_empty())
-}
-
-fn text(bytes: &[u8]) -> Result<&str, ReadError> {
-    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-    str::from_utf8(bytes).map_err(|error| {
-        let before = &bytes[..error.valid_up_to()];
-        let lines = before.split(|&byte| byte == b'\n').count();
-        ReadError::NotText { line: lines as u64 }
-    })
 }
 
 fn bad(line: u64, what: impl Into<String>) -> ReadError {

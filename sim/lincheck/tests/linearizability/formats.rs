@@ -8,9 +8,7 @@ use quorate_lincheck::{HistoryError, Recorder, Value, Verdict, VersionedAnswer, 
 use super::verdicts::{LOST_APPEND, OVERLAPPING, TIMED_OUT};
 
 fn refusal(history: &str, format: Format) -> String {
-    Recorded::read(history.as_bytes(), format)
-        .unwrap_err()
-        .to_string()
+    Recorded::read(history, format).unwrap_err().to_string()
 }
 
 fn in_jsonl(lines: &[&str]) -> String {
@@ -22,7 +20,7 @@ const OK: &str = r#"{"client":1,"type":"ok"}"#;
 
 #[test]
 fn the_format_is_guessed_from_the_content() {
-    let guess = |text: &str| Format::guess(text.as_bytes());
+    let guess = Format::guess;
     assert_eq!(guess(OVERLAPPING), Ok(Format::JsonLines));
     assert_eq!(guess(LOST_APPEND), Ok(Format::KeyValue));
     assert_eq!(guess(TIMED_OUT), Ok(Format::Jepsen));
@@ -31,10 +29,6 @@ fn the_format_is_guessed_from_the_content() {
         Err(ReadError::UnknownFormat { line: 3 })
     );
     assert_eq!(guess(" \n"), Err(ReadError::Empty));
-    assert_eq!(
-        Format::guess(b"{}\n\xff"),
-        Err(ReadError::NotText { line: 2 })
-    );
 }
 
 #[test]
@@ -71,7 +65,7 @@ fn a_line_that_is_cut_off_is_an_error_with_its_line() {
     let first = TIMED_OUT.trim_start().lines().next().unwrap();
     for length in [0, 10, 24, 35] {
         let cut = format!("{first}\n{}", &first[..length]);
-        let read = Recorded::read(cut.as_bytes(), Format::Jepsen);
+        let read = Recorded::read(&cut, Format::Jepsen);
         // As much as `INFO  jeps` may be a line of something else.
         assert_eq!(read.is_err(), length >= 24, "{cut}");
     }
@@ -151,10 +145,10 @@ fn an_answer_to_another_call_is_a_hole_too() {
 fn what_is_not_about_a_process_is_passed_over() {
     let log = "INFO  jepsen.core - Worker 3 starting\nINFO jepsen.util - :nemesis :info :start nil\n\
                INFO jepsen.util - 3 :invoke :write 1";
-    let recorded = Recorded::read(log.as_bytes(), Format::Jepsen).unwrap();
+    let recorded = Recorded::read(log, Format::Jepsen).unwrap();
     assert_eq!(recorded.check(100).operations, 1);
     assert_eq!(
-        Recorded::read(b"INFO  jepsen.core - Worker 3 starting", Format::Jepsen),
+        Recorded::read("INFO  jepsen.core - Worker 3 starting", Format::Jepsen),
         Err(ReadError::Empty)
     );
 }
@@ -191,10 +185,8 @@ fn a_history_of_jepsen_has_many_forms() {
         maps.map(|map| "#jepsen.history.Op".to_owned() + &map)
             .join("\n"),
     ] {
-        assert_eq!(Format::guess(text.as_bytes()), Ok(Format::Jepsen), "{text}");
-        let report = Recorded::read(text.as_bytes(), Format::Jepsen)
-            .unwrap()
-            .check(100);
+        assert_eq!(Format::guess(&text), Ok(Format::Jepsen), "{text}");
+        let report = Recorded::read(&text, Format::Jepsen).unwrap().check(100);
         assert_eq!(
             (report.verdict, report.operations),
             (Verdict::Linearizable, 3),
@@ -207,15 +199,13 @@ fn a_history_of_jepsen_has_many_forms() {
 fn registers_of_their_own_stand_before_the_value() {
     let log = "0\t:invoke\t:write\t[0 1]\n1\t:invoke\t:write\t[7 2]\n0\t:ok\t:write\t[0 1]\n1\t:ok\t:write\t[7 2]\n\
                0\t:invoke\t:read\t[0 nil]\n0\t:ok\t:read\t[0 1]\n1\t:invoke\t:cas\t[7 [2 3]]\n1\t:ok\t:cas\t[7 [2 3]]";
-    let report = Recorded::read(log.as_bytes(), Format::Jepsen)
-        .unwrap()
-        .check(100);
+    let report = Recorded::read(log, Format::Jepsen).unwrap().check(100);
     assert_eq!((report.verdict, report.keys), (Verdict::Linearizable, 2));
 }
 
 #[test]
 fn a_history_error_keeps_its_kind() {
-    let read = Recorded::read(OK.as_bytes(), Format::JsonLines);
+    let read = Recorded::read(OK, Format::JsonLines);
     let error = HistoryError::AnswerWithoutCall { client: 1 };
     assert_eq!(read, Err(ReadError::History { line: 1, error }));
 }
@@ -240,7 +230,7 @@ fn versions_survive_a_round_trip() {
     recorder.call(5, 1, "x".into(), VersionedCall::Get).unwrap();
     let history = recorder.finish();
     let text = versioned_to_jsonl(&history);
-    let read = Recorded::read(text.as_bytes(), Format::JsonLines);
+    let read = Recorded::read(&text, Format::JsonLines);
     assert_eq!(read, Ok(Recorded::Versioned(history)));
 }
 
@@ -257,7 +247,7 @@ proptest! {
         };
         let history = linearizable(&options, seed);
         let text = to_jsonl(&history);
-        let read = Recorded::read(text.as_bytes(), Format::JsonLines).unwrap();
+        let read = Recorded::read(&text, Format::JsonLines).unwrap();
         let Recorded::Registers(_, again) = &read else {
             panic!("there are no versions");
         };

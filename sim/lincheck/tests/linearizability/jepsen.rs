@@ -41,8 +41,8 @@ fn violation(text: &str) -> (String, u64) {
 }
 
 fn refusal(text: &str) -> String {
-    let format = Format::guess(text.as_bytes()).unwrap();
-    let read = Recorded::read(text.as_bytes(), format);
+    let format = Format::guess(text).unwrap();
+    let read = Recorded::read(text, format);
     read.unwrap_err().to_string()
 }
 
@@ -71,7 +71,7 @@ fn edn_is_read_in_any_layout() {
     for (text, line) in [
         (format!("({lines})"), 6),
         (format!("; a comment ]\n[{lines} ; another\n]\n"), 7),
-        (format!("\u{feff}[\r\n{}]", edn("").join(",\r\n")), 7),
+        (format!("[\r\n{}]", edn("").join(",\r\n")), 7),
         (lines.replace(", ", ",\n "), 21),
         (format!("[{}]", records.join("\n")), 6),
         (format!("#_{{:process 9}} #_ #_ 1 [2]\n[{lines} #_x]"), 7),
@@ -102,7 +102,7 @@ fn a_history_without_client_operations_is_linearizable() {
             (Verdict::Linearizable, 0)
         );
     }
-    assert!(Recorded::read(b"; only a comment", Format::Jepsen).is_err());
+    assert!(Recorded::read("; only a comment", Format::Jepsen).is_err());
     assert!(refusal("{:process :a :type :ok :f :add}").contains("integer"));
 }
 
@@ -126,7 +126,7 @@ fn json_is_read_as_an_array_or_an_object_a_line() {
 #[test]
 fn events_that_share_a_line_are_numbered() {
     let text = format!("\n\n[{}]", json(str::to_owned).join(","));
-    let (recorded, numbering) = Recorded::read_numbered(text.as_bytes(), Format::Jepsen).unwrap();
+    let (recorded, numbering) = Recorded::read_numbered(&text, Format::Jepsen).unwrap();
     assert_eq!(numbering, Numbering::Events);
     let Verdict::NotLinearizable(witness) = recorded.check(100).verdict else {
         panic!("the read is stale");

@@ -91,8 +91,8 @@ INFO  jepsen.util - 2\t:ok\t:read\t2
 
 /// Judges a history whose format is guessed.
 pub fn judge(history: &str) -> Report {
-    let format = Format::guess(history.as_bytes()).unwrap();
-    let recorded = Recorded::read(history.as_bytes(), format).unwrap();
+    let format = Format::guess(history).unwrap();
+    let recorded = Recorded::read(history, format).unwrap();
     recorded.check(1_000)
 }
 

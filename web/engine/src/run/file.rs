@@ -3,10 +3,31 @@
 use std::io::{self, Read, Seek, SeekFrom};
 
 use js_sys::Uint8Array;
+use quorate_traces::{Encoding, TextFile};
+use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{Blob, FileReaderSync};
 
 /// So much is read at once.
 const SLICE: u64 = 4 << 20;
+
+#[wasm_bindgen]
+extern "C" {
+    type TextDecoder;
+    #[wasm_bindgen(constructor)]
+    fn new(label: &str) -> TextDecoder;
+    #[wasm_bindgen(method)]
+    fn decode(this: &TextDecoder, bytes: &[u8]) -> String;
+}
+
+/// Decodes the bytes of a file. See [`quorate_traces::Decoder`].
+pub fn decode(encoding: Encoding, bytes: &[u8]) -> String {
+    TextDecoder::new(encoding.label()).decode(bytes)
+}
+
+/// Opens a file of the browser as text. Only workers may call this.
+pub fn text_file(blob: Blob) -> io::Result<TextFile<'static>> {
+    TextFile::new(GivenFile::new(blob)?, decode)
+}
 
 /// The bytes of a file of the browser. Only workers may read like this.
 #[derive(Debug)]

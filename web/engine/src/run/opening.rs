@@ -4,14 +4,13 @@
 //! with some other run, has lost its user's trust. Every way in therefore ends in exactly one of two states: the
 //! run that was asked for, or the run that was there before and a notice that says what was wrong.
 
-use std::io::{Read, Seek, SeekFrom};
 use std::sync::Arc;
 
 use quorate::Micros;
 use quorate_sim::presets::{self, Preset};
 use quorate_sim::{Lab, Mutant, Opened, Scenario, ScenarioError};
 use quorate_traces::{
-    Answer, Choice, Choices, LoadError, OpenError, Question, ReadOptions, Trace, TraceSpec,
+    Answer, Choice, Choices, LoadError, OpenError, Question, TextFile, Trace, TraceSpec,
 };
 
 use super::breakpoints::MergeBreakpoint;
@@ -38,14 +37,10 @@ const MAY_DIFFER: &str = "The scenario keeps its settings and actions, but the r
 #[derive(Debug)]
 pub(super) struct Asked {
     name: String,
-    file: Box<dyn File>,
+    file: TextFile<'static>,
     choices: Choices,
     question: Question,
 }
-
-/// The bytes of a file, wherever they are.
-pub(super) trait File: Read + Seek + std::fmt::Debug {}
-impl<T: Read + Seek + std::fmt::Debug> File for T {}
 
 impl Engine {
     /// Opens what is asked for, or says why not.
@@ -194,13 +189,20 @@ impl Engine {
     pub(super) fn open_file(
         &mut self,
         name: &str,
-        mut file: Box<dyn File>,
+        mut file: TextFile<'static>,
         progress: &mut dyn FnMut(u64),
     ) {
+<<<<<<< HEAD
         let text = scenario_text(&mut *file);
         match text.as_deref().map(Opened::parse) {
             Some(Ok(opened)) => {
                 if self.open(opened.scenario, Mutant::NONE) {
+=======
+        let text = scenario_text(&mut file);
+        match text.as_deref().map(Scenario::parse) {
+            Some(Ok(scenario)) => {
+                if self.open(scenario, Mutant::NONE) {
+>>>>>>> 1f26e11b (Take plumbing from libraries, and decode a file where it is read)
                     self.driver.set_speed(Speed::REAL_TIME);
                     self.driver.set_mode(Mode::Running);
                     if opened.is_migrated {
@@ -236,20 +238,15 @@ impl Engine {
     fn open_load(
         &mut self,
         name: &str,
-        mut file: Box<dyn File>,
+        mut file: TextFile<'static>,
         choices: Choices,
         progress: &mut dyn FnMut(u64),
     ) {
-        let mut opened = Trace::open(name, &mut *file, &choices, progress);
-        // Versions that had no such question took the first column. If the link wants another, it is asked again.
+        let mut opened = Trace::open(name, &mut file, &choices, progress);
+        // A link may have been made with the first of several columns, without a question. Its hash tells.
         if matches!(opened, Err(OpenError::Unclear(_)))
             && let Some(wanted) = self.waiting.as_ref().and_then(load::wanted_trace)
-            && let Ok(first) = Trace::open(
-                name,
-                &mut *file,
-                &Choices::from(&ReadOptions::default()),
-                progress,
-            )
+            && let Ok(first) = Trace::open(name, &mut file, &Choices::lenient(), progress)
             && first.trace.hash() == wanted.hash
         {
             opened = Ok(first);
@@ -399,16 +396,11 @@ fn on_a_button(answer: &Answer) -> String {
 }
 
 /// The text of a file that may be a scenario: an object in JSON, and not too long.
-fn scenario_text(file: &mut dyn File) -> Option<String> {
-    let length = file.seek(SeekFrom::End(0)).ok()?;
-    file.rewind().ok()?;
-    let mut text = String::new();
-    if length <= MOST_OF_SCENARIO {
-        Read::take(&mut *file, MOST_OF_SCENARIO)
-            .read_to_string(&mut text)
-            .ok()?;
-        file.rewind().ok()?;
+fn scenario_text(file: &mut TextFile<'_>) -> Option<String> {
+    if file.length() > MOST_OF_SCENARIO {
+        return None;
     }
+    let text = file.read_to_string().ok()?;
     text.trim_start().starts_with('{').then_some(text)
 }
 
@@ -428,8 +420,9 @@ mod tests {
         let rows: Vec<_> = hours
             .map(|hour| format!("2025-06-05 {hour}:00:00,600"))
             .collect();
-        let file = Cursor::new(format!("period,count\n{}\n", rows.join("\n")).into_bytes());
-        engine.open_file("shop.csv", Box::new(file), &mut |_| {});
+        let bytes = Cursor::new(format!("period,count\n{}\n", rows.join("\n")));
+        let file = TextFile::new(bytes, crate::run::file::decode).unwrap();
+        engine.open_file("shop.csv", file, &mut |_| {});
     }
 
     fn link(scenario: String, at: Option<Micros>) -> RunSource {

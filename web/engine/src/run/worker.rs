@@ -8,7 +8,7 @@ use web_sys::{DedicatedWorkerGlobalScope, File, MessageEvent};
 
 use super::Engine;
 use super::dashboard::Dashboard;
-use super::file::GivenFile;
+use super::file::text_file;
 use crate::failure;
 use crate::notice::Notice;
 use crate::protocol::{Message, Reply, dashboard};
@@ -78,7 +78,7 @@ fn send(message: &impl Wire) {
 /// Opens a file, and tells how far it has come if that takes long.
 fn read(engine: &mut Engine, file: &File) -> Reply {
     let name = file.name();
-    match GivenFile::new(file.clone().unchecked_into()) {
+    match text_file(file.clone().unchecked_into()) {
         Ok(given) => {
             let length = given.length();
             let mut told = 0;
@@ -89,7 +89,7 @@ fn read(engine: &mut Engine, file: &File) -> Reply {
                     send(&Message::Reading((name.clone(), percent)));
                 }
             };
-            engine.open_file(&name, Box::new(given), &mut progress);
+            engine.open_file(&name, given, &mut progress);
         }
         Err(error) => {
             engine.notify(Notice::error(

@@ -1,16 +1,12 @@
-//! This project's policy alone: no guards, no record, no observation of single nodes.
-//!
-//! A search through thousands of settings needs the numbers and nothing around them. What a
-//! fleet would really do, guards and all, is another adapter's business.
+//! The strategy `quorate` without guards or observations, which is fast enough to try many settings.
 
-use quorate_autoscale::quorate::{Quorate, QuorateState, Tick as QuorateTick};
-
-use super::{Scaler, Tick};
+use quorate::autoscale::quorate::{Quorate, QuorateState, Tick as QuorateTick};
+use quorate_advisor::{Scaler, Tick};
 
 /// A [`Scaler`] for load replays that applies the decisions of the [`Quorate`] forecasting strategy directly, without
 /// guards (safety limits).
-#[derive(Clone, Debug, Default)]
-pub struct QuorateScaler {
+#[derive(Clone, Debug)]
+pub(crate) struct QuorateScaler {
     policy: Quorate,
     state: QuorateState,
 }
@@ -18,7 +14,7 @@ pub struct QuorateScaler {
 impl QuorateScaler {
     /// Creates an autoscaler for load replays that follows the forecasting strategy `policy` directly, starting with
     /// empty state.
-    pub fn new(policy: Quorate) -> Self {
+    pub(crate) fn new(policy: Quorate) -> Self {
         Self {
             policy,
             state: QuorateState::default(),
