@@ -1,9 +1,14 @@
 //! Built-in example scenarios.
+//!
+//! Each shows what its description says with any seed. Where that depends on a node or a timer, actions choose it.
+
+#[cfg(test)]
+mod tests;
 
 use quorate::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
-use crate::scenario::action::{Action, TimedAction};
+use crate::scenario::action::{Action, LinkChange, TimedAction};
 use crate::scenario::{Scenario, threshold_policy};
 
 /// A built-in example scenario for the simulator, with a title for menus and a name for the command line.
@@ -134,8 +139,8 @@ fn leader_cut_off() -> Scenario {
         ..Scenario::quiet("", 5)
     };
     scenario.autoscale = threshold_policy(5, 5);
-    // With this seed n1 leads until then.
     scenario.actions = vec![
+        at(0, Action::Campaign { node: NodeId(1) }),
         at(6_000, partition(&[&[3, 4, 5], &[1, 2]])),
         at(18_000, Action::Heal),
         at(30_000, Action::Crash { node: NodeId(4) }),
@@ -145,19 +150,46 @@ fn leader_cut_off() -> Scenario {
 }
 
 fn refused_vote() -> Scenario {
-    // With this seed n1 leads first. Its last entry reaches only n4.
-    let (node, key, value) = (NodeId(1), 0, 1);
-    Scenario {
-        seed: 891,
+    /// The longest election timeout, in milliseconds.
+    const LAST: u64 = 599;
+
+    let mut scenario = Scenario {
         until: Micros::from_secs(50),
-        actions: vec![
-            at(1_500, partition(&[&[2, 3, 5], &[1, 4]])),
-            at(1_510, Action::Put { node, key, value }),
-            at(1_600, Action::Crash { node }),
-            at(1_610, Action::Heal),
-        ],
         ..Scenario::quiet("", 5)
-    }
+    };
+    // Fixed delays decide which request arrives first. A client's write could leave n2 behind the others.
+    scenario.network.latency_min = Micros::from_millis(10);
+    scenario.network.latency_max = scenario.network.latency_min;
+    scenario.disk.sync_min = Micros::from_millis(1);
+    scenario.disk.sync_max = scenario.disk.sync_min;
+    scenario.workload.client_operations_per_second_milli = 0;
+    let (node, key, value) = (NodeId(1), 0, 1);
+    scenario.actions = vec![
+        at(0, Action::Campaign { node }),
+        at(1_000, election_timeout(2, LAST)),
+        at(1_000, election_timeout(3, LAST)),
+        at(1_000, election_timeout(4, LAST)),
+        at(1_000, election_timeout(5, LAST)),
+        // The leader's last entry reaches only n4.
+        at(1_500, partition(&[&[2, 3, 5], &[1, 4]])),
+        at(1_510, Action::Put { node, key, value }),
+        at(1_600, Action::Crash { node }),
+        at(1_610, Action::Heal),
+        // n4 and n5 are candidates before either hears of the other, and each reaches another voter first.
+        at(1_849, slow_link(4, 5, 50)),
+        at(1_849, slow_link(5, 4, 50)),
+        at(1_849, slow_link(4, 3, 15)),
+        at(1_849, slow_link(5, 2, 15)),
+        at(1_850, Action::Campaign { node: NodeId(4) }),
+        at(1_850, Action::Campaign { node: NodeId(5) }),
+        at(1_880, Action::Heal),
+        // n2 is the first to try again.
+        at(2_000, election_timeout(2, 380)),
+        at(2_000, election_timeout(3, LAST)),
+        at(2_000, election_timeout(4, LAST)),
+        at(2_000, election_timeout(5, LAST)),
+    ];
+    scenario
 }
 
 fn three_carts() -> Scenario {
@@ -298,6 +330,22 @@ fn bad_network() -> Scenario {
 
 fn at(millis: u64, action: Action) -> TimedAction {
     TimedAction::new(Micros::from_millis(millis), action)
+}
+
+fn election_timeout(node: u64, millis: u64) -> Action {
+    Action::ElectionTimeout {
+        node: NodeId(node),
+        timeout: Micros::from_millis(millis),
+    }
+}
+
+fn slow_link(from: u64, to: u64, millis: u64) -> Action {
+    let latency = Some(Micros::from_millis(millis));
+    Action::Link(LinkChange {
+        latency_min: latency,
+        latency_max: latency,
+        ..LinkChange::between(NodeId(from), NodeId(to))
+    })
 }
 
 fn partition(groups: &[&[u64]]) -> Action {

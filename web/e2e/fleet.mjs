@@ -4,7 +4,7 @@
 export function scenario(voters, nodes, more = {}) {
   const bounds = { min_nodes: nodes, max_nodes: nodes };
   return JSON.stringify({
-    version: 2,
+    version: 6,
     name: `${nodes} nodes`,
     seed: 7,
     until: 600e6,

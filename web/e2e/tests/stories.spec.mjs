@@ -24,7 +24,7 @@ test("a story follows its buttons and the stage, and judges the guess after a re
   await lab.story.getByRole("button", { name: "Only on n3" }).press("Enter");
   await page.reload();
   await lab.follow("Reconnect n3");
-  await lab.follow("Let the others merge");
+  await lab.follow("Let n3 merge");
   await expect(lab.story).toContainText("You guessed “Only on n3”. The answer is “Yes, everywhere”.");
   expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
 
@@ -127,16 +127,16 @@ test("on a phone, each picture is accessible, and names contain their visible te
   }
 });
 
-test("a link of 0.4.0 opens its story's ending, or just its run if the chapter is gone", CI, async ({ page }) => {
+test("a link of 0.4.0 opens its run, and leads back to its chapter if that remains", CI, async ({ page }) => {
   const lab = await open(page, "#merges");
   const links = JSON.parse(await readFile(new URL("chapter-links.json", import.meta.url)));
-  for (const [headline, link] of Object.entries(links).reverse()) {
+  const remaining = ["Two edits collide", "Pruning a tombstone", "A leader is cut off"];
+  for (const [title, link] of Object.entries(links).reverse()) {
     await lab.goto(link);
-    await expect(lab.headline).toContainText(headline);
-    if (headline !== "14 nodes serve 900") continue;
-    // The released race replays unchanged, and says why it is unfair.
-    await expect(page.getByRole("button", { name: /^Knative/ })).toContainText("141 s overloaded");
-    await expect(page.getByText("A real Knative counts requests.")).toBeVisible();
+    await expect(page).toHaveTitle(`${title} · Quorate`);
+    await expect(page.getByText("the run may differ")).toBeVisible();
+    const back = lab.story.getByRole("button", { name: "Back to the story" });
+    await expect(back).toHaveCount(remaining.includes(title) ? 1 : 0);
   }
 });
 

@@ -4,7 +4,9 @@ use std::fmt::Write as _;
 
 use quorate::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{Cargo, Request, View};
+use quorate_engine::run::dashboard::Dashboard;
 use quorate_engine::subject::Subject;
+use quorate_testing::sweep;
 
 use crate::oracle;
 use crate::visit::{STEP, Visit, both_lines};
@@ -13,7 +15,10 @@ const LOOP: Micros = Micros::from_secs(90);
 
 /// The views of one loop, with this much time between two frames.
 fn play(frame: Micros) -> Visit {
-    let mut visit = Visit::open();
+    finish(Visit::open(), frame)
+}
+
+fn finish(mut visit: Visit, frame: Micros) -> Visit {
     let end = visit.now + LOOP;
     while visit.now + frame < end {
         visit.send(Request::Advance(frame));
@@ -46,6 +51,28 @@ fn it_names_its_events_in_the_same_words_at_any_frame_rate() {
         let said = changes(&visit.views, sentence);
         assert!(said == include_str!("tour.txt"), "{said}");
     }
+}
+
+/// The sentences of a transcript, without their times.
+fn untimed(transcript: &str) -> Vec<&str> {
+    let lines = transcript.lines().filter_map(|it| it.split_once(' '));
+    lines.map(|(_, sentence)| sentence).collect()
+}
+
+#[test]
+fn it_tells_the_same_true_story_with_any_seed() {
+    sweep(60, |seed| {
+        let visit = finish(Visit::of(Dashboard::with_seed(seed)), STEP);
+        let said = changes(&visit.views, sentence);
+        assert!(
+            untimed(&said) == untimed(include_str!("tour.txt")),
+            "{said}"
+        );
+        oracle::check(&visit.address, &visit.views);
+        let opening = &visit.views[0];
+        assert_eq!(visit.view.merges, opening.merges);
+        assert_eq!(visit.view.nodes.len(), opening.nodes.len());
+    });
 }
 
 #[test]

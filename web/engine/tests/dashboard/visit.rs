@@ -20,8 +20,12 @@ pub(crate) struct Visit {
 
 impl Visit {
     pub(crate) fn open() -> Self {
+        Self::of(Dashboard::default())
+    }
+
+    pub(crate) fn of(dashboard: Dashboard) -> Self {
         let mut visit = Self {
-            dashboard: Dashboard::default(),
+            dashboard,
             now: Micros::ZERO,
             view: View::default(),
             flights: Vec::new(),

@@ -29,7 +29,7 @@ use narrator::Narrator;
 use scaling::Checks;
 use traffic::Traffic;
 
-/// The tour is not a preset, because the run of a preset can never change. Links carry the whole scenario.
+/// The tour tells its story with any seed: n1 campaigns first, and n4 has the shortest timeout when n1 crashes.
 const TOUR: &str = include_str!("tour.json");
 /// The tour opens here, so that the chart has a past.
 const OPENING: Micros = Micros::from_secs(30);
@@ -61,19 +61,33 @@ struct Run {
     resize: (Vec<NodeId>, Micros),
 }
 
+fn tour() -> Scenario {
+    Scenario::parse(&std::env::var("TOUR").unwrap_or(TOUR.into()))
+        .expect("the tour is a valid scenario")
+}
+
 impl Default for Dashboard {
     /// The tour at its opening.
     fn default() -> Self {
-        let opening = Run::open();
+        Self::open(tour())
+    }
+}
+
+impl Dashboard {
+    /// The tour at its opening, with another seed.
+    pub fn with_seed(seed: u64) -> Self {
+        Self::open(Scenario { seed, ..tour() })
+    }
+
+    fn open(scenario: Scenario) -> Self {
+        let opening = Run::open(scenario);
         Self {
             run: opening.clone(),
             opening,
             is_address_sent: false,
         }
     }
-}
 
-impl Dashboard {
     /// Carries out a request, and returns what the page must draw.
     pub fn answer(&mut self, request: Request) -> Frame {
         let read_at = self.run.facts.now;
@@ -103,8 +117,7 @@ impl Dashboard {
 }
 
 impl Run {
-    fn open() -> Self {
-        let scenario = Scenario::parse(TOUR).expect("the tour is a valid scenario");
+    fn open(scenario: Scenario) -> Self {
         // The dashboard never rewinds, so it needs no memory for checkpoints.
         let mut lab = Lab::within(scenario, None, 0).expect("the tour needs no file");
         lab.watch_elections(|| Box::<ballots::Recorder>::default());

@@ -4,7 +4,7 @@ use quorate::crdt::{self, Dot, Replica, ReplicaId};
 use quorate::{Micros, NodeId};
 use quorate_sim::Lab;
 use quorate_sim::sets::removals;
-use quorate_sim::watch::Cluster;
+use quorate_sim::watch::{Cluster, Payload};
 
 use super::node::Node;
 use crate::protocol::dashboard::Element;
@@ -40,7 +40,7 @@ pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
         Some(Tombstone {
             element: Element::named(&record.path.last()?)?,
             dot: record.dot,
-            awaited: awaited(record.dot, &holders, &replicas, nodes),
+            awaited: awaited(lab, record.dot, &holders, &replicas, nodes),
             holders,
         })
     };
@@ -48,6 +48,7 @@ pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
 }
 
 fn awaited(
+    lab: &Lab,
     removal: Dot,
     holders: &[NodeId],
     replicas: &[(NodeId, &Replica)],
@@ -58,7 +59,10 @@ fn awaited(
     let is_missed = |node: &Node| {
         replicas.iter().any(|(id, replica)| {
             let will_hold = holders.contains(id) || !has_seen(replica, removal);
-            *id != node.id && will_hold && lacks_confirmation(replica, node.id, removal)
+            *id != node.id
+                && will_hold
+                && lacks_confirmation(replica, node.id, removal)
+                && !may_still_confirm(lab, node, *id, removal)
         })
     };
     let is_spreading = nodes
@@ -73,6 +77,19 @@ fn awaited(
     };
     let awaited = nodes.iter().filter(|it| is_missed(it) && !is_excused(it));
     awaited.map(|it| it.id).collect()
+}
+
+/// Whether a message that a node sent before its crash may bring its confirmation to `holder`.
+fn may_still_confirm(lab: &Lab, node: &Node, holder: NodeId, removal: Dot) -> bool {
+    if !node.is_crashed() {
+        return false;
+    }
+    let (stored, _) = lab.world().stored_set(node.id);
+    let mut flights = Cluster(lab.world()).in_flight();
+    stored.table().seen(removal, stored.context())
+        && flights.any(|it| {
+            (it.from, it.to) == (node.id, holder) && matches!(it.payload, Payload::Sync(_))
+        })
 }
 
 /// Orders the records from the oldest to the newest.

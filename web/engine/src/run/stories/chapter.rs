@@ -12,10 +12,10 @@ const LEEWAY: Micros = Micros(500);
 
 /// A short run that pauses between its steps, and asks for a prediction at one of those pauses.
 ///
-/// Each step has a fixed time. So every reader sees the same run, and the tests can check the text against it.
+/// Each step has a fixed time. The tests check the text against the run at those times, with many seeds.
 #[derive(Debug)]
 pub(in crate::run) struct Chapter {
-    /// The name of its scenario. Links identify a chapter by this and by its script, so neither may change.
+    /// The name of its scenario. Links identify a chapter by it, so it must not change.
     pub(super) slug: &'static str,
     pub(in crate::run) title: &'static str,
     /// The run without the reader's actions.
@@ -173,7 +173,8 @@ impl Chapter {
         )
     }
 
-    /// What the visitor has added to the script, in order. `None` if the run differs from it in any other way.
+    /// What the visitor has added to the script, in order. `None` if the run differs from it in any other way
+    /// than by its seed.
     fn changes(&self, lab: &Lab) -> Option<Vec<(Micros, Action<Target>)>> {
         let mut script = self.run(0);
         let mut run = lab.scenario().clone();
@@ -182,8 +183,7 @@ impl Chapter {
             .extract_if(.., |timed| !script.actions.contains(timed))
             .map(|timed| (timed.at, timed.action))
             .collect();
-        // A link from an earlier release has a title for its name.
-        script.name.clone_from(&run.name);
+        script.seed = run.seed;
         if self.compares_policies {
             script.autoscale =
                 crate::run::policies::default_of(run.autoscale.strategy().kind(), &script)?;

@@ -1,18 +1,23 @@
 //! The chapters on elections: what a majority guarantees.
 
 use quorate::Micros;
-use quorate_sim::Scenario;
+use quorate_sim::{Action, Scenario};
 
 use super::chapter::{Chapter, Pause, Task};
-use super::script::{N1, N2, N4, N5, cluster};
+use super::script::{
+    N1, N2, N3, N4, N5, cluster, election_timeout, leaderless, slow_link, with_latency,
+};
 use super::turns;
+
+/// An election timeout, in milliseconds, with which a node lets the others go first.
+const LAST: u64 = 599;
 
 #[rustfmt::skip]
 pub(super) const CHAPTERS: [Chapter; 3] = [
     Chapter {
         slug: "elections",
         title: "A leader is cut off",
-        script: || Scenario { until: Micros::from_secs(600), ..cluster(5, Vec::new()) },
+        script: leader_cut_off,
         speed_stop: 1,
         compares_policies: false,
         opening: Pause {
@@ -45,21 +50,21 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 focus: "entry.B copies",
             }),
             ("Let the timers run out", Task::Watch, Pause {
-                at_ms: 1_700,
+                at_ms: 1_750,
                 headline: "n1 steps down.\nIt reaches only 2 of 5 nodes.",
                 text: "A leader that does not hear from a majority gives up. B is still not committed.\n\
                        On the other side, no heartbeat resets the timers.",
                 focus: "n1 entry.B",
             }),
             ("Wait for a candidate", Task::Watch, Pause {
-                at_ms: 1_790,
+                at_ms: 1_840,
                 headline: "n3's timer ran out first.\nIt asks the others for their votes.",
                 text: "n3 has checked that it could win, in a trial called a *pre-vote*. Now it is a *candidate* for \
                        term 2, and has voted for itself. Its requests are in flight. It needs 3 of the 5 votes.",
                 focus: "n3 ballot votes",
             }),
             ("Let the others vote", Task::Watch, Pause {
-                at_ms: 1_809,
+                at_ms: 1_859,
                 headline: "n3 wins term 2 with 3 of 5 votes.\nNone of its voters has B.",
                 text: "n4 and n5 said yes, which with n3's own vote is a majority. Each node has one vote in a \
                        term, so a term never has two leaders.\n\
@@ -67,7 +72,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 focus: "votes n3 ballot",
             }),
             ("Heal the network", Task::Heal, Pause {
-                at_ms: 1_987,
+                at_ms: 2_037,
                 headline: "B is overwritten, and A survives.\nOnly A had reached a majority.",
                 text: "n3 has sent its log to n1 and n2. Where their logs differed from it, they took n3's entry 4.\n\
                        You were never told that B was committed, so no promise was broken.",
@@ -95,18 +100,17 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
         },
         steps: &[
             ("Let the timers run out", Task::Watch, Pause {
-                at_ms: 505,
+                at_ms: 540,
                 headline: "What happens after a tie?\nTwo candidates have 2 votes each.",
-                text: "In a cluster of 4 nodes, two candidates have 2 votes each in term 1: n1 and n2. The table \
-                       shows the votes for n1.",
+                text: "In a cluster of 4 nodes, two candidates have 2 votes each in term 1: n1 and n2. Each \
+                       reached a different voter first. The table shows the votes for n1.",
                 focus: "votes n1 n2 ballot",
             }),
             ("Let the run continue", Task::Watch, Pause {
-                at_ms: 1_000,
+                at_ms: 1_120,
                 headline: "The nodes voted again.\nRandom timers broke the tie.",
                 text: "A leader needs a majority, so term 1 had none. Election timeouts are random, so one node \
-                       timed out first, asked again and won term 2. n3 timed out too, but later, so the others \
-                       refuse its *pre-vote*.",
+                       timed out first, asked again and won term 2.",
                 focus: "n2 ballot votes",
             }),
         ],
@@ -119,7 +123,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
     Chapter {
         slug: "stale-node",
         title: "A stale node cannot win",
-        script: || cluster(5, Vec::new()),
+        script: stale_node,
         speed_stop: 1,
         compares_policies: false,
         opening: Pause {
@@ -182,11 +186,48 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
     },
 ];
 
-/// Four nodes far apart, and a seed with which two of them campaign at the same time.
-fn split_vote() -> Scenario {
-    let mut scenario = cluster(4, Vec::new());
-    scenario.network.latency_min = Micros::from_millis(35);
-    scenario.network.latency_max = Micros::from_millis(45);
-    scenario.seed = 257;
+/// n3 is the first of the majority to time out, and does so after n1 has stepped down.
+fn leader_cut_off() -> Scenario {
+    let timeouts = vec![
+        (1_000, election_timeout(N3, 460)),
+        (1_000, election_timeout(N4, LAST)),
+        (1_000, election_timeout(N5, LAST)),
+    ];
+    let mut scenario = cluster(5, timeouts);
+    scenario.until = Micros::from_secs(600);
+    // In the visitor's turn, this leaves five seconds to heal the network before the leader steps down.
+    scenario.raft.election_timeout = Micros::from_millis(350);
     scenario
+}
+
+/// n1 and n2 time out together, and each reaches another voter first. In the next term, n2 times out first.
+fn split_vote() -> Scenario {
+    let actions = vec![
+        (0, election_timeout(N1, 350)),
+        (0, election_timeout(N2, 349)),
+        (0, election_timeout(N3, LAST)),
+        (0, election_timeout(N4, LAST)),
+        // Both are candidates before either hears of the other.
+        (340, slow_link(N1, N2, 150)),
+        (340, slow_link(N2, N1, 150)),
+        (340, slow_link(N1, N3, 60)),
+        (340, slow_link(N2, N4, 60)),
+        (460, Action::Heal),
+        (700, election_timeout(N1, LAST)),
+        (700, election_timeout(N2, 300)),
+        (700, election_timeout(N3, LAST)),
+        (700, election_timeout(N4, LAST)),
+    ];
+    with_latency(leaderless(4, actions), 40)
+}
+
+/// n4 and n5 time out once while they are cut off. n3 times out after n5 has failed.
+fn stale_node() -> Scenario {
+    let timeouts = vec![
+        (1_000, election_timeout(N2, LAST)),
+        (1_000, election_timeout(N3, 420)),
+        (1_000, election_timeout(N4, 400)),
+        (1_000, election_timeout(N5, 450)),
+    ];
+    cluster(5, timeouts)
 }

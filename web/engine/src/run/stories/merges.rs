@@ -1,10 +1,11 @@
 //! The chapters on merges: replicas converge, whatever the order of the updates.
 
-use quorate::Micros;
-use quorate_sim::{Action, LinkChange, Scenario};
+use quorate_sim::{Action, Scenario};
 
 use super::chapter::{Chapter, Pause, Task};
-use super::script::{MILK, N1, N2, N3, add, eggs_and_milk, remove, replicas};
+use super::script::{
+    MILK, N1, N2, N3, add, eggs_and_milk, no_sync, remove, replicas, slow_link, with_actions,
+};
 use super::turns;
 
 #[rustfmt::skip]
@@ -12,7 +13,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
     Chapter {
         slug: "merges",
         title: "Two edits collide",
-        script: eggs_and_milk,
+        script: collision,
         speed_stop: 4,
         compares_policies: false,
         opening: Pause {
@@ -47,13 +48,13 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             }),
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_100,
-                headline: "n2 merges n3's add, and has milk again.\nThe tombstone names a different add.",
-                text: "n3 has sent n2 a *delta*: a message with only its change. n2 *merges* that into its replica.\n\
+                headline: "n1 and n2 merge n3's add, and have milk again.\nThe tombstone names a different add.",
+                text: "n3 has sent each a *delta*: a message with only its change. They *merge* it into their replicas.\n\
                        No arrow leads from the add n3·1 to the removal, so n1 could not have seen it. The tombstone \
                        removes n1·2, and no other add.",
                 focus: "merge.sent merge add.n3·1 removal.n1·2",
             }),
-            ("Let the others merge", Task::Watch, Pause {
+            ("Let n3 merge", Task::Watch, Pause {
                 at_ms: 5_750,
                 headline: "Milk survives on all three replicas.\nA removal cancels only the adds that it has seen.",
                 text: "The removal of n1·2 has reached n3, and leaves its add n3·1 alone. All merge by the same rule, \
@@ -109,16 +110,26 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
     },
 ];
 
+/// After the reconnection, n3 syncs before the others.
+fn collision() -> Scenario {
+    let rounds = vec![
+        // A replica resends a lost delta in the second round after it.
+        no_sync(N3, 2_000..2_900),
+        no_sync(N3, 2_901..3_800),
+        no_sync(N1, 3_500..4_400),
+        no_sync(N2, 3_500..4_400),
+    ];
+    with_actions(eggs_and_milk(), rounds)
+}
+
 /// The link from n1 to n3 is slow just long enough to delay one delta.
 fn late_delta() -> Scenario {
-    let slow = LinkChange {
-        latency_min: Some(Micros::from_secs(2)),
-        latency_max: Some(Micros::from_secs(2)),
-        ..LinkChange::between(N1, N3)
-    };
     replicas(vec![
         (1_000, add(N2, "bread")),
-        (1_999, Action::Link(slow)),
+        // n2 passes the add on in its second round after it.
+        no_sync(N2, 1_300..2_100),
+        no_sync(N2, 2_101..2_900),
+        (1_999, slow_link(N1, N3, 2_000)),
         (2_000, add(N1, MILK)),
         (2_010, Action::Mend { a: N1, b: N3 }),
         (2_300, remove(N2, MILK)),

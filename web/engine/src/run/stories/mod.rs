@@ -6,7 +6,7 @@
 mod chapter;
 mod elections;
 mod merges;
-mod released;
+mod migrations;
 mod scaling;
 pub(super) mod script;
 #[cfg(test)]
@@ -80,8 +80,7 @@ pub(super) fn listings() -> Vec<Listing> {
 
 /// The chapter that a run began as.
 pub(super) fn chapter_of(scenario: &Scenario) -> Option<&'static Chapter> {
-    let released = released::NAMES.iter().find(|it| it.0 == scenario.name);
-    let slug = released.map_or(&*scenario.name, |(_, slug)| slug);
+    let slug = migrations::slug(&scenario.name);
     let has_name = |it: &&Chapter| it.slug == slug || it.turn.is_some_and(|turn| turn.name == slug);
     all().map(|(_, it)| it).find(has_name)
 }
@@ -119,7 +118,7 @@ impl Engine {
         let Some((chapter, turn)) = self.turn_in_progress() else {
             return;
         };
-        let (mut run, start) = (turn.run(chapter), chapter.time(turn.after));
+        let (mut run, start) = (self.start_of(chapter, turn), chapter.time(turn.after));
         match turn.solution {
             Solution::Tune(setting) => {
                 let tuning = Tuning {
@@ -139,6 +138,14 @@ impl Engine {
                     self.driver.run_until(at);
                 }
             }
+        }
+    }
+
+    /// The run with which a turn begins, with the current seed.
+    fn start_of(&self, chapter: &Chapter, turn: &Turn) -> Scenario {
+        Scenario {
+            seed: self.driver.lab().scenario().seed,
+            ..turn.run(chapter)
         }
     }
 
@@ -242,7 +249,7 @@ impl Engine {
             (view.text, view.focus) = (turn.text, turn.focus);
             view.goal = Some((turn.judge)(lab, start));
             if lab.now() == start
-                && *lab.scenario() == turn.run(chapter)
+                && *lab.scenario() == self.start_of(chapter, turn)
                 && self.driver.hold != Hold::Waiting
             {
                 turn.headline.clone_into(headline);

@@ -5,9 +5,8 @@ use quorate_sim::Scenario;
 use quorate_traces::LoadSpec;
 
 use super::chapter::{Chapter, Pause, Task};
-use super::script::{N1, cluster, steady, with_fleet};
+use super::script::{N1, cluster, steady, with_fleet, with_policy};
 use super::turns;
-use crate::run::policies;
 
 #[rustfmt::skip]
 pub(super) const CHAPTERS: [Chapter; 3] = [
@@ -51,7 +50,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Wait for the cooldown", Task::Watch, Pause {
                 at_ms: 125_100,
                 headline: "The cooldown is over.\nThe autoscaler orders 4 more nodes.",
-                text: "The cooldown began only when the last order was committed. So it ended 18 ms after a check, \
+                text: "The cooldown began only when the last order was committed. So it ended 21 ms after a check, \
                        and the fleet waited 15 s for the next.\n\
                        The red area is load that had to queue. The strip below shows what the fleet waited for.",
                 focus: "order decision overload check",
@@ -74,7 +73,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
     Chapter {
         slug: "race",
         title: "Four policies compete",
-        script: race,
+        script: || with_policy(steady(5, 14), "kpa"),
         speed_stop: 7,
         compares_policies: true,
         opening: Pause {
@@ -161,16 +160,6 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
     },
 ];
 
-/// The first chapter's fleet, with Knative selected.
-fn race() -> Scenario {
-    let scenario = steady(5, 14);
-    let autoscale = policies::default_of("kpa", &scenario).expect("the defaults fit the fleet");
-    Scenario {
-        autoscale,
-        ..scenario
-    }
-}
-
 /// Three nodes that may grow to eight, and a spike that lasts two minutes.
 fn spike() -> Scenario {
     let scenario = Scenario {
@@ -185,5 +174,5 @@ fn spike() -> Scenario {
         },
         ..cluster(3, Vec::new())
     };
-    with_fleet(&scenario, 3, 8)
+    with_fleet(&with_policy(scenario, "threshold"), 3, 8)
 }

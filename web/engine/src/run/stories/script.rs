@@ -1,11 +1,16 @@
 //! Building blocks for the chapters' scenarios.
+//!
+//! A chapter must hold for every seed. So its script fixes each random choice that its text depends on: latencies, the
+//! first leader, and the timers that must run out first.
+
+use std::ops::Range;
 
 use quorate::{Micros, NodeId};
-use quorate_sim::{Action, Scenario, TimedAction};
+use quorate_sim::{Action, LinkChange, Scenario, TimedAction};
 use quorate_traces::LoadSpec;
 
 use crate::protocol::Fleet;
-use crate::run::load;
+use crate::run::{load, policies};
 
 pub(in crate::run) const N1: NodeId = NodeId(1);
 pub(in crate::run) const N2: NodeId = NodeId(2);
@@ -15,22 +20,42 @@ pub(in crate::run) const N5: NodeId = NodeId(5);
 
 pub(in crate::run) const MILK: &str = "milk";
 
-/// A cluster without background traffic, and its actions with their times in milliseconds.
-pub(in crate::run) fn cluster(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
+/// A cluster in which n1 wins the first election, and its further actions with their times in milliseconds.
+pub(in crate::run) fn cluster(voters: u32, mut actions: Vec<(u64, Action)>) -> Scenario {
+    actions.insert(0, (0, Action::Campaign { node: N1 }));
+    leaderless(voters, actions)
+}
+
+/// A cluster without background traffic, whose messages and disk writes take a fixed time.
+pub(super) fn leaderless(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
     let mut scenario = Scenario::quiet("", voters);
     scenario.until = Micros::from_secs(30);
     scenario.workload.client_operations_per_second_milli = 0;
     scenario.workload.set_operations_per_second_milli = 0;
-    let timed = |(millis, action)| TimedAction::new(Micros::from_millis(millis), action);
-    scenario.actions = actions.into_iter().map(timed).collect();
+    scenario.disk.sync_min = Micros::from_millis(1);
+    scenario.disk.sync_max = scenario.disk.sync_min;
+    with_actions(with_latency(scenario, 10), actions)
+}
+
+/// Adds actions, with their times in milliseconds.
+pub(super) fn with_actions(mut scenario: Scenario, actions: Vec<(u64, Action)>) -> Scenario {
+    for (millis, action) in actions {
+        let at = Micros::from_millis(millis);
+        let place = scenario.actions.partition_point(|it| it.at <= at);
+        scenario.actions.insert(place, TimedAction::new(at, action));
+    }
+    scenario
+}
+
+pub(super) fn with_latency(mut scenario: Scenario, millis: u64) -> Scenario {
+    scenario.network.latency_min = Micros::from_millis(millis);
+    scenario.network.latency_max = scenario.network.latency_min;
     scenario
 }
 
 /// Three replicas, far enough apart that a delta can be read while it travels.
 pub(in crate::run) fn replicas(actions: Vec<(u64, Action)>) -> Scenario {
-    let mut scenario = cluster(3, actions);
-    scenario.network.latency_min = Micros::from_millis(70);
-    scenario.network.latency_max = Micros::from_millis(90);
+    let mut scenario = with_latency(cluster(3, actions), 80);
     scenario.raft.election_timeout = Micros::from_millis(600);
     scenario.raft.heartbeat_interval = Micros::from_millis(150);
     scenario
@@ -55,7 +80,16 @@ pub(in crate::run) fn steady(voters: u32, most: u32) -> Scenario {
     // Heartbeats are most of the events, and four clusters are simulated at once.
     scenario.raft.heartbeat_interval = Micros::from_millis(300);
     scenario.raft.election_timeout = Micros::from_millis(1_200);
-    with_fleet(&scenario, voters, most)
+    with_fleet(&with_policy(scenario, "threshold"), voters, most)
+}
+
+/// Selects the policy that a chapter talks about, whichever is the default.
+pub(super) fn with_policy(scenario: Scenario, kind: &str) -> Scenario {
+    let autoscale = policies::default_of(kind, &scenario).expect("the defaults fit the fleet");
+    Scenario {
+        autoscale,
+        ..scenario
+    }
 }
 
 pub(in crate::run) fn with_fleet(scenario: &Scenario, least: u32, most: u32) -> Scenario {
@@ -75,6 +109,30 @@ pub(in crate::run) fn add(node: NodeId, element: &str) -> Action {
 pub(in crate::run) fn remove(node: NodeId, element: &str) -> Action {
     let element = element.into();
     Action::Remove { node, element }
+}
+
+/// Chooses the length of a node's running election timer.
+pub(super) const fn election_timeout(node: NodeId, millis: u64) -> Action {
+    let timeout = Micros::from_millis(millis);
+    Action::ElectionTimeout { node, timeout }
+}
+
+/// Holds back a replica's sync rounds during this span of milliseconds.
+///
+/// If the span is longer than one and a half sync intervals, a round starts exactly at its end.
+pub(super) const fn no_sync(node: NodeId, span: Range<u64>) -> (u64, Action) {
+    let by = Micros::from_millis(span.end - span.start);
+    (span.start, Action::DelaySync { node, by })
+}
+
+/// Gives one direction of a link this latency in milliseconds.
+pub(super) const fn slow_link(from: NodeId, to: NodeId, millis: u64) -> Action {
+    let latency = Some(Micros::from_millis(millis));
+    Action::Link(LinkChange {
+        latency_min: latency,
+        latency_max: latency,
+        ..LinkChange::between(from, to)
+    })
 }
 
 pub(in crate::run) fn partition(majority: &[NodeId], minority: &[NodeId]) -> Action {

@@ -4,7 +4,9 @@ use quorate::Micros;
 use quorate_sim::Scenario;
 
 use super::chapter::{Chapter, Pause, Task};
-use super::script::{MILK, N1, N2, add, eggs_and_milk, remove, replicas};
+use super::script::{
+    MILK, N1, N2, N3, add, eggs_and_milk, no_sync, remove, replicas, with_actions,
+};
 use super::turns;
 
 #[rustfmt::skip]
@@ -12,7 +14,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
     Chapter {
         slug: "tombstones",
         title: "Pruning a tombstone",
-        script: eggs_and_milk,
+        script: early_pruning,
         speed_stop: 4,
         compares_policies: false,
         opening: Pause {
@@ -123,6 +125,18 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
         turn: None,
     },
 ];
+
+/// After the reconnection, n2 syncs before the others.
+fn early_pruning() -> Scenario {
+    let rounds = vec![
+        // A replica concludes in the second round after a removal that a peer has missed it.
+        no_sync(N2, 2_100..3_000),
+        no_sync(N2, 3_001..4_000),
+        no_sync(N1, 3_500..4_400),
+        no_sync(N3, 3_500..4_400),
+    ];
+    with_actions(eggs_and_milk(), rounds)
+}
 
 /// Replicas that try to prune every second, and that later add and remove 100 items.
 fn busy_list() -> Scenario {

@@ -218,7 +218,9 @@ fn minority_write_survives(lab: &Lab, _: Micros) -> Goal {
 }
 
 fn overload_is_short(lab: &Lab, start: Micros) -> Goal {
-    let changes = lab.scenario().actions.len();
+    // The script acts only at the start, to choose the leader.
+    let actions = lab.scenario().actions.iter();
+    let changes = actions.filter(|it| it.at > Micros::ZERO).count();
     if changes != 1 || lab.now() < start {
         return Goal::Missed(
             "This is no longer the whole spike, or no longer the same one.".into(),

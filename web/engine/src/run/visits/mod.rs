@@ -482,7 +482,8 @@ fn a_link_has_every_gesture_also_in_its_old_form_and_a_damaged_one_is_refused() 
         version: 5,
         ..whole.clone()
     };
-    let parts = old.actions.drain(..).map(|timed| {
+    let gestures = old.actions.extract_if(.., |it| it.at > Micros::ZERO);
+    let parts = gestures.map(|timed| {
         let part = match timed.action {
             Action::SetLoad {
                 requests_per_second,
@@ -544,7 +545,8 @@ fn another_load_pattern_runs_under_its_own_name() {
     let reply = visit.ask(Request::Open(RunSource::Load(LoadKind::Diurnal)));
     let run = reply.run.unwrap();
     assert_eq!((reply.running, &*run.name), (true, "Daily cycle"));
-    assert_eq!(visit.engine.driver.lab().scenario().actions, []);
+    let actions = &visit.engine.driver.lab().scenario().actions;
+    assert!(actions.iter().all(|it| !it.action.changes_load()));
 }
 
 #[test]

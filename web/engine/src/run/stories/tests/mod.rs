@@ -1,4 +1,4 @@
-//! Plays every chapter through the engine, as the page does, and checks its text against the run.
+//! Plays every chapter through the engine, as the page does, and checks its text against the run, with many seeds.
 
 mod facts;
 mod turns;
@@ -7,7 +7,8 @@ use std::fmt::Write as _;
 
 use quorate::Micros;
 use quorate_sim::writes::letter;
-use quorate_sim::{Action, FlightKind, Mutant, Safety};
+use quorate_sim::{Action, FlightKind, Mutant, Safety, Scenario};
+use quorate_testing::sweep;
 
 use super::chapter::Chapter;
 use super::script::{MILK, N1, N2, N3, add, remove};
@@ -23,6 +24,16 @@ fn open(chapter: &Chapter, done: usize) -> Visit {
     let mut visit = Visit::of(Subject::Merges);
     visit.open(RunSource::Chapter((chapter.slug, done)));
     // The other scaling policies catch up.
+    visit.frame();
+    visit
+}
+
+/// Opens a chapter with the seed that comes `offset` after its own.
+fn open_reseeded(chapter: &Chapter, done: usize, offset: u64) -> Visit {
+    let mut visit = open(chapter, done);
+    let now = visit.now();
+    visit.open(RunSource::Seed((chapter.script)().seed + offset));
+    visit.watch(Request::Visit(now));
     visit.frame();
     visit
 }
@@ -124,6 +135,11 @@ fn card(picture: &Picture) -> Option<String> {
             it.wanted,
             it.order
         ))
+    } else if story.is_about("race.kpa") {
+        let scores = || picture.stage.fleet.scores.iter();
+        let least = scores().min_by_key(|it| it.node_seconds)?.policy;
+        let most = scores().max_by_key(|it| it.node_seconds)?.policy;
+        Some(format!("{least} costs least, {most} most"))
     } else {
         let it = picture.tombstones.as_ref()?.samples.last()?;
         story
@@ -135,9 +151,33 @@ fn card(picture: &Picture) -> Option<String> {
 /// If the kernel changes what a pause shows, read that pause's text again before you update the file.
 #[test]
 fn every_pause_shows_the_state_that_its_text_was_written_for() {
+    let expected = include_str!("pauses.txt").lines();
+    let expected: Vec<_> = expected.filter(|line| !line.starts_with('#')).collect();
+    sweep(40, |offset| {
+        let transcript = transcript(offset);
+        assert_eq!(transcript.lines().count(), expected.len(), "\n{transcript}");
+        for (line, pattern) in transcript.lines().zip(&expected) {
+            assert!(matches(line, pattern), "{pattern}\n\n{transcript}");
+        }
+    });
+}
+
+/// Whether a line is this pattern, in which a star stands for any text.
+fn matches(line: &str, pattern: &str) -> bool {
+    let Some((start, rest)) = pattern.split_once('*') else {
+        return line == pattern;
+    };
+    line.strip_prefix(start).is_some_and(|line| {
+        let mut tails = (0..=line.len()).filter_map(|skipped| line.get(skipped..));
+        tails.any(|tail| matches(tail, rest))
+    })
+}
+
+/// What the stage shows at each pause of the course.
+fn transcript(offset: u64) -> String {
     let mut transcript = String::new();
     for (subject, chapter) in all() {
-        let mut visit = open(chapter, 0);
+        let mut visit = open_reseeded(chapter, 0, offset);
         for done in 0..=chapter.steps.len() {
             if done > 0 {
                 let frames = visit.watch(Request::Continue).len();
@@ -150,7 +190,8 @@ fn every_pause_shows_the_state_that_its_text_was_written_for() {
             assert_eq!(visit.headline(), chapter.pause(done).headline);
             assert_fits(&visit.headline());
             let shown = stage(subject, &visit.engine.picture());
-            let rewound = stage(subject, &open(chapter, done).engine.picture());
+            let mut rewound = open_reseeded(chapter, done, offset);
+            let rewound = stage(subject, &rewound.engine.picture());
             assert_eq!(rewound, shown, "{} {done}", chapter.slug);
             writeln!(
                 transcript,
@@ -161,53 +202,45 @@ fn every_pause_shows_the_state_that_its_text_was_written_for() {
         }
         assert!(!visit.engine.driver.lab().world().is_violated());
     }
-    let expected = include_str!("pauses.txt")
-        .lines()
-        .filter(|line| !line.starts_with('#'));
-    assert!(transcript.lines().eq(expected), "\n{transcript}");
+    transcript
 }
 
-/// Links of earlier releases have a title for their name, and open at the question.
 #[test]
-fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
+fn the_further_chapters_show_what_they_claim() {
     let further = Subject::ALL.iter().flat_map(|it| &chapters(*it)[1..]);
     // The scores of the race are in `pauses.txt`.
-    let further = further.filter(|it| !it.compares_policies);
-    for chapter in further {
-        let mut visit = open(chapter, 0);
-        let mut scenario = chapter.run(chapter.asked_after);
-        let released = super::released::NAMES
-            .iter()
-            .find(|it| it.1 == chapter.slug);
-        scenario.name = released.map_or(chapter.slug, |it| it.0).into();
-        assert!(visit.engine.open(scenario, Mutant::NONE));
-        visit.watch(Request::Visit(chapter.time(chapter.asked_after)));
-        assert_eq!(place(&mut visit), (chapter.asked_after, Phase::Waiting));
-        let facts = |visit: &mut Visit| facts::of(chapter.slug, visit.engine.driver.lab());
-        let before = facts(&mut visit);
-        assert!(
-            before.shown.iter().any(|(_, holds)| !holds),
-            "{} shows its answer",
-            chapter.slug
-        );
-        visit.ask(Request::SetSpeed(crate::speed::Speed::FASTEST));
-        // The answer of a longer chapter takes several steps.
-        let last = if chapter.answered_after > chapter.asked_after + 1 {
-            chapter.steps.len()
-        } else {
-            chapter.answered_after
-        };
-        for _ in chapter.asked_after..last {
-            visit.watch(Request::Continue);
-        }
-        let pauses = (0..=chapter.steps.len()).map(|done| chapter.pause(done));
-        let text = pauses
-            .flat_map(|it| [it.headline, it.text])
-            .collect::<String>()
-            + chapter.answers[chapter.right];
-        for (phrase, holds) in before.given.into_iter().chain(facts(&mut visit).shown) {
-            assert!(holds && text.contains(phrase), "{phrase}");
-        }
+    for chapter in further.filter(|it| !it.compares_policies) {
+        sweep(60, |offset| check_facts(chapter, offset));
+    }
+}
+
+fn check_facts(chapter: &Chapter, offset: u64) {
+    let mut visit = open_reseeded(chapter, chapter.asked_after, offset);
+    assert_eq!(place(&mut visit), (chapter.asked_after, Phase::Waiting));
+    let facts = |visit: &mut Visit| facts::of(chapter.slug, visit.engine.driver.lab());
+    let before = facts(&mut visit);
+    assert!(
+        before.shown.iter().any(|(_, holds)| !holds),
+        "{} shows its answer",
+        chapter.slug
+    );
+    visit.ask(Request::SetSpeed(crate::speed::Speed::FASTEST));
+    // The answer of a longer chapter takes several steps.
+    let last = if chapter.answered_after > chapter.asked_after + 1 {
+        chapter.steps.len()
+    } else {
+        chapter.answered_after
+    };
+    for _ in chapter.asked_after..last {
+        visit.watch(Request::Continue);
+    }
+    let pauses = (0..=chapter.steps.len()).map(|done| chapter.pause(done));
+    let text = pauses
+        .flat_map(|it| [it.headline, it.text])
+        .collect::<String>()
+        + chapter.answers[chapter.right];
+    for (phrase, holds) in before.given.into_iter().chain(facts(&mut visit).shown) {
+        assert!(holds && text.contains(phrase), "{}: {phrase}", chapter.slug);
     }
 }
 
@@ -289,7 +322,9 @@ fn a_story_steps_aside_for_anything_else_and_returns_after_an_undo_or_from_a_lin
                 "{}",
                 chapter.slug
             );
-            visit.open(RunSource::Seed(7));
+            let mut fleet = visit.engine.run.fleet;
+            fleet.capacity += 1;
+            visit.open(RunSource::Fleet(fleet));
             visit.watch(Request::Visit(chapter.time(0) + Micros(1)));
             assert_eq!(place(&mut visit), (0, Phase::Aside), "{}", chapter.slug);
             visit.open(RunSource::Link(link));
@@ -344,6 +379,20 @@ fn a_step_has_no_text_until_the_stage_has_reached_it() {
 }
 
 #[test]
+fn a_released_link_with_another_script_keeps_its_run_and_offers_its_chapter() {
+    let mut visit = Visit::of(Subject::Elections);
+    let mut scenario = Scenario::quiet("A split vote", 4);
+    scenario.seed = 257;
+    assert!(visit.engine.open(scenario.clone(), Mutant::NONE));
+    let story = visit.skip(505).story.unwrap();
+    assert_eq!(
+        (story.listing.slug, story.phase),
+        ("split-vote", Phase::Aside)
+    );
+    assert_eq!(*visit.engine.driver.lab().scenario(), scenario);
+}
+
+#[test]
 fn the_link_of_a_removed_chapter_replays_without_a_story() {
     for name in ["no-majority", "Too few voters"] {
         let mut visit = Visit::of(Subject::Elections);
@@ -361,17 +410,15 @@ fn the_link_of_a_removed_chapter_replays_without_a_story() {
 #[test]
 fn the_cooldown_misses_its_check_by_as_much_as_the_story_says() {
     let chapter = &chapters(Subject::Scaling)[0];
-    let mut visit = open(chapter, 4);
-    let reply = visit.ask(Request::SetDecision(Some(Micros::from_secs(105))));
-    let change = reply
-        .picture
-        .unwrap()
-        .decision
-        .unwrap()
-        .what_would_change_it;
-    assert!(
-        change.starts_with("This check came 18 ms too early"),
-        "{change}"
-    );
-    assert!(chapter.pause(4).text.contains("ended 18 ms after a check"));
+    sweep(20, |offset| {
+        let mut visit = open_reseeded(chapter, 4, offset);
+        let reply = visit.ask(Request::SetDecision(Some(Micros::from_secs(105))));
+        let decision = reply.picture.unwrap().decision.unwrap();
+        let change = decision.what_would_change_it;
+        assert!(
+            change.starts_with("This check came 21 ms too early"),
+            "{change}"
+        );
+    });
+    assert!(chapter.pause(4).text.contains("ended 21 ms after a check"));
 }

@@ -2,8 +2,9 @@
 
 use quorate::{Micros, NodeId};
 use quorate_sim::Action;
+use quorate_testing::sweep;
 
-use super::{open, place};
+use super::{open_reseeded, place};
 use crate::protocol::scaling::{Setting, Tuning};
 use crate::protocol::stage::Gesture;
 use crate::protocol::stories::{Goal, Phase};
@@ -13,8 +14,10 @@ use crate::run::stories::script::{MILK, N1, N2, N3, N4, N5, add, partition, remo
 use crate::run::visits::{Visit, act, assert_fits};
 use crate::subject::Subject;
 
-fn turn(subject: Subject) -> Visit {
-    open(&chapters(subject)[0], usize::MAX)
+const SEEDS: u64 = 40;
+
+fn turn(subject: Subject, offset: u64) -> Visit {
+    open_reseeded(&chapters(subject)[0], usize::MAX, offset)
 }
 
 fn goal(visit: &mut Visit) -> Goal {
@@ -26,8 +29,8 @@ fn switch(node: NodeId, is_online: bool) -> Gesture {
 }
 
 /// The goal after these gestures, each of which runs until it pauses.
-fn after(subject: Subject, gestures: impl IntoIterator<Item = Gesture>) -> Goal {
-    let mut visit = turn(subject);
+fn after(subject: Subject, offset: u64, gestures: impl IntoIterator<Item = Gesture>) -> Goal {
+    let mut visit = turn(subject, offset);
     for gesture in gestures {
         assert!(
             !matches!(goal(&mut visit), Goal::Met(_)),
@@ -40,68 +43,81 @@ fn after(subject: Subject, gestures: impl IntoIterator<Item = Gesture>) -> Goal 
 
 #[test]
 fn every_goal_begins_open_is_met_by_its_solution_and_survives_a_link() {
-    for subject in Subject::ALL {
-        let mut visit = turn(subject);
-        assert!(visit.headline().starts_with("Your turn"), "{subject:?}");
-        assert_fits(&visit.headline());
-        assert!(matches!(goal(&mut visit), Goal::Open(_)), "{subject:?}");
-        visit.watch(Request::ShowMe);
-        let met = goal(&mut visit);
-        assert!(matches!(met, Goal::Met(_)), "{subject:?}: {met:?}");
-        assert!(!visit.headline().starts_with("Your turn"), "{subject:?}");
+    sweep(SEEDS, |offset| {
+        for subject in Subject::ALL {
+            let mut visit = turn(subject, offset);
+            assert!(visit.headline().starts_with("Your turn"), "{subject:?}");
+            assert_fits(&visit.headline());
+            assert!(matches!(goal(&mut visit), Goal::Open(_)), "{subject:?}");
+            visit.watch(Request::ShowMe);
+            let met = goal(&mut visit);
+            assert!(matches!(met, Goal::Met(_)), "{subject:?}: {met:?}");
+            assert!(!visit.headline().starts_with("Your turn"), "{subject:?}");
 
-        let mut other = Visit::of(subject);
-        other.open(RunSource::Link(visit.link()));
-        assert_eq!((place(&mut other).1, goal(&mut other)), (Phase::Turn, met));
-    }
+            let mut other = Visit::of(subject);
+            other.open(RunSource::Link(visit.link()));
+            assert_eq!((place(&mut other).1, goal(&mut other)), (Phase::Turn, met));
+        }
+    });
 }
 
 #[test]
 fn a_removal_wins_on_the_offline_replica_that_made_the_add() {
-    let edits = [add(N2, MILK), remove(N2, MILK)].map(Gesture::Act);
-    let route = [switch(N2, false)]
-        .into_iter()
-        .chain(edits)
-        .chain([switch(N2, true)]);
-    assert!(matches!(after(Subject::Merges, route), Goal::Met(_)));
+    sweep(SEEDS, |offset| {
+        let edits = [add(N2, MILK), remove(N2, MILK)].map(Gesture::Act);
+        let route = [switch(N2, false)]
+            .into_iter()
+            .chain(edits)
+            .chain([switch(N2, true)]);
+        assert!(matches!(
+            after(Subject::Merges, offset, route),
+            Goal::Met(_)
+        ));
+    });
 }
 
 #[test]
 fn a_removal_that_has_not_seen_the_add_or_comes_without_one_does_not_win() {
-    let edits = [add(N2, MILK), remove(N1, MILK)].map(Gesture::Act);
-    let route = [switch(N2, false)]
-        .into_iter()
-        .chain(edits)
-        .chain([switch(N2, true)]);
-    assert!(
-        matches!(after(Subject::Merges, route), Goal::Open(text) if text.starts_with("The add won"))
-    );
-    let only_removed = after(Subject::Merges, [Gesture::Act(remove(N1, MILK))]);
-    assert!(matches!(only_removed, Goal::Open(_)));
+    sweep(SEEDS, |offset| {
+        let edits = [add(N2, MILK), remove(N1, MILK)].map(Gesture::Act);
+        let route = [switch(N2, false)]
+            .into_iter()
+            .chain(edits)
+            .chain([switch(N2, true)]);
+        assert!(
+            matches!(after(Subject::Merges, offset, route), Goal::Open(text) if text.starts_with("The add won"))
+        );
+        let only_removed = after(Subject::Merges, offset, [Gesture::Act(remove(N1, MILK))]);
+        assert!(matches!(only_removed, Goal::Open(_)));
+    });
 }
 
 #[test]
 fn the_replicas_prune_by_themselves_once_n3_is_back() {
-    let mut visit = turn(Subject::Tombstones);
-    visit.gesture(switch(N3, true));
-    assert!(matches!(goal(&mut visit), Goal::Open(_)));
-    visit.skip(25_000);
-    assert!(matches!(goal(&mut visit), Goal::Met(_)));
+    sweep(SEEDS, |offset| {
+        let mut visit = turn(Subject::Tombstones, offset);
+        visit.gesture(switch(N3, true));
+        assert!(matches!(goal(&mut visit), Goal::Open(_)));
+        visit.skip(25_000);
+        assert!(matches!(goal(&mut visit), Goal::Met(_)));
+    });
 }
 
 #[test]
 fn pruning_just_after_reconnecting_is_too_early() {
-    let mut visit = turn(Subject::Tombstones);
-    visit.ask(Request::Gesture(switch(N3, true)));
-    visit.gesture(Gesture::PruneAll);
-    assert!(
-        matches!(goal(&mut visit), Goal::Missed(text) if text.starts_with("n3 needed the full state"))
-    );
+    sweep(SEEDS, |offset| {
+        let mut visit = turn(Subject::Tombstones, offset);
+        visit.ask(Request::Gesture(switch(N3, true)));
+        visit.gesture(Gesture::PruneAll);
+        assert!(
+            matches!(goal(&mut visit), Goal::Missed(text) if text.starts_with("n3 needed the full state"))
+        );
+    });
 }
 
 /// The goal if the leader is cut off by this action, takes a write, and is reconnected this much later.
-fn healed_after(fault: Action, millis: u64) -> Goal {
-    let mut visit = turn(Subject::Elections);
+fn healed_after(fault: Action, millis: u64, offset: u64) -> Goal {
+    let mut visit = turn(Subject::Elections, offset);
     visit.ask(act(fault));
     visit.ask(Request::Gesture(Gesture::Write(None)));
     visit.skip(millis);
@@ -112,30 +128,34 @@ fn healed_after(fault: Action, millis: u64) -> Goal {
 
 #[test]
 fn a_write_of_the_minority_survives_until_the_others_elect_a_leader() {
-    let fault = || partition(&[N1, N4, N5], &[N2, N3]);
-    assert!(matches!(
-        healed_after(Action::Isolate { node: N3 }, 100),
-        Goal::Met(_)
-    ));
-    let last = (1..100)
-        .take_while(|it| matches!(healed_after(fault(), 10 * it), Goal::Met(_)))
-        .last();
-    let millis = 10 * last.unwrap();
-    // The turn runs at a twentieth of real time, so the visitor has more than five seconds.
-    assert!(millis > 250, "{millis}");
-    assert!(
-        matches!(healed_after(fault(), millis + 10), Goal::Missed(text) if text.starts_with("C is lost"))
-    );
+    sweep(SEEDS, |offset| {
+        let fault = || partition(&[N1, N4, N5], &[N2, N3]);
+        assert!(matches!(
+            healed_after(Action::Isolate { node: N3 }, 100, offset),
+            Goal::Met(_)
+        ));
+        let last = (1..100)
+            .take_while(|it| matches!(healed_after(fault(), 10 * it, offset), Goal::Met(_)))
+            .last();
+        let millis = 10 * last.unwrap();
+        // The turn runs at a twentieth of real time, so the visitor has more than five seconds.
+        assert!(millis > 250, "{millis}");
+        assert!(
+            matches!(healed_after(fault(), millis + 10, offset), Goal::Missed(text) if text.starts_with("C is lost"))
+        );
+    });
 }
 
 #[test]
 fn a_write_of_the_majority_does_not_count() {
-    let missed = healed_after(Action::Isolate { node: N1 }, 100);
-    assert!(matches!(missed, Goal::Missed(text) if text.contains("never in danger")));
+    sweep(SEEDS, |offset| {
+        let missed = healed_after(Action::Isolate { node: N1 }, 100, offset);
+        assert!(matches!(missed, Goal::Missed(text) if text.contains("never in danger")));
+    });
 }
 
-fn tuned(cooldown: u64, startup: u64) -> Goal {
-    let mut visit = turn(Subject::Scaling);
+fn tuned(cooldown: u64, startup: u64, offset: u64) -> Goal {
+    let mut visit = turn(Subject::Scaling, offset);
     let tuning = Tuning {
         setting: Some(Setting::Cooldown(Micros::from_secs(cooldown))),
         startup: Micros::from_secs(startup),
@@ -150,15 +170,19 @@ fn tuned(cooldown: u64, startup: u64) -> Goal {
 
 #[test]
 fn a_faster_boot_meets_the_goal_with_a_longer_cooldown() {
-    assert!(
-        matches!(tuned(40, 10), Goal::Met(text) if text.starts_with("66 s. The second order comes at 1:30"))
-    );
+    sweep(SEEDS, |offset| {
+        assert!(
+            matches!(tuned(40, 10, offset), Goal::Met(text) if text.starts_with("66 s. The second order comes at 1:30"))
+        );
+    });
 }
 
 #[test]
 fn an_overload_of_71_seconds_misses_the_goal() {
-    assert_eq!(
-        tuned(40, 15),
-        Goal::Open("The fleet is overloaded for 71 s.".into())
-    );
+    sweep(SEEDS, |offset| {
+        assert_eq!(
+            tuned(40, 15, offset),
+            Goal::Open("The fleet is overloaded for 71 s.".into())
+        );
+    });
 }

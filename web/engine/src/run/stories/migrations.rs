@@ -1,9 +1,9 @@
 //! The chapters in links of versions up to 0.4.0, whose scenarios are named by their titles at that time.
 //!
-//! The link of a chapter that no longer exists opens its run without a story.
+//! Such a link opens its own run, and offers the way back to today's chapter. If that no longer exists, it has no story.
 
 /// The name of each chapter that remains, and its slug.
-pub(super) const NAMES: [(&str, &str); 6] = [
+const NAMES: [(&str, &str); 6] = [
     ("Two edits collide", "merges"),
     ("A late duplicate", "late-delta"),
     ("Pruning a tombstone", "tombstones"),
@@ -11,3 +11,9 @@ pub(super) const NAMES: [(&str, &str); 6] = [
     ("A split vote", "split-vote"),
     ("A crash during an order", "order-survives"),
 ];
+
+/// The slug for the name of a scenario. A newer link already has the slug as its name.
+pub(super) fn slug(name: &str) -> &str {
+    let renamed = NAMES.iter().find(|it| it.0 == name);
+    renamed.map_or(name, |(_, slug)| slug)
+}
