@@ -22,7 +22,7 @@ use crate::machine::Execution;
 use crate::scenario::Scenario;
 use crate::snapshot::InvariantView;
 
-pub(crate) use clients::{Answer, Clients, Executions, OperationId, Registers};
+pub(crate) use clients::{Answer, Clients, OperationId};
 pub(crate) use deadlines::{CATCH_UP_LIMIT, Deadlines, LogPosition};
 pub(crate) use quorate_testkit::{Confirmation, Consensus, Disturbance, Ledger, Reach};
 pub use quorate_testkit::{Invariant, InvariantGroup, Violation};

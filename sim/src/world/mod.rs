@@ -291,7 +291,8 @@ impl World {
         self.actions.all = actions.to_vec();
     }
 
-    /// Returns the actions whose time has come, with IDs in place of roles. An action is missing if no node had its role.
+    /// Returns the actions whose time has come, with IDs in place of roles. An action is missing if no node had its
+    /// role.
     pub fn past_actions(&self) -> &[(Micros, Action)] {
         &self.actions.past
     }

@@ -17,7 +17,7 @@ const LAYERS: [(&str, &str); 14] = [
     ),
     (
         "core/crdt/src/doc",
-        "paths containers compat history merge format api",
+        "paths containers history merge format api",
     ),
     (
         "core/raft/src",
@@ -31,7 +31,7 @@ const LAYERS: [(&str, &str); 14] = [
     ("scaling/advisor/src", "comparison sweep study report"),
     (
         "sim/src",
-        "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab fuzz shrink mutation",
+        "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab presets fuzz shrink mutation",
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("tags/src", "json http commands"),

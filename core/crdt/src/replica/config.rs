@@ -30,8 +30,8 @@ pub struct ReplicaConfig {
     /// be both small and causal: a removed element must arrive with its removal, and the removal with everything its
     /// author had seen, which is usually the whole delta.
     ///
-    /// With `usize::MAX` on every replica, no delta is split and reads are causally consistent. Send a message that is
-    /// too long for a link as [`Fragments`](crate::codec::Fragments).
+    /// With `usize::MAX` on every replica, no delta is split and reads are causally consistent. Your link must then
+    /// carry messages of any length.
     ///
     /// Lower it if a link passes small messages but drops large ones, because a transfer over that link never ends.
     pub batch_events: usize,

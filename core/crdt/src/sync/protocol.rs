@@ -373,7 +373,8 @@ impl SyncedDoc {
 
     fn send_everything(&mut self, index: usize) {
         let (revision, link) = (Some(self.doc.revision()), &mut self.links[index]);
-        // Several members of a channel can ask for the same copy. Two peers that both keep their state would never stop.
+        // Several members of a channel can ask for the same copy. Two peers that both keep their state would never
+        // stop.
         let is_repeated = mem::replace(&mut link.sent_everything, revision) == revision;
         if is_repeated && (link.options.role == Role::Broadcast || link.firm_ticks > 0) {
             return;

@@ -10,7 +10,7 @@ import { Doc, init } from "quorate";
 import { connect } from "quorate/websocket";
 import { WebSocket } from "ws";
 
-import { Recorder, TOKEN, contentsOf, enter, save, scratch, serve, until, visit } from "../hosts.js";
+import { Recorder, contentsOf, enter, save, serve, until, visit } from "../hosts.js";
 
 before(() => init());
 

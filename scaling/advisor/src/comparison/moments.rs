@@ -42,7 +42,8 @@ pub struct Moment {
     pub ready: u32,
     /// The fewest nodes that would have met the service level.
     pub demanded: u32,
-    /// The explanation of the decision, if [`Comparison::add_explanations`](super::Comparison::add_explanations) was called.
+    /// The explanation of the decision, if [`Comparison::add_explanations`](super::Comparison::add_explanations) was
+    /// called.
     pub words: Option<Explanation>,
 }
 
@@ -60,8 +61,8 @@ pub struct Breach {
     pub missing_max: u32,
     /// The number of missing nodes, summed over the ticks of the shortage.
     pub missing_node_ticks: u64,
-    /// The explanation of the decision in the first tick, if [`Comparison::add_explanations`](super::Comparison::add_explanations)
-    /// was called.
+    /// The explanation of the decision in the first tick, if
+    /// [`Comparison::add_explanations`](super::Comparison::add_explanations) was called.
     pub words: Option<Explanation>,
 }
 

@@ -24,7 +24,8 @@ pub enum Encoding {
 pub type Decoder = fn(Encoding, &[u8]) -> String;
 
 impl Encoding {
-    /// Returns the encoding of a file that starts with these bytes. Windows-1252 has no signature, and appears as UTF-8.
+    /// Returns the encoding of a file that starts with these bytes. Windows-1252 has no signature, and appears as
+    /// UTF-8.
     pub fn of(start: &[u8]) -> Self {
         // UTF-16 shows without a byte order mark too: every other byte of an ASCII header is zero.
         match start {

@@ -9,8 +9,9 @@
 mod linearizability;
 mod sessions;
 
-pub(crate) use linearizability::{Answer, OperationId, Registers};
-pub(crate) use sessions::Executions;
+use linearizability::Registers;
+pub(crate) use linearizability::{Answer, OperationId};
+use sessions::Executions;
 
 /// The simulator's checkers of what clients observe: that responses are linearizable, and that session commands are
 /// executed correctly.

@@ -144,7 +144,8 @@ impl World {
         node
     }
 
-    /// Lists the nodes of a partition's first group if the scenario leaves it empty, so that the history shows both sides.
+    /// Lists the nodes of a partition's first group if the scenario leaves it empty, so that the history shows both
+    /// sides.
     fn with_first_group(&self, mut action: Action) -> Action {
         if let Action::Partition { groups } = &mut action
             && groups.first().is_some_and(Vec::is_empty)

@@ -192,17 +192,10 @@ impl Engine {
         mut file: TextFile<'static>,
         progress: &mut dyn FnMut(u64),
     ) {
-<<<<<<< HEAD
-        let text = scenario_text(&mut *file);
+        let text = scenario_text(&mut file);
         match text.as_deref().map(Opened::parse) {
             Some(Ok(opened)) => {
                 if self.open(opened.scenario, Mutant::NONE) {
-=======
-        let text = scenario_text(&mut file);
-        match text.as_deref().map(Scenario::parse) {
-            Some(Ok(scenario)) => {
-                if self.open(scenario, Mutant::NONE) {
->>>>>>> 1f26e11b (Take plumbing from libraries, and decode a file where it is read)
                     self.driver.set_speed(Speed::REAL_TIME);
                     self.driver.set_mode(Mode::Running);
                     if opened.is_migrated {

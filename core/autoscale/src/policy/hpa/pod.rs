@@ -20,10 +20,6 @@ pub(crate) enum Phase {
     /// The pod is bound to a machine, and at least one container is running.
     #[default]
     Running,
-    /// All containers exited successfully. This phase is terminal.
-    Succeeded,
-    /// A container exited with a failure. This phase is terminal.
-    Failed,
 }
 
 /// The status of a Kubernetes condition: `True`, `False` or `Unknown`.
@@ -150,7 +146,7 @@ impl StartUp {
         resource: Option<ResourceName>,
         now: Micros,
     ) -> PodClass {
-        if pod.deleting || matches!(pod.phase, Phase::Succeeded | Phase::Failed) {
+        if pod.deleting {
             return PodClass::Ignored;
         }
         if pod.phase == Phase::Pending {

@@ -298,6 +298,7 @@ pub(crate) enum WindowError {
     #[error("the window has {0} buckets; the limit is {MAX_BUCKETS}")]
     TooManyBuckets(u64),
     /// The saved window is inconsistent.
+    #[cfg(feature = "serde")]
     #[error("the saved window is inconsistent")]
     Inconsistent,
 }

@@ -305,7 +305,7 @@ fn is_unlimited(burst: f64) -> bool {
     to_i32(burst) == -1 && floor(burst) >= burst
 }
 
-/// The name of a [`DeciderSpec`] field that failed validation.
+/// The name of a setting of the decider that failed validation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SpecField {
     /// The `target` field.
@@ -331,7 +331,7 @@ impl_display!(SpecField {
     MaxScaleDownRate => "max_scale_down_rate",
 });
 
-/// An invalid value in a [`DeciderSpec`].
+/// An invalid setting of the decider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SpecError {
     /// The field is not a finite number above zero.

@@ -45,7 +45,8 @@ const TEXT: u8 = ZEROS;
 const REFERRING_TEXT: u8 = ZEROS | REMOVES;
 
 /// Larger updates are smaller in the ordinary encoding, which works by columns. That spells out the path of each
-/// overwrite and deletion, so the stream takes many of those. The second limit is on the live events beyond their number.
+/// overwrite and deletion, so the stream takes many of those. The second limit is on the live events beyond their
+/// number.
 const MOST_REMOVALS: u64 = 128;
 const MOST_ADDITIONS: u64 = 32;
 const MOST_EVENTS: u64 = 2 * MOST_REMOVALS + MOST_ADDITIONS;

@@ -49,7 +49,8 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_100,
                 headline: "n1 and n2 merge n3's add, and have milk again.\nThe tombstone names a different add.",
-                text: "n3 has sent each a *delta*: a message with only its change. They *merge* it into their replicas.\n\
+                text: "n3 has sent each a *delta*: a message with only its change. They *merge* it into their \
+                       replicas.\n\
                        No arrow leads from the add n3·1 to the removal, so n1 could not have seen it. The tombstone \
                        removes n1·2, and no other add.",
                 focus: "merge.sent merge add.n3·1 removal.n1·2",

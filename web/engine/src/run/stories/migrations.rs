@@ -1,6 +1,7 @@
 //! The chapters in links of versions up to 0.4.0, whose scenarios are named by their titles at that time.
 //!
-//! Such a link opens its own run, and offers the way back to today's chapter. If that no longer exists, it has no story.
+//! Such a link opens its own run, and offers the way back to today's chapter. If that no longer exists, it has no
+//! story.
 
 /// The name of each chapter that remains, and its slug.
 const NAMES: [(&str, &str); 6] = [

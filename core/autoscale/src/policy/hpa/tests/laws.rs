@@ -34,8 +34,6 @@ fn phase() -> impl Strategy<Value = Phase> {
     prop_oneof![
         1 => Just(Phase::Pending),
         8 => Just(Phase::Running),
-        1 => Just(Phase::Succeeded),
-        1 => Just(Phase::Failed),
     ]
 }
 

@@ -109,10 +109,13 @@ impl<'a> Row<'a> {
     fn phase(&self) -> Phase {
         match self.at("phase").text() {
             "Pending" => Phase::Pending,
-            "Succeeded" => Phase::Succeeded,
-            "Failed" => Phase::Failed,
             _ => Phase::Running,
         }
+    }
+
+    /// Kubernetes treats a pod that has ended like one that is being deleted.
+    fn is_gone(&self) -> bool {
+        self.at("deleting").flag() || matches!(self.at("phase").text(), "Succeeded" | "Failed")
     }
 
     /// A pod of the classification table: its times are stated.
@@ -125,7 +128,7 @@ impl<'a> Row<'a> {
         let metric = self.at("metric");
         Pod {
             phase: self.phase(),
-            deleting: self.at("deleting").flag(),
+            deleting: self.is_gone(),
             started_at: self.at("age_s").integer().map(|_| self.at("age_s").ago()),
             readiness: status.map(|status| Readiness {
                 status,
@@ -147,7 +150,7 @@ impl<'a> Row<'a> {
         let usage = ["usage_m", "value_m"].map(|key| self.at(key).integer());
         Pod {
             phase: self.phase(),
-            deleting: self.at("deleting").flag(),
+            deleting: self.is_gone(),
             started_at: Some(started_at),
             readiness: Some(Readiness {
                 status: if self.at("ready").flag() {

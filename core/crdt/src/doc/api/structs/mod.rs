@@ -142,8 +142,8 @@ impl MapMut<'_> {
     ///
     /// # Errors
     ///
-    /// Fails with [`DocError::Unreadable`] if the map would not read back as this value. Also fails if the value does not
-    /// serialize as a JSON object, or if the map [is not writable](Edit#errors).
+    /// Fails with [`DocError::Unreadable`] if the map would not read back as this value. Also fails if the value does
+    /// not serialize as a JSON object, or if the map [is not writable](Edit#errors).
     pub fn store<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<(), DocError> {
         let new = Value::of(value)?;
         let fingerprint = new.fingerprint();
