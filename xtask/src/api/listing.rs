@@ -16,12 +16,11 @@ const MAX_SHOWN: usize = 40;
 pub(super) fn difference(listed: &str, current: &str) -> Option<String> {
     let (listed, current) = (entries(listed), entries(current));
     let removed = section(
-        "Removed or changed. If a release had these, this breaks its users: restore them, and deprecate instead.",
+        "Removed or changed. If the manual of the latest release shows these, restore them or write an upgrade step.",
         &listed.difference(&current).collect::<Vec<_>>(),
     );
     let added = section(
-        "Added. Once released, these must stay. A new variant or field needs a `#[non_exhaustive]` type, and a new \
-         trait method needs a default.",
+        "Added. Once the manual of a release shows these, programs may rely on them.",
         &current.difference(&listed).collect::<Vec<_>>(),
     );
     Some(removed + &added).filter(|text| !text.is_empty())

@@ -9,7 +9,7 @@
 //! same structure:
 //!
 //! * A private function for each stage of the algorithm, named as in the original autoscaler. These functions take
-//! state   and time as arguments, so that tests can compare each with the original.
+//!   state and time as arguments, so that tests can compare each with the original.
 //! * A `Settings` type, which is validated once.
 //! * A `Record` type, which holds every number of one evaluation.
 //!

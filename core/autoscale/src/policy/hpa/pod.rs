@@ -69,7 +69,7 @@ pub(crate) struct Sample {
 pub(crate) struct Pod {
     /// The pod's lifecycle phase.
     pub(crate) phase: Phase,
-    /// Whether the pod is being deleted (`deletionTimestamp` is set).
+    /// Whether the pod has ended, or is being deleted (`deletionTimestamp` is set).
     pub(crate) deleting: bool,
     /// The time when the kubelet first saw the pod, or `None` if the kubelet has not seen the pod yet.
     #[cfg_attr(feature = "serde", serde(rename = "started_at_micros"))]
