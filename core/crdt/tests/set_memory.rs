@@ -181,7 +181,10 @@ fn cutting_a_state_into_batches_takes_linear_time() {
 
 fn open(store: &Store) -> TagStore {
     let log = TagStore::fork(&ChangeLog::start(store), "test").unwrap();
-    let config = ClusterConfig::new("test", [NodeId(1)]);
+    let mut config = ClusterConfig::new("test", [NodeId(1)]);
+    // One test writes values of a megabyte.
+    config.max_value_bytes = 2 << 20;
+    config.max_message_bytes = 8 << 20;
     TagStore::open_named(config, NodeId(1), &log, Micros(2), [0; 8]).unwrap()
 }
 

@@ -174,7 +174,7 @@ fn every_public_operation_is_drawn_and_every_edit_at_every_kind_of_place() {
     // It injects the bugs of the next test.
     expected.remove("Doc::break_rule");
     expected.extend(users::roaming::edits_everywhere());
-    quorate_testing::assert_all_drawn(expected, SEEDS, |seed| {
+    quorate_testing::assert_all_drawn(expected, 10 * SEEDS, |seed| {
         // The large runs draw nothing else.
         if is_varied(seed) && bulk::Theme::of(seed) == bulk::Theme::Small {
             one_server(seed, None).0.unwrap();

@@ -130,7 +130,7 @@ fn pods_averages_propose_what_the_table_says() {
 fn totals_propose_what_the_table_says() {
     for_each_row(include_str!("vectors/total_value.json"), |input, expect| {
         let proposal = propose_total(
-            values(input).iter().sum(),
+            values(input).into_iter().fold(0, i64::saturating_add),
             input.at("target_m").integer().unwrap(),
             input.at("current_replicas").count(),
             Some(u32::try_from(input.at("ready_pods").count()).unwrap()),
