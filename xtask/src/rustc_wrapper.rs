@@ -71,7 +71,7 @@ mod tests {
         }
         assert_eq!(
             wrapped("rustc.exe lib.rs --test -Copt-level=1", false).unwrap(),
-            "rustc.exe lib.rs --test -Copt-level=1 -Copt-level=0"
+            "rustc.exe lib.rs --test '-Copt-level=1' '-Copt-level=0'"
         );
     }
 

@@ -33,6 +33,7 @@ fn every_preset_runs_without_a_violation() {
             .scenario
             .until
             .min(Micros::from_secs(scaled(900).max(120)));
+        let has_clients = preset.scenario.workload.client_operations_per_second_milli > 0;
         let world = run(preset.scenario);
         assert_sound(&world, preset.slug);
         assert!(
@@ -41,7 +42,7 @@ fn every_preset_runs_without_a_violation() {
             preset.slug
         );
         assert!(
-            world.commit_index() > 10,
+            world.commit_index() > if has_clients { 10 } else { 1 },
             "{}: hardly anything committed",
             preset.slug
         );

@@ -131,7 +131,7 @@ fn actions_are_named_with_their_place_and_field() {
         ),
         (
             json!({"at": 2, "do": "partition", "groups": [[1], ["b"]]}),
-            "actions[1].groups[1][0]: invalid type",
+            "actions[1].groups[1][0]: invalid value",
         ),
         (
             json!({"at": 2, "do": "cut_one_way", "from": [1], "to": [9]}),

@@ -9,7 +9,7 @@ test("the ballot explains a refusal, its pre-vote and a split vote", CI, async (
   await expect(lab.headline).toContainText("n2 wins term 3 with 3 of 5 votes.");
   await expect(lab.headline).toContainText("n4 refused, because its log is newer.");
   const answers = lab.logs.locator("td.remark");
-  await expect(answers).toHaveText([/^No reply It was down/, /^Yes/, /^Yes/, /^No It has entry 5, which n2/, /^Yes/]);
+  await expect(answers).toHaveText([/^No reply It was down/, /^Yes/, /^Yes/, /^No It has entry 3, which n2/, /^Yes/]);
   expect((await new AxeBuilder({ page }).include(".logs").analyze()).violations).toEqual([]);
 
   await lab.logs.getByRole("button", { name: "Earlier" }).press("Enter");

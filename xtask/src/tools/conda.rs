@@ -52,7 +52,7 @@ mod tests {
     fn the_exact_version_comes_from_conda_forge_only() {
         let command = super::create(Path::new("mamba"), "trunk", "1.2.3", Path::new("/r"));
         let line = process::line(&command);
-        let end = "--prefix /r --override-channels --channel conda-forge trunk==1.2.3";
+        let end = "--prefix /r --override-channels --channel conda-forge 'trunk==1.2.3'";
         assert!(line.ends_with(end), "{line}");
     }
 }

@@ -37,7 +37,8 @@ mod record;
 mod signal;
 mod state;
 mod strategy;
-#[cfg(all(test, feature = "serde"))]
+#[cfg(test)]
+#[cfg(feature = "serde")]
 mod vectors;
 
 pub use record::{SizeDoubt, SizeRecord, StrategyRecord, StrategyRule};

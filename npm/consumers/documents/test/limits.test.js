@@ -1,6 +1,7 @@
 // The document server: a client past a limit gets an error, and other documents are not affected.
 
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { before, test } from "node:test";
 
@@ -39,7 +40,8 @@ test("limits.totalBytes sheds the largest document, whichever one grew last", as
 test("limits.totalBytes sheds an upload or a download, and keeps its document's other clients", async (t) => {
   const server = await serve(t, { limits: { totalBytes: 25 << 20, messagesPerSecond: Infinity } });
   const { doc } = await server.open("trip");
-  doc.map("m").set("video", new Uint8Array(20 << 20));
+  // Zeros would be packed into a small download.
+  doc.map("m").set("video", new Uint8Array(randomBytes(20 << 20)));
   const bystander = await enter(t, server, "/trip", { doc: Doc.load(doc.encode()) });
   const [upload, download] = [await dial(t, server, "/trip"), await dial(t, server, "/trip")];
   for (const socket of [upload, download]) socket.send(TOKEN);

@@ -35,7 +35,8 @@ mod record;
 mod scale_to_zero;
 mod settings;
 
-#[cfg(all(test, feature = "serde"))]
+#[cfg(test)]
+#[cfg(feature = "serde")]
 mod tests;
 
 pub use average_window::Aggregation;

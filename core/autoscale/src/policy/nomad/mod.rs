@@ -33,7 +33,8 @@ mod record;
 mod settings;
 mod strategy;
 
-#[cfg(all(test, feature = "serde"))]
+#[cfg(test)]
+#[cfg(feature = "serde")]
 mod tests;
 
 pub use action::{Action, Direction, Meta, Reason};

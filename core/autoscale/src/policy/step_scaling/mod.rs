@@ -32,7 +32,8 @@ mod group;
 mod record;
 mod settings;
 
-#[cfg(all(test, feature = "serde"))]
+#[cfg(test)]
+#[cfg(feature = "serde")]
 mod tests;
 
 pub use adjustment::{Adjusted, AdjustmentType};

@@ -38,7 +38,8 @@ mod record;
 mod settings;
 mod watermark;
 
-#[cfg(all(test, feature = "serde"))]
+#[cfg(test)]
+#[cfg(feature = "serde")]
 mod tests;
 
 pub use limits::{LimitReason, Normalized};

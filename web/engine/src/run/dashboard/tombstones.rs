@@ -55,10 +55,14 @@ fn awaited(
     nodes: &[Node],
 ) -> Vec<NodeId> {
     // Each replica prunes by the confirmations that it has received itself. One that gets the removal later will
-    // need them too.
+    // need them too, unless it has not been admitted: nobody keeps the tombstone for it.
+    let is_admitted = |node: NodeId| {
+        let mut holding = replicas.iter().filter(|(id, _)| holders.contains(id));
+        holding.any(|(_, it)| it.table().is_active(ReplicaId::first(node)))
+    };
     let is_missed = |node: &Node| {
         replicas.iter().any(|(id, replica)| {
-            let will_hold = holders.contains(id) || !has_seen(replica, removal);
+            let will_hold = holders.contains(id) || is_admitted(*id) && !has_seen(replica, removal);
             *id != node.id
                 && will_hold
                 && lacks_confirmation(replica, node.id, removal)
