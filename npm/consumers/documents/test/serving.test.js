@@ -1,6 +1,7 @@
 // The document server: names and paths, shared HTTP servers, limits, and failing storage.
 
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import fs, { readFile, readdir, writeFile } from "node:fs/promises";
 import { createServer, get } from "node:http";
@@ -175,7 +176,7 @@ test("a client that sends no token, too much before it, or garbage after it is d
 test("a connection that answers no ping is dropped, and a download is interleaved with pings", async (t) => {
   t.mock.timers.enable({ apis: ["setInterval"] });
   const server = await serve(t);
-  (await server.open("trip")).doc.map("m").set("photo", new Uint8Array(1 << 20).fill(1));
+  (await server.open("trip")).doc.map("m").set("photo", randomBytes(1 << 20));
   const [dead, live] = [await dial(t, server, "/trip", { autoPong: false }), await dial(t, server, "/trip")];
   for (const socket of [dead, live]) socket.send(TOKEN);
   await dead.messages.find();
@@ -215,7 +216,7 @@ test("messages above limits.messagesPerSecond wait for the next second", async (
 test("a document cannot grow beyond limits.documentBytes", async (t) => {
   const server = await serve(t, { limits: { documentBytes: 50_000 } });
   const { doc, connection } = visit(t, server, "/trip");
-  doc.map("m").set("value", new Uint8Array(100_000).fill(1));
+  doc.map("m").set("value", randomBytes(100_000));
   for (const promise of [connection.synced, connection.saved]) {
     await assert.rejects(promise, { code: "too-large", message: /documentBytes/ });
   }

@@ -25,18 +25,7 @@ pub(crate) fn check(address: &Address, views: &[View]) {
         let truth = Truth(lab.snapshot(&Focus::default()));
         let require = |holds: bool, what: &str| {
             let before = &views[number.saturating_sub(1)];
-            assert!(
-                holds,
-                "{what}\n{}\n{}\n{:?}",
-                summary(before),
-                summary(view),
-                lab.world()
-                    .past_actions()
-                    .iter()
-                    .rev()
-                    .take(8)
-                    .collect::<Vec<_>>()
-            );
+            assert!(holds, "{what}\n{}\n{}", summary(before), summary(view));
         };
         require(truth.has_nodes_of(view), "wrong nodes");
         require(

@@ -62,8 +62,7 @@ struct Run {
 }
 
 fn tour() -> Scenario {
-    Scenario::parse(&std::env::var("TOUR").unwrap_or(TOUR.into()))
-        .expect("the tour is a valid scenario")
+    Scenario::parse(TOUR).expect("the tour is a valid scenario")
 }
 
 impl Default for Dashboard {
