@@ -9,7 +9,6 @@ use std::task::{Context, Poll};
 
 use futures_util::Stream;
 use quorate_base::Micros;
-use quorate_crdt::PruneOptions;
 use quorate_crdt::doc::{Doc, DocError, Edit};
 use quorate_crdt::sync::{Event, Origin, SyncedDoc};
 use serde::Serialize;
@@ -163,20 +162,11 @@ impl Document {
     }
 
     /// Prunes all tombstones, and returns their number. Once [`saved`](Self::saved) returns, the directory no longer
-    /// holds the deleted contents. Unless a server has made this client read-only, it also erases the cutoffs of
-    /// deleted counters, which can change a later merge: see [`SyncedDoc::prune_all`].
+    /// holds the deleted contents.
     pub fn prune(&self) -> usize {
         self.shared.update(|state| {
             state.erasures += 1;
-            if !state.is_read_only {
-                return state.synced.prune_all();
-            }
-            // Erasing cutoffs is an edit, which would stay unsaved for good.
-            let all = PruneOptions {
-                max_tombstones: 0,
-                ..PruneOptions::default()
-            };
-            state.synced.prune_with(now(), &all)
+            state.synced.prune_all()
         })
     }
 

@@ -23,8 +23,6 @@ pub(crate) struct State {
     pub(crate) last_edit: u64,
     /// How often the application has asked to erase deleted contents.
     pub(crate) erasures: u64,
-    /// Whether a server has last said that it ignores the edits of this document.
-    pub(crate) is_read_only: bool,
     pub(crate) listeners: Vec<mpsc::UnboundedSender<Event>>,
     next_tick: Instant,
 }
@@ -35,7 +33,6 @@ impl Shared {
             synced: SyncedDoc::new(random()),
             last_edit: 0,
             erasures: 0,
-            is_read_only: false,
             listeners: Vec::new(),
             next_tick: Instant::now(),
         };

@@ -14,7 +14,7 @@ export type QuorateErrorCode =
   | "gap"
   /** Two programs used one replica ID. Call `reconcile`. */
   | "replica-reused"
-  /** One replica's total in a counter would exceed 64 bits. */
+  /** One replica's total in a standalone counter, or the total of a counter in `onCreate`, would exceed 64 bits. */
   | "overflow"
   /** The scenario is invalid. */
   | "bad-scenario"

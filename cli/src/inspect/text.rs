@@ -247,7 +247,7 @@ fn describe(edit: &Edit) -> String {
     let what = match edit.action {
         Action::Wrote => format!("wrote {preview} to {path}"),
         Action::Created => format!("created the {preview} {path}"),
-        Action::Counted => format!("counted {preview} in all at {path}"),
+        Action::Counted => format!("counted {preview} at {path}"),
         Action::Typed => format!("typed \"{preview}\" in {path}"),
         Action::DeletedText if edit.events == 0 => format!("deleted text of {path}"),
         Action::DeletedText => format!("deleted {characters} of {path}"),

@@ -72,7 +72,6 @@ impl Session {
     }
 
     pub(super) fn report_read_only(&self, is_read_only: bool) {
-        self.shared.lock().is_read_only = is_read_only;
         self.report(|state| state.is_read_only = is_read_only);
     }
 

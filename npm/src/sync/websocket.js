@@ -360,7 +360,6 @@ class ServerConnection {
   #receiveText(text) {
     if (text === IDS || text === READ_ONLY) {
       this.#isReadOnly = text === READ_ONLY;
-      sessionOf(this.#doc).isReadOnly = this.#isReadOnly;
     }
     if (text === IDS) {
       this.#server.lendsIds = true;

@@ -59,7 +59,7 @@ pub enum DocError {
     /// Containers would be nested more than 30 levels deep.
     #[error("containers are nested more than 30 levels deep")]
     TooDeep,
-    /// This replica's total in a counter would overflow 64 bits.
+    /// An addition to a counter, or the total of a counter in a template, would overflow 64 bits.
     #[error("the counter would overflow 64 bits")]
     Overflow,
     /// The clock has reached its maximum timestamp.

@@ -93,11 +93,11 @@ pub(crate) fn can_remove(tombstone: &Tombstone, event: Live<'_>) -> bool {
         && (!is_repair_time(tombstone.at) || is_repair(event))
 }
 
-/// Whether an event is a stand-in, a marker, or any event of a counter except an unnamed sum.
+/// Whether an event is a stand-in, a marker, or any event of a counter except an addition and an unnamed sum.
 pub(in crate::doc) fn is_labelled(event: Live<'_>) -> bool {
     // Nearly every event has a real time.
     if (1..1 << 56).contains(&event.at.0) {
         return false;
     }
-    is_stand_in(event) || Label::of(event).is_some_and(|label| !label.is_unnamed())
+    is_stand_in(event) || Label::of(event).is_some_and(|label| !label.is_whole())
 }

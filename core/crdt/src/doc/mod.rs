@@ -39,7 +39,7 @@
 //! - Concurrent edits of a text are all kept, and a passage that one session types stays together.
 //! - [Formatting](Doc::format_text) also covers text that is typed inside it concurrently. Each attribute of a
 //!   character merges like a key of a map.
-//! - Concurrent additions to a counter add up. Clearing it removes only the amounts that its replica has seen.
+//! - A counter is a set of additions, and shows their sum. Clearing it removes the additions that its replica has seen.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
 //!
 //! The contents of a document depend only on the edits that it has received, and a merge makes no edit.
@@ -266,9 +266,11 @@ impl Doc {
     /// Builds everything that is derived from the store, in one pass over it.
     fn build_indexes(&mut self) {
         let (mut orders, mut labelled) = (Orders::default(), Vec::new());
+        let mut counters = CounterIndex::default();
         self.marks.clear_index();
         self.store.each(&mut |events| {
             for &event in events {
+                counters.touch(event);
                 if is_labelled(event) {
                     labelled.push(LiveEvent::from(event));
                 } else {
@@ -279,7 +281,7 @@ impl Doc {
         });
         self.lists = orders.finish();
         self.undone = Undone::default();
-        self.counters = CounterIndex::default();
+        self.counters = counters;
         self.cache = Cache::default();
         for event in &labelled {
             self.undone.touch_event(event.into());

@@ -57,7 +57,7 @@ pub enum Action {
     Added,
     /// Set a flag to `true`.
     Enabled,
-    /// Added to a counter. The preview is the writer's running sum.
+    /// Added to a counter. The preview is the amount, or a running sum that a release up to 0.7.0 wrote.
     Counted,
     /// Typed text.
     Typed,

@@ -74,8 +74,7 @@ impl SyncedDoc {
     ///
     /// # Errors
     ///
-    /// Fails if the replica ID is in use elsewhere or exhausted, or if this replica's total in a counter would
-    /// overflow.
+    /// Fails if the replica ID is in use elsewhere or exhausted.
     pub fn undo(&mut self, now: Micros, id: HistoryId, origin: Origin) -> Result<bool, DocError> {
         self.revert(now, id, origin, UNDO)
     }

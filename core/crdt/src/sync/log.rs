@@ -58,8 +58,8 @@ pub struct Recovery {
 /// Builds a new log from the readable records of a damaged one.
 ///
 /// An update that builds on a lost one cannot be merged. With `reapply` its edits are made again under a new replica
-/// ID, derived from `seed`. Use that if no other replica has the document. Otherwise leave them out: the other
-/// replicas send the originals with their next sync, and counters would count them twice.
+/// ID, derived from `seed`. Use that if no other replica has the document. Otherwise the other replicas send the
+/// originals with their next sync, and you can leave the edits out. An addition to a counter counts once either way.
 pub fn recover(bytes: &[u8], reapply: bool, seed: u64) -> Recovery {
     let mut doc = Doc::new(ReplicaId::fresh(NodeId(seed >> 44), seed.to_le_bytes()));
     let (mut offset, mut records, mut unreadable_bytes) = (0, 0, 0);

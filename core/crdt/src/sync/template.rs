@@ -123,6 +123,11 @@ impl SyncedDoc {
     }
 }
 
+/// Whether a node is one that [`node_of`] returns.
+pub(crate) fn is_template_node(node: NodeId) -> bool {
+    node.0 >> 34 == 1
+}
+
 /// The node of a template's events. It is above the nodes that are drawn at random.
 fn node_of(key: &[u8]) -> NodeId {
     NodeId(hash(key) >> 30 | 1 << 34)

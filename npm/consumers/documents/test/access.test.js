@@ -31,7 +31,7 @@ test("a reader follows the document and shares its presence, but its edits stay 
   assert.deepEqual(reader.statuses.all, ["connecting", "open"]);
 });
 
-test("a reader that prunes makes no edit, and a writer's pruning erases a deleted counter for it", async (t) => {
+test("a reader that prunes erases a deleted counter, and makes no edit", async (t) => {
   const server = await serve(t, { authorize });
   const voter = new Doc();
   voter.map("votes").counter("oolong").add(1);
@@ -42,12 +42,7 @@ test("a reader that prunes makes no edit, and a writer's pruning erases a delete
   const hasKey = () => Buffer.from(doc.deltaSince()).includes("oolong");
   doc.prune();
   await connection.saved;
-  assert.deepEqual([doc.tombstoneCount, connection.state.hasUnsavedEdits, hasKey()], [0, false, true]);
-
-  writer.doc.prune();
-  await Promise.all([save(writer, "done"), until(doc, () => doc.map("m").has("done"))]);
-  doc.prune();
-  assert.equal(hasKey(), false);
+  assert.deepEqual([doc.tombstoneCount, connection.state.hasUnsavedEdits, hasKey()], [0, false, false]);
 });
 
 test("a reader cannot write with a full state, or return a replica ID", async (t) => {

@@ -91,16 +91,41 @@ for (const file of packages) {
 
   test(`${file} shows the additions that were concurrent with recreating a counter`, async (t) => {
     const release = await unpack(t, file);
-    const docs = [new Doc(), new Doc(), new release.Doc()];
-    const [adder, deleter] = docs;
-    const votes = (doc) => doc.map("card").counter("votes");
-    for (const amount of [3, 4]) votes(adder).add(amount);
-    send(adder, deleter);
-    deleter.map("card").delete("votes");
-    votes(deleter).add(100);
-    for (const amount of [1, 1]) votes(adder).add(amount);
-    for (let round = 0; round < 3; round++) for (const from of docs) for (const to of docs) send(from, to);
-    for (const doc of docs) assert.equal(votes(doc).value, 102);
+    for (const Adder of [Doc, release.Doc]) {
+      const docs = [new Adder(), new Doc(), new release.Doc()];
+      const [adder, deleter] = docs;
+      const votes = (doc) => doc.map("card").counter("votes");
+      for (const amount of [3, 4]) votes(adder).add(amount);
+      send(adder, deleter);
+      deleter.map("card").delete("votes");
+      deleter.prune();
+      votes(deleter).add(100);
+      for (const amount of [1, 1]) votes(adder).add(amount);
+      for (let round = 0; round < 3; round++) for (const from of docs) for (const to of docs) send(from, to);
+      for (const doc of docs) assert.equal(votes(doc).value, 102);
+    }
+  });
+
+  test(`${file} saves counters that this release opens, restores and hands back`, async (t) => {
+    const release = await unpack(t, file);
+    for (let seed = 1; seed <= seeds; seed++) {
+      const random = generator(seed);
+      const docs = [new release.Doc(), new release.Doc()];
+      const [users, versions] = [docs.map((doc) => ({ doc, history: doc.keepHistory() })), []];
+      for (let step = 1; step <= 80; step++) {
+        if (random(4) === 0) send(docs[random(2)], docs[random(2)]);
+        else act(users[random(2)], random);
+        if (step % 20 === 0) versions.unshift([docs[0].encode(), shown(docs[0])]);
+      }
+      const doc = Doc.load(versions[0][0]);
+      for (const [saved, expected] of versions) {
+        assert.deepEqual(shown(Doc.load(saved)), expected, `seed ${seed}`);
+        doc.counter("votes").add(1_000);
+        doc.restore(saved);
+        send(doc, docs[0]);
+        for (const each of [doc, docs[0]]) assert.deepEqual(shown(each), expected, `seed ${seed}`);
+      }
+    }
   });
 
   test(`${file} agrees while two deletions of a counter are undone in turn`, async (t) => {

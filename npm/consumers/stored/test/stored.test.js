@@ -167,7 +167,6 @@ function writeCutoff(directory) {
   doc.apply(offline.deltaSince());
   doc.map("scores").delete("home");
   doc.map("scores").counter("home").add(100);
-  // A single addition would survive without the cutoff.
   offline.map("scores").counter("home").add(1);
   offline.map("scores").counter("home").add(1);
   mkdirSync(directory);

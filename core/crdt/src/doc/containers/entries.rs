@@ -188,11 +188,11 @@ impl Doc {
         entries(self, place, &events).into_iter()
     }
 
-    /// The live events in a map or a list, at any depth.
+    /// The live events in a map or a list, at any depth. A large counter has only its first.
     pub(super) fn events_in(&self, place: &Place) -> Vec<Live<'_>> {
         let mut events = Vec::new();
         if matches!(place.shape, Shape::Map | Shape::List) {
-            for event in self.store.live_from(&place.path) {
+            for event in self.outline_from(&place.path) {
                 if !event.path.is_under(place.path.as_ref()) {
                     break;
                 }

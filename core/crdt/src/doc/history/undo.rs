@@ -6,6 +6,7 @@
 use alloc::vec::Vec;
 
 use crate::Micros;
+use crate::collections::by_replica::sorted_dots;
 use crate::doc::containers::counter::label::{Label, is_row};
 use crate::doc::containers::counter::sums::amount_of;
 use crate::doc::containers::text::text_diff::TextDiff;
@@ -20,7 +21,7 @@ use crate::{Dot, Live, Path, PathRef};
 pub struct Undo {
     /// Sorted by path.
     notes: Vec<Note>,
-    /// Concurrent values that the step left at the paths where it removed something.
+    /// Concurrent values that the step left at the paths where it removed something, sorted.
     bystanders: Vec<Dot>,
     /// The ends of the blocks that the step added to rich texts.
     new_blocks: Vec<Cursor>,
@@ -90,12 +91,11 @@ impl Doc {
     ///
     /// A value that was overwritten or deleted since stays as it is. A container that the step created is removed
     /// only if it is empty afterwards, but redoing a deletion deletes the whole container again. What the step added to
-    /// a counter is subtracted.
+    /// a counter is removed.
     ///
     /// # Errors
     ///
-    /// Fails if the replica ID is in use elsewhere or exhausted, or if this replica's total in a counter would
-    /// overflow.
+    /// Fails if the replica ID is in use elsewhere or exhausted.
     pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
         debug_assert!(undo.notes.is_sorted_by_key(|note| &note.event.path));
         // The rows of a counter are reverted together.
@@ -184,9 +184,14 @@ impl Doc {
             }
             undo.notes.push(note.clone());
         }
-        for notes in undo.notes.chunk_by(|a, b| a.event.path == b.event.path) {
-            self.list_new_blocks(notes, &mut undo.new_blocks);
+        for notes in undo.notes.chunk_by(|a, b| unit_of(a) == unit_of(b)) {
+            if is_row(notes[0].event.path.as_ref()) {
+                self.list_bystanders(notes, &mut undo.bystanders);
+            } else {
+                self.list_new_blocks(notes, &mut undo.new_blocks);
+            }
         }
+        undo.bystanders = sorted_dots(undo.bystanders);
         undo
     }
 
@@ -321,7 +326,7 @@ impl Doc {
     ) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
         if is_row(path.as_ref()) {
-            return self.restore_rows(now, notes, &undo.notes);
+            return self.restore_rows(notes, &undo.bystanders);
         }
         if !Place::around(path.as_ref()).is_some_and(|place| self.can_show(&place)) {
             return Ok(false);

@@ -39,10 +39,10 @@ impl Replicated for Doc {
         Ok(self.join(&answer.update)?)
     }
 
-    /// Recovers from a reused replica ID. Amounts that this replica counted under the old ID move to the new one.
+    /// Recovers from a reused replica ID. An addition to a counter keeps its name under the new ID, and counts once.
     fn reconcile(
         &mut self,
-        now: Micros,
+        _now: Micros,
         replica: ReplicaId,
         theirs: &FullState,
     ) -> Result<(), ReconcileError> {
@@ -50,7 +50,9 @@ impl Replicated for Doc {
         check_times(&theirs.live).map_err(ApplyError::from)?;
         let amounts = CounterRules {
             is_amount: is_row,
-            is_skipped: is_labelled,
+            is_skipped: |event| {
+                is_labelled(event) || matches!(Label::of(event), Some(Label::Addition(_)))
+            },
             can_remove,
             under: layout::row_under,
             others_delta: self.store.delta_of_other_authors(&theirs.context),
@@ -86,8 +88,8 @@ impl Replicated for Doc {
                     });
                 }
             }
-            // The new ID refuses nothing, and a sum less a part of it fits.
-            _ = doc.reconcile_rows(now, &before);
+            // The new ID refuses nothing.
+            _ = doc.reconcile_rows(&before, &theirs.live);
             doc.update_undone();
         });
         Ok(())

@@ -3,14 +3,15 @@
 use alloc::vec::Vec;
 
 use crate::Micros;
-use crate::doc::containers::counter::label::{Label, WHOLE, is_row};
+use crate::collections::by_replica::sorted_dots;
+use crate::doc::containers::counter::label::{Label, WHOLE, is_row, is_template_amount};
 use crate::doc::migrations::is_repair;
 use crate::doc::notes::NONE;
 use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::paths::register::check_times;
 use crate::doc::{Doc, DocError, Held, Place};
 use crate::text::{Deletion, Fragments, Texts};
-use crate::{Delta, Layout as _, Live, LiveEvent, Path, Tombstone, VersionVector};
+use crate::{Delta, Layout as _, Live, LiveEvent, Path, Replicated as _, Tombstone, VersionVector};
 
 impl Doc {
     /// Makes the edits of updates again, as events of this replica, although they build on events that are missing.
@@ -19,10 +20,12 @@ impl Doc {
     pub(crate) fn salvage(&mut self, updates: &[Delta]) -> Result<(), DocError> {
         let is_valid =
             |delta: &&Delta| Self::check_delta(delta).is_ok() && check_times(&delta.live).is_ok();
-        // A row holds a running sum, so only its last event counts.
-        let mut rows: Vec<&LiveEvent> = Vec::new();
+        let updates = || updates.iter().filter(is_valid);
+        updates().for_each(|delta| self.adopt_templates(delta));
+        // The tombstones of later updates name the original events of counters, so those are copied last.
+        let (mut rows, mut unnamed, mut removed) = (Vec::new(), Vec::new(), Vec::new());
         let mut originals = (self.store.texts.clone(), self.store.context().clone());
-        for delta in updates.iter().filter(is_valid) {
+        for delta in updates() {
             self.salvage_text(&mut originals, delta)?;
             for tombstone in delta
                 .tombstones
@@ -38,40 +41,74 @@ impl Doc {
                 self.record(tombstone.at, &under, None, &|live| {
                     supersedes(tombstone, live)
                 })?;
-                rows.retain(|row| !supersedes(tombstone, Live::from(*row)));
+                removed.extend_from_slice(&tombstone.removes);
+                unnamed.retain(|&row| !supersedes(tombstone, row));
             }
             for event in delta
                 .live
                 .iter()
                 .filter(|&event| !event.is_text() && !is_repair(event.into()))
             {
-                if is_row(event.path.as_ref()) {
-                    rows.push(event);
-                } else {
-                    self.record(event.at, &event.path, Some(&event.payload), NONE)?;
+                match Label::of(event.into()) {
+                    None => self.record(event.at, &event.path, Some(&event.payload), NONE)?,
+                    Some(Label::Unnamed) => unnamed.push(Live::from(event)),
+                    Some(_) => rows.push(Live::from(event)),
                 }
             }
         }
-        for row in rows {
-            let counter = parent(row.path.as_ref(), 2).to_path();
-            self.copy_rows(&counter, &[Live::from(row)])?;
-            // Without its first addition, a sum would count as deleted.
-            if let Some(name) = Label::from_time(row.at).sum()
-                && self.sum(&counter, name).first.is_none()
-            {
-                self.write_row(
-                    &counter,
-                    Label::First {
-                        name,
-                        is_copy: true,
-                        upto: WHOLE,
-                    },
-                    0,
-                )?;
+        let removed = sorted_dots(removed);
+        for row in rows.into_iter().chain(unnamed) {
+            // An amount that was merged as it is counts already, or was removed.
+            if removed.binary_search(&row.dot).is_err() && !self.context().contains(row.dot) {
+                self.salvage_row(row)?;
             }
         }
         self.create_lost_containers()?;
         self.build_indexes();
+        Ok(())
+    }
+
+    /// Merges the events of each template with a counter as they are, which is safe because they build on nothing.
+    ///
+    /// The amounts of a template have no names, so a copy would count beside its original.
+    fn adopt_templates(&mut self, delta: &Delta) {
+        let mut templates = VersionVector::new();
+        for event in &delta.live {
+            let author = event.dot.replica;
+            if is_template_amount(event.into()) && delta.since.get(author) == 0 {
+                templates.raise(author, delta.upto.get(author));
+            }
+        }
+        if templates.is_empty() {
+            return;
+        }
+        // One event can hold the characters of several authors, and only a store can separate them.
+        let (mut scratch, mut whole) = (Self::new(self.store.replica()), delta.clone());
+        whole.since = VersionVector::new();
+        let others = delta.upto.iter().filter(|it| templates.get(it.0) == 0);
+        if scratch.apply(&whole).is_ok()
+            && let Some(mut own) = scratch.delta_since(&others.collect())
+        {
+            (own.since, own.upto) = (VersionVector::new(), templates);
+            // If that fails, the amounts are copied like any other.
+            _ = self.apply(&own);
+        }
+    }
+
+    fn salvage_row(&mut self, row: Live<'_>) -> Result<(), DocError> {
+        let counter = parent(row.path, 2).to_path();
+        self.copy_rows(&counter, &[row], &[])?;
+        // Without its first addition, a running sum would count as deleted.
+        if let Some(name) = Label::from_time(row.at).sum()
+            && self.sum(&counter, name).first.is_none()
+        {
+            let label = Label::First {
+                name,
+                is_copy: true,
+                upto: WHOLE,
+            };
+            self.write_row(&counter, label, 0)?;
+        }
         Ok(())
     }
 
@@ -136,7 +173,8 @@ fn supersedes(tombstone: &Tombstone, live: Live<'_>) -> bool {
         [live.at, tombstone.at].map(Label::from_time) == [Label::Unnamed; 2]
             && live.dot.counter < tombstone.dot.counter
     } else {
-        live.at <= tombstone.at
+        // Nothing replaces the amount of a template, and the undo of any addition has a later time at its path.
+        live.at <= tombstone.at && !is_template_amount(live)
     };
     tombstone.removes.binary_search(&live.dot).is_ok()
         || (is_earlier && live.path.is_under(tombstone.path.as_ref()))
@@ -147,7 +185,7 @@ mod tests {
     use super::*;
     use crate::doc::layout::row_path;
     use crate::doc::{Key, Shape};
-    use crate::{Dot, NodeId, ReplicaId, Replicated as _};
+    use crate::{Dot, NodeId, ReplicaId};
 
     const AUTHOR: ReplicaId = ReplicaId::first(NodeId(1));
 

@@ -39,16 +39,6 @@ impl Doc {
         Ok(self.revision != revision)
     }
 
-    /// Deletes the cutoffs of deleted counters, whose paths would reveal the deleted keys.
-    pub(crate) fn erase_cutoffs(&mut self) {
-        for place in self.deleted_places() {
-            let is_cutoff =
-                |live: Live<'_>| place.owns(live) && Label::of(live).is_some_and(Label::is_cutoff);
-            // A replica that cannot write keeps them.
-            let _ = self.untracked(|doc| doc.record(Micros::ZERO, &place.path, None, &is_cutoff));
-        }
-    }
-
     /// The outermost containers that have events, but that their entries no longer name.
     fn deleted_places(&self) -> Vec<Place> {
         let mut ancestors = Ancestors::default();

@@ -162,14 +162,8 @@ fn undoing_two_clearings_keeps_the_equal_clearing_of_another_user() {
     assert_eq!(send(&clearer, &mut adder), 10);
 }
 
-/// The number of cutoff events, whose labels begin with one of three bytes.
-fn cutoffs(doc: &Doc) -> usize {
-    let kinds = doc.store().iter().map(|event| event.at.0 >> 56);
-    kinds.filter(|kind| (0x29..=0x2b).contains(kind)).count()
-}
-
 #[test]
-fn each_deletion_removes_exactly_what_it_has_seen_of_a_sum() {
+fn each_deletion_removes_exactly_the_additions_that_it_has_seen() {
     for amounts in [[1, 10, 100, 1_000], [-1, -10, -100, -1_000], [5, -5, 7, -7]] {
         for seen in [[1, 1], [1, 2], [2, 2], [2, 3], [1, 3]] {
             let [mut adder, mut deleter, _] = users();
@@ -178,9 +172,7 @@ fn each_deletion_removes_exactly_what_it_has_seen_of_a_sum() {
                 for _ in seen.iter().filter(|&&it| it == number) {
                     send(&adder, &mut deleter);
                     delete(&mut deleter);
-                    let written = cutoffs(&deleter);
                     add(&mut deleter, 50_000);
-                    assert_eq!(cutoffs(&deleter), written, "nothing new was deleted");
                 }
             }
             let unseen: i64 = amounts[seen[1]..].iter().sum();
@@ -191,32 +183,6 @@ fn each_deletion_removes_exactly_what_it_has_seen_of_a_sum() {
             );
         }
     }
-}
-
-#[test]
-fn a_deletion_leaves_cutoffs_only_where_a_counter_can_be_created_again() {
-    let list = place("list", Shape::List);
-    let [mut adder, mut deleter, _] = users();
-    let counter = Held::Container(Shape::Counter);
-    let item = adder.insert(NOW, &list, 0, counter).unwrap();
-    let key = Key::Item(&item);
-    let stock = list.within(key, Shape::Counter).unwrap();
-    adder.increment(NOW, &stock, 1).unwrap();
-    send(&adder, &mut deleter);
-    deleter.increment(NOW, &stock, 5).unwrap();
-    deleter.put(NOW, &list, key, counter).unwrap();
-    assert_eq!(
-        cutoffs(&deleter),
-        2,
-        "the total and the first addition of the other user"
-    );
-    for amount in [10, 100] {
-        adder.increment(NOW, &stock, amount).unwrap();
-    }
-    send(&adder, &mut deleter);
-    assert_eq!(deleter.count(&stock), 110);
-    deleter.remove(NOW, &list, key).unwrap();
-    assert_eq!(cutoffs(&deleter), 0);
 }
 
 #[test]
@@ -251,37 +217,4 @@ pub(super) fn with_unnamed_sum(mut user: Doc) -> Doc {
     template.finish_template();
     send(template.doc(), &mut user);
     user
-}
-
-#[test]
-fn a_sum_without_versions_needs_no_cutoff() {
-    let [mut deleter, ..] = users().map(with_unnamed_sum);
-    delete(&mut deleter);
-    assert_eq!(deleter.store().iter().count(), 0);
-
-    // Only a baseline is left of this sum.
-    let [mut adder, mut deleter, _] = users();
-    add(&mut deleter, 1);
-    let addition = add(&mut adder, 10);
-    send(&adder, &mut deleter);
-    clear(&mut deleter);
-    undo(&mut adder, &addition);
-    send(&adder, &mut deleter);
-    delete(&mut deleter);
-    assert_eq!(cutoffs(&deleter), 0);
-}
-
-#[test]
-fn a_sum_whose_cutoff_was_erased_gets_another() {
-    let [mut adder, mut deleter, _] = users();
-    add(&mut adder, 1);
-    send(&adder, &mut deleter);
-    delete(&mut deleter);
-    deleter.sweep(NOW).unwrap();
-    add(&mut adder, 10);
-    send(&adder, &mut deleter);
-    // Creating the counter deletes the hidden addition.
-    add(&mut deleter, 1_000);
-    add(&mut adder, 100);
-    assert_eq!(send(&adder, &mut deleter), 1_100);
 }

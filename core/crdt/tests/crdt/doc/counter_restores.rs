@@ -164,3 +164,29 @@ fn the_amount_of_a_template_counts_once() {
         assert_eq!(send(&user, &mut server), 3);
     }
 }
+
+#[test]
+fn restoring_a_deleted_item_brings_back_only_the_saved_additions() {
+    let list = place("cards", Shape::List);
+    for both_restore in [false, true] {
+        let [mut adder, mut deleter, _] = users();
+        let counter = Held::Container(Shape::Counter);
+        let item = adder.insert(NOW, &list, 0, counter).unwrap();
+        let stock = list.within(Key::Item(&item), Shape::Counter).unwrap();
+        adder.increment(NOW, &stock, 1).unwrap();
+        let saved = adder.clone();
+        adder.increment(NOW, &stock, 10).unwrap();
+        send(&adder, &mut deleter);
+        adder.increment(NOW, &stock, 100).unwrap();
+        deleter.remove(NOW, &list, Key::Item(&item)).unwrap();
+        if both_restore {
+            send(&adder, &mut deleter);
+            restore(&mut adder, &saved);
+        }
+        restore(&mut deleter, &saved);
+        adder.increment(NOW, &stock, 1_000).unwrap();
+        send(&adder, &mut deleter);
+        let expected = if both_restore { 1_001 } else { 1_101 };
+        assert_eq!(deleter.count(&stock), expected);
+    }
+}

@@ -67,11 +67,28 @@ fn a_clearing_that_two_replicas_undo_restores_the_value_once() {
 }
 
 #[test]
-fn a_sum_that_overflows_is_refused_and_changes_nothing() {
-    let (mut doc, votes) = (doc(1), place("votes", Shape::Counter));
-    doc.increment(at(1), &votes, i64::MAX).unwrap();
-    assert_eq!(doc.increment(at(2), &votes, 1), Err(DocError::Overflow));
-    assert_eq!(doc.count(&votes), i128::from(i64::MAX));
+fn only_the_total_in_a_template_is_limited_to_64_bits() {
+    let votes = place("votes", Shape::Counter);
+    for (mut synced, expected, times) in [
+        (SyncedDoc::new(1), Ok(()), 2),
+        (SyncedDoc::template(b"poll", 1), Err(DocError::Overflow), 1),
+    ] {
+        let doc = synced.begin();
+        doc.increment(at(1), &votes, i64::MAX).unwrap();
+        assert_eq!(doc.increment(at(2), &votes, i64::MAX), expected);
+        assert_eq!(doc.count(&votes), times * i128::from(i64::MAX));
+    }
+}
+
+#[test]
+fn the_additions_of_a_clone_count_beside_those_of_its_original() {
+    let mut original = SyncedDoc::new(1);
+    original.vote(1, 1);
+    let mut clone = SyncedDoc::with_fresh_id(original.doc().clone(), 2);
+    original.vote(2, 1);
+    clone.vote(2, 1);
+    sync(&mut original, &mut clone);
+    assert_eq!(votes(&clone), 3);
 }
 
 #[test]
@@ -190,6 +207,7 @@ fn run(counter: &Place, script: &str) -> i128 {
         match call {
             "clear" => user.doc.step(time, |doc, now| doc.clear(now, counter)),
             "delete" => user.doc.delete(time, "card"),
+            "prune" => _ = user.doc.prune_all(),
             "undo" => user.undo(),
             "redo" => user.redo(),
             "reload" => *user = user.copy(time),
@@ -213,6 +231,7 @@ fn clearing_undoing_and_handing_over_count_each_amount_once() {
         ("a 7, sync, b clear, a 1, a reload", 1),
         ("a 3, a 4, sync, b clear, a 1, a 1, a reload", 2),
         ("a 7, sync, b clear, c clear, a 1", 1),
+        ("a 7, sync, b clear, c clear, b undo", 7),
         ("a 7, sync, a 1, a meets c, b clear, c clear, a 2", 2),
         (
             "a 7, sync, a 1, a meets c, b clear, c clear, b undo, c undo",
@@ -220,7 +239,7 @@ fn clearing_undoing_and_handing_over_count_each_amount_once() {
         ),
         (
             "a 7, sync, a 1, a meets c, b clear, c clear, sync, c undo",
-            1,
+            8,
         ),
         ("a 7, a 2, sync, b clear, a undo", 0),
         ("a 7, a 2, sync, b clear, a undo, a 1", 1),
@@ -267,6 +286,7 @@ fn deleting_and_restoring_count_each_amount_once() {
         ("a 7, sync, b delete, b 100, a 1", 101),
         ("a 3, a 4, sync, b delete, b 100, a 1", 101),
         ("a 7, sync, b delete, b 100, a 1, a 1", 102),
+        ("a 7, sync, b delete, b prune, b 100, a 1, a 1", 102),
         (
             "a 3, a 4, sync, b delete, b reload, b 100, a 1, a 1, a reload",
             102,
@@ -290,21 +310,18 @@ fn deleting_and_restoring_count_each_amount_once() {
 }
 
 #[test]
-fn a_counter_stays_small_and_exact_beyond_the_last_version_of_a_sum() {
+fn a_counter_keeps_only_the_additions_since_it_was_cleared() {
     let counter = place("votes", Shape::Counter);
     let [mut adder, mut clearer] = [1, 2].map(doc);
-    for added in 1..=66_000 {
+    for added in 1..=660 {
         adder.increment(at(1), &counter, 1).unwrap();
-        if added % 10_000 == 0 {
+        if added % 100 == 0 {
             exchange(&mut adder, &mut clearer);
             clearer.clear(at(2), &counter).unwrap();
         }
     }
     exchange(&mut adder, &mut clearer);
-    assert_eq!(
-        (adder.count(&counter), adder.store().live_len()),
-        (6_000, 5)
-    );
+    assert_eq!((adder.count(&counter), adder.store().live_len()), (60, 60));
 }
 
 #[test]
@@ -327,7 +344,7 @@ fn a_reconciled_undo_does_not_hide_the_later_additions_of_the_other_session() {
 }
 
 #[test]
-fn an_addition_counts_although_a_reconciliation_has_copied_a_later_version_of_its_sum() {
+fn an_addition_counts_although_a_reconciliation_has_copied_one_with_its_name() {
     for (is_cleared, expected) in [(false, 1_123), (true, 1_000)] {
         let [mut behind, mut ahead, mut other] = [1, 1, 2].map(SyncedDoc::new);
         for doc in [&mut behind, &mut ahead] {

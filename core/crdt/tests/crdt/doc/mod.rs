@@ -10,7 +10,7 @@ mod bare;
 mod cost;
 mod counter_deletions;
 mod counter_histories;
-mod counter_ledger;
+mod counter_recovery;
 mod counter_restores;
 mod counters;
 mod exact_events;
@@ -41,6 +41,7 @@ mod references;
 mod requests;
 mod restore;
 mod reused_ids;
+mod running_sums;
 mod sessions;
 mod shared_log;
 #[cfg(feature = "serde")]

@@ -104,14 +104,7 @@ impl Run {
         if let Some(random) = &mut self.pruning {
             let doc = &mut self.sessions[random.index(REPLICAS)].doc;
             match random.below(4) {
-                // `prune_all` also erases cutoffs, which is an edit.
-                0 => {
-                    let all = quorate::crdt::PruneOptions {
-                        stability_threshold: quorate::Micros::ZERO,
-                        ..Default::default()
-                    };
-                    doc.prune_with(now, &all);
-                }
+                0 => _ = doc.prune_all(),
                 1 => doc.keep_tombstones(random.index(6)),
                 _ => {}
             }

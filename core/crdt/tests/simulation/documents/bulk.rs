@@ -41,7 +41,7 @@ pub(super) enum Bulk {
     Crowd,
     /// Many values in one nested map.
     Fields,
-    /// Many versions of one sum.
+    /// Many additions and clearings, and then enough additions for the index of counters.
     Sums,
     /// More steps than an outbox queues.
     Steps,
@@ -150,8 +150,16 @@ impl Users {
             }
             Bulk::Sums => {
                 let counter = top("mixed", Shape::Counter);
-                (0..2_100).try_for_each(|_| doc.increment(now, &counter, 1))?;
-                return Ok(edit(now, path_of(&counter), Removes::Sums, []));
+                for _ in 0..1_050 {
+                    doc.increment(now, &counter, 1)?;
+                    doc.clear(now, &counter)?;
+                }
+                (0..20).try_for_each(|_| doc.increment(now, &counter, 1))?;
+                let cleared = edit(now, path_of(&counter), Removes::Additions, []);
+                return Ok(Edit {
+                    amount: 20,
+                    ..cleared
+                });
             }
             Bulk::Steps | Bulk::Replicas => {
                 let key = random.below(20).to_string();

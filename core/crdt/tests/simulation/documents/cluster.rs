@@ -135,7 +135,7 @@ impl Cluster {
                     .undo_or_redo(&mut self.oracle, self.now)?,
                 14 if self.prunes => {
                     let session = &mut self.servers[server].session;
-                    super::erasure::prune_tombstones(&mut session.doc);
+                    session.doc.prune_all();
                     session.observe(&mut self.oracle, Call::Other)?;
                 }
                 14..20 => self.poll(server),

@@ -2,7 +2,6 @@
 //!
 //! The oracle's ledger takes no part. The only judge is the search, which must find the mark before the erasure.
 
-use quorate::crdt::PruneOptions;
 use quorate::crdt::Replicated;
 use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
 use quorate::crdt::sync::{HistoryOptions, Origin, StoreLayout, SyncedDoc};
@@ -89,15 +88,6 @@ fn fill(doc: &mut Doc, now: Micros, place: &Place) -> Result<(), DocError> {
         Shape::Counter => doc.increment(now, place, 1),
         _ => doc.raise(now, place, true),
     }
-}
-
-/// Prunes every tombstone. Unlike `prune_all`, it keeps the cutoffs of deleted counters, so no result may change.
-pub(super) fn prune_tombstones(synced: &mut SyncedDoc) {
-    let all = PruneOptions {
-        stability_threshold: Micros::ZERO,
-        ..PruneOptions::default()
-    };
-    synced.prune_with(Micros::ZERO, &all);
 }
 
 /// Erases as the server guide says, which must not change the contents of any container.

@@ -51,7 +51,7 @@ use serde_json::Value;
 
 use super::test;
 use cluster::Cluster;
-use oracle::{Losses, Oracle, Precision, Property, Verdict, Violation};
+use oracle::{Losses, Oracle, Property, Verdict, Violation};
 use users::top as place;
 use world::World;
 
@@ -59,10 +59,6 @@ type Topology = fn(u64, Option<DocRule>) -> (Verdict<Losses>, Oracle);
 
 /// With this many seeds, every theme has its share.
 const SEEDS: u64 = 240;
-
-/// The least share of the checks of counters that must allow only one value, and the most that may allow any.
-const EXACT_PERCENT: u64 = 72;
-const ANY_PERCENT: u64 = 21;
 
 /// Whether a run has every kind of edit, call and fault. The other runs keep to a few, which makes more conflicts.
 const fn is_varied(seed: u64) -> bool {
@@ -199,19 +195,14 @@ fn sweep(topology: Topology, expected: &[&str]) {
             panic!("{property:?}: {details}");
         });
         assert_eq!(losses.excused, 0, "the oracle missed a loss");
-        (oracle.precision(), oracle.reached)
+        oracle.reached
     });
-    let sum = |count: fn(&Precision) -> u64| runs.iter().map(|run| count(&run.0)).sum::<u64>();
-    let [exact, range, any] = [sum(|it| it.exact), sum(|it| it.range), sum(|it| it.any)];
-    println!("Checks of counters: {exact} exact, {range} of a range, {any} of any value.");
     // A few seeds cannot be expected to reach every situation.
     if (runs.len() as u64) < SEEDS {
         return;
     }
-    let checks = exact + range + any;
-    assert!(exact * 100 >= checks * EXACT_PERCENT && any * 100 <= checks * ANY_PERCENT);
     for situation in expected {
-        let reached = runs.iter().filter(|run| run.1.contains(situation)).count();
+        let reached = runs.iter().filter(|run| run.contains(situation)).count();
         println!("{situation}: {reached} of {} runs", runs.len());
         assert!(
             reached * 20 >= runs.len(),

@@ -161,7 +161,7 @@ impl Session {
             Bulk::Keystrokes => Some("full run typed"),
             Bulk::Middle => Some("insertions in the middle"),
             Bulk::Fields => Some("more than 256 nested values"),
-            Bulk::Sums => Some("more than 2,048 sums"),
+            Bulk::Sums => Some("more than 2,048 events in a counter"),
             Bulk::Steps => Some("more than 128 queued updates"),
             _ => None,
         });

@@ -1,13 +1,13 @@
 //! Deleting counters.
 //!
-//! The owner of a sum may be adding to it while another replica deletes it. The new version includes the deleted
-//! amounts, and shows if the counter is created again. So a deletion leaves a *cutoff*, which says how much of the sum
-//! it has seen. A tombstone cannot say that, because it may be pruned.
+//! A tombstone removes additions. But a peer of 0.7.0 may be adding to its running sum while this replica deletes it.
+//! The new version includes the deleted amounts, and shows if the counter is created again. So the deletion of such a
+//! sum leaves a *cutoff*, which says how much of it was seen. A tombstone cannot say that, because it may be pruned.
 
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use super::label::{CutoffPart, Label, NAMES};
+use super::label::{CutoffPart, Label};
 use super::sums::{find, sums};
 use crate::doc::notes::Filter;
 use crate::doc::paths::layout::{ITEM, entries_around, parent};
@@ -28,7 +28,7 @@ impl Doc {
             selects(live)
                 && Label::of(live)
                     // No one can create a deleted item again, so its counters need no cutoffs.
-                    .filter(|_| !is_in_item_under(live.path, kept))
+                    .filter(|label| !label.is_whole() && !is_in_item_under(live.path, kept))
                     .is_none_or(|label| {
                         rows.borrow_mut().push(LiveEvent::from(live));
                         !label.is_cutoff()
@@ -54,8 +54,8 @@ impl Doc {
                 Some(cutoff) => cutoff.version < version,
                 None => sum.first.is_some() || version > 0,
             };
-            // An unnamed sum has no versions, and no other replica adds to this replica's sums.
-            if !is_new || name >= NAMES || find(&own, name).is_original {
+            // No other replica adds to this replica's sums.
+            if !is_new || find(&own, name).is_original {
                 continue;
             }
             let total = sum.total();
@@ -82,7 +82,7 @@ impl Doc {
 }
 
 /// Whether there is a list item between an event and one of its ancestors.
-pub(super) fn is_in_item_under(event: PathRef<'_>, ancestor: PathRef<'_>) -> bool {
+fn is_in_item_under(event: PathRef<'_>, ancestor: PathRef<'_>) -> bool {
     entries_around(event).any(|entry| {
         entry.as_bytes().len() > ancestor.as_bytes().len()
             && entry.after(entry.above(1)).as_bytes().first() == Some(&ITEM)

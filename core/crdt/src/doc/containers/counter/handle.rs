@@ -14,8 +14,7 @@ impl CounterMut<'_> {
     ///
     /// # Errors
     ///
-    /// Fails if this replica's total would overflow an `i64`, or if the counter [is not
-    /// writable](crate::doc::Edit#errors).
+    /// Fails as [`Doc::increment`] does.
     pub fn add(&mut self, amount: i64) -> Result<(), DocError> {
         self.0
             .with(|doc, now, counter| doc.increment(now, counter, amount))

@@ -1,10 +1,10 @@
-//! An index of the counters with many events, so that an addition reads only the events of its own sum.
+//! An index of the counters with many events, so that neither adding nor reading visits their other events.
 //!
-//! It is derived from the store. A counter enters it with its first small change, so opening a document builds nothing.
+//! It is derived from the store, and has every counter with more than [`FEW_EVENTS`].
 
 use alloc::vec::Vec;
 
-use super::label::Label;
+use super::label::{Label, is_row};
 use super::sums::{UNNAMED, each_row, is_in_counter, rows, total};
 use crate::collections::by_replica::sorted_dots;
 use crate::doc::Doc;
@@ -34,30 +34,29 @@ struct Tally {
     counting: usize,
     /// Of a group: its events.
     dots: Vec<Dot>,
-    /// Of a counter: the sum that this session last added to. It may have ended since.
-    own_sum: Option<u64>,
 }
 
 impl CounterIndex {
     /// Notes that an event was added or removed. Events outside rows are ignored.
     pub(in crate::doc) fn touch(&mut self, event: Live<'_>) {
-        if Label::of(event).is_some() {
-            let counter = parent(event.path, 2).to_path();
-            let key = key_of(&counter, group_of(event));
-            if self.has(&counter) {
-                self.tallies
-                    .get_or_insert(key.as_ref())
-                    .dots
-                    .push(event.dot);
-            }
+        if !is_row(event.path) {
+            return;
+        }
+        let counter = parent(event.path, 2);
+        if self.tallies.at(counter).is_some() {
+            let key = key_of(&counter.to_path(), group_of(event));
+            let group = self.tallies.get_or_insert_shared(&key);
+            group.dots.push(event.dot);
             self.outdated.push(key);
+        } else if self.outdated.last().map(|key| key.as_ref().above(1)) != Some(counter) {
+            // Any key makes `update` look at the size of the counter.
+            self.outdated.push(key_of(&counter.to_path(), MARKERS));
         }
     }
 
     /// Brings the index up to date with the events that were [touched](Self::touch).
     pub(in crate::doc) fn update(&mut self, store: &Store) {
         while !self.outdated.is_empty() {
-            let changes = self.outdated.len();
             let keys = distinct(core::mem::take(&mut self.outdated));
             for keys in keys.chunk_by(|one, next| one.as_ref().above(1) == next.as_ref().above(1)) {
                 let counter = keys[0].as_ref().above(1).to_path();
@@ -68,10 +67,7 @@ impl CounterIndex {
                     if each_row(store, &counter).next().is_none() {
                         self.tallies.remove(counter.as_ref());
                     }
-                } else if each_row(store, &counter)
-                    .nth(FEW_EVENTS + changes)
-                    .is_some()
-                {
+                } else if each_row(store, &counter).nth(FEW_EVENTS).is_some() {
                     self.tallies.get_or_insert(counter.as_ref());
                     for row in rows(store, &counter) {
                         self.touch(row);
@@ -85,20 +81,15 @@ impl CounterIndex {
         self.tallies.get(counter).is_some()
     }
 
-    pub(super) fn own_sum(&self, counter: &Path) -> Option<u64> {
-        self.tallies.get(counter)?.own_sum
-    }
-
-    pub(super) fn set_own_sum(&mut self, counter: &Path, name: u64) {
-        if self.has(counter) {
-            self.tallies.get_or_insert(counter.as_ref()).own_sum = Some(name);
-        }
-    }
-
     /// Compares the index with the events in the store.
     pub(in crate::doc) fn check_invariants(&self, store: &Store) {
         assert!(self.outdated.is_empty(), "a counter was not counted again");
         let root = Path::root();
+        for event in store.iter().filter(|event| is_row(event.path)) {
+            let counter = parent(event.path, 2).to_path();
+            let is_small = || each_row(store, &counter).nth(FEW_EVENTS).is_none();
+            assert!(self.has(&counter) || is_small(), "{counter} is not indexed");
+        }
         let mut rebuilt = Self::default();
         for (path, tally) in self.tallies.under(&root) {
             if tally.dots.is_empty() {
@@ -121,6 +112,8 @@ impl CounterIndex {
     fn recount(&mut self, store: &Store, counter: &Path, key: &Path) {
         let group = self.tallies.get_or_insert(key.as_ref());
         let old = core::mem::take(group);
+        // Nearly every group is a single addition, so spare capacity would be most of the index.
+        group.dots.reserve_exact(old.dots.len());
         let mut events = Vec::new();
         for dot in sorted_dots(old.dots) {
             if let Some(event) = store.get(dot).filter(|_| group.dots.last() != Some(&dot)) {
@@ -174,7 +167,7 @@ impl Doc {
         let mut unchanged = 0;
         if let Some(whole) = self.counters.tallies.get(counter) {
             for key in distinct(groups) {
-                after.append(&mut self.read_group(&key, usize::MAX));
+                after.append(&mut self.read_group(&key));
             }
             unchanged = whole.value - total(counter, &after).unwrap_or(0);
         } else {
@@ -189,30 +182,38 @@ impl Doc {
         unchanged + total(counter, &before).unwrap_or(0)
     }
 
-    /// The events of one named sum of a counter, or its [`MARKERS`].
+    /// The live events from a path on, with only the first one of each counter that is in the index.
+    pub(in crate::doc) fn outline_from<'a>(
+        &'a self,
+        path: &Path,
+    ) -> impl Iterator<Item = Live<'a>> + use<'a> {
+        let (mut events, tallies) = (self.store.live_from(path), &self.counters.tallies);
+        core::iter::from_fn(move || {
+            let event = events.next()?;
+            if !tallies.is_empty() && is_row(event.path) {
+                let counter = parent(event.path, 2);
+                if tallies.at(counter).is_some() {
+                    events = self.store.live_from(&counter.child(&[ROW + 1]));
+                }
+            }
+            Some(event)
+        })
+    }
+
+    /// The events of a counter with one name, or its [`MARKERS`].
     pub(in crate::doc) fn group(&self, counter: &Path, group: u64) -> Vec<Live<'_>> {
         if self.counters.has(counter) {
-            return self.start_of_group(counter, group, usize::MAX);
+            return self.read_group(&key_of(counter, group));
         }
         let mut events = rows(&self.store, counter);
         events.retain(|&event| group_of(event) == group);
         events
     }
 
-    /// At most `limit` events of a group of a counter that is in the index.
-    pub(in crate::doc) fn start_of_group(
-        &self,
-        counter: &Path,
-        group: u64,
-        limit: usize,
-    ) -> Vec<Live<'_>> {
-        self.read_group(&key_of(counter, group), limit)
-    }
-
-    fn read_group(&self, key: &Path, limit: usize) -> Vec<Live<'_>> {
+    fn read_group(&self, key: &Path) -> Vec<Live<'_>> {
         let mut events = Vec::new();
         if let Some(group) = self.counters.tallies.get(key) {
-            for &dot in group.dots.iter().take(limit) {
+            for &dot in &group.dots {
                 if let Some(event) = self.store.get(dot) {
                     events.push(event);
                 }
@@ -237,6 +238,6 @@ fn key_of(counter: &Path, group: u64) -> Path {
     // A map can share the counter's path. Without the prefix, the keys of a counter in that map would sort among these,
     // and `update` would drop the counter before it has seen all of its groups.
     let mut segment = [ROW; 9];
-    segment[1..].copy_from_slice(&group.to_le_bytes());
+    segment[1..].copy_from_slice(&group.to_be_bytes());
     counter.child(&segment)
 }

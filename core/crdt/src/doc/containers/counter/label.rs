@@ -1,12 +1,13 @@
 //! The kinds of event in the rows of a document.
 //!
 //! A row belongs to one replica, and each of its events has an amount. The time of such an event decides no conflict,
-//! so it carries a label instead.
+//! so it carries a label instead. This release writes additions and markers. The other labels belong to the
+//! [running sums](super::sums) of earlier releases.
 
 use super::sums::UNNAMED;
-use crate::collections::integers::narrow;
 use crate::doc::Shape;
 use crate::doc::paths::layout::{ROW, ROW_END};
+use crate::sync::{SyncedDoc, is_template_node};
 use crate::{Live, Micros, PathRef};
 
 /// The number of different names of sums.
@@ -15,8 +16,6 @@ pub(in crate::doc) const NAMES: u64 = 1 << 40;
 pub(super) const LAST_NAME: u64 = NAMES - 1;
 /// The `upto` of a first addition that stands for every version of its sum.
 pub(in crate::doc) const WHOLE: u16 = u16::MAX;
-/// The number of different session tags.
-const TAGS: u64 = 128;
 
 // The highest byte of the time. Real times have zero there until the year 4253.
 const FIRST: u8 = 0x20;
@@ -30,15 +29,15 @@ const RETRACTION_START: u8 = 0x27;
 const RETRACTION_END: u8 = 0x28;
 const CUTOFF: u8 = 0x29;
 const LAST_CUTOFF: u8 = CUTOFF + CutoffPart::Rest as u8;
-const RESTORED: u8 = 0x40;
+const ADDITION: u8 = 0x40;
 const REST: u8 = 0x80;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Label {
     /// A sum without a name, from a template or from a release up to 0.2.0.
     Unnamed,
-    /// An unnamed sum that undo restored. The number is a hash of the original's dot.
-    Restored(u64),
+    /// An addition, or a copy of one, with its name. The copy of an unnamed sum has a hash of the original's dot.
+    Addition(u64),
     /// The first addition to a sum. It never changes. A copy restores the versions `upto` this one, despite other
     /// deletions.
     First { name: u64, is_copy: bool, upto: u16 },
@@ -125,7 +124,7 @@ impl Label {
             (UNDONE, Some(shape)) => Self::Undone(shape),
             (KEPT, Some(shape)) => Self::Kept(shape),
             (CORRECTION, _) => Self::Correction,
-            (RESTORED..REST, _) => Self::Restored(bits),
+            (ADDITION..REST, _) => Self::Addition(bits),
             _ => Self::Unnamed,
         }
     }
@@ -133,7 +132,7 @@ impl Label {
     pub(in crate::doc) fn to_time(self) -> Micros {
         let (kind, name, low) = match self {
             Self::Unnamed => (0, 0, 0),
-            Self::Restored(bits) => return Micros(bits),
+            Self::Addition(bits) => return Micros(bits),
             Self::First {
                 name,
                 is_copy,
@@ -164,20 +163,19 @@ impl Label {
         Micros(u64::from(kind) << 56 | name << 16 | u64::from(low))
     }
 
-    /// The label with which undo writes an event of a row again. All replicas derive the same, so it counts once.
+    /// The label with which an event of a row is written again. All replicas derive the same, so it counts once.
     pub(in crate::doc) fn of_copy(original: Live<'_>) -> Self {
         match Self::from_time(original.at) {
             Self::Unnamed => {
                 let replica = original.dot.replica;
                 let dot = [replica.node.0, replica.incarnation, original.dot.counter];
                 let digest = crate::codec::hash(dot.map(u64::to_le_bytes).as_flattened());
-                let lowest = u64::from(RESTORED) << 56;
-                Self::Restored(lowest + digest % lowest)
+                Self::Addition(addition_name(digest))
             }
-            Self::First { name, .. } => Self::First {
+            Self::First { name, upto, .. } => Self::First {
                 name,
                 is_copy: true,
-                upto: WHOLE,
+                upto,
             },
             Self::Rest { name, version, .. } => Self::Rest {
                 name,
@@ -196,11 +194,11 @@ impl Label {
         }
     }
 
-    /// The name of the sum whose value depends on this event.
+    /// The name of the addition or sum whose value depends on this event.
     pub(super) fn name(self) -> Option<u64> {
         match self {
             Self::Unnamed => Some(UNNAMED),
-            Self::Restored(name)
+            Self::Addition(name)
             | Self::First { name, .. }
             | Self::Rest { name, .. }
             | Self::Baseline { name, .. }
@@ -228,15 +226,23 @@ impl Label {
         matches!(self, Self::Undone(_) | Self::Kept(_))
     }
 
-    /// Whether the event is an unnamed sum, or a copy of one.
-    pub(in crate::doc) fn is_unnamed(self) -> bool {
-        matches!(self, Self::Unnamed | Self::Restored(_))
+    /// Whether the event is an addition or an unnamed sum. These have no versions, so a tombstone removes them wholly.
+    pub(in crate::doc) fn is_whole(self) -> bool {
+        matches!(self, Self::Unnamed | Self::Addition(_))
     }
 }
 
-/// The tag of a session with this random number.
-pub(in crate::doc) fn session_tag(number: u64) -> u8 {
-    narrow(number % TAGS)
+/// The name of an addition with the lowest 62 bits of this number.
+pub(super) fn addition_name(number: u64) -> u64 {
+    let lowest = u64::from(ADDITION) << 56;
+    lowest + number % lowest
+}
+
+/// Whether an event is the unnamed sum of a template, which no later version replaces.
+pub(in crate::doc) fn is_template_amount(event: Live<'_>) -> bool {
+    event.at == SyncedDoc::TEMPLATE_TIME
+        && is_template_node(event.dot.replica.node)
+        && is_row(event.path)
 }
 
 /// Whether a valid path of a document is that of a row.

@@ -1,6 +1,7 @@
 //! The value of a counter, which follows from its live events alone.
 //!
-//! A counter is a set of named sums. Only the replica that began a sum adds to it, and each addition makes a new
+//! An addition counts once, however many copies it has. The rest of this file reads the *running sums* of releases up
+//! to 0.7.0. Only the replica that began such a sum adds to it, and each addition makes a new
 //! version. Clearing writes a baseline, and undo writes copies. However many of these there are, a sum counts once: its
 //! newest version, less its newest baseline, and less the versions after that baseline that undo has retracted.
 //! While its first addition is deleted, its newest cutoff acts as a baseline. Once undo has restored that addition,
@@ -32,18 +33,12 @@ pub(in crate::doc) struct Sum {
     /// Whether the first addition is the original event, and no copy.
     pub(in crate::doc) is_original: bool,
     pub(in crate::doc) rest: Versioned,
-    /// The tag of the session that wrote `rest`.
-    pub(in crate::doc) session: Option<u8>,
-    /// Whether undo has put an earlier version back. The next number may have been used, so the sum is final.
-    pub(in crate::doc) is_closed: bool,
     pub(in crate::doc) baseline: Option<Versioned>,
     /// The most that a deletion has seen, and the first addition within that.
     pub(super) cutoff: Option<Versioned>,
     deleted_first: Option<i64>,
     /// The newest version that no cutoff can remove. `None` while the first addition is deleted.
-    pub(super) restored: Option<u16>,
-    /// The range of versions after that one which a cutoff removes.
-    pub(super) unrestored: Option<[Versioned; 2]>,
+    restored: Option<u16>,
     /// The total of the retracted additions that still count towards `rest`.
     retracted: i64,
     /// The amount of `rest` up to which `retracted` is complete, and whether a range starts there.
@@ -52,7 +47,7 @@ pub(in crate::doc) struct Sum {
 
 impl Sum {
     /// Whether the addition with this version was cleared.
-    pub(in crate::doc) fn is_cleared(&self, version: u16) -> bool {
+    fn is_cleared(&self, version: u16) -> bool {
         self.baseline
             .is_some_and(|baseline| baseline.version >= version)
     }
@@ -126,8 +121,6 @@ impl Sum {
         }
         if start.version < cutoff.version {
             let first = self.deleted_first.unwrap_or(0);
-            let amount = cutoff.amount.wrapping_sub(first);
-            self.unrestored = Some([start, Versioned { amount, ..cutoff }]);
             // Like the cutoff, a baseline includes the first addition.
             start.amount = start.amount.wrapping_add(first);
             let after = |baseline| {
@@ -151,22 +144,13 @@ impl Sum {
                 self.first = Some(others + i128::from(amount));
                 self.is_original = true;
             }
-            Label::Restored(_) | Label::First { .. } => {
+            Label::Addition(_) | Label::First { .. } => {
                 // Copies differ only after a salvage or a fault. The order of the events must not decide.
                 if !self.is_original {
                     self.first = self.first.max(Some(amount.into()));
                 }
             }
-            Label::Rest {
-                version, session, ..
-            } => {
-                let rest = Versioned { version, amount };
-                self.is_closed |= session.is_none();
-                if rest > self.rest {
-                    self.rest = rest;
-                    self.session = session;
-                }
-            }
+            Label::Rest { version, .. } => self.rest = self.rest.max(Versioned { version, amount }),
             Label::Baseline { version, .. } => {
                 let amount = amount.wrapping_neg();
                 self.baseline = self.baseline.max(Some(Versioned { version, amount }));
@@ -269,22 +253,6 @@ pub(in crate::doc) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
 
 fn row_of<'a>(rows: &[Live<'a>], rank: u128) -> Live<'a> {
     rows[narrow::<_, usize>(rank & u128::from(u32::MAX))]
-}
-
-/// Whether another row knows a later version of a sum than its `own` row does, which a reconciliation can cause. The
-/// next version would then replace that one or be hidden by it, so the counter would not grow by the added amount.
-pub(in crate::doc) fn is_overtaken(events: &[Live<'_>], own: &Sum) -> bool {
-    let is_later = |row: &Live<'_>| match Label::from_time(row.at) {
-        Label::Rest { name, version, .. } if name == own.name => {
-            let amount = amount_of(*row);
-            Versioned { version, amount } > own.rest
-        }
-        Label::Baseline { name, version } | Label::Retraction { name, version, .. } => {
-            name == own.name && version > own.rest.version
-        }
-        _ => false,
-    };
-    events.iter().any(is_later)
 }
 
 /// The sum with a name, which is empty if it is not among these.

@@ -1,7 +1,8 @@
 //! The cost of merging an update at a server.
 //!
-//! No test reads a clock. [`growth`] counts the instructions of each merge at two sizes.
+//! No test reads a clock. [`growth`] counts the instructions of each merge at two sizes, and [`counters`] those of edits.
 
+mod counters;
 mod growth;
 mod shapes;
 
@@ -139,10 +140,10 @@ fn updates_cannot_pile_up_replica_ids() {
 #[test]
 fn a_client_that_was_refused_for_its_tombstones_succeeds_with_its_next_sync() {
     let (mut client, mut server) = (SyncedDoc::new(1), SyncedDoc::new(2));
-    let votes = place("votes", Shape::Counter);
+    let flag = place("open", Shape::Flag);
     client.subscribe(true, false);
     client.transact(NOW, Origin::NONE, |doc| {
-        (0..140_000).for_each(|_| doc.increment(NOW, &votes, 1).unwrap());
+        (0..140_000).for_each(|_| doc.raise(NOW, &flag, true).unwrap());
     });
     let Some(Event::Update { bytes, .. }) = client.next_event() else {
         panic!("the step has no update");
@@ -151,7 +152,8 @@ fn a_client_that_was_refused_for_its_tombstones_succeeds_with_its_next_sync() {
     assert_eq!(result, Err(SyncError::TooMuchMetadata));
     let response = client.update_for(&server.version()).unwrap().unwrap();
     receive(&mut server, &[&[UPDATE], &response[..]].concat()).unwrap();
-    assert_eq!(server.doc().count(&votes), 140_000);
+    assert_eq!(server.doc().context(), client.doc().context());
+    assert!(server.doc().is_up(&flag));
 }
 
 /// Long positions and stacks of restored characters are merged by code that short histories do not reach.

@@ -288,7 +288,7 @@ pub(super) fn a_counter_of_many_restored_amounts(n: usize) -> Case {
     let mut delta = crowd(&doc(1), 2..n, |doc, _| {
         doc.increment(NOW, &votes, 1).unwrap();
     });
-    // In place of a time, undo marks an amount with the identity of the one that it restores.
+    // In place of a time, an addition has its name.
     for (event, identity) in delta.live.iter_mut().zip(1 << 62..) {
         event.at = Micros(identity);
     }

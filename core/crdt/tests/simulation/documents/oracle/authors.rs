@@ -6,7 +6,7 @@ use quorate::Micros;
 use quorate::crdt::Path;
 
 use super::ledger::{ChangeId, Kind, Ledger, View, WriteId};
-use super::write::{BASELINE, Content, FIRST_VALUE, Token, Write};
+use super::write::{Content, FIRST_VALUE, Token, Write};
 use super::{Property, Verdict};
 
 /// What a user asked for.
@@ -18,7 +18,7 @@ pub(in super::super) struct Edit {
     pub(in super::super) tokens: Vec<Token>,
     /// The indices of the characters that it types or formats.
     pub(in super::super) characters: Option<std::ops::Range<usize>>,
-    /// What it adds to the counter `total`.
+    /// What it adds to the counter at its target.
     pub(in super::super) amount: i128,
     pub(in super::super) time: Micros,
 }
@@ -33,10 +33,8 @@ pub(in super::super) enum Removes {
     /// Those whose next path segment starts with a byte in this range. A map, a list and a counter can share a path.
     Keys(std::ops::RangeInclusive<u8>),
     Tokens(BTreeSet<Token>),
-    /// At most sums, which the new sum replaces.
-    Sums,
-    /// At most baselines, which new ones replace.
-    Baselines,
+    /// The additions to the counter.
+    Additions,
 }
 
 impl Edit {
@@ -45,7 +43,8 @@ impl Edit {
             return false;
         };
         match &self.removes {
-            Removes::Nothing | Removes::Sums | Removes::Baselines => false,
+            Removes::Nothing => false,
+            Removes::Additions => write.counter().as_ref() == Some(&self.target),
             Removes::Everything => true,
             Removes::Value => write.content != Content::Position || rest.segments().count() > 3,
             Removes::Keys(range) => range.contains(&rest.as_bytes()[0]),
@@ -63,9 +62,6 @@ impl Ledger {
         after: &View,
         own: Option<ChangeId>,
     ) -> Verdict {
-        if let Some(own) = own {
-            self.enter_counter_edit(edit, before, after, own);
-        }
         for id in before.writes() {
             let (write, is_gone) = (self.write(id), !after.holds(id));
             // Creating a container discards what a deleted one left there.
@@ -83,18 +79,10 @@ impl Ledger {
                 // Its user checks that every other character keeps its attributes.
                 Content::Mark => write.owner == edit.target,
                 Content::Position => write.path.is_under(&edit.target),
-                Content::Sum(_) if matches!(edit.removes, Removes::Baselines) => {
-                    write.path.is_under(&edit.target) && write.time.0.to_be_bytes()[0] == BASELINE
-                }
-                Content::Sum(_) => {
-                    matches!(edit.removes, Removes::Sums)
-                        && write.path.is_under(&edit.target)
-                        && own.is_some_and(|own| self.changes[own].replica == write.dot.replica)
-                }
                 _ => false,
             };
             let is_right = if edit.removes(write) {
-                is_gone || write.is_cutoff() || self.obstacle(before, id).is_some()
+                is_gone || self.obstacle(before, id).is_some()
             } else {
                 !is_gone || is_replaced() || is_leftover()
             };
@@ -117,12 +105,10 @@ impl Ledger {
             .filter(is_visible)
             .filter_map(|&id| self.write(id).token())
             .collect();
-        let total = Path::of(["total", "M"]);
-        let amount = after.count(&total) - before.count(&total);
-        Property::Intention.require(
-            tokens == edit.tokens.iter().copied().collect() && amount == edit.amount,
-            || format!("{edit:?} shows {tokens:?} and adds {amount}"),
-        )
+        Property::Intention.require(tokens == edit.tokens.iter().copied().collect(), || {
+            format!("{edit:?} shows {tokens:?}")
+        })?;
+        self.check_additions(edit, after, added)
     }
 
     /// Undo removes only what its session wrote, and restores only what its session removed.
@@ -136,7 +122,6 @@ impl Ledger {
         for id in before.writes().filter(|&id| !after.holds(id)) {
             self.remove(id, own);
         }
-        self.enter_counter_undo(before, after, own)?;
         let session = self.changes[own].session;
         let is_own = |change: ChangeId| {
             let change = &self.changes[change];
@@ -160,12 +145,12 @@ impl Ledger {
                 .flat_map(|id| &self.records[id].removed_by);
             values.any(|id| {
                 self.changes[self.records[id].change].kind != Kind::Edit
-                    || self.write(id).is_in_row()
+                    || self.write(id).is_marker()
             }) && removals.any(|&change| is_own(change) && self.changes[change].kind == Kind::Edit)
         };
         for id in before.writes() {
             let write = self.write(id);
-            if write.is_in_row()
+            if write.is_marker()
                 || write
                     .enclosing
                     .iter()
@@ -198,7 +183,7 @@ impl Ledger {
         }
         for &id in &self.changes[own].added {
             let was_removed = copies(id).any(|copy| copy.removed_by.iter().copied().any(is_own));
-            Property::OwnUndo.require(was_removed || self.write(id).is_in_row(), || {
+            Property::OwnUndo.require(was_removed || self.write(id).is_marker(), || {
                 format!("change {own} restored {:?}", self.write(id))
             })?;
         }
@@ -220,7 +205,7 @@ impl Ledger {
         for id in before.writes() {
             let copies = self.copies[self.records[id].original].iter().copied();
             let kept: Vec<WriteId> = copies.filter(|&copy| after.holds(copy)).collect();
-            Property::Durability.require(self.write(id).is_in_row() || !kept.is_empty(), || {
+            Property::Durability.require(self.write(id).is_marker() || !kept.is_empty(), || {
                 format!("reconciling lost {:?}", self.write(id))
             })?;
             self.records[id]

@@ -179,11 +179,11 @@ impl Ledger {
         if !change.is_renamed && !change.is_contested {
             return Ok(());
         }
-        // A reconciliation moves sums to another path.
+        // A reconciliation moves markers to another path.
         for &write in change
             .added
             .iter()
-            .filter(|&&write| !self.write(write).is_in_row())
+            .filter(|&&write| !self.write(write).is_marker())
         {
             let mut copies = self.copies[self.records[write].original].iter();
             let is_kept = copies.any(|&copy| {

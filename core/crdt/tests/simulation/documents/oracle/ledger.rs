@@ -1,6 +1,5 @@
 //! The record of all changes in a run, and the view of a document in its terms.
 
-use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
@@ -9,7 +8,6 @@ use quorate::Micros;
 use quorate::crdt::doc::{Doc, Place, Shape};
 use quorate::crdt::{Dot, Path, PathRef, ReplicaId, Replicated, VersionVector};
 
-use super::counters::{Calls, Precision};
 use super::marks::Intent;
 use super::write::{Content, EntryId, Write};
 use super::{Property, Verdict, Violation};
@@ -69,14 +67,14 @@ pub(super) struct Record {
 pub(super) struct Ledger {
     pub(super) changes: Vec<Change>,
     pub(super) records: Vec<Record>,
-    /// The writes that have equal paths and payloads. Undo and reconciliation make such copies.
+    /// The writes that have one [identity](Write::identity). Undo and reconciliation make such copies.
     pub(super) copies: Vec<Vec<WriteId>>,
     pub(super) by_dot: BTreeMap<Dot, Vec<WriteId>>,
     pub(super) by_entry: BTreeMap<EntryId, Vec<WriteId>>,
     /// The writes directly in each nested container.
     pub(super) by_container: BTreeMap<(EntryId, Option<u8>), Vec<WriteId>>,
-    pub(super) counters: BTreeMap<Path, Calls>,
-    pub(super) precision: Cell<Precision>,
+    /// The additions to each counter.
+    pub(super) counters: BTreeMap<Path, Vec<WriteId>>,
     /// The marks of each text.
     pub(super) marks: BTreeMap<Path, Vec<WriteId>>,
     /// By the original of a mark.
@@ -297,10 +295,7 @@ impl Ledger {
 
     /// The change of a write that the oracle could not see at its author.
     fn unobserved_author(&mut self, write: &Write) -> Option<ChangeId> {
-        let is_copy = write.is_in_row()
-            || self
-                .originals
-                .contains_key(&(write.path.clone(), write.payload.clone()));
+        let is_copy = write.is_marker() || self.originals.contains_key(&write.identity());
         is_copy.then_some(())?;
         // Compacting records reconciles in a document of its own.
         let Dot { replica, counter } = write.dot;
@@ -352,7 +347,7 @@ impl Ledger {
         let id = self.records.len();
         let original = *self
             .originals
-            .entry((write.path.clone(), write.payload.clone()))
+            .entry(write.identity())
             .or_insert(self.copies.len());
         self.copies.resize(self.originals.len(), Vec::new());
         self.copies[original].push(id);
@@ -364,9 +359,7 @@ impl Ledger {
             self.by_container.entry(container).or_default().push(id);
         }
         if let Some(counter) = write.counter() {
-            let calls = self.counters.entry(counter).or_default();
-            calls.sample = id;
-            calls.is_reconciled |= self.changes[change].kind == Kind::Reconciliation;
+            self.counters.entry(counter).or_default().push(id);
         }
         if write.content == Content::Mark {
             self.marks.entry(write.owner.clone()).or_default().push(id);

@@ -1,7 +1,7 @@
 //! Derives the writes that a replica must hold from its version, by the rules of `docs/guides/conflicts.md`.
 
 use super::ledger::{Change, ChangeId, Ledger, View, WriteId};
-use super::write::{Content, EntryId, Write};
+use super::write::{Content, EntryId};
 use super::{Property, Verdict};
 
 impl Ledger {
@@ -92,7 +92,7 @@ impl Ledger {
     pub(super) fn winner(&self, view: &View, entry: EntryId) -> Option<WriteId> {
         let held = || self.writes_at(entry).filter(|&id| view.holds(id));
         let latest = held()
-            .filter(|&id| !self.write(id).is_in_row())
+            .filter(|&id| !self.write(id).is_marker())
             .max_by_key(|&id| {
                 (
                     self.write(id).time,
@@ -114,23 +114,15 @@ impl Ledger {
             .get(&(entry, Some(shape)))
             .into_iter()
             .flatten();
-        let inside = inside
-            .filter(|&&id| view.holds(id))
-            .map(|&id| self.write(id));
         inside
-            .clone()
+            .filter(|&&id| view.holds(id))
+            .map(|&id| self.write(id))
             .any(|write| match (write.content, write.entry) {
-                (Content::Sum(_) | Content::Mark, _) => false,
+                (Content::Mark, _) => false,
                 (_, Some(inner)) => self.winner(view, inner).is_some(),
+                // All amounts are positive, so a counter with an addition is not zero.
                 _ => true,
             })
-            || inside
-                .clone()
-                .find_map(Write::counter)
-                .is_some_and(|counter| {
-                    // `check_counters` judges what the document shows where the calls allow zero and more.
-                    view.count(&counter) != 0 || *self.expected_count(view, &counter).start() > 0
-                })
     }
 
     /// The outermost entry around a write that does not hold its container, and the value that it holds instead.

@@ -20,7 +20,6 @@ use quorate::crdt::Replicated;
 use quorate::crdt::doc::Doc;
 
 pub(super) use authors::{Edit, Removes};
-pub(super) use counters::Precision;
 pub(super) use durability::Losses;
 pub(super) use ledger::View;
 pub(super) use write::{FIRST_VALUE, Token};
@@ -181,11 +180,6 @@ impl Oracle {
         }
         (witness.view, witness.revision) = (after, doc.revision());
         Ok(true)
-    }
-
-    /// How closely the values of counters were checked.
-    pub(super) fn precision(&self) -> Precision {
-        self.ledger.precision.get()
     }
 
     /// Whether two different events have had one dot.

@@ -14,10 +14,9 @@ pub(in super::super) type Token = u32;
 pub(in super::super) const FIRST_VALUE: Token = 1 << 21;
 
 // The highest byte of the time of an event in a row.
-pub(super) const BASELINE: u8 = 0x23;
 const UNDONE: u8 = 0x24;
 const KEPT: u8 = 0x25;
-const CUTOFFS: std::ops::RangeInclusive<u8> = 0x29..=0x2b;
+const ADDITIONS: std::ops::RangeInclusive<u8> = 0x40..=0x7f;
 
 /// The number of a map key or a list item, by its path.
 pub(super) type EntryId = usize;
@@ -34,8 +33,8 @@ pub(super) enum Content {
     /// The marker of an undone container, and the one that keeps such a container.
     Undone(u8),
     Kept,
-    /// An amount in a counter.
-    Sum(i64),
+    /// An addition to a counter, with its amount.
+    Addition(i64),
     /// Formatting in a text.
     Mark,
 }
@@ -103,7 +102,9 @@ impl Write {
                     Content::Kept
                 }
             }
-            (_, b"C", _) => Content::Sum(i64::from_le_bytes(payload.try_into().ok()?)),
+            (_, b"C", _) if ADDITIONS.contains(&label) => {
+                Content::Addition(i64::from_le_bytes(payload.try_into().ok()?))
+            }
             ([0xfd], b"R", _) => Content::Position,
             (_, b"R", [0, 0, value @ ..]) => {
                 entry = Some(entry_at(segments.len() - 1));
@@ -141,23 +142,26 @@ impl Write {
         (next(), next())
     }
 
-    /// Whether it is in a row. A copy of it has another path.
-    pub(super) fn is_in_row(&self) -> bool {
-        matches!(
-            self.content,
-            Content::Sum(_) | Content::Undone(_) | Content::Kept
-        )
+    /// Whether it is a marker. A copy of it has another path.
+    pub(super) fn is_marker(&self) -> bool {
+        matches!(self.content, Content::Undone(_) | Content::Kept)
     }
 
-    /// The counter that it is an amount of.
+    /// The counter that it is an addition to.
     pub(super) fn counter(&self) -> Option<Path> {
-        matches!(self.content, Content::Sum(_))
+        matches!(self.content, Content::Addition(_))
             .then(|| Path::of(self.path.segments().take(self.path.segments().count() - 2)))
     }
 
-    /// Whether it is what a deletion leaves in a counter.
-    pub(super) fn is_cutoff(&self) -> bool {
-        CUTOFFS.contains(&self.time.0.to_be_bytes()[0])
+    /// What it shares with its copies. Those of an addition lie in other rows, and have its name as their time.
+    pub(super) fn identity(&self) -> (Path, Vec<u8>) {
+        match self.counter() {
+            Some(counter) => (
+                counter,
+                [&self.time.0.to_be_bytes(), &self.payload[..]].concat(),
+            ),
+            None => (self.path.clone(), self.payload.clone()),
+        }
     }
 
     pub(super) fn is_container(&self) -> bool {

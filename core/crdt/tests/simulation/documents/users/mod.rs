@@ -303,7 +303,7 @@ impl Users {
                 call!(doc, increment(now, &total, amount))?;
                 Ok(Edit {
                     amount: amount.into(),
-                    ..edit(now, path_of(&total), Removes::Sums, [])
+                    ..edit(now, path_of(&total), Removes::Nothing, [])
                 })
             }
             // Containers of several shapes under one name.
@@ -384,7 +384,10 @@ impl Users {
         let before = doc.count(counter);
         call!(doc, increment(now, counter, 1))?;
         assert_eq!(doc.count(counter), before + 1);
-        Ok(edit(now, path_of(counter), Removes::Sums, []))
+        Ok(Edit {
+            amount: 1,
+            ..edit(now, path_of(counter), Removes::Nothing, [])
+        })
     }
 
     fn edit_flag(&mut self, doc: &mut Doc, now: Micros, flag: &Place) -> Done {
@@ -543,7 +546,7 @@ fn clear(doc: &mut Doc, now: Micros, container: &Place) -> Done {
         Shape::Map => Removes::Keys(0..=0xfb),
         Shape::Counter => {
             assert_eq!(doc.count(container), 0);
-            Removes::Baselines
+            Removes::Additions
         }
         Shape::List => Removes::Keys(0xff..=0xff),
         _ => Removes::Everything,

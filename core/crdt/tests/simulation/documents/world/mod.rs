@@ -40,7 +40,7 @@ pub(super) const SITUATIONS: &[&str] = &[
     "marks flattened",
     "message in an open step",
     "more than 128 queued updates",
-    "more than 2,048 sums",
+    "more than 2,048 events in a counter",
     "more than 256 nested values",
     "more than 256 replicas",
     "tombstones left out of an image",
@@ -196,7 +196,7 @@ impl World {
             35..38 => self.carry_update(process)?,
             38 if self.setting.prunes => {
                 let (_, session, oracle) = self.call(process);
-                super::erasure::prune_tombstones(&mut session.doc);
+                session.doc.prune_all();
                 session.observe(oracle, Call::Other)?;
             }
             39 | 40 => self.start_again(process),
