@@ -21,11 +21,14 @@
 //! An OR-Set prunes a tombstone that an offline replica lacks:
 //!
 //! ```
+//! use std::hash::{BuildHasher, RandomState};
+//!
 //! use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
 //! use quorate::{Micros, NodeId};
 //!
-//! let mut phone = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
-//! let mut laptop = OrSet::<String>::new(ReplicaId::first(NodeId(2)));
+//! let random = || RandomState::new().hash_one(0).to_le_bytes();
+//! let mut phone = OrSet::<String>::new(ReplicaId::fresh(NodeId(1), random()));
+//! let mut laptop = OrSet::<String>::new(ReplicaId::fresh(NodeId(2), random()));
 //! phone.add(Micros(1), "milk")?;
 //! laptop.merge(&phone)?;
 //! laptop.remove(Micros(2), "milk")?;

@@ -7,8 +7,8 @@ import { completeCounter, completeSet } from "./standalone.js";
 export const module = new Module(load);
 
 /**
- * A replicated set of strings (an observed-remove set). An addition wins over a concurrent removal, and `prune` may
- * discard tombstones at any time.
+ * A replicated set of strings (an observed-remove set). An addition wins over a concurrent removal. The set prunes
+ * its tombstones by itself.
  *
  * If you use no documents, import it from `quorate/crdt`, which is a smaller download.
  *
@@ -26,7 +26,7 @@ export class OrSet extends generated.OrSet {
   /**
    * Creates an empty set.
    *
-   * @param {import("./types.js").SetOptions} options Identifies the replica, and can turn on automatic pruning.
+   * @param {import("./types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
    */
   constructor(options) {
     module.require("new OrSet");
@@ -36,7 +36,7 @@ export class OrSet extends generated.OrSet {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("./types.js").SetDecodeOptions} [options]
+   * @param {import("./types.js").DecodeOptions} [options]
    * @returns {OrSet}
    */
   static decode(bytes, options) {
@@ -62,7 +62,7 @@ export class GCounter extends generated.GCounter {
   /**
    * Creates a counter with the value zero.
    *
-   * @param {import("./types.js").ReplicaOptions} options Identifies the replica.
+   * @param {import("./types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
    */
   constructor(options) {
     module.require("new GCounter");
@@ -72,11 +72,12 @@ export class GCounter extends generated.GCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
+   * @param {import("./types.js").DecodeOptions} [options]
    * @returns {GCounter}
    */
-  static decode(bytes) {
+  static decode(bytes, options) {
     module.require("GCounter.decode");
-    return Object.setPrototypeOf(super.decode(bytes), GCounter.prototype);
+    return Object.setPrototypeOf(super.decode(bytes, options), GCounter.prototype);
   }
 }
 

@@ -19,8 +19,8 @@ export interface SetMembers<Class> extends Members<Class, "OrSet", MergeReport> 
    * Merges all edits of another set into this one, and leaves the other unchanged. Merge both ways to make them equal.
    * For a set in another program, use `greeting`, `answer` and `apply`.
    *
-   * `other` must be an `OrSet`, from `quorate` or `quorate/crdt`. Anything else throws `bad-argument`. With
-   * `autoPrune`, the set then prunes. `now` is the time for that, and defaults to the system clock.
+   * `other` must be an `OrSet`, from `quorate` or `quorate/crdt`. Anything else throws `bad-argument`. `now` is the
+   * time for `autoPrune.retention`, and defaults to the system clock.
    */
   merge(other: Class, now?: Micros): MergeReport;
   /** Iterates over `values()`. Edits during the iteration do not affect it. */

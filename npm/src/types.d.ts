@@ -37,34 +37,35 @@ export interface ReplicaOptions {
   node: number;
   /**
    * Distinguishes the sessions of one node. It is random by default, so that a session that lost events cannot reuse
-   * their IDs.
+   * their IDs. If you set it, keep it below 2^47. Its tombstones are then kept to detect a reuse, unless you set
+   * `autoPrune`.
    */
   incarnation?: number;
 }
 
-/** The limits of automatic pruning. */
+/** A limit for automatic pruning, which replaces the default and applies to all replica IDs. */
 export interface AutoPruneOptions {
-  /** An edit or a merge that leaves more tombstones prunes down to seven eighths of this. 10,000 by default. */
+  /** An edit or a merge that leaves more tombstones prunes down to seven eighths of this. 10,000 if you omit it. */
   maxTombstones?: number;
-  /** It then also prunes all tombstones of at least this age. 24 hours by default. */
+  /** It then also prunes all tombstones of at least this age. 24 hours if you omit it. */
   retention?: Micros;
 }
 
-/** Options for a new `OrSet`. */
-export interface SetOptions extends ReplicaOptions {
-  /** Prunes tombstones when an edit or a merge leaves too many. Off by default. */
+/** Options for loading a saved set, counter or register. */
+export interface DecodeOptions {
+  /**
+   * Changes the limit on tombstones, or turns automatic pruning off with `false`. It is not part of the saved state.
+   * By default, a set keeps 10,000, and a counter or a register 256 plus four for each replica ID.
+   */
   autoPrune?: boolean | AutoPruneOptions;
 }
 
-/** Options for loading a saved `OrSet`. */
-export interface SetDecodeOptions {
-  /** Prunes tombstones when an edit or a merge leaves too many. Off by default, and not part of the saved state. */
-  autoPrune?: boolean | AutoPruneOptions;
-}
+/** Options for a new set, counter or register. */
+export interface StandaloneOptions extends ReplicaOptions, DecodeOptions {}
 
 /** An update for another replica. */
 export interface Update {
-  /** `full` if the receiver is behind the pruning horizon. Pass both kinds to `apply`. */
+  /** `full` if the receiver is behind the pruning horizon, or if the state is smaller. Pass both kinds to `apply`. */
   kind: "delta" | "full";
   /** The number of events that the receiver lacks or has conflicting versions of. If it is zero, send nothing. */
   events: number;
@@ -84,7 +85,7 @@ export interface MergeReport {
   killed: string[];
   /** Events that were not known before. */
   newEvents: number;
-  /** Tombstones that were pruned here because the sender had pruned them. */
+  /** Tombstones that were pruned here automatically, or because the sender had pruned them. */
   recordsPruned: number;
 }
 
@@ -92,7 +93,7 @@ export interface MergeReport {
 export interface CounterMergeReport {
   /** Events that were not known before. */
   newEvents: number;
-  /** Tombstones that were pruned here because the sender had pruned them. */
+  /** Tombstones that were pruned here automatically, or because the sender had pruned them. */
   recordsPruned: number;
 }
 
@@ -104,6 +105,8 @@ export interface PruneOptions {
   maxTombstones?: number;
   /** Prunes the tombstones covered by this version, which all replicas must have reached. */
   frontier?: Version;
+  /** Prunes only what `frontier` covers, and keeps all other tombstones at any age and number. */
+  only?: "stable";
   /** The time in microseconds, by default `Date.now() * 1000`. */
   now?: Micros;
 }

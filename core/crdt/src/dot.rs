@@ -4,8 +4,8 @@ use core::fmt;
 
 use crate::NodeId;
 
-/// The exclusive upper bound of random incarnations. Smaller numbers fit into a varint of four bytes.
-const FRESH_LIMIT: u64 = 1 << 28;
+/// The first random incarnation. Their range ends at twice this number, so each fits into a varint of seven bytes.
+const FIRST_RANDOM: u64 = 1 << 47;
 /// The first incarnation for sessions. Their range ends at twice this number.
 const FIRST_SESSION: u64 = 1 << 48;
 /// A simulation numbers its sessions from zero. Up to this many are written as those numbers, instead of 15 digits.
@@ -17,7 +17,9 @@ const NUMBERED_SESSIONS: u64 = 1 << 10;
 /// lost events that it already sent, for example in a crash, must also take a new ID. The simplest safe choice is to
 /// call [`fresh`](Self::fresh) each time your program starts.
 ///
-/// [`Replica::restart`](super::Replica::restart) uses the incarnations from 2^48 up to 2^49.
+/// If you choose incarnations yourself, keep them below 2^47. `fresh` uses those from 2^47 up to 2^48, and
+/// [`Replica::restart`](super::Replica::restart) those from 2^48 up to 2^49. By default, a standalone CRDT keeps the
+/// tombstones of an ID that you chose, because a sync needs them to detect that the ID was used twice.
 ///
 /// ```
 /// use quorate::NodeId;
@@ -44,7 +46,8 @@ impl ReplicaId {
         incarnation: u64::MAX,
     };
 
-    /// Returns the ID with incarnation zero.
+    /// Returns the ID with incarnation zero, for tests and simulations. A program that can restart needs
+    /// [`fresh`](Self::fresh).
     pub const fn first(node: NodeId) -> Self {
         Self {
             node,
@@ -52,20 +55,10 @@ impl ReplicaId {
         }
     }
 
-    /// Returns an ID with a random incarnation, one of 2^28 - 1 values.
+    /// Returns an ID whose incarnation has 47 random bits.
     ///
-    /// Pass new random bytes for every ID. The range is small because every ID that ever wrote stays in the version
-    /// vector. If [`load`](super::OrSet::load) reports that the ID is in use, generate another. A collision is then
-    /// possible only between sessions of one node that write before they have synced with each other:
-    ///
-    /// | Such sessions | Probability of a collision |
-    /// |---|---|
-    /// | 10 | 1 in 6,000,000 |
-    /// | 100 | 1 in 54,000 |
-    /// | 1,000 | 1 in 540 |
-    /// | 10,000 | 1 in 6 |
-    ///
-    /// Syncing with a [`Greeting`](super::Greeting) detects a collision.
+    /// Pass new random bytes for every ID. Every ID that ever wrote stays in the version vector, where it takes about
+    /// eight bytes.
     ///
     /// ```
     /// use quorate::NodeId;
@@ -73,15 +66,18 @@ impl ReplicaId {
     ///
     /// let random = 0x1234_5678_9abc_def0_u64.to_le_bytes(); // Use `getrandom` in a real program.
     /// let session = ReplicaId::fresh(NodeId(7), random);
-    /// assert_eq!(session.to_string(), "n7~180150000");
+    /// assert_eq!(session.to_string(), "n7~235813480488688");
     /// ```
     pub const fn fresh(node: NodeId, random: [u8; 8]) -> Self {
-        let incarnation = u64::from_le_bytes(random) % FRESH_LIMIT;
         Self {
             node,
-            // Zero is reserved for `first`, whose IDs the caller assigns.
-            incarnation: if incarnation == 0 { 1 } else { incarnation },
+            incarnation: FIRST_RANDOM + u64::from_le_bytes(random) % FIRST_RANDOM,
         }
+    }
+
+    /// Returns whether the ID is in the range of [`fresh`](Self::fresh).
+    pub(crate) const fn is_random(self) -> bool {
+        self.incarnation / FIRST_RANDOM == 1
     }
 
     /// Returns a session ID, under which a cluster member writes until its next restart.

@@ -13,7 +13,8 @@
 //!   removed or superseded an event that is still live at the sender. In that case the next sync detects it.
 //!
 //! Two cases are not detected: two events with one dot that are equal down to the microsecond, and an event that the
-//! other side has already removed by the time they sync.
+//! other side has already removed by the time they sync. The times of removed events come from tombstones, so the
+//! standalone CRDTs do not prune by default what was written under an ID that a program chose.
 
 use alloc::format;
 use alloc::string::String;
@@ -25,7 +26,7 @@ use crate::collections::integers::decimal;
 
 /// A sync request: a replica's version vector and a hash of its content.
 ///
-/// Its encoding takes about five bytes for every session that wrote under an ID from [`ReplicaId::fresh`].
+/// Its encoding takes about eight bytes for every session that wrote under an ID from [`ReplicaId::fresh`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Greeting {

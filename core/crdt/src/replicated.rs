@@ -46,6 +46,22 @@ use crate::Micros;
 /// Prefer [`greeting`](Self::greeting), [`answer`](Self::answer) and [`accept`](Self::accept), which detect a
 /// replica ID that was used twice. [`context`](Self::context), [`delta_since`](Self::delta_since) and
 /// [`apply`](Self::apply) cannot detect it, because a version vector only counts events.
+///
+/// A standalone type, which is any but a document, answers a replica that lacks many tombstones with its state, if that
+/// is smaller than the delta.
+///
+/// # Pruning
+///
+/// A standalone type prunes its oldest tombstones when an edit or a merge leaves more than its limit:
+///
+/// | Type | Limit |
+/// |---|---|
+/// | `OrSet`, `OrMap` | 10,000 |
+/// | Counters, registers and `EwFlag` | 256, plus four for each replica ID that has written |
+///
+/// These limits count and prune only what was written under IDs from [`ReplicaId::fresh`]. An ID that you chose can be
+/// reused by mistake, and a sync needs that ID's tombstones to detect it. The type's `set_auto_prune` sets one limit for
+/// all IDs, or turns automatic pruning off. [`prune`](Self::prune) also prunes by age or by causal stability.
 pub trait Replicated: Layout {
     /// Returns the underlying event store.
     fn store(&self) -> &Store;
@@ -82,6 +98,7 @@ pub trait Replicated: Layout {
     /// Fails if the response shows that two different events have the same ID, or if its update cannot be merged.
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
         self.store().check_dot_reuse(answer, |_, _| Some(0))?;
+        self.store().check_last_common_events(&answer.update)?;
         let report = self.join(&answer.update)?;
         if self.context() == answer.update.context() {
             self.confirmed();

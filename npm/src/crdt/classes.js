@@ -10,7 +10,7 @@ export const module = new Module(load);
  * A replicated set of strings (an observed-remove set). An addition wins over a concurrent removal.
  *
  * Replicas that have seen the same edits have the same elements, in whatever order the updates arrived. A removal
- * leaves a tombstone, which `prune` may discard at any time.
+ * leaves a tombstone. The set prunes old ones by itself, which is safe at any time.
  *
  * @example
  * import { init, OrSet } from "quorate/crdt";
@@ -29,7 +29,7 @@ export class OrSet extends generated.OrSet {
   /**
    * Creates an empty set.
    *
-   * @param {import("../types.js").SetOptions} options Identifies the replica, and can turn on automatic pruning.
+   * @param {import("../types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
    */
   constructor(options) {
     module.require("new OrSet");
@@ -39,7 +39,7 @@ export class OrSet extends generated.OrSet {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("../types.js").SetDecodeOptions} [options]
+   * @param {import("../types.js").DecodeOptions} [options]
    * @returns {OrSet}
    */
   static decode(bytes, options) {
@@ -50,8 +50,6 @@ export class OrSet extends generated.OrSet {
 
 /**
  * A replicated counter that only grows. Each increment counts once, however often its update arrives.
- *
- * An increment leaves a tombstone, so call `prune` from time to time.
  *
  * @example
  * import { GCounter, init } from "quorate/crdt";
@@ -67,7 +65,7 @@ export class GCounter extends generated.GCounter {
   /**
    * Creates a counter with the value zero.
    *
-   * @param {import("../types.js").ReplicaOptions} options Identifies the replica.
+   * @param {import("../types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
    */
   constructor(options) {
     module.require("new GCounter");
@@ -77,19 +75,19 @@ export class GCounter extends generated.GCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
+   * @param {import("../types.js").DecodeOptions} [options]
    * @returns {GCounter}
    */
-  static decode(bytes) {
+  static decode(bytes, options) {
     module.require("GCounter.decode");
-    return Object.setPrototypeOf(super.decode(bytes), GCounter.prototype);
+    return Object.setPrototypeOf(super.decode(bytes, options), GCounter.prototype);
   }
 }
 
 /**
  * A replicated counter that can go up and down. Each change counts once, however often its update arrives.
  *
- * It has no lower limit: two replicas can both subtract the last item. A change leaves a tombstone, so call `prune`
- * from time to time.
+ * It has no lower limit: two replicas can both subtract the last item.
  *
  * @example
  * import { init, PnCounter } from "quorate/crdt";
@@ -105,7 +103,7 @@ export class PnCounter extends generated.PnCounter {
   /**
    * Creates a counter with the value zero.
    *
-   * @param {import("../types.js").ReplicaOptions} options Identifies the replica.
+   * @param {import("../types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
    */
   constructor(options) {
     module.require("new PnCounter");
@@ -115,19 +113,18 @@ export class PnCounter extends generated.PnCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
+   * @param {import("../types.js").DecodeOptions} [options]
    * @returns {PnCounter}
    */
-  static decode(bytes) {
+  static decode(bytes, options) {
     module.require("PnCounter.decode");
-    return Object.setPrototypeOf(super.decode(bytes), PnCounter.prototype);
+    return Object.setPrototypeOf(super.decode(bytes, options), PnCounter.prototype);
   }
 }
 
 /**
  * A replicated string (a last-writer-wins register). A write replaces every write that its replica has seen. Among
  * concurrent writes, the one with the latest timestamp wins.
- *
- * A write leaves a tombstone, so call `prune` from time to time.
  *
  * @example
  * import { init, LwwRegister } from "quorate/crdt";
@@ -144,7 +141,7 @@ export class LwwRegister extends generated.LwwRegister {
   /**
    * Creates an empty register.
    *
-   * @param {import("../types.js").ReplicaOptions} options Identifies the replica.
+   * @param {import("../types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
    */
   constructor(options) {
     module.require("new LwwRegister");
@@ -154,11 +151,12 @@ export class LwwRegister extends generated.LwwRegister {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
+   * @param {import("../types.js").DecodeOptions} [options]
    * @returns {LwwRegister}
    */
-  static decode(bytes) {
+  static decode(bytes, options) {
     module.require("LwwRegister.decode");
-    return Object.setPrototypeOf(super.decode(bytes), LwwRegister.prototype);
+    return Object.setPrototypeOf(super.decode(bytes, options), LwwRegister.prototype);
   }
 }
 

@@ -28,6 +28,7 @@ mod paths;
 mod piece;
 mod replicas;
 mod single;
+mod smaller;
 mod sync;
 mod times;
 mod tombstones;

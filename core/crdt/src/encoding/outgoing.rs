@@ -33,7 +33,15 @@ impl Store {
             return None;
         }
         let since = self.delta_base(greeting);
-        let update = self.update_since(since);
+        Some(self.put_in_answer(self.update_since(since), since))
+    }
+
+    /// Wraps an update in a sync response. `since` is the version for which the update was made.
+    pub(super) fn put_in_answer(
+        &self,
+        update: UpdateBytes,
+        since: Option<&VersionVector>,
+    ) -> UpdateBytes {
         // A delta comes with the time of each author's last event before the delta. The receiver compares these times
         // with its own to detect a reused replica ID.
         let since = since.filter(|_| !update.is_full);
@@ -42,10 +50,10 @@ impl Store {
             .iter()
             .flat_map(|since| base_dots(since, self.context()));
         let base_times = dots.map(|dot| self.made_at(dot));
-        Some(UpdateBytes {
-            bytes: put_answer(self.greeting().content, &update.bytes, base_times),
+        UpdateBytes {
+            bytes: put_answer(self.content_hash(), &update.bytes, base_times),
             ..update
-        })
+        }
     }
 
     /// Encodes the update for a replica whose version vector is `since`.
@@ -61,29 +69,31 @@ impl Store {
                 bytes: delta.map_or_else(|| self.full_state().encode(), |delta| delta.encode()),
             };
         }
-        let view = since.and_then(|since| DeltaView::since(self, since));
-        let kind = view.as_ref().map_or(Kind::FullState, |_| Kind::Delta);
-        let bytes = codec::frame(kind, |out| {
-            if let Some(view) = &view {
-                put_delta_body(out, view);
-            } else {
-                put_replica(out, self.replica());
-                put_varint(out, self.epoch().0);
-                let live = LiveEvents::Store(self);
-                let tombstones: Vec<&Tombstone> = self.tombstones().collect();
-                let table = replica_table_of(&[self.context(), self.horizon()], &live);
-                put_state_and_history(
-                    out,
-                    table,
-                    self.context(),
-                    &live,
-                    self.horizon(),
-                    &tombstones,
-                );
-            }
+        let Some(view) = since.and_then(|since| DeltaView::since(self, since)) else {
+            let tombstones: Vec<&Tombstone> = self.tombstones().collect();
+            return self.encode_full_state(self.horizon(), &tombstones);
+        };
+        UpdateBytes {
+            is_full: false,
+            bytes: codec::frame(Kind::Delta, |out| _ = put_delta_body(out, &view)),
+        }
+    }
+
+    /// Encodes the full state of a store without text. `tombstones` must be all of its tombstones above `horizon`.
+    pub(super) fn encode_full_state(
+        &self,
+        horizon: &VersionVector,
+        tombstones: &[&Tombstone],
+    ) -> UpdateBytes {
+        let bytes = codec::frame(Kind::FullState, |out| {
+            put_replica(out, self.replica());
+            put_varint(out, self.epoch().0);
+            let live = LiveEvents::Store(self);
+            let table = replica_table_of(&[self.context(), horizon], &live);
+            put_state_and_history(out, table, self.context(), &live, horizon, tombstones);
         });
         UpdateBytes {
-            is_full: view.is_none(),
+            is_full: true,
             bytes,
         }
     }

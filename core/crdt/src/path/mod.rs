@@ -266,6 +266,18 @@ impl<'a> PathRef<'a> {
         segments.next().is_none().then_some(only)
     }
 
+    /// Like [`only`](Self::only), for a segment of exactly `N` bytes. It never allocates.
+    pub(crate) fn only_array<const N: usize>(self) -> Option<[u8; N]> {
+        let (mut segment, mut rest) = ([0; N], self.0);
+        for byte in &mut segment {
+            (*byte, rest) = match rest.split_first()? {
+                (0, _) => (0, rest.strip_prefix(&ESCAPED_ZERO)?),
+                (&first, after) => (first, after),
+            };
+        }
+        (rest == END).then_some(segment)
+    }
+
     /// Returns this path with `segment` appended.
     pub(crate) fn child(self, segment: &[u8]) -> Path {
         if first_zero(segment).is_none() {
@@ -514,6 +526,9 @@ mod tests {
             assert_eq!(only(&[segment]).as_deref(), Some(segment));
             assert_eq!(only(&[segment, b""]), None);
             assert_eq!(only(&[b"", segment]), None);
+            let pair = |segments: &[&[u8]]| Path::of(segments).as_ref().only_array::<2>();
+            assert_eq!(pair(&[segment]), segment.try_into().ok());
+            assert_eq!(pair(&[segment, b""]).or(pair(&[b"", segment])), None);
         }
         assert_eq!(only(&[]), None);
     }

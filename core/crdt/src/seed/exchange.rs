@@ -52,10 +52,9 @@ impl OrSet<String> {
     ///
     /// `zero` is the wall-clock time at which your clock read [`Micros::ZERO`].
     ///
-    /// A dot always becomes the same tag, so exports from different replicas or times merge correctly, provided that no
-    /// tombstone was pruned. The export omits the version vector, pruned tombstones, and removals by
-    /// [`clear`](Self::clear), which name no element. A classic set that still has such a tag would keep the element.
-    /// After pruning or clearing, replace the classic set with the export instead of merging them.
+    /// Replace the classic set with the export, instead of merging them. The export omits the version vector, pruned
+    /// tombstones, and removals by [`clear`](Self::clear), which name no element. A classic set that still has such a
+    /// tag would keep the element.
     pub fn to_seed(&self, zero: Timestamp) -> SeedExport {
         let mut export = SeedExport {
             set: TombstoneOrSet::new(),

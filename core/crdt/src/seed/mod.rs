@@ -10,8 +10,7 @@
 //! longer brings removed elements back. The tests in `core/crdt/tests/crdt/seed/flaws/` show this and other failures,
 //! next to the behaviour of `OrSet`.
 //!
-//! - [`TombstoneOrSet`] is the classic set. [Pruning](TombstoneOrSet::prune) returns a [`TombstonePruneReport`],
-//!   which uses [`RemovalAcks`] to say how much of the pruning was unsafe.
+//! - [`TombstoneOrSet`] is the classic set. It keeps all of its tombstones.
 //! - [`OrSet::from_seed`](super::OrSet::from_seed) and [`OrSet::to_seed`](super::OrSet::to_seed) convert between the
 //!   two sets.
 //! - [`Timestamp`] is the legacy wall-clock time, with a resolution of 100 ns.
@@ -28,8 +27,10 @@ mod timestamp;
 mod tombstone_or_set;
 
 pub use exchange::SeedExport;
+#[doc(hidden)]
 pub use prune::RemovalAcks;
+#[doc(hidden)]
 pub use prune_report::{TombstonePruneOptions, TombstonePruneReport};
 pub use size::TombstoneSize;
 pub use timestamp::{Timestamp, TimestampError, Trimmed};
-pub use tombstone_or_set::{TombstoneOptions, TombstoneOrSet, tag_of};
+pub use tombstone_or_set::{TombstoneOrSet, tag_of};

@@ -1,11 +1,9 @@
-//! The seed's pruner: forgetting by age.
+//! Pruning of the classic OR-Set by age, for comparison with [`OrSet`](crate::OrSet).
 //!
-//! A removed tag may be forgotten when no node holds it as live any more. The seed takes its age on
-//! the local clock for that, so a replica that was away for longer brings the element back, and
-//! after compaction brings back tags that a later removal has never seen. Nothing here can repair
-//! that: what is missing is the knowledge of what was seen, which
-//! [`OrSet`](crate::OrSet) keeps in its version vector. What can be done is to say so, and
-//! [`TombstonePruneReport::uncovered`] does.
+//! A tombstone may be pruned only when no node holds its tag as live. The C# SDK infers that from the tombstone's age,
+//! so a replica that was offline for longer brings the element back. After compaction, it can also bring back tags that
+//! a later removal has never seen. The classic set cannot prevent this, because it has no version vector that records
+//! what it has seen. [`TombstonePruneReport::uncovered`] counts the tags that are at risk.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -63,7 +61,7 @@ enum Verdict<'a> {
 }
 
 impl TombstoneOrSet {
-    /// Prunes this classic OR-Set's tombstones by age, as Quorate's predecessor does.
+    /// Prunes tombstones by age, as the C# SDK does. The laboratory uses it to show how that algorithm fails.
     ///
     /// An element is dropped if all its tags were removed at least `age` ago. If `compaction` allows it, an element
     /// with exactly one live tag keeps only that tag, once all its other tags were removed at least `age` ago.
@@ -71,6 +69,7 @@ impl TombstoneOrSet {
     ///
     /// **Not safe**: merging a replica that still has a pruned tag brings that tag back.
     /// [`TombstonePruneReport::uncovered`] counts the tags for which `acks` does not rule that out.
+    #[doc(hidden)]
     pub fn prune(
         &mut self,
         now: Timestamp,

@@ -1,4 +1,4 @@
-//! What the pruner of the seed is asked for, and what it did.
+//! The options and the report of the classic OR-Set's pruning.
 
 use super::Timestamp;
 use crate::Micros;

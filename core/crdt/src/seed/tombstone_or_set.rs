@@ -4,9 +4,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use super::{Timestamp, TombstonePruneOptions, TombstonePruneReport};
-use crate::{Compaction, PruneOptions};
-use crate::{Micros, Random};
+use super::Timestamp;
+use crate::Random;
 
 /// The classic add-wins OR-Set of strings, which keeps a tag for every add and a tombstone for every removed tag.
 ///
@@ -20,10 +19,10 @@ use crate::{Micros, Random};
 /// let now = Timestamp::UNIX_EPOCH;
 /// let (mut phone, mut laptop) = (TombstoneOrSet::new(), TombstoneOrSet::new());
 /// phone.add("milk", "phone", 1);
-/// laptop.merge(&phone, now);
+/// laptop.join(&phone);
 /// laptop.remove("milk", now);
 /// phone.add("milk", "phone", 2);
-/// laptop.merge(&phone, now);
+/// laptop.join(&phone);
 /// assert!(laptop.contains("milk"));
 /// assert_eq!(laptop.tombstones(), 1);
 /// ```
@@ -35,37 +34,10 @@ pub struct TombstoneOrSet {
     pub(super) remove_set: TagSets,
     /// When a tag was removed first, as far as known, by `element:tag`.
     pub(super) remove_timestamps: BTreeMap<String, Timestamp>,
-    options: TombstoneOptions,
 }
 
 /// Tags by element.
 pub(super) type TagSets = BTreeMap<String, BTreeSet<String>>;
-
-/// Options for the automatic pruning that a classic OR-Set does after a merge.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TombstoneOptions {
-    /// The number of tombstones above which a merge triggers pruning.
-    pub auto_gc_threshold: usize,
-    /// The age at which automatic pruning removes a tombstone.
-    pub gc_retention: Micros,
-}
-
-impl Default for TombstoneOptions {
-    /// Returns a threshold of 10,000 tombstones and a retention of one day.
-    fn default() -> Self {
-        Self::from(&PruneOptions::default())
-    }
-}
-
-impl From<&PruneOptions> for TombstoneOptions {
-    /// Uses `max_tombstones` as the threshold and `retention` as the age limit.
-    fn from(options: &PruneOptions) -> Self {
-        Self {
-            auto_gc_threshold: options.max_tombstones,
-            gc_retention: options.retention,
-        }
-    }
-}
 
 /// Formats the tag that identifies an add: `node`, a colon, and `unique` as 32 hexadecimal digits.
 pub fn tag_of(node: &str, unique: u128) -> String {
@@ -73,22 +45,9 @@ pub fn tag_of(node: &str, unique: u128) -> String {
 }
 
 impl TombstoneOrSet {
-    /// Creates an empty set with the default options.
+    /// Creates an empty set.
     pub fn new() -> Self {
         Self::default()
-    }
-
-    /// Creates an empty set with the given options for automatic pruning.
-    pub fn with_options(options: TombstoneOptions) -> Self {
-        Self {
-            options,
-            ..Self::default()
-        }
-    }
-
-    /// Returns the options for automatic pruning. Merging does not change them.
-    pub fn options(&self) -> TombstoneOptions {
-        self.options
     }
 
     /// Adds an element with a tag built from `node` and `unique`, and returns the tag.
@@ -125,16 +84,11 @@ impl TombstoneOrSet {
         removed.len() - before
     }
 
-    /// Merges another set, then prunes if the number of tombstones exceeds the threshold.
+    /// Merges another set. The result has the tags of both sets, and the earlier time for each tombstone.
     ///
-    /// The result has the tags of both sets, and the earlier time for each tombstone. Returns the pruning report, or
-    /// `None` if the threshold was not exceeded.
-    pub fn merge(&mut self, other: &Self, now: Timestamp) -> Option<TombstonePruneReport> {
-        self.join(other);
-        (self.tombstones() > self.options.auto_gc_threshold).then(|| self.collect_garbage(now))
-    }
-
-    /// Merges another set without pruning.
+    /// Unlike the merge of the C# SDK, this never prunes, because a later merge could then bring removed elements back.
+    /// To limit the size of a set, convert it with [`OrSet::from_seed`](crate::OrSet::from_seed).
+    #[doc(alias = "merge")]
     pub fn join(&mut self, other: &Self) {
         join_tags(&mut self.add_set, &other.add_set);
         join_tags(&mut self.remove_set, &other.remove_set);
@@ -142,15 +96,6 @@ impl TombstoneOrSet {
             let known = self.remove_timestamps.entry(key.clone()).or_insert(at);
             *known = at.min(*known);
         }
-    }
-
-    /// Prunes tombstones that are at least `gc_retention` old, as a merge above the threshold does.
-    pub fn collect_garbage(&mut self, now: Timestamp) -> TombstonePruneReport {
-        let options = TombstonePruneOptions {
-            age: self.options.gc_retention,
-            compaction: Compaction::ToSurvivor,
-        };
-        self.prune(now, &options, None)
     }
 
     /// Returns whether the element is present, that is, has a tag without a tombstone.

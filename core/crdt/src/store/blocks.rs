@@ -70,6 +70,11 @@ impl Blocks {
         self.blocks.push(Arc::new(block));
     }
 
+    /// Returns the tombstone with the highest counter.
+    pub(super) fn last(&self) -> Option<&Tombstone> {
+        self.blocks.last()?.last()
+    }
+
     /// Removes and returns the last tombstone.
     pub(super) fn pop(&mut self) -> Option<Tombstone> {
         let tombstone = Arc::make_mut(self.blocks.last_mut()?).pop();

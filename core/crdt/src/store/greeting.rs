@@ -82,9 +82,7 @@ impl Store {
         expected_text_hash: fn(&Self, &Delta) -> Option<u64>,
     ) -> Result<(), AnswerError> {
         let update = &answer.update;
-        let made = self.context.get(self.replica);
-        // The merge itself rejects another epoch, and events under this replica's ID that this store did not create.
-        if update.epoch() != self.epoch() || update.context().get(self.replica) > made {
+        if self.is_left_to_merge(update) {
             return Ok(());
         }
         let (Update::Delta(Delta { live, .. }) | Update::Full(crate::FullState { live, .. })) =
@@ -119,6 +117,37 @@ impl Store {
             return Err(AnswerError::Clash { dot: None });
         }
         Ok(())
+    }
+
+    /// Fails if a full state has another time than this store for the last event of an author that both have seen.
+    ///
+    /// A delta comes with these times. A full state has them among its events, unless the sender has pruned them.
+    pub(crate) fn check_last_common_events(&self, update: &Update) -> Result<(), AnswerError> {
+        let Update::Full(full) = update else {
+            return Ok(());
+        };
+        if self.is_left_to_merge(update) {
+            return Ok(());
+        }
+        for (author, seen) in self.context.iter() {
+            let dot = Dot::new(author, seen.min(full.context.get(author)));
+            let live = full.live.binary_search_by_key(&dot, |live| live.dot);
+            let their_time = live.map(|index| full.live[index].at).or_else(|_| {
+                let found = full.tombstones.binary_search_by_key(&dot, |it| it.dot);
+                found.map(|index| full.tombstones[index].at)
+            });
+            if their_time.is_ok_and(|theirs| self.made_at(dot).is_some_and(|ours| ours != theirs)) {
+                return Err(clash(dot));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether the merge itself rejects an update: for another epoch, or for events under this replica's ID that
+    /// this store did not create.
+    fn is_left_to_merge(&self, update: &Update) -> bool {
+        let made = self.context.get(self.replica);
+        update.epoch() != self.epoch() || update.context().get(self.replica) > made
     }
 
     /// Returns the time of an event that is live or that left a tombstone which is still stored. Otherwise returns

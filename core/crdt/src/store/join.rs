@@ -41,7 +41,8 @@ impl Store {
     /// - The delta or the store has collaborative text, which only a document can merge.
     pub fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         self.refuse_text(&delta.live)?;
-        self.apply_events(delta)
+        let report = self.apply_events(delta)?;
+        Ok(self.enforce_limit_after(report))
     }
 
     /// Merges a delta, except for its text.
@@ -160,7 +161,8 @@ impl Store {
     /// - The state or the store has collaborative text, which only a document can merge.
     pub fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         self.refuse_text(&full.live)?;
-        self.apply_full_events(full)
+        let report = self.apply_full_events(full)?;
+        Ok(self.enforce_limit_after(report))
     }
 
     /// Merges a full state, except for its text.

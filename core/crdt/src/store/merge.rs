@@ -42,7 +42,8 @@ impl Store {
             && self.texts.is_empty()
             && other.texts.is_empty()
         {
-            return self.merge_directly(other);
+            let report = self.merge_directly(other)?;
+            return Ok(self.enforce_limit_after(report));
         }
         match other.delta_since(&self.context) {
             Some(delta) => self.apply(&delta),

@@ -12,6 +12,7 @@
 use alloc::vec::Vec;
 
 use super::Store;
+use super::auto_prune::{DEFAULT_LIMIT, kept_of};
 use crate::Micros;
 use crate::collections::integers::{narrow, sort};
 use crate::{Dot, ReplicaId, VersionVector};
@@ -52,7 +53,7 @@ impl Default for PruneOptions {
     fn default() -> Self {
         Self {
             stability_threshold: Micros::from_secs(5 * 60),
-            max_tombstones: 10_000,
+            max_tombstones: DEFAULT_LIMIT,
             retention: Micros::from_secs(24 * 60 * 60),
             compaction: Compaction::default(),
             frontier: None,
@@ -61,6 +62,19 @@ impl Default for PruneOptions {
 }
 
 impl PruneOptions {
+    /// Returns options that prune only the tombstones within `frontier`, and keep all others at any age and number.
+    ///
+    /// Pass a version that every replica has reached. Then this pruning costs no replica a full state.
+    pub fn only_stable(frontier: VersionVector) -> Self {
+        Self {
+            stability_threshold: Micros::MAX,
+            max_tombstones: usize::MAX,
+            retention: Micros::MAX,
+            frontier: Some(frontier),
+            ..Self::default()
+        }
+    }
+
     /// Returns the options for automatic pruning, if `store` has more than `max_tombstones`.
     ///
     /// The returned options prune to 7/8 of the limit. Pruning visits every tombstone, and stopping exactly at the
@@ -68,7 +82,7 @@ impl PruneOptions {
     #[doc(hidden)]
     pub fn when_over_limit(&self, store: &Store) -> Option<Self> {
         (store.journal_len() > self.max_tombstones).then(|| Self {
-            max_tombstones: self.max_tombstones - self.max_tombstones / 8,
+            max_tombstones: kept_of(self.max_tombstones),
             ..self.clone()
         })
     }
@@ -175,20 +189,30 @@ impl Store {
         // The horizon prunes a prefix of each author's tombstones, which can include some that were kept above.
         kept.retain(|&(_, dot)| !horizon.contains(dot));
         if kept.len() > options.max_tombstones {
-            // Sort by time, then by index in `kept`, which is in dot order. Packing both into one integer sorts faster
-            // and compiles to less code.
-            let sort_keys = kept.iter().zip(0_u64..);
-            let mut sort_keys: Vec<u128> = sort_keys
-                .map(|(&(at, _), index)| u128::from(at.0) << 64 | u128::from(index))
-                .collect();
-            sort(&mut sort_keys);
-            let mut oldest = Vec::new();
-            for key in &sort_keys[..kept.len() - options.max_tombstones] {
-                let index = narrow::<_, usize>(key & u128::from(u64::MAX));
-                oldest.push(kept[index].1);
-            }
-            horizon.raise_all(&oldest);
+            raise_over_oldest(&mut horizon, &kept, kept.len() - options.max_tombstones);
         }
         horizon
     }
+}
+
+/// Raises `horizon` over the `count` oldest of these tombstones, which must be sorted by dot.
+pub(super) fn raise_over_oldest(
+    horizon: &mut VersionVector,
+    tombstones: &[(Micros, Dot)],
+    count: usize,
+) {
+    // Sort by time, then by index. Packing both into one integer sorts faster and compiles to less code.
+    let sort_keys = tombstones.iter().zip(0_u64..);
+    let mut sort_keys: Vec<u128> = sort_keys
+        .map(|(&(at, _), index)| u128::from(at.0) << 64 | u128::from(index))
+        .collect();
+    if count < sort_keys.len() {
+        sort(&mut sort_keys);
+    }
+    let mut oldest = Vec::new();
+    for key in sort_keys.iter().take(count) {
+        let index = narrow::<_, usize>(key & u128::from(u64::MAX));
+        oldest.push(tombstones[index].1);
+    }
+    horizon.raise_all(&oldest);
 }

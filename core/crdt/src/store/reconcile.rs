@@ -60,6 +60,7 @@ impl Store {
         self.check_unused(replica, theirs)?;
         let mut result = Self::new(replica);
         result.rules = self.rules;
+        result.auto_prune = self.auto_prune;
         result.apply_full_events(theirs)?;
         // A tombstone in `others_delta` can remove a value that is live in `theirs`. If an ID was reused, the tombstone
         // may have meant another event with the same dot, so the removal cannot be trusted. The final loop therefore

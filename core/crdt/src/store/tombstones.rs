@@ -18,19 +18,46 @@ use crate::{Dot, ReplicaId, Tombstone, VersionVector};
 pub(super) struct Tombstones {
     /// Each author's tombstones, sorted by author. No row is empty.
     rows: Vec<(ReplicaId, Blocks)>,
+    totals: Totals,
+}
+
+/// Running totals of the tombstones.
+#[derive(Clone, Copy, Debug, Default)]
+struct Totals {
     len: usize,
+    /// The number of tombstones whose authors have random IDs.
+    random_len: usize,
     bytes: usize,
+}
+
+impl Totals {
+    fn add(&mut self, tombstone: &Tombstone) {
+        self.len += 1;
+        self.random_len += usize::from(tombstone.dot.replica.is_random());
+        self.bytes += bytes(tombstone);
+    }
+
+    fn subtract(&mut self, tombstone: &Tombstone) {
+        self.len -= 1;
+        self.random_len -= usize::from(tombstone.dot.replica.is_random());
+        self.bytes -= bytes(tombstone);
+    }
 }
 
 impl Tombstones {
     pub(super) fn len(&self) -> usize {
-        self.len
+        self.totals.len
+    }
+
+    /// Returns the number of tombstones whose authors have random IDs.
+    pub(super) fn random_len(&self) -> usize {
+        self.totals.random_len
     }
 
     /// Returns the size of the tombstones in bytes. If several tombstones share a path's allocation, each counts the
     /// path in full.
     pub(super) fn bytes(&self) -> usize {
-        self.bytes
+        self.totals.bytes
     }
 
     /// Returns all tombstones, sorted by dot.
@@ -46,6 +73,12 @@ impl Tombstones {
     ) -> impl Iterator<Item = &Tombstone> + Clone + '_ {
         let row = self.row(replica).ok().map(|index| &self.rows[index].1);
         stepwise(row.into_iter().flat_map(move |row| row.above(since)))
+    }
+
+    /// Returns the dot of each author's last tombstone, in order.
+    pub(super) fn last_dots(&self) -> impl Iterator<Item = Dot> + '_ {
+        let rows = self.rows.iter();
+        rows.filter_map(|(_, row)| Some(row.last()?.dot))
     }
 
     /// Returns the tombstone that the event `dot` left.
@@ -75,8 +108,7 @@ impl Tombstones {
     /// Appends a tombstone. Its counter must be greater than every counter in its author's row.
     pub(super) fn push(&mut self, tombstone: Tombstone) {
         let index = self.row_or_new(tombstone.dot.replica);
-        self.len += 1;
-        self.bytes += bytes(&tombstone);
+        self.totals.add(&tombstone);
         self.rows[index].1.push(tombstone);
     }
 
@@ -87,8 +119,7 @@ impl Tombstones {
         if self.rows[index].1.is_empty() {
             self.rows.remove(index);
         }
-        self.len -= 1;
-        self.bytes -= bytes(&tombstone);
+        self.totals.subtract(&tombstone);
         Some(tombstone)
     }
 
@@ -103,8 +134,7 @@ impl Tombstones {
             let index = self.row_or_new(replica);
             let row = &mut self.rows[index].1;
             while let Some(tombstone) = tombstones.next_if(|next| next.dot.replica == replica) {
-                self.len += 1;
-                self.bytes += bytes(tombstone);
+                self.totals.add(tombstone);
                 row.push(tombstone.clone());
             }
         }
@@ -120,8 +150,7 @@ impl Tombstones {
         if theirs.first_above(since).is_some() {
             let index = self.row_or_new(replica);
             self.rows[index].1.extend_above(theirs, since, |tombstone| {
-                self.len += 1;
-                self.bytes += bytes(tombstone);
+                self.totals.add(tombstone);
             });
         }
     }
@@ -132,8 +161,7 @@ impl Tombstones {
         self.rows.retain_mut(|(replica, row)| {
             if let Some(upto) = upto(*replica) {
                 row.prune(upto, |tombstone| {
-                    self.len -= 1;
-                    self.bytes -= bytes(tombstone);
+                    self.totals.subtract(tombstone);
                 });
             }
             !row.is_empty()
@@ -154,7 +182,7 @@ impl Tombstones {
 
 impl PartialEq for Tombstones {
     fn eq(&self, other: &Self) -> bool {
-        self.len == other.len && self.iter().eq(other.iter())
+        self.len() == other.len() && self.iter().eq(other.iter())
     }
 }
 

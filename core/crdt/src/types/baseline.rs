@@ -34,7 +34,7 @@ pub(super) struct RowSnapshot {
 /// `baseline`.
 macro_rules! impl_row_counter {
     ($counter:ident) => {
-        $crate::types::standalone::impl_standalone!($counter);
+        $crate::types::standalone::impl_standalone!($counter, SingleValue);
 
         impl $counter {
             fn from_store(store: $crate::Store) -> Self {
@@ -45,6 +45,7 @@ macro_rules! impl_row_counter {
 
         impl $crate::Replicated for $counter {
             $crate::types::standalone::store_accessors!();
+            $crate::types::standalone::smaller_answers!();
 
             /// Recovers from a reused replica ID and continues under the new ID `replica`.
             ///
@@ -100,6 +101,7 @@ impl RowSnapshot {
         };
         store.check_unused(new_id, theirs)?;
         let mut merged = Store::new(new_id);
+        merged.set_auto_prune(store.auto_prune());
         merged.apply_full(&common.rolled_back_state(store))?;
         merged.apply_full(theirs)?;
         let counted_locally = common.totals_since(&Self::current(store));

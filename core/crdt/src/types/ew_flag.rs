@@ -5,7 +5,7 @@
 //! the flag enabled.
 
 use super::layout::{Layout, is_root};
-use super::standalone::{impl_standalone, store_accessors};
+use super::standalone::{impl_standalone, smaller_answers, store_accessors};
 use crate::Micros;
 use crate::{Event, Path, PathRef, Payload, ReplicaId, Replicated, Store, StoreError, Write};
 
@@ -34,7 +34,7 @@ pub struct EwFlag {
 impl EwFlag {
     /// Creates a disabled flag that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::from_store(Store::new(replica))
+        Self::with_default_limit(Store::new(replica))
     }
 
     /// Enables the flag. Every call creates an event, even if the flag was already enabled, and that event wins over a
@@ -66,10 +66,11 @@ impl EwFlag {
     }
 }
 
-impl_standalone!(EwFlag);
+impl_standalone!(EwFlag, SingleValue);
 
 impl Replicated for EwFlag {
     store_accessors!();
+    smaller_answers!();
 }
 
 impl Layout for EwFlag {

@@ -10,7 +10,7 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 
 /// A grow-only counter.
 ///
-/// Each replica that has counted keeps one entry (its *row*), about 25 bytes when saved. Only that replica writes to
+/// Each replica that has counted keeps one entry (its *row*), about 30 bytes when saved. Only that replica writes to
 /// the row. If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts
 /// are lost.
 ///
@@ -57,7 +57,7 @@ pub enum CounterError {
 impl GCounter {
     /// Creates a counter at zero that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::from_store(Store::new(replica))
+        Self::with_default_limit(Store::new(replica))
     }
 
     /// Adds `by` to the counter. Returns `None` if `by` is zero.

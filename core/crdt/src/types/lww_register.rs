@@ -18,7 +18,7 @@ use core::marker::PhantomData;
 use super::element::{AsElement, Element};
 use super::hybrid_clock::{ClockExhausted, HybridClock, Stamp};
 use super::layout::{Layout, is_root};
-use super::standalone::{impl_standalone, store_accessors};
+use super::standalone::{impl_standalone, smaller_answers, store_accessors};
 use crate::Micros;
 use crate::{
     Dot, Event, Live, LiveEvent, Path, PathRef, ReplicaId, Replicated, Rule, Store, StoreError,
@@ -84,7 +84,7 @@ pub enum WriteError {
 impl<V: Element> LwwRegister<V> {
     /// Creates an empty register that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::from_store(Store::new(replica))
+        Self::with_default_limit(Store::new(replica))
     }
 
     /// Sets the value.
@@ -137,10 +137,11 @@ impl<V: Element> LwwRegister<V> {
     }
 }
 
-impl_standalone!(LwwRegister<V>);
+impl_standalone!(LwwRegister<V>, SingleValue);
 
 impl<V: Element> Replicated for LwwRegister<V> {
     store_accessors!();
+    smaller_answers!();
 
     fn observe(&mut self, live: &[LiveEvent]) {
         observe_events(&mut self.clock, live, is_root);

@@ -9,7 +9,7 @@ use core::marker::PhantomData;
 
 use super::element::{AsElement, Element};
 use super::layout::{Layout, is_root};
-use super::standalone::{impl_standalone, store_accessors};
+use super::standalone::{impl_standalone, smaller_answers, store_accessors};
 use crate::Micros;
 use crate::{Dot, Event, Path, PathRef, ReplicaId, Replicated, Store, StoreError, Write};
 
@@ -54,7 +54,7 @@ pub struct Sibling<V> {
 impl<V: Element> MvRegister<V> {
     /// Creates an empty register that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::from_store(Store::new(replica))
+        Self::with_default_limit(Store::new(replica))
     }
 
     /// Replaces all current values with one value.
@@ -100,10 +100,11 @@ impl<V: Element> MvRegister<V> {
     }
 }
 
-impl_standalone!(MvRegister<V>);
+impl_standalone!(MvRegister<V>, SingleValue);
 
 impl<V: Element> Replicated for MvRegister<V> {
     store_accessors!();
+    smaller_answers!();
 }
 
 impl<V: Element> Layout for MvRegister<V> {

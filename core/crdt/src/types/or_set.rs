@@ -9,17 +9,17 @@ use core::marker::PhantomData;
 
 use super::element::{AsElement, Element};
 use super::layout::{Layout, check_unseen, is_root};
-use super::standalone::impl_standalone;
+use super::standalone::{impl_standalone, smaller_answers};
 use crate::Micros;
 use crate::{
-    ApplyError, Delta, Dot, Event, FullState, MergeReport, Path, PathRef, Payload, PruneOptions,
-    PruneTrigger, ReplicaId, Replicated, Store, StoreError, Write,
+    ApplyError, Dot, Event, MergeReport, Path, PathRef, Payload, ReplicaId, Replicated, Store,
+    StoreError, Write,
 };
 
 /// An observed-remove set, in which an add wins over a concurrent removal.
 ///
-/// Metadata is O(elements + replicas), plus tombstones that you can prune at any time. An element normally has one
-/// dot, and a removed element has none.
+/// Metadata is O(elements + replicas), plus tombstones, which the set [prunes](Replicated#pruning) by itself. An
+/// element normally has one dot, and a removed element has none.
 ///
 /// For nested data or text, use a [`Doc`](crate::doc::Doc).
 ///
@@ -75,16 +75,10 @@ pub struct OrSet<E> {
     /// Whether `store_mut` was ever called. If so, the caller may have written events that are not valid elements, so
     /// `merge` must validate this set's events before it copies them into another set.
     is_store_exposed: bool,
-    /// The tombstone limit and the function that enforces it. Only `set_auto_prune` names that function, so the linker
-    /// drops the pruning code from a program that never sets a limit.
-    auto_prune: Option<(usize, Pruner)>,
     /// The parent path of the elements, which is always the root.
     path: Path,
     element: PhantomData<E>,
 }
-
-/// A function that enforces a tombstone limit on a store, and returns the number of tombstones that it pruned.
-type Pruner = fn(&mut Store, usize) -> usize;
 
 /// A read-only view of a set inside a store.
 #[derive(Clone, Debug)]
@@ -133,15 +127,7 @@ macro_rules! read_elements {
 impl<E: Element> OrSet<E> {
     /// Creates an empty set that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::from_store(Store::new(replica))
-    }
-
-    /// Prunes the oldest tombstones whenever a merge or an edit leaves more than `max_tombstones`.
-    ///
-    /// `None`, the default, turns this off. The setting is not saved with the set. Automatic pruning ignores the age of
-    /// tombstones, because a merge does not know the current time. To prune by age, call [`prune`](Replicated::prune).
-    pub fn set_auto_prune(&mut self, max_tombstones: Option<usize>) {
-        self.auto_prune = max_tombstones.map(|limit| (limit, prune_above as Pruner));
+        Self::with_default_limit(Store::new(replica))
     }
 
     /// Adds an element. This creates an event even if the element is already in the set, and that event wins over
@@ -155,13 +141,8 @@ impl<E: Element> OrSet<E> {
         now: Micros,
         element: &(impl AsElement<E> + ?Sized),
     ) -> Result<Event, StoreError> {
-        let event = add(
-            &mut self.store,
-            now,
-            self.path.child(&element.element_bytes()),
-        );
-        self.auto_prune();
-        event
+        let path = self.path.child(&element.element_bytes());
+        add(&mut self.store, now, path)
     }
 
     /// Removes an element. Returns `None` if it was not in the set.
@@ -175,9 +156,7 @@ impl<E: Element> OrSet<E> {
         element: &(impl AsElement<E> + ?Sized),
     ) -> Result<Option<Event>, StoreError> {
         let path = self.path.child(&element.element_bytes());
-        let event = self.store.record_at(now, path, Write::Remove);
-        self.auto_prune();
-        event
+        self.store.record_at(now, path, Write::Remove)
     }
 
     /// Removes all elements that this replica has seen. Returns `None` if the set was empty.
@@ -186,9 +165,7 @@ impl<E: Element> OrSet<E> {
     ///
     /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn clear(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
-        let event = self.store.record(now, &self.path, Write::Remove);
-        self.auto_prune();
-        event
+        self.store.record(now, &self.path, Write::Remove)
     }
 
     read_elements!();
@@ -223,30 +200,17 @@ impl<E: Element> OrSet<E> {
         self.store.journal_len()
     }
 
-    /// Enforces the tombstone limit, if one is set. Returns the number of pruned tombstones.
-    #[inline]
-    fn auto_prune(&mut self) -> usize {
-        self.auto_prune
-            .map_or(0, |(limit, prune)| prune(&mut self.store, limit))
-    }
-
-    fn prune_after_merge(&mut self, mut report: MergeReport) -> MergeReport {
-        report.tombstones_pruned += self.auto_prune();
-        report
-    }
-
     fn from_store(store: Store) -> Self {
         Self {
             store,
             is_store_exposed: false,
-            auto_prune: None,
             path: Path::root(),
             element: PhantomData,
         }
     }
 }
 
-impl_standalone!(OrSet<E>);
+impl_standalone!(OrSet<E>, Collection);
 
 impl<E: Element> Replicated for OrSet<E> {
     fn store(&self) -> &Store {
@@ -258,28 +222,14 @@ impl<E: Element> Replicated for OrSet<E> {
         &mut self.store
     }
 
-    fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
-        Self::check_delta(delta)?;
-        self.store
-            .apply(delta)
-            .map(|report| self.prune_after_merge(report))
-    }
-
-    fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
-        Self::check_full(full)?;
-        self.store
-            .apply_full(full)
-            .map(|report| self.prune_after_merge(report))
-    }
+    smaller_answers!();
 
     /// Merges another replica of the set directly, without building a delta.
     fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         if other.is_store_exposed {
             check_unseen::<Self>(&other.store, self.store.context())?;
         }
-        self.store
-            .merge(&other.store)
-            .map(|report| self.prune_after_merge(report))
+        self.store.merge(&other.store)
     }
 }
 
@@ -374,21 +324,6 @@ impl<'a, E: Element> SetMut<'a, E> {
 fn add(store: &mut Store, now: Micros, path: Path) -> Result<Event, StoreError> {
     let event = store.record_at(now, path, Write::Put(Payload::default()))?;
     Ok(event.expect("an add always changes something"))
-}
-
-/// Prunes the oldest tombstones if there are more than `max_tombstones`, and returns how many it pruned.
-///
-/// It passes zero as the current time, so that no tombstone is pruned for its age.
-fn prune_above(store: &mut Store, max_tombstones: usize) -> usize {
-    let limit = PruneOptions {
-        max_tombstones,
-        ..PruneOptions::default()
-    };
-    limit.when_over_limit(store).map_or(0, |options| {
-        store
-            .prune(Micros::ZERO, &options, PruneTrigger::Automatic)
-            .tags_removed
-    })
 }
 
 /// Iterates over the elements of the set at `set`, without duplicates.

@@ -31,7 +31,7 @@ pub(super) fn is_row(path: PathRef<'_>) -> bool {
 /// Returns the replica that owns the row at `path`, or `None` if `path` is not a row. `path` is relative to the
 /// counter.
 pub(super) fn owner(path: PathRef<'_>) -> Option<ReplicaId> {
-    let segment = path.only()?;
+    let segment = path.only_array::<SEGMENT_LEN>()?;
     let (node, incarnation) = segment.split_first_chunk()?;
     Some(ReplicaId {
         node: NodeId(u64::from_be_bytes(*node)),

@@ -3,10 +3,10 @@
 //! The macros expect a field `store`. `impl_standalone!` also expects a function `from_store`, which wraps a store
 //! whose events are all valid for the type.
 
-/// Implements `load` and equality for a standalone CRDT. Equality compares only the replicated state, and
-/// ignores other fields such as a clock.
+/// Implements `load`, `set_auto_prune` and equality for a standalone CRDT. `$rule` is its default variant of
+/// `AutoPrune`. Equality compares only the replicated state, and ignores other fields such as a clock.
 macro_rules! impl_standalone {
-    ($type:ident $(<$element:ident>)?) => {
+    ($type:ident $(<$element:ident>)?, $rule:ident) => {
         impl $(<$element: $crate::Element>)? $type $(<$element>)? {
             /// Loads a state that [`encode`](crate::Replicated::encode) saved, and continues under a new replica ID.
             ///
@@ -20,14 +20,30 @@ macro_rules! impl_standalone {
                 bytes: &[u8],
                 replica: $crate::ReplicaId,
             ) -> Result<Self, $crate::LoadError> {
-                $crate::types::layout::load::<Self>(bytes, replica).map(Self::from_store)
+                $crate::types::layout::load::<Self>(bytes, replica).map(Self::with_default_limit)
             }
 
             /// Loads a state under its saved replica ID, for bindings that choose the new ID from the state, and for
             /// tests. Writing under that ID loses edits if another copy of the state has written too.
             #[doc(hidden)]
             pub fn load_as_saved(bytes: &[u8]) -> Result<Self, $crate::LoadError> {
-                $crate::types::layout::read::<Self>(bytes).map(Self::from_store)
+                $crate::types::layout::read::<Self>(bytes).map(Self::with_default_limit)
+            }
+
+            /// Replaces the [default limit](crate::Replicated#pruning) on tombstones. `None` turns automatic pruning
+            /// off. The setting is not saved.
+            ///
+            /// An edit or a merge that leaves more than `max_tombstones` prunes the oldest, until seven eighths of that
+            /// number remain. Unlike the default, this limit also applies to replica IDs that you chose yourself.
+            pub fn set_auto_prune(&mut self, max_tombstones: Option<usize>) {
+                use $crate::store::AutoPrune;
+                let rule = max_tombstones.map_or(AutoPrune::Off, AutoPrune::Limit);
+                self.store.set_auto_prune(rule);
+            }
+
+            fn with_default_limit(mut store: $crate::Store) -> Self {
+                store.set_auto_prune($crate::store::AutoPrune::$rule);
+                Self::from_store(store)
             }
         }
 
@@ -54,4 +70,24 @@ macro_rules! store_accessors {
     };
 }
 
-pub(crate) use {impl_standalone, store_accessors};
+/// Implements `answer` and `answer_bytes` of [`Replicated`](crate::Replicated), which send the smaller of the delta and
+/// the state.
+macro_rules! smaller_answers {
+    () => {
+        fn answer(&mut self, greeting: &$crate::Greeting) -> Option<$crate::Answer> {
+            if self.store.has_same_state(greeting) {
+                self.confirmed();
+            }
+            self.store.smaller_answer(greeting)
+        }
+
+        fn answer_bytes(&mut self, greeting: &$crate::Greeting) -> Option<$crate::UpdateBytes> {
+            if self.store.has_same_state(greeting) {
+                self.confirmed();
+            }
+            self.store.smaller_answer_bytes(greeting)
+        }
+    };
+}
+
+pub(crate) use {impl_standalone, smaller_answers, store_accessors};

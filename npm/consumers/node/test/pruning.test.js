@@ -1,11 +1,12 @@
-// Automatic pruning of sets, and the tombstone counts of sets and documents.
+// Automatic pruning of the standalone types, and the tombstone counts of sets and documents.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Doc, GCounter, OrSet, init } from "quorate";
+import { LwwRegister, PnCounter, init as initCrdt } from "quorate/crdt";
 
-await init();
+await Promise.all([init(), initCrdt()]);
 
 const HOUR = 3600e6;
 
@@ -20,13 +21,70 @@ function churn(set, count, now) {
   return set;
 }
 
-test("by default, pruning is off, or starts above 10,000 tombstones and takes those older than a day", () => {
-  const source = churn(churn(new OrSet({ node: 1 }), 4_000, 0), 6_000, 1);
+/** Prunes a value, and returns how many tombstones it had. */
+const pruneAll = (value) => value.prune({ maxTombstones: 0 }).tagsRemoved;
+
+test("by default, a set prunes above 10,000 tombstones", () => {
+  const set = churn(new OrSet({ node: 1 }), 10_000);
+  assert.deepEqual([set.tombstoneCount, churn(set, 1).tombstoneCount], [10_000, 8_750]);
+});
+
+test("counters and registers have a lower limit, which `autoPrune` changes or turns off", () => {
+  for (const Type of [GCounter, PnCounter, LwwRegister]) {
+    const saved = new Type({ node: 1 }).encode();
+    for (const create of [(options) => new Type({ node: 1, ...options }), (options) => Type.decode(saved, options)]) {
+      const kept = [undefined, { autoPrune: false }, { autoPrune: { maxTombstones: 1 } }].map((options) => {
+        const value = create(options);
+        for (let edit = 0; edit < 262; edit++) {
+          if (Type === LwwRegister) value.set("dark");
+          else value.increment();
+        }
+        return pruneAll(value);
+      });
+      assert.deepEqual(kept, [228, 261, 1]);
+    }
+  }
+});
+
+test("a chosen incarnation keeps its tombstones, so that its reuse is detected", () => {
+  const [first, second] = [0, 1].map(() => new GCounter({ node: 1, incarnation: 5 }));
+  const server = new GCounter({ node: 2 });
+  for (let now = 0; now < 300; now++) first.increment(1, now);
+  for (let now = 1_000; now < 2_000; now++) second.increment(1, now);
+  server.merge(first);
+  assert.throws(() => server.merge(second), { code: "replica-reused" });
+  assert.equal(server.value, 300n);
+});
+
+test("`autoPrune: true` also prunes a chosen incarnation, and then takes tombstones older than a day", () => {
+  const source = churn(churn(new OrSet({ node: 1, incarnation: 0 }), 4_000, 0), 6_000, 1);
   const sets = [true, false, undefined].map((autoPrune) => new OrSet({ node: 2, autoPrune }));
-  const counts = () => sets.map((set) => (pull(set, source, 24 * HOUR), set.tombstoneCount));
-  assert.deepEqual(counts(), [10_000, 10_000, 10_000]);
+  const pullAll = () => sets.map((set) => [pull(set, source, 24 * HOUR).recordsPruned, set.tombstoneCount]);
+  assert.deepEqual(pullAll(), Array(3).fill([0, 10_000]));
   churn(source, 1, 24 * HOUR);
-  assert.deepEqual(counts(), [6_001, 10_001, 10_001]);
+  assert.deepEqual(pullAll(), [[4_000, 6_001], [0, 10_001], [0, 10_001]]);
+});
+
+test("`only: \"stable\"` keeps every tombstone that the frontier lacks", () => {
+  const set = churn(new OrSet({ node: 1, autoPrune: false }), 5, 0);
+  const frontier = set.version();
+  churn(set, 10_100, 0);
+  assert.deepEqual([set.prune({ frontier, only: "stable" }).tagsRemoved, set.tombstoneCount], [5, 10_100]);
+  for (const options of [{ only: "stable" }, { frontier, only: true }, { frontier, only: "stable", maxTombstones: 1 }]) {
+    assert.throws(() => set.prune(options), { code: "bad-argument", message: /options\.only/ });
+  }
+});
+
+test("a returning replica gets the state if that is smaller than the delta", () => {
+  const [server, away] = [new OrSet({ node: 1 }), new OrSet({ node: 2 })];
+  server.add("milk");
+  away.merge(server);
+  const updates = () => [server.answer(away.greeting()), server.deltaSince(away.version())];
+  churn(server, 3);
+  for (const { kind } of updates()) assert.equal(kind, "delta");
+  churn(server, 1_000).remove("milk");
+  for (const { kind, bytes } of updates()) assert.deepEqual([kind, bytes.length < 100], ["full", true]);
+  assert.deepEqual([away.merge(server).removed, server.tombstoneCount], [["milk"], 1_004]);
 });
 
 test("edits and merges prune, and removed elements stay removed", () => {
@@ -56,7 +114,6 @@ test("invalid options are rejected", () => {
   for (const autoPrune of ["yes", null, [], { maxTombstones: -1 }, { retention: 0.5 }, { stabilityThreshold: 1 }]) {
     assert.throws(() => new OrSet({ node: 1, autoPrune }), { code: "bad-argument", message: /options\.autoPrune/ });
   }
-  assert.throws(() => new GCounter({ node: 1, autoPrune: true }), { code: "bad-argument" });
 });
 
 test("a document counts the tombstones that `prune` discards", () => {

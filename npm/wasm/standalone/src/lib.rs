@@ -23,8 +23,7 @@ pub use standalone::Standalone;
 pub const TYPES: &str = r#"
 import type { CounterMembers, SetMembers } from "./standalone-types.js";
 import type {
-  Bytes, CounterMergeReport, MergeReport, PruneOptions, PruneReport, ReplicaOptions, SetDecodeOptions,
-  SetOptions, Update, Version,
+  Bytes, CounterMergeReport, DecodeOptions, MergeReport, PruneOptions, PruneReport, StandaloneOptions, Update, Version,
 } from "./types.js";
 
 export interface OrSet extends SetMembers<OrSet> {}

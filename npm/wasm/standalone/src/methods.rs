@@ -69,7 +69,8 @@ macro_rules! shared_methods {
             }
 
             /// Prunes tombstones, which record what an edit has removed or replaced. This never changes the value on
-            /// any replica. Without options, it keeps the newest 10,000 of the last five minutes.
+            /// any replica. Without options, it keeps the newest 10,000 of the last five minutes. You need not call it
+            /// to limit memory, because the object also prunes by itself.
             #[wasm_bindgen(unchecked_return_type = "PruneReport")]
             pub fn prune(
                 &mut self,
@@ -93,11 +94,14 @@ macro_rules! shared_methods {
             /// Creates a replica that has seen no edit.
             #[wasm_bindgen(constructor)]
             pub fn new(
-                #[wasm_bindgen(unchecked_param_type = "ReplicaOptions")] options: &JsValue,
+                #[wasm_bindgen(unchecked_param_type = "StandaloneOptions")] options: &JsValue,
             ) -> Result<$class, QuorateError> {
-                let known = &$crate::replica::IDENTITY;
-                let inner =
-                    $crate::Standalone::new(stringify!($class), options, known, <$value>::new)?;
+                let inner = $crate::Standalone::new(
+                    stringify!($class),
+                    options,
+                    <$value>::new,
+                    <$value>::set_auto_prune,
+                )?;
                 Ok(Self { inner })
             }
 
@@ -107,9 +111,15 @@ macro_rules! shared_methods {
             #[wasm_bindgen(unchecked_return_type = "object")]
             pub fn decode(
                 #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
+                #[wasm_bindgen(unchecked_optional_param_type = "DecodeOptions")] options: &JsValue,
             ) -> Result<$class, QuorateError> {
-                let read = <$value>::load_as_saved;
-                let inner = $crate::Standalone::decode(stringify!($class), bytes, read)?;
+                let inner = $crate::Standalone::decode(
+                    stringify!($class),
+                    bytes,
+                    options,
+                    <$value>::load_as_saved,
+                    <$value>::set_auto_prune,
+                )?;
                 Ok(Self { inner })
             }
 

@@ -2,25 +2,23 @@
 
 use std::fmt::Write;
 
-use quorate_base::Micros;
-use quorate_crdt::{self as crdt, Dot, MergeReport, Path, PruneOptions};
+use quorate_crdt::{self as crdt, Dot, MergeReport, Path};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::strings::Strings;
-use crate::{Standalone, prune, shared_methods};
-use quorate_wasm::argument::{self, Fields};
-use quorate_wasm::clock::moment;
+use crate::{Standalone, shared_methods};
+use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
+
+type Set = crdt::OrSet<String>;
 
 /// An observed-remove set of strings: an addition wins over a concurrent removal.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct OrSet {
-    inner: Standalone<crdt::OrSet<String>>,
-    /// The limits of automatic pruning, if it is on.
-    auto_prune: Option<PruneOptions>,
+    inner: Standalone<Set>,
 }
 
 shared_methods!(OrSet);
@@ -30,13 +28,10 @@ impl OrSet {
     /// Creates an empty set.
     #[wasm_bindgen(constructor)]
     pub fn new(
-        #[wasm_bindgen(unchecked_param_type = "SetOptions")] options: &JsValue,
+        #[wasm_bindgen(unchecked_param_type = "StandaloneOptions")] options: &JsValue,
     ) -> Result<OrSet, QuorateError> {
-        let known = ["node", "incarnation", "autoPrune"];
-        Ok(Self {
-            inner: Standalone::new("OrSet", options, &known, crdt::OrSet::new)?,
-            auto_prune: prune::automatic(options)?,
-        })
+        let inner = Standalone::new("OrSet", options, Set::new, Set::set_auto_prune)?;
+        Ok(Self { inner })
     }
 
     /// Adds an element and returns the event ID (dot), such as `n1·5`.
@@ -49,9 +44,8 @@ impl OrSet {
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
     ) -> Result<String, QuorateError> {
         let element = argument::text(element, "element")?;
-        let add = |set: &mut crdt::OrSet<String>, now| set.add(now, &element).map(Some);
+        let add = |set: &mut Set, now| set.add(now, &element).map(Some);
         let dot = self.inner.write(now, add)?;
-        self.prune_after_edit(now)?;
         Ok(dot.expect("an add is an event"))
     }
 
@@ -63,11 +57,7 @@ impl OrSet {
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
     ) -> Result<Option<String>, QuorateError> {
         let element = argument::text(element, "element")?;
-        let dot = self
-            .inner
-            .write(now, |set, now| set.remove(now, &element))?;
-        self.prune_after_edit(now)?;
-        Ok(dot)
+        self.inner.write(now, |set, now| set.remove(now, &element))
     }
 
     /// Removes all elements in one event. Returns the event ID, or `undefined` if the set was empty.
@@ -76,16 +66,7 @@ impl OrSet {
         &mut self,
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
     ) -> Result<Option<String>, QuorateError> {
-        let dot = self.inner.write(now, crdt::OrSet::clear)?;
-        self.prune_after_edit(now)?;
-        Ok(dot)
-    }
-
-    fn prune_after_edit(&mut self, now: &JsValue) -> Result<(), QuorateError> {
-        if let Some(options) = &self.auto_prune {
-            self.inner.auto_prune(moment(now, Micros::ZERO)?, options);
-        }
-        Ok(())
+        self.inner.write(now, Set::clear)
     }
 
     /// Returns whether the set contains the element.
@@ -136,22 +117,14 @@ impl OrSet {
     /// Throws `gap` if the update depends on events that this replica lacks: send a new `greeting`. Throws
     /// `replica-reused` if two programs used one replica ID: see `reconcile`.
     ///
-    /// With `autoPrune`, the set then prunes. `now` is the time for that, and defaults to the system clock.
+    /// `now` is the time for `autoPrune.retention`, and defaults to the system clock.
     #[wasm_bindgen(unchecked_return_type = "MergeReport")]
     pub fn apply(
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
     ) -> Result<JsValue, QuorateError> {
-        let pruning = match &self.auto_prune {
-            Some(options) => Some((moment(now, Micros::ZERO)?, options)),
-            None => None,
-        };
-        let report = self.inner.apply(bytes)?;
-        if let Some((now, options)) = pruning.filter(|_| !report.is_empty()) {
-            self.inner.auto_prune(now, options);
-        }
-        show(&report)
+        show(&self.inner.apply(bytes, now)?)
     }
 
     /// Like `encode`, but smaller. Releases without this method cannot read the result.
@@ -166,15 +139,11 @@ impl OrSet {
     #[wasm_bindgen(unchecked_return_type = "object")]
     pub fn decode(
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
-        #[wasm_bindgen(unchecked_optional_param_type = "SetDecodeOptions")] options: &JsValue,
+        #[wasm_bindgen(unchecked_optional_param_type = "DecodeOptions")] options: &JsValue,
     ) -> Result<OrSet, QuorateError> {
-        if !options.is_undefined() {
-            Fields::of(options, "options", &["autoPrune"])?;
-        }
-        Ok(Self {
-            inner: Standalone::decode("OrSet", bytes, crdt::OrSet::load_as_saved)?,
-            auto_prune: prune::automatic(options)?,
-        })
+        let read = Set::load_as_saved;
+        let inner = Standalone::decode("OrSet", bytes, options, read, Set::set_auto_prune)?;
+        Ok(Self { inner })
     }
 }
 

@@ -4,7 +4,7 @@ use quorate_base::Micros;
 use quorate_crdt::{PruneOptions, PruneReport, VersionVector};
 use wasm_bindgen::JsValue;
 
-use quorate_wasm::argument::{Fields, field, optional_flag, optional_whole};
+use quorate_wasm::argument::{Fields, field, one_of, optional_flag, optional_whole};
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
@@ -28,7 +28,13 @@ pub fn options(
     if value.is_undefined() {
         return Ok((moment(value, Micros::ZERO)?, options));
     }
-    let known = ["stabilityThreshold", "maxTombstones", "frontier", "now"];
+    let known = [
+        "stabilityThreshold",
+        "maxTombstones",
+        "frontier",
+        "only",
+        "now",
+    ];
     let fields = Fields::of(value, "options", &known)?;
     let threshold = fields.get("stabilityThreshold")?;
     if let Some(age) = optional_whole(&threshold, "options.stabilityThreshold")? {
@@ -42,19 +48,51 @@ pub fn options(
     if !frontier.is_undefined() {
         options.frontier = Some(read_version(&frontier, "options.frontier")?);
     }
+    let only = fields.get("only")?;
+    if !only.is_undefined() {
+        let has_other_criteria = !threshold.is_undefined() || !tombstones.is_undefined();
+        options = only_stable(&only, options.frontier, has_other_criteria)?;
+    }
     Ok((moment(&fields.get("now")?, Micros::ZERO)?, options))
 }
 
-/// Reads the option `autoPrune` of a set: a flag, or limits that replace the kernel's defaults.
-pub(crate) fn automatic(set_options: &JsValue) -> Result<Option<PruneOptions>, QuorateError> {
+/// Reads the option `only`, which selects tombstones by the frontier alone.
+fn only_stable(
+    only: &JsValue,
+    frontier: Option<VersionVector>,
+    has_other_criteria: bool,
+) -> Result<PruneOptions, QuorateError> {
+    let problem = match frontier {
+        _ if one_of(only, &["stable"]).is_none() => "options.only must be \"stable\"",
+        _ if has_other_criteria => "options.only excludes `stabilityThreshold` and `maxTombstones`",
+        None => "options.only needs `frontier`: a version that every replica has reached",
+        Some(frontier) => return Ok(PruneOptions::only_stable(frontier)),
+    };
+    Err(QuorateError::bad_argument(problem))
+}
+
+/// The value of the option `autoPrune`.
+pub(crate) enum AutoPrune {
+    /// The option is absent, so the type's own limit applies.
+    Default,
+    Off,
+    Limits(PruneOptions),
+}
+
+/// Reads the option `autoPrune`: a flag, or limits that replace the kernel's defaults.
+pub(crate) fn automatic(all_options: &JsValue) -> Result<AutoPrune, QuorateError> {
     const NAME: &str = "options.autoPrune";
-    if set_options.is_undefined() {
-        return Ok(None);
+    if all_options.is_undefined() {
+        return Ok(AutoPrune::Default);
     }
-    let value = field(set_options, "options", "autoPrune")?;
+    let value = field(all_options, "options", "autoPrune")?;
     let mut options = PruneOptions::default();
+    if value.is_undefined() {
+        return Ok(AutoPrune::Default);
+    }
     if !value.is_object() {
-        return Ok(optional_flag(&value, NAME)?.then_some(options));
+        let limits = optional_flag(&value, NAME)?.then_some(options);
+        return Ok(limits.map_or(AutoPrune::Off, AutoPrune::Limits));
     }
     let fields = Fields::of(&value, NAME, &["maxTombstones", "retention"])?;
     let tombstones = fields.get("maxTombstones")?;
@@ -64,5 +102,5 @@ pub(crate) fn automatic(set_options: &JsValue) -> Result<Option<PruneOptions>, Q
     if let Some(age) = optional_whole(&fields.get("retention")?, "options.autoPrune.retention")? {
         options.retention = Micros(age);
     }
-    Ok(Some(options))
+    Ok(AutoPrune::Limits(options))
 }

@@ -16,10 +16,10 @@ use quorate_crdt::{
 use wasm_bindgen::JsValue;
 
 use crate::payload::Payload;
-use crate::prune;
+use crate::prune::{self, AutoPrune};
 use crate::replica::{Draw, chosen};
 use crate::update::{Incoming, Outgoing};
-use quorate_wasm::argument;
+use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::record::{number, record};
@@ -32,7 +32,13 @@ pub struct Standalone<T> {
     session: Session,
     /// The name of the JavaScript class, for error messages.
     class: &'static str,
+    /// The limits that the program has set in place of the type's own. They include an age, so they are enforced
+    /// here, where the time is known.
+    limits: Option<PruneOptions>,
 }
+
+/// The `set_auto_prune` method of a type.
+pub type SetAutoPrune<T> = fn(&mut T, Option<usize>);
 
 /// What has happened since the value was created or loaded.
 #[derive(Debug)]
@@ -47,27 +53,28 @@ struct Session {
 }
 
 impl<T: Replicated> Standalone<T> {
-    /// Creates an empty value. `options` may have the fields `known`.
+    /// Creates an empty value.
     pub fn new(
         class: &'static str,
         options: &JsValue,
-        known: &[&'static str],
-        value: fn(ReplicaId) -> T,
+        create: fn(ReplicaId) -> T,
+        set_auto_prune: SetAutoPrune<T>,
     ) -> Result<Self, QuorateError> {
-        let (replica, session) = Session::new(options, known)?;
-        Ok(Self {
-            value: value(replica),
-            session,
-            class,
-        })
+        let (replica, session) = Session::new(options)?;
+        Self::with_options(class, create(replica), session, options, set_auto_prune)
     }
 
     /// Loads a saved value, which continues under a new replica ID.
     pub fn decode(
         class: &'static str,
         bytes: &JsValue,
+        options: &JsValue,
         read: fn(&[u8]) -> Result<T, LoadError>,
+        set_auto_prune: SetAutoPrune<T>,
     ) -> Result<Self, QuorateError> {
+        if !options.is_undefined() {
+            Fields::of(options, "options", &["autoPrune"])?;
+        }
         let bytes = argument::bytes(bytes, "bytes")?;
         let mut value = read(&bytes).map_err(|error| load_error(error, &bytes, class))?;
         let mut session = Session {
@@ -83,10 +90,29 @@ impl<T: Replicated> Standalone<T> {
             session.saved = is_plain.then_some(bytes);
             value.confirmed();
         }
+        Self::with_options(class, value, session, options, set_auto_prune)
+    }
+
+    fn with_options(
+        class: &'static str,
+        mut value: T,
+        session: Session,
+        options: &JsValue,
+        set_auto_prune: SetAutoPrune<T>,
+    ) -> Result<Self, QuorateError> {
+        let setting = prune::automatic(options)?;
+        if !matches!(setting, AutoPrune::Default) {
+            set_auto_prune(&mut value, None);
+        }
+        let limits = match setting {
+            AutoPrune::Limits(limits) => Some(limits),
+            AutoPrune::Default | AutoPrune::Off => None,
+        };
         Ok(Self {
             value,
             session,
             class,
+            limits,
         })
     }
 
@@ -104,6 +130,7 @@ impl<T: Replicated> Standalone<T> {
     ) -> Result<Option<String>, QuorateError> {
         let now = moment(now, self.session.offset)?;
         let event = change(&mut self.value, now).map_err(Into::into)?;
+        self.enforce_limits(now);
         Ok(event.map(|event| {
             self.session.saved = None;
             event.dot.to_string()
@@ -139,10 +166,19 @@ impl<T: Replicated> Standalone<T> {
 
     /// Merges an update, and returns a report that has only counts.
     pub fn apply_and_count(&mut self, bytes: &JsValue) -> Result<JsValue, QuorateError> {
-        show_counts(&self.apply(bytes)?)
+        show_counts(&self.apply(bytes, &JsValue::UNDEFINED)?)
     }
 
-    pub(crate) fn apply(&mut self, bytes: &JsValue) -> Result<MergeReport, QuorateError> {
+    /// Merges an update. `now` is the time for automatic pruning, and defaults to the system clock.
+    pub(crate) fn apply(
+        &mut self,
+        bytes: &JsValue,
+        now: &JsValue,
+    ) -> Result<MergeReport, QuorateError> {
+        let now = match self.limits {
+            Some(_) => moment(now, self.session.offset)?,
+            None => Micros::ZERO,
+        };
         let update = Incoming::decode(bytes, self.class)?;
         self.session
             .avoid_collision(self.value.store_mut(), update.as_update().context());
@@ -150,8 +186,9 @@ impl<T: Replicated> Standalone<T> {
             Incoming::Answer(answer) => self.value.accept(answer),
             Incoming::Update(update) => self.value.join(update).map_err(AnswerError::from),
         };
-        let report = report.map_err(|error| merge_error(error, self.class))?;
+        let mut report = report.map_err(|error| merge_error(error, self.class))?;
         if !report.is_empty() {
+            report.tombstones_pruned += self.enforce_limits(now);
             self.session.saved = None;
         }
         Ok(report)
@@ -177,13 +214,18 @@ impl<T: Replicated> Standalone<T> {
         prune::show(&report)
     }
 
-    /// Prunes after a change that left too many tombstones, as a `Replica` does.
-    pub(crate) fn auto_prune(&mut self, now: Micros, options: &PruneOptions) {
-        if let Some(options) = &options.when_over_limit(self.value.store()) {
-            let store = self.value.store_mut();
-            store.prune(now, options, PruneTrigger::Automatic);
-            self.session.saved = None;
-        }
+    /// Prunes after a change that exceeded the program's limits, as a `Replica` does. Returns how many it pruned.
+    fn enforce_limits(&mut self, now: Micros) -> usize {
+        let limits = self.limits.as_ref();
+        let Some(options) = limits.and_then(|limits| limits.when_over_limit(self.value.store()))
+        else {
+            return 0;
+        };
+        self.session.saved = None;
+        let store = self.value.store_mut();
+        store
+            .prune(now, &options, PruneTrigger::Automatic)
+            .tags_removed
     }
 
     pub(crate) fn encode_compact(&self) -> Vec<u8> {
@@ -201,8 +243,8 @@ impl<T: Replicated> Standalone<T> {
 
 impl Session {
     /// Returns the replica ID and the session of a new value.
-    fn new(options: &JsValue, known: &[&'static str]) -> Result<(ReplicaId, Self), QuorateError> {
-        let (node, incarnation) = chosen(options, known)?;
+    fn new(options: &JsValue) -> Result<(ReplicaId, Self), QuorateError> {
+        let (node, incarnation) = chosen(options, &["node", "incarnation", "autoPrune"])?;
         let draw = Draw::new();
         let session = Self {
             unused: incarnation.is_none().then_some(0),

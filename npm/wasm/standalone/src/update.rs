@@ -33,7 +33,7 @@ impl Outgoing {
     pub(crate) fn since(store: &Store, since: &VersionVector) -> Self {
         Self {
             events: store.context().excess_over(since),
-            update: store.update_since(Some(since)),
+            update: store.smaller_update_since(since),
         }
     }
 

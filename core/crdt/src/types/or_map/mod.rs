@@ -19,7 +19,7 @@ use super::element::{AsElement, Element};
 use super::hybrid_clock::{HybridClock, Stamp};
 use super::layout::Layout;
 use super::lww_register::observe_events;
-use super::standalone::{impl_standalone, store_accessors};
+use super::standalone::{impl_standalone, smaller_answers, store_accessors};
 use crate::Micros;
 use crate::store::CounterRules;
 use crate::{
@@ -76,7 +76,7 @@ pub struct OrMap<K> {
 impl<K: Element> OrMap<K> {
     /// Creates an empty map that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::from_store(Store::new(replica))
+        Self::with_default_limit(Store::new(replica))
     }
 
     /// Returns a view for reading the map.
@@ -121,10 +121,11 @@ impl<K: Element> OrMap<K> {
     }
 }
 
-impl_standalone!(OrMap<K>);
+impl_standalone!(OrMap<K>, Collection);
 
 impl<K: Element> Replicated for OrMap<K> {
     store_accessors!();
+    smaller_answers!();
 
     fn observe(&mut self, live: &[LiveEvent]) {
         observe_events(&mut self.clock, live, is_register);

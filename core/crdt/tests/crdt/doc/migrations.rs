@@ -201,9 +201,14 @@ fn every_way_of_loading_corrects_a_container_that_was_revived_as_a_counter() {
 fn an_id_is_handed_over_as_its_last_dot_and_taken_over_from_an_alias_too() {
     let mut first = SyncedDoc::new(1);
     (1..4).for_each(|time| first.vote(time, 1));
-    let replica = first.doc().store().replica();
-    assert_eq!(first.hand_over(), Some(Dot::new(replica, 3)));
+    let drawn = first.doc().store().replica();
+    assert_eq!(first.hand_over(), Some(Dot::new(drawn, 3)));
 
+    // Only an incarnation of up to 28 bits has an alias.
+    let mut replica = drawn;
+    replica.incarnation = (1 << 28) - 1;
+    let mut first = SyncedDoc::with_doc(Doc::new(replica), 1);
+    (1..4).for_each(|time| first.vote(time, 1));
     let mut alias = replica;
     alias.incarnation += (1 << 52) + (3 << 28);
     let mut next = SyncedDoc::load(&first.encode(), 2).unwrap();

@@ -155,7 +155,7 @@ fn decrements_are_kept_apart_too() {
 }
 
 #[test]
-fn a_session_that_counted_costs_some_twenty_five_bytes() {
+fn a_session_that_counted_costs_some_thirty_bytes() {
     let (mut saved, _) = saved();
     let before = saved.len();
     let (sessions, mut random) = (500, Random::new(3));
@@ -168,5 +168,5 @@ fn a_session_that_counted_costs_some_twenty_five_bytes() {
         saved = counter.encode();
     }
     let each = (saved.len() - before) as u64 / sessions;
-    assert!((20..=26).contains(&each), "{each}");
+    assert!((26..=32).contains(&each), "{each}");
 }

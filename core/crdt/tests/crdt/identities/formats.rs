@@ -9,11 +9,17 @@ use quorate::{Micros, NodeId, Random};
 use super::exchange::{fresh, tell};
 
 const SESSIONS: usize = 500;
-/// What Yjs takes for as many sessions: 11,800 bytes for two thousand.
-const YJS: usize = 11_800 * SESSIONS / 2_000;
 
 #[test]
-fn sessions_cost_less_than_in_yjs() {
+fn each_of_47_random_bits_changes_a_fresh_id() {
+    let ids = (0..47).map(|bit| ReplicaId::fresh(NodeId(1), (1_u64 << bit).to_le_bytes()));
+    let ids: std::collections::BTreeSet<_> = ids.collect();
+    assert_eq!(ids.len(), 47);
+    assert!(!ids.contains(&ReplicaId::fresh(NodeId(1), [0; 8])));
+}
+
+#[test]
+fn a_session_costs_at_most_eight_bytes() {
     let mut random = Random::new(7);
     let mut saved = OrSet::<String>::new(fresh(0)).encode();
     for session in 0..SESSIONS as u64 {
@@ -36,7 +42,7 @@ fn sessions_cost_less_than_in_yjs() {
     assert!(set.context().len() >= SESSIONS - 1);
     let (state, greeting) = (set.encode().len(), set.greeting().encode().len());
     assert!(
-        state <= YJS && greeting <= YJS,
+        state.max(greeting) <= 8 * SESSIONS,
         "{state} and {greeting} bytes"
     );
 }

@@ -1,10 +1,9 @@
 //! The set as such: tags, tombstones, merging.
 
-use quorate::crdt::PruneOptions;
-use quorate::crdt::seed::{Timestamp, TombstoneOptions, TombstoneOrSet, tag_of};
-use quorate::{Micros, Random};
+use quorate::Random;
+use quorate::crdt::seed::{Timestamp, TombstoneOrSet, tag_of};
 
-use super::{DAY, MINUTE, morning, test};
+use super::{MINUTE, morning, test};
 
 #[test]
 fn a_tag_is_the_node_and_thirty_two_hexadecimal_digits() {
@@ -52,35 +51,16 @@ fn a_merge_takes_the_earlier_time() {
 }
 
 #[test]
-fn a_merge_above_the_threshold_prunes_with_the_options_of_the_set() {
-    let options = TombstoneOptions {
-        auto_gc_threshold: 3,
-        gc_retention: DAY,
-    };
-    let mut set = TombstoneOrSet::with_options(options);
-    let mut peer = TombstoneOrSet::new();
-    for unique in 0..4 {
-        peer.add(&format!("element-{unique}"), "n2", unique);
-        peer.remove(&format!("element-{unique}"), morning());
-        let report = set.merge(&peer, morning().plus(DAY));
-        assert_eq!(report.is_some(), unique == 3, "above means above");
+fn a_merge_keeps_any_number_of_old_tombstones() {
+    let mut set = TombstoneOrSet::new();
+    set.add("milk", "n1", 0);
+    let offline = set.clone();
+    set.remove("milk", Timestamp::MIN);
+    for unique in 1..=10_000 {
+        set.add(&unique.to_string(), "n1", unique);
+        set.remove(&unique.to_string(), Timestamp::MIN);
     }
-    assert_eq!(set.tombstones(), 0);
-    assert_eq!(set.options(), options);
-    // The day is not over: nothing goes, but it was tried.
-    let report = set.merge(&peer, morning()).unwrap();
-    assert_eq!((report.tags_removed, set.tombstones()), (0, 4));
-}
-
-#[test]
-fn options_are_those_of_the_other_set() {
-    let options = TombstoneOptions::from(&PruneOptions {
-        max_tombstones: 7,
-        retention: Micros(9),
-        ..PruneOptions::default()
-    });
-    assert_eq!((options.auto_gc_threshold, options.gc_retention.0), (7, 9));
-    let default = TombstoneOptions::default();
-    assert_eq!(default.auto_gc_threshold, 10_000);
-    assert_eq!(default.gc_retention, DAY);
+    set.join(&TombstoneOrSet::new());
+    set.join(&offline);
+    assert_eq!((set.len(), set.tombstones()), (0, 10_001));
 }

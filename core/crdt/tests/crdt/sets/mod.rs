@@ -6,6 +6,8 @@
 pub use std::prelude::v1::test;
 
 mod alarms;
+mod auto_prune;
+mod auto_prune_model;
 mod conversation;
 /// Shared: the named histories.
 pub mod counterexamples;
@@ -16,6 +18,7 @@ mod merge;
 mod parts;
 mod pruning;
 mod replica;
+mod smaller;
 mod superseded;
 /// Shared: a set under a key.
 pub mod values;

@@ -77,6 +77,17 @@ fn what_everybody_has_goes_whatever_its_age() {
 }
 
 #[test]
+fn only_stable_keeps_the_rest_at_any_age_and_number() {
+    let mut set = set_with_removals(1, 10_100);
+    let frontier: VersionVector = [(ReplicaId::first(NodeId(1)), 7)].into_iter().collect();
+    let report = set.prune(
+        Micros::from_secs(1 << 30),
+        &PruneOptions::only_stable(frontier),
+    );
+    assert_eq!((report.tags_removed, set.tombstone_count()), (3, 10_097));
+}
+
+#[test]
 fn the_automatic_pruner_uses_the_longer_age() {
     let mut set: Store = set_with_removals(1, 10).store().clone();
     let options = PruneOptions {

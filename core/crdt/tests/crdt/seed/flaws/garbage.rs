@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate::Micros;
 use quorate::NodeId;
-use quorate::crdt::seed::{Timestamp, TombstoneOptions, TombstoneOrSet, TombstonePruneOptions};
+use quorate::crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions};
 use quorate::crdt::{
     Input, PruneOptions, PruneTrigger, Replica, ReplicaConfig, ReplicaId, Replicated, Store,
     SyncMessage, Table, VersionVector,
@@ -32,8 +32,8 @@ fn age_is_not_stability() {
     seed.remove("x", morning());
     let report = seed.prune(noon(), &five_minutes(), None);
     assert_eq!(report.uncovered, 1, "the report warns");
-    seed.merge(&away, noon());
-    away.merge(&seed, noon());
+    seed.join(&away);
+    away.join(&seed);
     assert!(
         seed.contains("x") && away.contains("x"),
         "resurrected everywhere"
@@ -62,10 +62,10 @@ fn compaction_makes_elements_unremovable() {
         1
     );
     let mut remover = TombstoneOrSet::new();
-    remover.merge(&seed, noon());
-    seed.merge(&away, noon());
+    remover.join(&seed);
+    seed.join(&away);
     remover.remove("x", noon());
-    seed.merge(&remover, noon());
+    seed.join(&remover);
     assert!(
         seed.contains("x"),
         "a zombie that no removal of the second tag reaches"
@@ -94,7 +94,7 @@ fn pruning_only_lasts_if_all_prune_together() {
     }
     let unpruned = seed.clone();
     assert_eq!(seed.prune(noon(), &five_minutes(), None).tags_removed, 200);
-    seed.merge(&unpruned, noon());
+    seed.join(&unpruned);
     assert_eq!(seed.tombstones(), 100, "one merge brings all of them back");
 
     let (mut left, mut unpruned) = (ours(1), ours(2));
@@ -124,10 +124,10 @@ fn the_earliest_time_of_a_removal_is_the_aggressive_choice() {
     origin.remove("x", morning());
     let today = morning().plus(DAY);
     let mut learner = TombstoneOrSet::new();
-    learner.merge(&origin, today);
+    learner.join(&origin);
     let report = learner.prune(today, &five_minutes(), None);
     assert_eq!((report.tags_removed, report.uncovered), (2, 1));
-    learner.merge(&holder, today);
+    learner.join(&holder);
     assert!(learner.contains("x"));
 
     let (mut origin, mut holder, mut learner) = (ours(1), ours(2), ours(3));
@@ -144,18 +144,6 @@ fn the_earliest_time_of_a_removal_is_the_aggressive_choice() {
 
 #[test]
 fn a_merge_keeps_the_configuration() {
-    let options = TombstoneOptions {
-        auto_gc_threshold: 10,
-        gc_retention: MINUTE,
-    };
-    let mut seed = TombstoneOrSet::with_options(options);
-    for unique in 0..20 {
-        seed.add(&unique.to_string(), "n1", unique);
-        seed.remove(&unique.to_string(), morning());
-    }
-    let report = seed.merge(&TombstoneOrSet::new(), noon());
-    assert_eq!(report.unwrap().tags_removed, 40);
-    assert_eq!(seed.options(), options);
     let [first, second] = [1, 2].map(|round| prunings_after(round, 20, 10));
     assert_eq!((first, second), (vec![20], vec![20, 20]));
 }
