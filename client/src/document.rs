@@ -23,7 +23,7 @@ use crate::system::now;
 
 /// A document that background tasks store and sync. Clones refer to the same document.
 ///
-/// Closures run while the document is locked, so they must not call it or its connections. Dropping the last clone
+/// Closures run while the document is locked, so calling it or its connections in one panics. Dropping the last clone
 /// blocks until the pending edits are in the directory. [`close`](Self::close) does not block, reports a failed write,
 /// and also ends the connections in order. Only [`saved`](Self::saved) protects edits against a kill.
 ///
@@ -69,7 +69,8 @@ impl Document {
     ///
     /// # Errors
     ///
-    /// Fails if the URL is invalid, or if it needs the feature `tls` and that is off.
+    /// Fails if the URL is invalid, if it needs the feature `tls` and that is off, or if this document was connected
+    /// under another name on the same server.
     ///
     /// # Panics
     ///

@@ -16,7 +16,7 @@ pub struct Error {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ErrorKind {
-    /// The URL is invalid.
+    /// The URL is invalid, or names another document than an earlier one did.
     BadArgument,
     /// A log or a message is damaged, or a newer version wrote it.
     BadBytes,

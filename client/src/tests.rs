@@ -89,6 +89,25 @@ async fn invalid_urls_fail_at_once() {
     assert_eq!(error("wss://[::1]/a").is_none(), cfg!(feature = "tls"));
 }
 
+#[tokio::test]
+async fn a_document_has_one_name_on_each_server() {
+    let doc = Document::new();
+    doc.connect(URL, no_token()).unwrap().close().await;
+    let error = doc
+        .clone()
+        .connect("ws://127.0.0.1:0/other", no_token())
+        .unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::BadArgument);
+    assert!(error.to_string().contains("connected to /list"), "{error}");
+    for url in [
+        URL,
+        "http://user@127.0.0.1:0/%6cist/?key=1",
+        "ws://[::1]:0/other",
+    ] {
+        assert!(doc.connect(url, no_token()).is_ok(), "{url}");
+    }
+}
+
 #[test]
 fn a_panic_ends_its_transaction() {
     let doc = Document::new();
@@ -101,6 +120,21 @@ fn a_panic_ends_its_transaction() {
     };
     assert!(catch_unwind(AssertUnwindSafe(edit)).is_err());
     assert!(events.next().now_or_never().flatten().is_some());
+}
+
+#[test]
+fn calling_a_document_in_its_own_closure_panics_and_leaves_it_usable() {
+    let (doc, other) = (Document::new(), Document::new());
+    let count = |doc: &Document| doc.read(|doc| doc.list("items").len());
+    let calls: [&dyn Fn() -> usize; 2] =
+        [&|| doc.edit(|_| count(&doc)), &|| doc.read(|_| count(&doc))];
+    for call in calls {
+        let panic = catch_unwind(AssertUnwindSafe(call)).unwrap_err();
+        assert!(panic.downcast_ref::<&str>().unwrap().contains("`transact`"));
+    }
+    doc.edit(|edit| edit.list("items").push(&count(&other)))
+        .unwrap();
+    assert_eq!(count(&doc), 1);
 }
 
 #[cfg(unix)]

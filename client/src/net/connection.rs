@@ -41,6 +41,7 @@ impl Connection {
         mut is_closing: watch::Receiver<bool>,
     ) -> Result<Self, Error> {
         let endpoint = Endpoint::parse(url, headers)?;
+        claim_name(&shared, &endpoint)?;
         let mut session = Session::new(Arc::clone(&shared), endpoint.clone(), token);
         let stop = Arc::new(Notify::new());
         let connection = Self {
@@ -148,6 +149,24 @@ impl Connection {
         }
         Err(self.endpoint.closed())
     }
+}
+
+/// Refuses a second name on one server. Syncing would merge the two documents, and nothing could separate them again.
+fn claim_name(shared: &Shared, endpoint: &Endpoint) -> Result<(), Error> {
+    let (mut state, name) = (shared.lock(), endpoint.name());
+    let first = state
+        .names
+        .entry(endpoint.server())
+        .or_insert_with(|| name.clone());
+    if *first == name {
+        return Ok(());
+    }
+    let what = format!(
+        "this `Document` was connected to /{} on the same server, and would be copied into this one. \
+         Use a separate `Document` for each name.",
+        first.join("/")
+    );
+    Err(endpoint.error(ErrorKind::BadArgument, what))
 }
 
 /// Makes attempts until `stopped` completes, or until one fails in a way that another would too.

@@ -120,11 +120,7 @@ impl Endpoint {
     }
 
     pub(super) async fn dial(&self) -> io::Result<Socket> {
-        let port = self
-            .uri
-            .port_u16()
-            .unwrap_or(if self.is_secure { 443 } else { 80 });
-        let addresses = lookup_host((self.host(), port)).await?.collect();
+        let addresses = lookup_host((self.host(), self.port())).await?.collect();
         self.dial_any(addresses).await
     }
 
@@ -163,6 +159,24 @@ impl Endpoint {
 
     fn host(&self) -> &str {
         self.uri.host().unwrap_or_default().trim_matches(['[', ']'])
+    }
+
+    fn port(&self) -> u16 {
+        let default = if self.is_secure { 443 } else { 80 };
+        self.uri.port_u16().unwrap_or(default)
+    }
+
+    /// The server's address, the same for every way to write it in a URL.
+    pub(super) fn server(&self) -> String {
+        format!("{}:{}", self.host().to_ascii_lowercase(), self.port())
+    }
+
+    /// The segments of the document's name. Like the server, this decodes them and skips empty ones.
+    pub(super) fn name(&self) -> Vec<String> {
+        let segments = self.uri.path().split('/').filter(|it| !it.is_empty());
+        segments
+            .map(|it| percent_decode_str(it).decode_utf8_lossy().into_owned())
+            .collect()
     }
 
     pub(super) fn error(&self, kind: ErrorKind, what: impl Display) -> Error {

@@ -4,7 +4,7 @@
 
 use super::SyncedDoc;
 use super::migrations::resolve_alias;
-use crate::{Dot, ReplicaId, Replicated, VersionVector};
+use crate::{Dot, NodeId, ReplicaId, Replicated, Update, VersionVector};
 
 impl SyncedDoc {
     /// Releases this document's replica ID so that one other instance of the document can write under it, and returns
@@ -37,6 +37,16 @@ impl SyncedDoc {
         is_taken
     }
 
+    /// Continues on the node of a store's last writer, as after [`load`](Self::load), because a list recognizes a
+    /// user's earlier items by their node. A session that has written or has chosen its node keeps its ID.
+    pub(super) fn continue_on(&mut self, node: NodeId) {
+        if self.has_random_node && self.unused == Some(0) && self.has_unused_id() {
+            let replica = self.unused_id_on(node, &VersionVector::new());
+            // An unused ID is never refused.
+            let _ = self.doc.store_mut().reincarnate(replica);
+        }
+    }
+
     /// Takes another ID if others have events of the current one and this session has not used it.
     pub(super) fn give_way(&mut self, theirs: &VersionVector) {
         if self.is_behind_own_id(theirs) && self.has_unused_id() {
@@ -58,9 +68,13 @@ impl SyncedDoc {
 
     /// An ID on the same node that neither side has heard of.
     pub(super) fn unused_id(&mut self, theirs: &VersionVector) -> ReplicaId {
+        self.unused_id_on(self.doc.store().replica().node, theirs)
+    }
+
+    fn unused_id_on(&mut self, node: NodeId, theirs: &VersionVector) -> ReplicaId {
         loop {
             let random = self.random.next_u64().to_le_bytes();
-            let replica = ReplicaId::fresh(self.doc.store().replica().node, random);
+            let replica = ReplicaId::fresh(node, random);
             if self.doc.context().get(replica) == 0 && theirs.get(replica) == 0 {
                 return replica;
             }
@@ -70,4 +84,13 @@ impl SyncedDoc {
     fn has_unused_id(&self) -> bool {
         self.unused == Some(self.doc.context().get(self.doc.store().replica()))
     }
+}
+
+/// The node that wrote a stored update, if the update names it.
+pub(super) fn writer_of(update: &Update) -> Option<NodeId> {
+    let sender = match update {
+        Update::Delta(delta) => delta.sender,
+        Update::Full(full) => full.sender,
+    };
+    (sender != ReplicaId::default()).then_some(sender.node)
 }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
-use super::message::{DECLINED, HELLO, PRESENCE, PROBE, STORED, UPDATE, weight};
+use super::message::{DECLINED, HELLO, PRESENCE, PROBE, STORED, weight};
 use super::offer;
 use super::outbox::{CHUNK_BYTES, Outbox};
 use super::stream::{Outgoing, Stream};
@@ -252,13 +252,7 @@ impl Link {
 
     /// Sends what a replica with this version lacks.
     pub(super) fn answer(&mut self, doc: &Doc, theirs: &Greeting) {
-        if let Some(partial) = self.outbox.partial_state(doc, &theirs.context) {
-            self.is_unverified = true;
-            self.outbox.push(doc, UPDATE, partial);
-        } else if let Some(answer) = doc.store().answer_bytes(theirs) {
-            self.is_unverified = true;
-            self.outbox.push_encoded(doc, UPDATE, answer.bytes);
-        }
+        self.is_unverified |= self.outbox.push_response(doc, theirs);
     }
 
     /// Asks for a sync if the other side's version has something that has not arrived, or is equal with different

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::event::Source;
 use super::message::{Received, event_weight};
 use super::pending::Pending;
-use super::{Origin, SyncError, SyncedDoc, partial};
+use super::{Origin, SyncError, SyncedDoc, copies};
 use crate::Micros;
 use crate::codec::Kind;
 use crate::doc::decode_store;
@@ -47,21 +47,29 @@ impl SyncedDoc {
     }
 
     /// Returns the update that a replica at this [`version`](Self::version) lacks, or `None` if it lacks nothing.
+    /// It has no key that was both added and removed since that version.
     ///
     /// # Errors
     ///
     /// Fails if `version` cannot be decoded.
     pub fn update_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
         let (theirs, flags) = Greeting::decode_with_features(version)?;
-        let partial =
-            (flags & ACCEPTS_PARTIAL != 0).then(|| partial::encode(&self.doc, &theirs.context));
-        Ok(partial
-            .flatten()
-            .or_else(|| Some(self.doc.store().answer_bytes(&theirs)?.bytes)))
+        let accepts_partial = flags & ACCEPTS_PARTIAL != 0;
+        Ok(copies::response(
+            &self.doc,
+            &theirs,
+            accepts_partial,
+            &|bytes| bytes,
+        ))
     }
 
-    /// Returns the whole document as an update.
+    /// Returns the whole document as an update, without the tombstones that would reveal deleted keys.
     pub fn full_update(&self) -> Vec<u8> {
+        copies::full_update(&self.doc)
+    }
+
+    /// The whole document with every tombstone, for its own stores. Whoever loads those must be able to send deltas.
+    pub(super) fn snapshot(&self) -> Vec<u8> {
         self.doc.store().update_since(None).bytes
     }
 

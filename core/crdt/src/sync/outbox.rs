@@ -10,8 +10,9 @@ use alloc::vec::Vec;
 use super::link::Role;
 use super::message::{CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, VERSION, weight};
 use super::stream::{Outgoing, Stream};
+use super::{copies, partial};
 use crate::doc::Doc;
-use crate::{Replicated, VersionVector};
+use crate::{Greeting, Replicated, VersionVector};
 
 /// The most content of one message, on a reliable transport.
 pub(super) const CHUNK_BYTES: usize = 32 << 10;
@@ -89,9 +90,11 @@ impl Outbox {
         self.push(doc, kind, pack(doc, update, self.role));
     }
 
-    /// The partial state for the other side, if it needs one. The other members of a channel could not complete it.
-    pub(super) fn partial_state(&self, doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
-        (self.role != Role::Broadcast).then(|| super::partial::encode(doc, theirs))?
+    /// Adds what a replica with this version lacks, and returns whether it lacks anything.
+    pub(super) fn push_response(&mut self, doc: &Doc, theirs: &Greeting) -> bool {
+        let pack = |update| pack(doc, update, self.role);
+        let response = copies::response(doc, theirs, self.accepts_partial(), &pack);
+        response.map(|it| self.push(doc, UPDATE, it)).is_some()
     }
 
     pub(super) fn takes_presence(&self) -> bool {
@@ -201,13 +204,29 @@ impl Outbox {
         debug_assert!(self.is_sent_valid());
     }
 
+    /// The other members of a channel could not complete a partial state.
+    fn accepts_partial(&self) -> bool {
+        self.role != Role::Broadcast
+    }
+
     fn catch_up(&mut self, doc: &Doc) {
-        if let Some(earlier) = self.lag.take() {
-            let update = self
-                .partial_state(doc, &earlier)
-                .unwrap_or_else(|| pack(doc, doc.update_since(&earlier).encode(), self.role));
-            self.push_at(doc.revision(), UPDATE, update.into(), None);
-        }
+        let Some(earlier) = self.lag.take() else {
+            return;
+        };
+        // The link was connected during these edits, so it may see their keys, as if it had not lagged.
+        let has_delta =
+            earlier.covers(doc.store().horizon()) && !copies::is_revealing_copy(doc, &earlier);
+        let update = if has_delta {
+            pack(doc, doc.update_since(&earlier).encode(), self.role)
+        } else {
+            let partial = self
+                .accepts_partial()
+                .then(|| partial::encode(doc, &earlier));
+            partial
+                .flatten()
+                .unwrap_or_else(|| pack(doc, copies::full_update(doc), self.role))
+        };
+        self.push_at(doc.revision(), UPDATE, update.into(), None);
     }
 
     fn push_at(

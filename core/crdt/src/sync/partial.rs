@@ -1,4 +1,5 @@
-//! Partial states: what a replica is sent when the tombstones that it lacks were pruned.
+//! Partial states: what a replica is sent when the tombstones that it lacks were pruned, or are
+//! [withheld](super::copies).
 //!
 //! A full state says what was removed by listing everything that remains. The receiver holds most of that already, so a
 //! partial state lists only the dots of those events, as ranges. The receiver completes it from its own store, and
@@ -10,6 +11,7 @@
 
 use alloc::vec::Vec;
 
+use super::copies::horizon_for;
 use crate::codec::{self, DecodeError, Kind, Reader, put_bytes, put_varint};
 use crate::doc::Doc;
 use crate::text::{Span, Spans, sort_by_dot};
@@ -32,7 +34,11 @@ pub(super) struct Remainder {
 /// Encodes the partial state for a replica with the version `theirs`, unless a delta or a full state serves it better.
 pub(super) fn encode(doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
     let store = doc.store();
-    if theirs.is_empty() || theirs.covers(store.horizon()) || store.table().is_managed() {
+    if theirs.is_empty() || store.table().is_managed() {
+        return None;
+    }
+    let horizon = horizon_for(doc, theirs);
+    if theirs.covers(&horizon) {
         return None;
     }
     let shared = store.live_spans().within(theirs);
@@ -40,7 +46,9 @@ pub(super) fn encode(doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
     if bytes < FEWEST_BYTES {
         return None;
     }
-    let delta = doc.pack_update(store.events_since(theirs).encode());
+    let mut delta = store.events_since(theirs);
+    delta.tombstones.retain(|it| !horizon.contains(it.dot));
+    let delta = doc.pack_update(delta.encode());
     Some(codec::frame(Kind::Sync, |out| {
         out.push(PARTIAL);
         put_bytes(out, &delta);
@@ -51,7 +59,7 @@ pub(super) fn encode(doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
                 first: 1,
                 last,
             });
-            put_varint(out, store.horizon().get(replica));
+            put_varint(out, horizon.get(replica));
             put_varint(out, spans.len() as u64);
             let mut previous = 0;
             for span in spans {

@@ -13,7 +13,7 @@ use super::message::{
     Received, STORED, STREAM, UPDATE, VERSION,
 };
 use super::stream::Incoming;
-use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc, offer};
+use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc, copies, offer};
 use crate::Micros;
 use crate::codec::DecodeError;
 use crate::codec::hash;
@@ -379,7 +379,7 @@ impl SyncedDoc {
         if is_repeated && (link.options.role == Role::Broadcast || link.firm_ticks > 0) {
             return;
         }
-        let everything = self.doc.store().update_since(None).bytes;
+        let everything = copies::full_update(&self.doc);
         link.outbox.push_encoded(&self.doc, ALL, everything);
         // The reply to this request marks the end of the reconciliation.
         link.awaits = Awaits::VersionAfterReconcile;

@@ -49,7 +49,7 @@ pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
         {
             // Open sessions build their next records on everything that was stored, so the version must not shrink.
             if !others.doc.context().covers(merged.doc.context()) {
-                others.reconcile(Micros::ZERO, &merged.full_update(), Origin::NONE)?;
+                others.reconcile(Micros::ZERO, &merged.snapshot(), Origin::NONE)?;
             }
             merged = others;
         } else {
@@ -57,6 +57,6 @@ pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
         }
     }
     merged.prune();
-    rest.insert(0, merged.doc.pack_update(merged.full_update()));
+    rest.insert(0, merged.doc.pack_update(merged.snapshot()));
     Ok(rest)
 }

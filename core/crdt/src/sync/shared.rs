@@ -321,7 +321,7 @@ impl SharedLog {
 
     fn start_append(&mut self, synced: &mut SyncedDoc) -> Append {
         let bytes = if self.purge == Some(Purge::Announce) {
-            synced.full_update()
+            synced.snapshot()
         } else {
             encode_update(&synced.doc.update_since(&self.version))
         };
@@ -351,7 +351,7 @@ impl SharedLog {
             stamp,
             authors,
             bytes: synced.doc.pack_update(bytes),
-            snapshot: compacts.then(|| synced.doc.pack_update(synced.full_update())),
+            snapshot: compacts.then(|| synced.doc.pack_update(synced.snapshot())),
         }
     }
 

@@ -8,11 +8,11 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use super::identity::writer_of;
 use super::message::{Received, encode_update};
 use super::{FEW_TOMBSTONES, Origin, StoreId, SyncError, SyncedDoc, TOMBSTONES, log};
-use crate::Micros;
 use crate::doc::{Doc, DocRule};
-use crate::{ApplyError, Replicated, Update, VersionVector};
+use crate::{ApplyError, Micros, NodeId, Replicated, Update, VersionVector};
 
 /// A log is rewritten when it is this many times as large as its snapshot or its document, and at least this large.
 const GROWTH: usize = 4;
@@ -62,6 +62,8 @@ pub(super) struct Writer {
     is_shared: bool,
     /// The version that the writes so far add up to; `None` if the next one has to replace them.
     version: Option<VersionVector>,
+    /// The node that the writes so far name as their writer.
+    node: Option<NodeId>,
     /// The revision of the last write, and of the last that is durable.
     written: u64,
     pub(super) stored: u64,
@@ -85,7 +87,7 @@ struct InFlight {
 impl Writer {
     /// Makes the next write replace everything.
     pub(super) fn rewrite(&mut self) {
-        (self.version, self.written) = (None, 0);
+        (self.version, self.node, self.written) = (None, None, 0);
     }
 
     /// Requests a purge at the document's current revision.
@@ -143,6 +145,7 @@ impl SyncedDoc {
             is_loaded: false,
             is_shared: false,
             version: None,
+            node: None,
             written: 0,
             stored: 0,
             in_flight: VecDeque::new(),
@@ -208,8 +211,13 @@ impl SyncedDoc {
             contents.intact,
             contents.snapshot_size,
         );
+        let node = contents
+            .updates
+            .iter()
+            .rev()
+            .find_map(|it| writer_of(&it.1));
         let mut updates = contents.updates.into_iter();
-        self.load_store(now, store, origin, &mut |doc| {
+        self.load_store(now, store, origin, node, &mut |doc| {
             updates.try_for_each(|(offset, update)| {
                 doc.give_way(update.context());
                 let joined = doc.doc.join_stored(&update);
@@ -263,7 +271,11 @@ impl SyncedDoc {
         for record in records {
             updates.push(Received::Stored(Received::decode(record)?.into_update()));
         }
-        self.load_store(now, store, origin, &mut |doc| {
+        let node = updates
+            .iter()
+            .rev()
+            .find_map(|it| writer_of(it.as_update()));
+        self.load_store(now, store, origin, node, &mut |doc| {
             for update in updates.drain(..) {
                 doc.merge_or_park(now, update, origin.into())?;
             }
@@ -292,10 +304,17 @@ impl SyncedDoc {
         if writer.purge != NO_PURGE && (is_log || writer.written == doc.revision()) {
             writer.rewrite();
         }
-        let update = writer
+        let mut update = writer
             .version
             .as_ref()
             .map(|version| doc.update_since(version));
+        // A full state names its writer. A delta does only if that is new, which saves the bytes in all others.
+        let replica = doc.store().replica();
+        if let Some(Update::Delta(delta)) = &mut update
+            && writer.node.replace(replica.node) != Some(replica.node)
+        {
+            delta.sender = replica;
+        }
         let update = update.filter(|update| !is_log || matches!(update, Update::Delta(_)));
         // The document may have shrunk since the snapshot.
         let room = writer
@@ -411,12 +430,13 @@ impl SyncedDoc {
         self.writers.iter_mut().find(|writer| writer.id == store)
     }
 
-    /// Merges the contents of a store as one step, and notes what the store lacks.
+    /// Merges the contents of a store as one step, and notes what the store lacks. `node` is its last writer.
     fn load_store(
         &mut self,
         now: Micros,
         store: StoreId,
         origin: Origin,
+        node: Option<NodeId>,
         merge: &mut dyn FnMut(&mut Self) -> Result<(), SyncError>,
     ) -> Result<(), SyncError> {
         // Updates that wait are merged with the store's, but the store does not have them.
@@ -442,6 +462,9 @@ impl SyncedDoc {
             }
         }
         if merged.is_ok() {
+            if let Some(node) = node {
+                self.continue_on(node);
+            }
             self.migrate();
         }
         self.end_step(now, origin.into());

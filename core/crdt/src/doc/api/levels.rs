@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 
 use crate::doc::json::{json_key, text};
 use crate::doc::paths::layout::{item_of, prefix, register_path, shape_of_key};
-use crate::doc::paths::mark::is_mark;
+use crate::doc::paths::mark::{is_mark, unmarked_text};
 use crate::doc::paths::register::{REGISTER, Written, value_of};
 use crate::doc::{Doc, Held, Place, Shape};
-use crate::{Live, PathRef, ReplicaId, StoreError};
+use crate::{Live, Path, PathRef, ReplicaId, StoreError};
 
 /// A container that a stored path passes through, with the key at which it leaves it.
 #[derive(Clone, Copy)]
@@ -131,6 +131,23 @@ impl Doc {
             }
         }
         register
+    }
+
+    /// The innermost key, set element or top-level name in the path of a tombstone, if nothing is left under it.
+    pub(crate) fn removed_key(&self, path: &Path) -> Option<Path> {
+        // The key of a mark is a hash, and not a user's data.
+        let text = unmarked_text(path.as_ref());
+        let path = text.as_ref().unwrap_or(path).as_ref();
+        let mut key = prefix(path, 1);
+        for level in Level::all(path) {
+            if level.has_key() && matches!(level.shape, Some(Shape::Map | Shape::Set)) {
+                key = level.entry;
+            }
+        }
+        let key = key.to_path();
+        let is_left =
+            self.store.is_live_under(&key) || self.store.texts.under(&key).next().is_some();
+        (!is_left).then_some(key)
     }
 
     /// The index of the item at a level, even if its list is hidden.

@@ -36,8 +36,9 @@ pub(in crate::doc) struct Step<'a> {
     pub(in crate::doc) tag: &'a [u8],
     pub(in crate::doc) bunch: i64,
     pub(in crate::doc) index: Rank<'a>,
-    /// Where it starts in the position, where its index does, and where it ends.
+    /// Where it starts in the position, where its bunch and its index do, and where it ends.
     pub(in crate::doc) start: usize,
+    pub(in crate::doc) bunch_start: usize,
     pub(in crate::doc) index_start: usize,
     pub(in crate::doc) end: usize,
 }
@@ -74,6 +75,7 @@ pub(in crate::doc) fn steps(position: &[u8]) -> impl Iterator<Item = Step<'_>> {
         let rank = Rank { whole, fraction };
         let tag = position.get(at..at + TAG)?;
         at += TAG;
+        let bunch_start = at;
         let bunch = read_number(position, &mut at)?;
         let index_start = at;
         let whole = read_number(position, &mut at)?;
@@ -90,6 +92,7 @@ pub(in crate::doc) fn steps(position: &[u8]) -> impl Iterator<Item = Step<'_>> {
             bunch,
             index: Rank { whole, fraction },
             start,
+            bunch_start,
             index_start,
             end: at,
         };

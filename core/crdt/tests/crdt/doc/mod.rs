@@ -38,6 +38,8 @@ mod presence;
 mod pruning;
 mod redo;
 mod references;
+mod reloads;
+mod removed_keys;
 mod requests;
 mod restore;
 mod reused_ids;

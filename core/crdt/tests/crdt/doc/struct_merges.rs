@@ -481,21 +481,39 @@ fn half_an_emoji_reads_as_a_replacement_character() {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Numbers {
     #[serde(default = "first_numbers")]
-    all: Vec<i32>,
+    all: Vec<Number>,
 }
 
-fn first_numbers() -> Vec<i32> {
-    vec![1, 2]
+/// Unlike numbers, these are the items of a list.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+struct Number {
+    id: i32,
+}
+
+fn numbers(ids: impl IntoIterator<Item = i32>) -> Vec<Number> {
+    ids.into_iter().map(|id| Number { id }).collect()
+}
+
+fn first_numbers() -> Vec<Number> {
+    numbers([1, 2])
 }
 
 #[test]
 fn edits_at_both_ends_of_a_long_list_leave_the_other_items_in_place() {
     let start = Numbers {
-        all: (0..2_100).map(|it| it % 7).collect(),
+        all: numbers((0..2_100).map(|it| it % 7)),
     };
     let changes: [fn(&mut Numbers); 2] = [
-        |it| it.all[497] = 99,
-        |it| it.all = [&it.all[1..1_000], &[8], &it.all[1_000..], &[9]].concat(),
+        |it| it.all[497].id = 99,
+        |it| {
+            it.all = [
+                &it.all[1..1_000],
+                &numbers([8]),
+                &it.all[1_000..],
+                &numbers([9]),
+            ]
+            .concat()
+        },
     ];
     let mut expected = start.clone();
     for change in changes {
@@ -508,13 +526,13 @@ fn edits_at_both_ends_of_a_long_list_leave_the_other_items_in_place() {
 fn the_items_of_a_default_appear_once() {
     let [mut one, mut other] = [1, 2].map(doc);
     for (doc, all) in [(&mut one, vec![0, 1, 5]), (&mut other, vec![1, 2, 3])] {
-        let mut numbers = draft::<Numbers>(doc);
-        numbers.all = all;
-        doc.edit(Micros(1)).update(numbers).unwrap();
+        let mut changed = draft::<Numbers>(doc);
+        changed.all = numbers(all);
+        doc.edit(Micros(1)).update(changed).unwrap();
     }
     exchange(&mut one, &mut other);
     one.check_invariants();
-    assert_eq!(draft::<Numbers>(&one).all, [0, 1, 5, 3]);
+    assert_eq!(draft::<Numbers>(&one).all, numbers([0, 1, 5, 3]));
 }
 
 /// From each value, two users switch to any two. One wins, and any later value reads back.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use quorate::crdt::sync::SyncedDoc;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -26,106 +27,105 @@ fn update<T: Serialize + DeserializeOwned>(doc: &mut Doc, time: u64, change: imp
     doc.edit(Micros(time)).update(value).unwrap();
 }
 
-#[test]
-fn numbers_keep_their_indices() {
-    quorate_testing::sweep(1_000, |seed| {
-        let mut random = Random::new(seed);
-        let mut expected = field([(); 9].map(|()| random.below(3)).to_vec());
-        let [mut one, mut other] = [1, 2].map(doc);
-        let is_plain = random.chance(300);
-        if is_plain {
-            set_fields(&mut one, Micros(1), &expected);
-        } else {
-            one.edit(Micros(1)).map("board").store(&expected).unwrap();
-        }
-        exchange(&mut one, &mut other);
-        let mut drafts = [&one, &other].map(draft::<Field<Vec<u64>>>);
-        for user in [0, 0, 1, 1] {
-            let (index, value) = (2 * random.index(4) + user, random.below(3));
-            drafts[user].value[index] = value;
-            expected.value[index] = value;
-        }
-        let [earlier, later] = drafts;
-        one.edit(Micros(2)).update(earlier).unwrap();
-        if is_plain || random.chance(500) {
-            exchange(&mut one, &mut other);
-        }
-        other.edit(Micros(3)).update(later).unwrap();
-        exchange(&mut one, &mut other);
-        assert_eq!(expected, *draft(&one));
-    });
-}
-
-#[test]
-fn numbers_move_only_if_they_were_clearly_moved() {
-    assert_merges(
-        &field(vec![8, 8, 8, 8, 8, 0, 0]),
-        [|it| it.value.swap(0, 5), |it| it.value[2] = 4],
-        &field(vec![0, 8, 4, 8, 8, 8, 0]),
-    );
-    assert_merges(
-        &field(vec![1, 2, 3, 4]),
-        [|it| it.value = vec![2, 3, 4, 5], |it| it.value[2] = 9],
-        &field(vec![2, 9, 4, 5]),
-    );
-    assert_merges(
-        &field(vec![1, 2, 3]),
-        [
-            |it| it.value.swap(0, 1),
-            |it| it.value.retain(|&id| id != 1),
-        ],
-        &field(vec![2, 3]),
-    );
-}
-
-#[test]
-fn distinct_numbers_merge_as_ids_if_at_most_one_is_new() {
-    assert_merges(
-        &field(vec![17, 23]),
-        [|it| it.value = vec![23, 40], |it| it.value = vec![17]],
-        &field(vec![40]),
-    );
-    assert_merges(
-        &field(vec![5, 17, 23]),
-        [|it| it.value = vec![5, 23, 40], |it| it.value = vec![5, 17]],
-        &field(vec![5, 40]),
-    );
-
-    let [mut one, mut other] = [1, 2].map(doc);
-    one.edit(Micros(1))
-        .map("board")
-        .store(&field(vec![5, 17, 23]))
-        .unwrap();
+/// Stores a value unless the map has it already, and merges two replacements, of which the second is later.
+fn replaced<T>(mut one: Doc, start: &T, values: [&T; 2], is_online: bool) -> T
+where
+    T: Clone + Serialize + DeserializeOwned,
+{
+    let mut other = doc(2);
+    let start = field(start.clone());
+    one.edit(Micros(1)).map("board").store(&start).unwrap();
     exchange(&mut one, &mut other);
-    for (user, id) in [(&mut one, 40), (&mut other, 41)] {
-        update(user, 2, |it: &mut Field<Vec<u64>>| {
-            it.value = vec![5, 23, id];
-        });
+    let [mut earlier, mut later] = [&one, &other].map(draft::<Field<T>>);
+    [earlier.value, later.value] = values.map(T::clone);
+    one.edit(Micros(2)).update(earlier).unwrap();
+    if is_online {
+        exchange(&mut one, &mut other);
     }
+    other.edit(Micros(3)).update(later).unwrap();
     exchange(&mut one, &mut other);
-    assert_eq!(
-        draft::<Field<BTreeSet<u64>>>(&one).value,
-        [5, 23, 40, 41].into()
-    );
+    draft::<Field<T>>(&one).value.clone()
+}
+
+fn assert_later_wins<T>([start, earlier, later]: &[T; 3])
+where
+    T: Clone + Serialize + DeserializeOwned + PartialEq + std::fmt::Debug,
+{
+    for is_online in [false, true] {
+        assert_eq!(replaced(doc(1), start, [earlier, later], is_online), *later);
+    }
 }
 
 #[test]
-fn numbers_are_cells_if_one_repeats_or_several_are_new() {
-    assert_merges(
-        &field(vec![1, 2, 3]),
-        [|it| it.value[0] = 2, |it| it.value[1] = 7],
-        &field(vec![2, 7, 3]),
-    );
-    assert_merges(
-        &field(vec![1, 2, 3, 4]),
-        [|it| it.value = vec![2, 8, 9, 4], |it| it.value[3] = 7],
-        &field(vec![2, 8, 9, 7]),
-    );
-    assert_merges(
-        &field(vec![1, 2, 3]),
-        [|it| it.value[1] = 5, |it| it.value[2] = 6],
-        &field(vec![1, 5, 6]),
-    );
+fn numbers_booleans_and_tuples_stay_whole() {
+    assert_later_wins(&[vec![], vec![52.5, 13.4], vec![48.1, 11.6]]);
+    assert_later_wins(&[vec![1, 2, 3, 4], vec![1, 9, 3, 4], vec![1, 2, 6, 7]]);
+    assert_later_wins(&[vec![1], vec![1, 2], vec![]]);
+    assert_later_wins(&[vec![], vec![1_i8], vec![2]]);
+    assert_later_wins(&[vec![], vec![1_u8], vec![2]]);
+    assert_later_wins(&[vec![], vec![true], vec![false]]);
+    assert_later_wins(&[vec![None], vec![None, Some(1)], vec![Some(2)]]);
+    assert_later_wins(&[vec![vec![1, 2]], vec![vec![1, 3]], vec![vec![4, 2]]]);
+    assert_later_wins(&[(0, 0), (0, 2), (1, 0)]);
+}
+
+#[test]
+fn a_set_of_numbers_and_a_sequence_of_any_values_merge_by_item() {
+    let [start, one, other] = [&[][..], &[1], &[2]].map(|ids| ids.iter().copied().collect());
+    let merged: BTreeSet<u64> = replaced(doc(1), &start, [&one, &other], false);
+    assert_eq!(merged, [1, 2].into());
+
+    let [start, one, other] = [1, 2, 3].map(|number| vec![json!(number)]);
+    assert_eq!(replaced(doc(1), &start, [&one, &other], false).len(), 2);
+}
+
+#[test]
+fn a_stored_list_of_numbers_merges_by_insertion_and_removal() {
+    for (start, values, expected) in [
+        (vec![], [vec![1], vec![2]], vec![1, 2]),
+        (
+            vec![1, 2, 3, 4],
+            [vec![1, 9, 3, 4], vec![1, 8, 6, 7]],
+            vec![1, 6, 7, 8, 9],
+        ),
+    ] {
+        let (mut one, board) = (doc(1), place("board", Shape::Map));
+        let list = Held::Container(Shape::List);
+        one.put(Micros(1), &board, Key::Name("value"), list)
+            .unwrap();
+        let mut merged = replaced(one, &start, values.each_ref(), false);
+        merged.sort_unstable();
+        assert_eq!(merged, expected);
+    }
+}
+
+#[test]
+fn numbers_do_not_keep_a_new_sequence_from_becoming_a_list() {
+    let (start, names) = ((vec![1], None), |name: &str| Some(vec![name.to_owned()]));
+    let [start, one, other] = [start, (vec![1], names("a")), (vec![1], names("b"))]
+        .map(|(point, names)| Landmark { point, names });
+    let merged = replaced(doc(1), &start, [&one, &other], false);
+    assert_eq!(merged.names.unwrap().len(), 2);
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+struct Landmark {
+    point: Vec<i32>,
+    names: Option<Vec<String>>,
+}
+
+#[test]
+fn a_template_stores_numbers_as_a_list_and_overwrites_them_like_earlier_releases() {
+    let mut template = SyncedDoc::template(b"board", 1);
+    let list = within(&place("board", Shape::Map), "value", Shape::List);
+    let doc = template.begin();
+    doc.edit(Micros(1))
+        .map("board")
+        .store(&field(vec![1]))
+        .unwrap();
+    let id = doc.item(&list, 0).unwrap().to_vec();
+    update(doc, 1, |it: &mut Field<Vec<i32>>| it.value[0] = 2);
+    assert_eq!(doc.get(&list, Key::Item(&id)), Some(Held::Json("2")));
 }
 
 #[test]
@@ -357,4 +357,55 @@ fn a_switch_wins_over_an_edit_that_its_variant_would_reject() {
         [|it| *it = sent(), |it| *it = unsent("Tents and ropes")],
         &sent(),
     );
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind")]
+enum Plan {
+    Trial {
+        size: u32,
+    },
+    Basic {
+        #[serde(deserialize_with = "small")]
+        size: u32,
+    },
+    Pro {
+        size: u32,
+    },
+}
+
+fn small<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u32, D::Error> {
+    let size = Some(u32::deserialize(deserializer)?).filter(|&size| size < 100);
+    size.ok_or_else(|| serde::de::Error::custom("too large"))
+}
+
+#[test]
+fn a_switch_keeps_its_own_value_if_its_variant_rejects_a_concurrent_one() {
+    let (start, basic) = (Plan::Trial { size: 5 }, Plan::Basic { size: 5 });
+    for other in [Plan::Pro { size: 500 }, Plan::Trial { size: 500 }] {
+        for is_online in [false, true] {
+            assert_eq!(replaced(doc(1), &start, [&other, &basic], is_online), basic);
+        }
+    }
+}
+
+#[test]
+fn only_a_rejected_value_is_ignored_and_no_later_switch_brings_it_back() {
+    type Plans = BTreeMap<u8, Plan>;
+    let plans = |all: [Plan; 3]| (0..).zip(all).collect::<Plans>();
+    let basic = |size| Plan::Basic { size };
+    let [mut one, mut other] = [1, 2].map(doc);
+    let start = plans([5; 3].map(|size| Plan::Trial { size }));
+    one.edit(Micros(1)).map("board").store(&start).unwrap();
+    exchange(&mut one, &mut other);
+    update(&mut one, 2, |it| {
+        *it = plans([7, 500, 8].map(|size| Plan::Pro { size }))
+    });
+    update(&mut other, 3, |it| *it = plans([5; 3].map(basic)));
+    exchange(&mut one, &mut other);
+    assert_eq!(*draft::<Plans>(&one), plans([7, 5, 8].map(basic)));
+
+    let last = plans([7, 5, 8].map(|size| Plan::Pro { size }));
+    update(&mut one, 4, |it: &mut Plans| it.clone_from(&last));
+    assert_eq!(*draft::<Plans>(&one), last);
 }

@@ -280,7 +280,10 @@ impl DocState {
 
     /// Everything, to be stored.
     pub fn encode(&self) -> Vec<u8> {
-        let loaded = self.loaded.as_ref().filter(|_| self.doc().revision() == 1);
+        // Earlier releases have saved tombstones that reveal deleted keys.
+        let is_current =
+            |_: &&Vec<u8>| self.doc().revision() == 1 && self.synced.saves_all_tombstones();
+        let loaded = self.loaded.as_ref().filter(is_current);
         loaded.map_or_else(|| self.synced.encode(), Clone::clone)
     }
 

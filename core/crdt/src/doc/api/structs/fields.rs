@@ -114,7 +114,7 @@ pub(super) fn edits<'a>(
             old: version(&olds),
             new: version(&update),
             replaces: switches || is_unread,
-            carried: (switches && is_same(key) && keeps_type)
+            carried: (switches && is_same(key) && keeps_type && stored.can_carry(key, new))
                 .then(shared_by)
                 .flatten(),
             variant: owner
@@ -185,6 +185,20 @@ fn enums(site: Site<'_>) -> Vec<Enum<'_>> {
 }
 
 impl Stored<'_> {
+    /// Whether the new variant accepts the value that has arrived under a key since the read, if any has.
+    fn can_carry(&self, key: &str, new: Site<'_>) -> bool {
+        let arrived = self
+            .current
+            .get(key)
+            .filter(|&it| Some(it) != self.seen.get(key));
+        arrived.is_none_or(|&arrived| {
+            new.accepts(&object(new.value.parts.iter().map(|part| {
+                let json = if part.key == key { arrived } else { &part.json };
+                (part.key.clone(), String::from(json))
+            })))
+        })
+    }
+
     /// The JSON of the current object, with another value under one of its keys.
     fn current_with(&self, key: &str, json: &str) -> String {
         object(self.current.iter().map(|(name, &stored)| {

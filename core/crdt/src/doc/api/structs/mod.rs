@@ -13,7 +13,7 @@ mod value;
 mod variants;
 mod writer;
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::{Deref, DerefMut};
@@ -25,7 +25,7 @@ use super::deserialize::ReadError;
 use crate::doc::containers::survey::{Form, Kind, Role};
 use crate::doc::{Doc, DocError, Edit, Held, Key, MapMut, Place, Shape};
 use crate::{Micros, Path};
-use probe::{Outcome, Schema};
+use probe::{Outcome, Schema, Site};
 use value::Value;
 use writer::{Change, Seen, Writer};
 
@@ -71,6 +71,8 @@ struct Base {
     old: Value,
     /// The containers inside, by entry.
     seen: BTreeMap<Path, Seen>,
+    /// The entries whose stored values the struct rejects, and which it has not read.
+    rejected: BTreeSet<Path>,
     read: fn(&str) -> Outcome,
 }
 
@@ -83,13 +85,16 @@ enum Method {
 
 impl<T: Serialize + DeserializeOwned> Draft<T> {
     pub(super) fn read(doc: &Doc, map: &Place) -> Result<Self, ReadError> {
-        let value: T = doc
-            .read_as(Some(map))
+        let (value, rejected) = doc
+            .read_with_rejected::<T>(Some(map))
             .map_err(|error| error.under(doc, map.path.as_ref()))?;
         let old = Value::of(&value).map_err(|error| ReadError::new(&error))?;
         Ok(Self {
             value,
-            base: Base::new(doc, map, old, probe::read::<T>),
+            base: Base {
+                rejected,
+                ..Base::new(doc, map, old, probe::read::<T>)
+            },
         })
     }
 }
@@ -113,7 +118,7 @@ impl Edit<'_> {
     ///
     /// A changed field keeps its kind of container: a text gets the insertions and deletions, a counter the difference,
     /// and a list or a set the added and removed items. Changes inside a container that was deleted since are dropped.
-    /// A new sequence becomes a list, unless the struct has plain arrays and no list.
+    /// A new sequence is stored as by [`MapMut::store`], unless the struct has plain arrays and no list.
     /// The draft is consumed, because a second write would repeat its additions.
     ///
     /// # Errors
@@ -135,7 +140,7 @@ impl Edit<'_> {
 
 impl MapMut<'_> {
     /// Stores a struct so that concurrent edits merge: nested structs and maps become maps, and sequences become lists.
-    /// [`Draft`] has an example.
+    /// A sequence of numbers or booleans that is not a set stays one plain value. [`Draft`] has an example.
     ///
     /// Only what differs from the map's contents is written, and keys that `T` does not know stay. Plain arrays and
     /// objects are converted. Replicas that store or convert the same items concurrently each add them.
@@ -189,6 +194,7 @@ impl Base {
             json: doc.json(map).with_arrays(),
             old,
             seen,
+            rejected: BTreeSet::new(),
             read,
         }
     }
@@ -209,21 +215,22 @@ impl Base {
         if !new.is_object() {
             return Err(DocError::WrongShape { is: Shape::Map });
         }
+        let schema = Schema::new(self.read);
         let creates_lists = match method {
             Method::Store => true,
             // Every release has to derive the same events from a template.
             Method::Update if doc.is_template => false,
             Method::Update => {
                 self.seen.values().any(|it| it.shape == Shape::List)
-                    || !has_plain_array(doc, &self.map, &self.old)
+                    || !has_plain_array(doc, &self.map, schema.root(&self.old))
             }
         };
         doc.ensure(now, &self.map)?;
-        let schema = Schema::new(self.read);
         let mut writer = Writer {
             doc,
             now,
             seen: &self.seen,
+            rejected: &self.rejected,
             method,
             creates_lists,
             is_in_new_item: false,
@@ -239,18 +246,21 @@ impl Base {
     }
 }
 
-/// Whether a sequence outside the enums of a value is stored as a plain array.
-fn has_plain_array(doc: &Doc, map: &Place, value: &Value) -> bool {
-    value
+/// Whether a sequence outside the enums of a value is stored as a plain array, although `store` would convert it.
+fn has_plain_array(doc: &Doc, map: &Place, site: Site<'_>) -> bool {
+    site.value
         .parts
         .iter()
         .take_while(|part| part.role != Role::Tag)
         .any(|part| {
             let entry = map.entry(Key::Name(&part.key));
             match doc.held(&entry) {
-                Some(Held::Json(_)) => matches!(part.kind, Kind::Sequence | Kind::Bytes),
+                Some(Held::Json(_)) => {
+                    matches!(part.kind, Kind::Sequence | Kind::Bytes)
+                        && !site.part(part).is_numbers()
+                }
                 Some(Held::Container(Shape::Map)) => {
-                    has_plain_array(doc, &Place::in_entry(&entry, Shape::Map), part)
+                    has_plain_array(doc, &Place::in_entry(&entry, Shape::Map), site.part(part))
                 }
                 _ => false,
             }

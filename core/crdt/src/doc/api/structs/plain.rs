@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::diff::{array, fields, object};
 use super::fields::Stored;
-use super::items::Matching;
 use super::probe::Site;
 use super::value::Value;
 use super::{Method, fields, items};
@@ -105,11 +104,13 @@ fn patch_tuple(
     new: Site<'_>,
 ) -> Option<String> {
     let len = new.value.parts.len();
-    let current = elements(current).filter(|it| it.len() == len && old.parts.len() == len)?;
+    elements(current).filter(|it| it.len() == len && old.parts.len() == len)?;
+    // A tuple stays whole, so it takes nothing from a version that arrived after the read. It keeps the unknown keys of
+    // the structs in it.
     let seen = elements(seen).unwrap_or_default();
     Some(array(new.value.parts.iter().enumerate().map(
         |(index, part)| {
-            let versions = [current[index], seen.get(index).copied().unwrap_or_default()];
+            let versions = [seen.get(index).copied().unwrap_or_default(); 2];
             patch(method, versions, &old.parts[index], new.part(part))
         },
     )))
@@ -123,12 +124,13 @@ fn patch_array(
 ) -> Option<String> {
     let current = elements(current)?;
     let seen = elements(seen).unwrap_or_else(|| old.texts());
-    if old.kind == Kind::Bytes {
+    if old.kind == Kind::Bytes || new.is_numbers() {
         return Some(new.value.json.clone());
     }
-    let matching = Matching::of(old, new);
-    let edits = items::edits(&seen, old, new.value, matching, &|_| false);
-    let indices = items::follow(&seen, &current, matching);
+    let edits = items::edits(&seen, old, new.value, items::is_set(old, new), &|_, _| {
+        false
+    });
+    let indices = items::follow(&seen, &current);
     let mut kept: Vec<_> = current
         .iter()
         .map(|&item| Some(String::from(item)))

@@ -17,7 +17,7 @@ use serde::de::{DeserializeOwned, Error as _};
 use super::diff::{array, object};
 use super::rejection::{Rejection, parse};
 use super::value::Value;
-use crate::doc::containers::survey::{Kind, Role};
+use crate::doc::containers::survey::{Form, Kind, Role};
 
 /// The fingerprint of what some JSON is read as, or the error.
 pub(super) type Outcome = Result<String, Rejection>;
@@ -37,6 +37,9 @@ const TYPE_TESTS: [&str; 9] = [
     r#"{"0":[true]}"#,
 ];
 
+/// An empty sequence is for numbers if it accepts one of these. A sequence of bytes accepts none.
+const NUMBER_TESTS: [&str; 3] = ["[256]", "[-1]", "[true]"];
+
 /// A key and the JSON of its value.
 type Member = (String, String);
 
@@ -45,6 +48,7 @@ type Member = (String, String);
 pub(super) struct Schema {
     read: fn(&str) -> Outcome,
     sets: RefCell<BTreeMap<String, bool>>,
+    numbers: RefCell<BTreeMap<String, bool>>,
     aliases: RefCell<BTreeMap<String, bool>>,
     ignored: RefCell<BTreeMap<String, bool>>,
     enums: RefCell<BTreeMap<String, Option<Rc<Tagged>>>>,
@@ -98,6 +102,7 @@ impl Schema {
         Self {
             read,
             sets: RefCell::default(),
+            numbers: RefCell::default(),
             aliases: RefCell::default(),
             ignored: RefCell::default(),
             enums: RefCell::default(),
@@ -147,6 +152,31 @@ impl<'a> Site<'a> {
                 .iter()
                 .chain(&self.value.parts[..count]);
             once.is_ok() && once == site.read(&array(items.map(|item| site.json_of(item))))
+        })
+    }
+
+    /// Whether this is a sequence of numbers or booleans, and not a set. It is one plain value, because no comparison
+    /// can tell whether its elements are coordinates, cells or IDs.
+    pub(super) fn is_numbers(self) -> bool {
+        let Value {
+            kind, json, parts, ..
+        } = self.value;
+        if *kind != Kind::Sequence || parts.iter().any(|it| it.json.starts_with(['"', '[', '{'])) {
+            return false;
+        }
+        let has_number = parts.iter().any(|it| it.json != "null");
+        let question = format!("{}{has_number}", self.path());
+        let mut numbers = self.schema.numbers.borrow_mut();
+        *numbers.entry(question).or_insert_with(|| {
+            let (site, _) = self.shortest();
+            let accepts = |json: &&str| site.read(json).is_ok();
+            let sample = has_number
+                .then_some(&**json)
+                .or_else(|| NUMBER_TESTS.into_iter().find(accepts));
+            // A type that also takes strings, such as a JSON value, may hold any items later.
+            !accepts(&r#"[""]"#)
+                && sample
+                    .is_some_and(|json| !self.with(&Value::new(json, Form::default())).is_set())
         })
     }
 

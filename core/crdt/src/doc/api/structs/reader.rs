@@ -1,5 +1,7 @@
-//! Deserializes containers in which a merge has left a field twice, or a field of another variant.
+//! Deserializes containers in which a merge has left a field twice, a field of another variant, or a value that
+//! the winning variant rejects.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -12,56 +14,115 @@ use crate::doc::api::deserialize::ReadError;
 use crate::doc::json::{elements, members, text};
 use crate::doc::{Doc, Held, Json, Key, Place, Shape};
 
+/// Says of a field whose carried value has lost whether to read that value anyway.
+type FallsBack<'a> = &'a mut dyn FnMut(&Path) -> bool;
+
 impl Doc {
     /// Deserializes a container, or the whole document.
     pub(in crate::doc) fn read_as<T: DeserializeOwned>(
         &self,
         place: Option<&Place>,
     ) -> Result<T, ReadError> {
-        let json = place.map_or_else(|| self.to_json(), |place| self.json(place));
-        json.to().or_else(|error| {
-            let mut json = match place {
-                Some(place) => self.without_leftovers(place),
-                None => object(
-                    self.json_keys()
-                        .into_iter()
-                        .map(|(key, it)| (key, self.without_leftovers(&it))),
-                ),
-            };
-            let error_of = |json: &str| parse::<T>(json).err();
-            while let Some(repaired) = without_duplicate(&json, &error_of) {
-                json = repaired;
-            }
-            serde_json::from_str(&json).map_err(|_| error)
-        })
+        Ok(self.read_with_rejected(place)?.0)
     }
 
-    fn without_leftovers(&self, place: &Place) -> String {
+    /// Also returns the entries whose stored values `T` rejects, and for which a carried value was read.
+    pub(super) fn read_with_rejected<T: DeserializeOwned>(
+        &self,
+        place: Option<&Place>,
+    ) -> Result<(T, BTreeSet<Path>), ReadError> {
+        let json = place.map_or_else(|| self.to_json(), |place| self.json(place));
+        let error = match json.to() {
+            Ok(value) => return Ok((value, BTreeSet::new())),
+            Err(error) => error,
+        };
+        let mut contested = Vec::new();
+        let repaired = self.read_repaired(place, &mut |entry| {
+            contested.push(entry.clone());
+            false
+        });
+        if let Some(value) = repaired {
+            return Ok((value, BTreeSet::new()));
+        }
+        let read = |rejected: &BTreeSet<Path>| {
+            self.read_repaired(place, &mut |entry| rejected.contains(entry))
+        };
+        let mut rejected: BTreeSet<_> = contested.iter().cloned().collect();
+        let mut value = read(&rejected).ok_or(error)?;
+        // Other users' valid edits must still show. Bisecting finds the few invalid ones.
+        let mut pending = Vec::from([&contested[..]]);
+        while let Some(entries) = pending.pop() {
+            for entry in entries {
+                rejected.remove(entry);
+            }
+            if let Some(closer) = read(&rejected) {
+                value = closer;
+                continue;
+            }
+            rejected.extend(entries.iter().cloned());
+            if entries.len() > 1 {
+                let (first, second) = entries.split_at(entries.len() / 2);
+                pending.extend([second, first]);
+            }
+        }
+        Ok((value, rejected))
+    }
+
+    fn read_repaired<T: DeserializeOwned>(
+        &self,
+        place: Option<&Place>,
+        falls_back: FallsBack<'_>,
+    ) -> Option<T> {
+        let mut json = match place {
+            Some(place) => self.without_leftovers(place, falls_back),
+            None => object(
+                self.json_keys()
+                    .into_iter()
+                    .map(|(key, it)| (key, self.without_leftovers(&it, falls_back))),
+            ),
+        };
+        let error_of = |json: &str| parse::<T>(json).err();
+        while let Some(repaired) = without_duplicate(&json, &error_of) {
+            json = repaired;
+        }
+        serde_json::from_str(&json).ok()
+    }
+
+    fn without_leftovers(&self, place: &Place, falls_back: FallsBack<'_>) -> String {
         match place.shape {
             Shape::Map if self.exists(place) => {
-                let leftovers = self.leftovers(place);
+                let (leftovers, switchers) = (self.leftovers(place), self.switchers(place));
                 let entries = self
                     .entries(place)
-                    .map(|it| (text(&it.key()).into(), it.path.to_path()));
-                object(
-                    entries
-                        .filter(|it| !leftovers.contains(&it.1))
-                        .map(|(key, it)| (key, self.entry_json(&it))),
-                )
+                    .map(|it| (text(&it.key()).into(), it.path.to_path()))
+                    .filter(|it| !leftovers.contains(&it.1));
+                object(entries.map(|(key, entry)| {
+                    let carried = self
+                        .beaten_carry(&entry, &switchers)
+                        .filter(|_| falls_back(&entry));
+                    let held = carried.or_else(|| self.held(&entry));
+                    (key, self.entry_json(&entry, held, falls_back))
+                }))
             }
             Shape::List => {
                 let ids = (0..).map_while(|index| self.item(place, index));
-                array(ids.map(|id| self.entry_json(&place.entry(Key::Item(id)))))
+                let entries = ids.map(|id| place.entry(Key::Item(id)));
+                array(entries.map(|entry| self.entry_json(&entry, self.held(&entry), falls_back)))
             }
             _ => self.json(place).with_arrays(),
         }
     }
 
-    fn entry_json(&self, entry: &Path) -> String {
+    fn entry_json(
+        &self,
+        entry: &Path,
+        held: Option<Held<'_>>,
+        falls_back: FallsBack<'_>,
+    ) -> String {
         let mut json = Json::default();
-        match self.held(entry).unwrap_or(Held::Json("null")) {
+        match held.unwrap_or(Held::Json("null")) {
             Held::Container(shape) => {
-                return self.without_leftovers(&Place::in_entry(entry, shape));
+                return self.without_leftovers(&Place::in_entry(entry, shape), falls_back);
             }
             held => self.put_held(&mut json, entry.as_ref(), held),
         }

@@ -7,7 +7,8 @@
 //! A field that the winning variant lacks is left over. Its stamp shows that.
 //!
 //! A switch *carries over* a field that it does not change, if no variant gives it another type. It writes the value
-//! again without the flag and no later than the old tag, so that any concurrent edit of the field wins.
+//! again without the flag and no later than the old tag, so that any concurrent edit of the field wins. If the
+//! new variant rejects that edit, the [reader](super::reader) takes the carried value instead.
 
 use alloc::vec::Vec;
 
@@ -17,7 +18,7 @@ use crate::doc::notes::ALL;
 use crate::doc::paths::layout::register_path;
 use crate::doc::paths::register::{LATEST, Written, winning};
 use crate::doc::{Doc, DocError, Held, Place};
-use crate::{Micros, Path, PathRef, Stamp};
+use crate::{Micros, Path, PathRef, ReplicaId, Stamp};
 
 /// Far above the counters of version 0.1.0 and of stand-ins.
 const FLAG: u32 = 1 << 31;
@@ -109,10 +110,6 @@ impl Doc {
                 .filter(|stamp| stamp.logical >= FLAG);
             stamped.extend(stamp.map(|stamp| (entry.path, stamp)));
         }
-        let tag_of = |stamp: Stamp| Stamp {
-            logical: stamp.logical >> AGE_BITS << AGE_BITS,
-            ..stamp
-        };
         let tags: Vec<_> = stamped
             .iter()
             .map(|it| it.1)
@@ -132,9 +129,43 @@ impl Doc {
         stamped.iter().map(|(entry, _)| entry.to_path()).collect()
     }
 
+    /// The authors of the tags in a map.
+    pub(super) fn switchers(&self, map: &Place) -> Vec<ReplicaId> {
+        let author = |entry: PathRef<'_>| {
+            let write = winning(&mut self.store.live_in(register_path(entry).as_ref()))?;
+            let stamp = Written::of(write)?.stamp;
+            (stamp.logical >= FLAG && stamp == tag_of(stamp)).then_some(write.dot.replica)
+        };
+        self.entries(map).filter_map(|it| author(it.path)).collect()
+    }
+
+    /// The plain value that one of the [`switchers`](Self::switchers) has carried over, if a concurrent write has
+    /// beaten it.
+    pub(super) fn beaten_carry(&self, entry: &Path, switchers: &[ReplicaId]) -> Option<Held<'_>> {
+        let register = register_path(entry.as_ref());
+        let winner = winning(&mut self.store.live_in(register.as_ref()))?;
+        let carried = self.store.live_in(register.as_ref()).find(|&write| {
+            write.dot != winner.dot
+                && Written::of(write).is_some_and(|it| it.stamp.logical < FLAG)
+                && switchers.contains(&write.dot.replica)
+        })?;
+        // The winner may have deleted the contents of a container.
+        carried
+            .held()
+            .filter(|held| !matches!(held, Held::Container(_)))
+    }
+
     fn stamp_of(&self, entry: PathRef<'_>) -> Option<Stamp> {
         let register = register_path(entry);
         Some(Written::of(winning(&mut self.store.live_in(register.as_ref()))?)?.stamp)
+    }
+}
+
+/// The stamp of the tag under which a field was written.
+fn tag_of(stamp: Stamp) -> Stamp {
+    Stamp {
+        logical: stamp.logical >> AGE_BITS << AGE_BITS,
+        ..stamp
     }
 }
 

@@ -8,7 +8,6 @@ use serde_json::from_str;
 
 use super::diff::{fields, splices};
 use super::fields::{FieldEdit, Stored};
-use super::items::Matching;
 use super::probe::{SharedBy, Site};
 use super::value::Value;
 use super::variants::field_stamp;
@@ -48,6 +47,7 @@ pub(super) struct Writer<'a> {
     pub(super) doc: &'a mut Doc,
     pub(super) now: Micros,
     pub(super) seen: &'a BTreeMap<Path, Seen>,
+    pub(super) rejected: &'a BTreeSet<Path>,
     pub(super) method: Method,
     pub(super) creates_lists: bool,
     /// Whether a new list item is being filled, in which no other replica can create anything concurrently.
@@ -72,7 +72,12 @@ impl Writer<'_> {
         };
         let mut edits = Vec::new();
         // Fields are carried over first, while the old tag is still there.
-        for edit in fields::edits(self.method, &stored, change.old, change.new) {
+        for mut edit in fields::edits(self.method, &stored, change.old, change.new) {
+            // The draft has not read the stored value. Carrying or patching that would leave no readable one.
+            if !self.rejected.is_empty() && self.rejected.contains(&map.entry(Key::Name(edit.key)))
+            {
+                (edit.replaces, edit.carried) = (true, None);
+            }
             if !self.carry_over(map, &edit)? {
                 edits.push(edit);
             }
@@ -215,8 +220,7 @@ impl Writer<'_> {
             }
             Some(Held::Json(current)) if is_composite(current) || is_composite(change.seen) => {
                 let patched = plain::patch(self.method, [current, change.seen], old, new);
-                if self.method == Method::Store && self.shape_for(outer, new.value, stamp).is_some()
-                {
+                if self.method == Method::Store && self.shape_for(outer, new, stamp).is_some() {
                     let (old, value) = (&Value::default(), new.value.extended(&patched));
                     return self.create(
                         outer,
@@ -254,7 +258,10 @@ impl Writer<'_> {
         stamp: Option<Stamp>,
     ) -> Result<(), DocError> {
         let value = change.new.value;
-        let (shape, bytes) = (self.shape_for(outer, value, stamp), self.bytes_of(value));
+        let (shape, bytes) = (
+            self.shape_for(outer, change.new, stamp),
+            self.bytes_of(value),
+        );
         self.hold(entry, held(shape, bytes.as_deref(), value), stamp)?;
         self.fill(entry, shape, change)
     }
@@ -334,7 +341,8 @@ impl Writer<'_> {
     }
 
     /// The container for a new value, unless it is a plain one.
-    fn shape_for(&self, outer: &Place, value: &Value, stamp: Option<Stamp>) -> Option<Shape> {
+    fn shape_for(&self, outer: &Place, new: Site<'_>, stamp: Option<Stamp>) -> Option<Shape> {
+        let value = new.value;
         // Replicas that create a container under one key share it, which would mix two variants.
         let may_mix = stamp.is_some() || value.kind == Kind::Variant;
         match value.kind {
@@ -342,6 +350,8 @@ impl Writer<'_> {
                 None
             }
             Kind::Map | Kind::Struct | Kind::Variant => Some(Shape::Map),
+            // Every release has to derive the same events from a template.
+            Kind::Sequence if !self.doc.is_template && new.is_numbers() => None,
             Kind::Sequence if self.creates_lists => Some(Shape::List),
             _ => None,
         }
@@ -419,19 +429,20 @@ impl Writer<'_> {
         change: Change<'_>,
     ) -> Result<(), DocError> {
         let stored = elements(change.seen).unwrap_or_else(|| change.old.texts());
-        let matching = match Matching::of(change.old, change.new) {
-            // Every release has to derive the same events from a template.
-            Matching::Cells if self.doc.is_template => Matching::Items,
-            matching => matching,
-        };
-        let ids = self.item_ids(list, seen, &stored, matching);
-        let is_text = |index| {
+        let ids = self.item_ids(list, seen, &stored);
+        let is_editable = |index, item: &str| {
             let held = ids
                 .get(&index)
                 .and_then(|id| self.doc.get(list, Key::Item(id)));
-            held == Some(Held::Container(Shape::Text))
+            match held {
+                _ if item.starts_with('"') => held == Some(Held::Container(Shape::Text)),
+                Some(Held::Container(Shape::Counter | Shape::Flag)) => true,
+                // Every release has to derive the same events from a template.
+                _ => self.doc.is_template,
+            }
         };
-        let edits = items::edits(&stored, change.old, change.new.value, matching, &is_text);
+        let is_set = items::is_set(change.old, change.new);
+        let edits = items::edits(&stored, change.old, change.new.value, is_set, &is_editable);
         for id in edits.removed.iter().filter_map(|index| ids.get(index)) {
             self.doc.remove(self.now, list, Key::Item(id))?;
         }
@@ -474,13 +485,12 @@ impl Writer<'_> {
         list: &Place,
         seen: Option<&Seen>,
         stored: &[&str],
-        matching: Matching,
     ) -> BTreeMap<usize, Vec<u8>> {
         if let Some(seen) = seen {
             return seen.items.iter().cloned().enumerate().collect();
         }
         let current = self.doc.json(list).with_arrays();
-        items::follow(stored, &elements(&current).unwrap_or_default(), matching)
+        items::follow(stored, &elements(&current).unwrap_or_default())
             .into_iter()
             .filter_map(|(earlier, index)| Some((earlier, self.doc.item(list, index)?.into())))
             .collect()
@@ -488,10 +498,7 @@ impl Writer<'_> {
 
     fn insert(&mut self, list: &Place, index: usize, new: Site<'_>) -> Result<(), DocError> {
         let was_in_new_item = core::mem::replace(&mut self.is_in_new_item, true);
-        let (shape, bytes) = (
-            self.shape_for(list, new.value, None),
-            self.bytes_of(new.value),
-        );
+        let (shape, bytes) = (self.shape_for(list, new, None), self.bytes_of(new.value));
         let id = self.doc.insert(
             self.now,
             list,

@@ -14,7 +14,7 @@ use position::{Positions, Purpose};
 use sequence::Sequence;
 
 use super::entries::{check, entries};
-use crate::doc::paths::layout::{item_of, moved_path};
+use crate::doc::paths::layout::{item_of, moved_path, register_path};
 use crate::doc::paths::position::{LONGEST, is_position};
 use crate::doc::{Doc, DocError, Held, Json, Key, Place, Shape};
 use crate::path::order::order_of;
@@ -244,18 +244,32 @@ impl Doc {
             .positions
             .take()
             .unwrap_or_else(|| Positions::new(self.session_number(now)));
-        let new = positions.between(
+        let (left, right) = (
             self.position(list, index.wrapping_sub(1)),
             self.position(list, index),
-            // Every release has to derive the same events from a template.
-            if self.is_template {
-                Purpose::Insertion
-            } else {
-                purpose
-            },
         );
+        // Every release has to derive the same events from a template.
+        let new = if self.is_template {
+            positions.between(left, right, Purpose::Insertion)
+        } else {
+            left.filter(|&left| {
+                purpose == Purpose::Insertion
+                    && !positions.has_made(left)
+                    && self.has_written(list, left)
+            })
+            .and_then(|left| positions.resume(left, right))
+            .unwrap_or_else(|| positions.between(left, right, purpose))
+        };
         self.positions = Some(positions);
         new
+    }
+
+    /// Whether this node has written the item that was inserted at a position. No item was inserted at that of a move.
+    fn has_written(&self, list: &Place, position: &[u8]) -> bool {
+        let register = register_path(list.entry(Key::Item(position)).as_ref());
+        let mut writes = self.store.live_in(register.as_ref());
+        // Every replica writes the items of a struct's default, at the time zero, so they are nobody's own.
+        writes.any(|it| it.dot.replica.node == self.store.replica().node && it.at != Micros::ZERO)
     }
 
     fn position(&self, list: &Place, index: usize) -> Option<&[u8]> {

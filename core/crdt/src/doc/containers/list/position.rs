@@ -19,6 +19,9 @@
 //! the one of its left neighbour, as high up as the right neighbour allows, and below it only where two
 //! bunches have one rank. So positions stay short when replicas take turns.
 //!
+//! A later session of the same node *resumes* a bunch: it takes the bunch's rank and tag, with a higher random number.
+//! Other replicas insert under their own tags, so nothing of theirs comes between the two.
+//!
 //! A step takes nine bytes, so a position would grow by that much whenever a session splits the bunch of the one
 //! before. Long positions therefore get no further steps. Each item has a rank of its own there, and the ranks of
 //! consecutive insertions stay together because they begin with the same random digits.
@@ -28,7 +31,9 @@ use alloc::vec::Vec;
 use super::fraction;
 use crate::Random;
 use crate::collections::integers::narrow;
-use crate::doc::paths::position::{END, Rank, Step, TAG, ZERO, put_number, steps, with_index};
+use crate::doc::paths::position::{
+    END, HIGHEST, Rank, Step, TAG, ZERO, put_number, steps, with_index,
+};
 
 /// Beyond this length, each item has a rank of its own.
 const LONG: usize = 128;
@@ -38,12 +43,17 @@ const VERY_LONG: usize = 3072;
 /// The widest room that is left between two bunches.
 const GAP: u64 = 8;
 
+/// A resumed bunch has one of this many numbers, about as many as there are tags.
+const RESUMED_NUMBERS: u64 = 1 << 39;
+
 /// Makes the positions of one replica.
 #[derive(Clone, Debug)]
 pub(in crate::doc) struct Positions {
     tag: [u8; TAG],
     random: Random,
     bunches: Vec<Bunch>,
+    /// The tags and numbers of the resumed bunches, in order, each with its index in `bunches`.
+    resumed: Vec<(([u8; TAG], i64), usize)>,
     /// Increases with the first fraction that is given after a position became vacant.
     era: usize,
     has_vacancy: bool,
@@ -94,6 +104,7 @@ impl Positions {
             tag,
             random: Random::new(number),
             bunches: Vec::new(),
+            resumed: Vec::new(),
             era: 0,
             has_vacancy: false,
         }
@@ -114,6 +125,36 @@ impl Positions {
             left == right || left < Some(&new[..]) && right.is_none_or(|right| new[..] < *right)
         );
         new
+    }
+
+    /// Returns whether a position is in a bunch that was made here.
+    pub(in crate::doc) fn has_made(&self, position: &[u8]) -> bool {
+        self.own(Some(position)).is_some()
+    }
+
+    /// A position right behind the bunch of `left`, which an earlier session has made. Returns `None` if `right` is in
+    /// the way.
+    pub(in crate::doc) fn resume(&mut self, left: &[u8], right: Option<&[u8]>) -> Option<Vec<u8>> {
+        // A long position is not part of a bunch that grows.
+        let step = steps(left).last().filter(|_| left.len() <= LONG)?;
+        // Random, because other copies of the document may resume the same bunch, and its session may still be open.
+        let number = step.bunch + 1 + self.random.below(RESUMED_NUMBERS).cast_signed();
+        let mut position = left[..step.bunch_start].to_vec();
+        put_number(&mut position, number);
+        put_number(&mut position, 0);
+        if number >= HIGHEST || right.is_some_and(|right| *right <= position[..]) {
+            return None;
+        }
+        let name = (step.tag.try_into().ok()?, number);
+        let index = self.resumed.binary_search_by_key(&name, |it| it.0).err()?;
+        self.resumed.insert(index, (name, self.bunches.len()));
+        self.bunches.push(Bunch {
+            first: 0,
+            last: 0,
+            purpose: Purpose::Insertion,
+            shared_digits: None,
+        });
+        Some(position)
     }
 
     /// One in the own bunch of a neighbour: behind all, before all, or between two of them.
@@ -165,6 +206,10 @@ impl Positions {
     /// The last step of a position, if its bunch was made here.
     fn own<'a>(&self, position: Option<&'a [u8]>) -> Option<(Step<'a>, usize)> {
         let step = steps(position?).last()?;
+        let name = (step.tag.try_into().ok()?, step.bunch);
+        if let Ok(index) = self.resumed.binary_search_by_key(&name, |it| it.0) {
+            return Some((step, self.resumed[index].1));
+        }
         let bunch = usize::try_from(step.bunch).ok()?;
         (step.tag == self.tag && bunch < self.bunches.len()).then_some((step, bunch))
     }
