@@ -23,7 +23,7 @@ export function copyTo(target) {
 }
 
 async function change(server, name, deletes = randomInt(4) === 0) {
-  if (deletes) return server.delete(name, { permanent: randomInt(2) === 0 });
+  if (deletes) return server.delete(name);
   const { doc, release } = await server.open(name);
   doc.counter("edits").add(1);
   await release();

@@ -42,6 +42,7 @@ export class History {
 
   /** Reverts the last step, and returns whether there was one. Listeners get this history as the origin. */
   undo() {
+    this.#session.undos++;
     return this.#session.run((state, tag) => state.revert(this.#id, false, tag), true, this);
   }
 

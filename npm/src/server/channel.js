@@ -13,6 +13,7 @@ import {
   encodeClose,
   encodeCount,
 } from "../sync/channel-records.js";
+import { Lane } from "../sync/outbox.js";
 import { CLOSE } from "../sync/wire.js";
 import { RateLimit } from "./rate-limit.js";
 import { TaskQueue, hasTime } from "./scheduler.js";
@@ -23,12 +24,18 @@ import { UNADMITTED_BYTES } from "./socket.js";
  * @property {(kind: number, payload: Uint8Array) => void} post
  * @property {() => boolean} isBlocked If it returns `true`, the socket calls `wake` when it has drained.
  * @property {(held: number, runnable: number) => void} queued Adds to the bytes that wait in all channels.
+ * @property {() => void} left The client reads no more of its messages.
  * @property {() => void} closed The client may open another channel in its place.
  * @property {() => void} ended Its last event was delivered.
  */
 
+/** A channel takes further messages while less than this waits in its lane, so that short replies leave together. */
+const LANE_BYTES = 4 << 10;
+
 export class Channel {
   tasks = new TaskQueue();
+  /** The records that wait for the window of the whole socket. */
+  lane = new Lane(() => this.wake());
   #carrier;
   #rate;
   /** @type {import("./socket.js").SocketEvents | undefined} */
@@ -65,6 +72,10 @@ export class Channel {
 
   get isOpen() {
     return this.#state === "open";
+  }
+
+  get queuedBytes() {
+    return this.lane.bytes;
   }
 
   get isHeld() {
@@ -109,6 +120,7 @@ export class Channel {
   leave() {
     if (this.#state !== "open") return;
     this.#state = "ending";
+    this.#carrier.left();
     // Until then the channel keeps its place. Otherwise a client could have any number of tokens checked at once.
     this.tasks.run(() => this.close(CLOSE.normal, ""));
   }
@@ -141,8 +153,8 @@ export class Channel {
 
   /** Whether the channel takes another message now. */
   isReady() {
-    // Without a window, a large download would fill the network's buffers, and other documents would wait behind it.
-    if (this.#state !== "open" || this.#sendWindow <= 0 || this.#carrier.isBlocked()) return false;
+    if (this.#state !== "open" || this.#sendWindow <= 0 || this.lane.bytes >= LANE_BYTES) return false;
+    if (this.#carrier.isBlocked()) return false;
     const isReady = this.#hasTurn || hasTime();
     this.#hasTurn = false;
     if (!isReady) this.wake();
@@ -183,6 +195,7 @@ export class Channel {
   #drained = () => {
     this.#hasTurn = true;
     this.#events?.drained();
+    this.#events?.resized?.();
   };
 
   /** @type {(kind: number, payload: Uint8Array) => boolean} */
@@ -190,6 +203,7 @@ export class Channel {
     if (this.#state !== "open") return false;
     this.#sendWindow -= costOf(payload);
     this.#carrier.post(kind, payload);
+    if (this.lane.bytes > 0) this.#events?.resized?.();
     return true;
   }
 

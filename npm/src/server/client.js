@@ -27,7 +27,6 @@ import { ServerLink } from "./server-link.js";
 
 /** @typedef {import("node:http").IncomingHttpHeaders} Headers */
 /** @typedef {import("./options.js").ClientInfo} ClientInfo */
-/** @typedef {import("./creation.js").Request} Request */
 
 /** A client that sends this many other messages before its sync request is taken to have no copy. */
 const MOST_EARLY = 8;
@@ -52,7 +51,7 @@ export class Client {
   #presenceOwner;
   /** The messages that were read before admission. @type {[Buffer, boolean][]} */
   #early = [];
-  /** Set while admission waits for the sync request. @type {((request?: Request) => void) | undefined} */
+  /** Set while admission waits for the sync request. @type {((request?: Uint8Array) => void) | undefined} */
   #onRequest;
   /** The revocations that arrive while the token is checked. @type {import("./access.js").Selector[]} */
   #revocations = [];
@@ -94,6 +93,7 @@ export class Client {
     socket.listen({
       message: (message, isBinary) => this.#receive(message, isBinary),
       drained: () => this.#guard(() => this.#link?.flush()),
+      resized: () => this.#memory?.update(),
       oversized: () => this.#link && this.#expel(CLOSE.messageTooLarge, "it sent a message above limits.messageBytes"),
       flooded: () => this.#expel(CLOSE.rateLimited, "the client sends too fast; see limits.messagesPerSecond"),
       closed: () => {
@@ -155,8 +155,7 @@ export class Client {
       if (QUESTIONS.includes(message[0] ?? 0)) this.#lease?.store.hurry();
     } else if (this.#hasToken) {
       this.#guard(() => {
-        const canUpload = this.#info.access === "write";
-        const request = isBinary && isRequest(message) ? { message, canUpload } : undefined;
+        const request = isBinary && isRequest(message) ? message : undefined;
         if (this.#early.push([message, isBinary]) < MOST_EARLY && !request) return;
         this.#socket.hold();
         this.#onRequest?.(request ?? NO_COPY);
@@ -192,7 +191,7 @@ export class Client {
   }
 
   /**
-   * @param {Request} [request]
+   * @param {Uint8Array} [request]
    * @returns {Promise<import("./rooms.js").Lease | void>}
    */
   async #enter(request) {
@@ -202,9 +201,9 @@ export class Client {
     }
     const fail = (/** @type {unknown} */ error) => this.#refuse(...closeForStorage(error));
     try {
-      return await rooms.enter(this.#info.name, request, fail);
+      return await rooms.enter(this.#info.name, { canWrite: this.#info.access === "write", request }, fail);
     } catch (error) {
-      if (!(error instanceof NotCreated && error.needsRequest)) return fail(error);
+      if (!(error instanceof NotCreated && error.obstacle === "needsRequest")) return fail(error);
     }
     request = await this.#readRequest();
     return request && this.#enter(request);
@@ -213,7 +212,7 @@ export class Client {
   /**
    * Resolves with the client's sync request, or with nothing if the client leaves first.
    *
-   * @returns {Promise<Request | undefined>}
+   * @returns {Promise<Uint8Array | undefined>}
    */
   async #readRequest() {
     if (this.#isRefused || this.#isGone) return undefined;
@@ -276,7 +275,7 @@ export class Client {
     this.#setOwner();
     if (!isReadOnly) this.#loans = new IdLoans(store.ids, this.#socket);
     this.#memory = budget.add(doc, {
-      bufferedBytes: () => link.bufferedBytes,
+      bufferedBytes: () => link.bufferedBytes + this.#socket.queuedBytes,
       shed: () => this.#expel(CLOSE.overloaded, "the server has no room for this document now; see limits.totalBytes"),
     });
     report({ type: "connected", ...this.#info });

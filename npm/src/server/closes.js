@@ -27,7 +27,7 @@ const STORAGE_CLOSES = {
  * @returns {Close}
  */
 export function closeForStorage(error) {
-  if (error instanceof NotCreated) return [REFUSED, error.message];
+  if (error instanceof NotCreated) return [error.obstacle === "oldCopy" ? REFUSED : CLOSE.notFound, error.message];
   return (error instanceof QuorateError && STORAGE_CLOSES[error.code]) || STORAGE_FAILED;
 }
 

@@ -2,7 +2,6 @@
 // a client's copy is recognized.
 
 import { sessionOf } from "../doc/session.js";
-import { QuorateError } from "../error.js";
 import { Doc } from "../node.js";
 import { DocState } from "../quorate.js";
 import { causedBy, messageOf } from "../sync/failures.js";
@@ -12,20 +11,29 @@ import { withinDeadline } from "./deadline.js";
 const ARRIVALS = /** @type {const} */ ([undefined, "empty", "edits", "filled"]);
 
 /**
- * @typedef {object} Request
- * @property {Uint8Array} message The first message of the caller for which `isRequest` holds.
- * @property {boolean} canUpload Whether the caller may write.
+ * Someone who opens a document.
+ *
+ * @typedef {object} Caller
+ * @property {boolean} canWrite
+ * @property {Uint8Array} [request] Its first message for which `isRequest` holds, once that is known.
  */
 
-/** The request of a caller that has no copy. @type {Request} */
-export const NO_COPY = { message: new Uint8Array(), canUpload: false };
+/** The request of a caller that has no copy. */
+export const NO_COPY = new Uint8Array();
 
-/** This caller cannot create the document, but another may. With `needsRequest`, it can try again with its request. */
-export class NotCreated extends QuorateError {
-  /** @param {boolean} needsRequest */
-  constructor(needsRequest) {
-    super("deleted", "the document was deleted permanently; only a client with an empty document can start it again");
-    this.needsRequest = needsRequest;
+/** Why a caller cannot create a document. After `needsRequest`, it can try again with its request. */
+const OBSTACLES = {
+  needsRequest: "the client has not sent its sync request",
+  oldCopy: "the document was deleted permanently; only a client with an empty document can start it again",
+  readOnly: "the document does not exist, and a client that may only read cannot create it",
+};
+
+/** This caller cannot create the document, but another may. */
+export class NotCreated extends Error {
+  /** @param {keyof typeof OBSTACLES} obstacle */
+  constructor(obstacle) {
+    super(OBSTACLES[obstacle]);
+    this.obstacle = obstacle;
   }
 }
 
@@ -43,21 +51,23 @@ export function isRequest(message) {
  *
  * @param {string} name
  * @param {import("./storage.js").Status} status
- * @param {Request | undefined} request The request of the caller, if it is known.
+ * @param {Caller} caller
  * @param {import("./options.js").ServeOptions["onCreate"]} onCreate
  * @returns {import("./storage.js").StoreHooks["fill"]}
  */
-export function chooseFill(name, { exists, deletions }, request, onCreate) {
-  // After a permanent deletion, even an empty template marks the new document, so that its copies are recognized.
-  if (!onCreate && deletions.length === 0) return undefined;
+export function chooseFill(name, { exists, deletions }, { canWrite, request }, onCreate) {
+  // After a deletion, even an empty template marks the new document, so that its copies are recognized.
+  if (canWrite && !onCreate && deletions.length === 0) return undefined;
   if (!exists) {
-    if (!request) throw new NotCreated(true);
-    const arrival = ARRIVALS[DocState.arrival(keyOf(name, deletions), request.message)];
-    // A reader's copy never arrives, so the document would stay empty.
-    if (arrival === "filled" && request.canUpload) return undefined;
-    if (arrival === "edits" && deletions.length > 0) throw new NotCreated(false);
+    if (!request) throw new NotCreated("needsRequest");
+    const arrival = ARRIVALS[DocState.arrival(keyOf(name, deletions), request)];
+    if (arrival === "edits" && deletions.length > 0) throw new NotCreated("oldCopy");
+    if (!canWrite) throw new NotCreated("readOnly");
+    if (arrival === "filled") return undefined;
   }
   return async (_, records) => {
+    // Another process has deleted the document since `exists` was read.
+    if (!canWrite) throw new NotCreated("readOnly");
     const doc = new Doc(/** @type {any} */ (DocState.template(keyOf(name, records))));
     try {
       await withinDeadline(onCreate?.(doc, name));
@@ -72,7 +82,7 @@ export function chooseFill(name, { exists, deletions }, request, onCreate) {
 }
 
 /**
- * Identifies a document. A name that starts again after a permanent deletion is another document.
+ * Identifies a document. A name that starts again after a deletion is another document.
  *
  * @param {string} name
  * @param {Uint8Array[]} deletions

@@ -10,7 +10,7 @@ import { sessionOf } from "../doc/session.js";
  */
 
 /** @type {Decide} */
-export const deletePermanently = (stored) => ({ version: stored.version(), deletes: true });
+export const deleteStored = (stored) => ({ version: stored.version(), deletes: true });
 
 /**
  * @param {Uint8Array} version A record of another storage.

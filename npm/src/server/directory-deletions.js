@@ -1,6 +1,6 @@
-// Deletes a document from its directory, and keeps the records of its permanent deletions there.
+// Deletes a document from its directory, and keeps the records of its deletions there.
 //
-// A permanent deletion writes the new list of records beside the current one, removes the journal, and renames the
+// A deletion writes the new list of records beside the current one, removes the journal, and renames the
 // list. Removing the journal commits it: after a crash, the new list counts if and only if the journal is gone.
 
 import { readFile, readdir, rename } from "node:fs/promises";
@@ -66,13 +66,12 @@ export async function writeRecords(directory, records, deletes) {
  *
  * @param {Directory} directory
  */
-export async function removeDocument(directory) {
+async function removeDocument(directory) {
   forgetIds(directory.path);
   // The IDs go first: after a crash in between, an older release must not lend them for a new document.
   for (const file of [IDS_FILE, JOURNAL]) await directory.remove(file);
   const entries = await readdir(directory.path, { withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile()).map((entry) => entry.name);
-  const records = files.filter((file) => file === DELETIONS_FILE || file === NEXT_FILE);
-  const kept = records.length > 0 ? [...records, NAME_FILE] : [];
+  const kept = [DELETIONS_FILE, NEXT_FILE, NAME_FILE];
   for (const file of files) if (!kept.includes(file)) await directory.remove(file);
 }

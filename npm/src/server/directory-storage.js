@@ -1,7 +1,7 @@
 // The server's storage on a local disk: one directory for each document.
 
 import { randomBytes, randomUUID } from "node:crypto";
-import { mkdir, open, readFile, readdir, rm, rmdir } from "node:fs/promises";
+import { mkdir, open, readFile, readdir, rm } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 
 import { Directory, JOURNAL } from "../disk/directory.js";
@@ -9,8 +9,8 @@ import { requireUnlocked } from "../disk/lock.js";
 import { DirectoryLog, loadJournal } from "../sync/directory-log.js";
 import { messageOf } from "../sync/failures.js";
 import { Writer } from "../sync/writer.js";
-import { adoptRecord, deletePermanently } from "./deletion-records.js";
-import { removeDocument, settle, statusOf, writeRecords } from "./directory-deletions.js";
+import { adoptRecord, deleteStored } from "./deletion-records.js";
+import { settle, statusOf, writeRecords } from "./directory-deletions.js";
 import { NAME_FILE, directoryOf, exists, ifMissing, nameOf } from "./directory-names.js";
 import { DirectoryQueues } from "./directory-queue.js";
 import { withFirstContents } from "./first-contents.js";
@@ -61,11 +61,11 @@ export function directoryStorage(dir, warn) {
     list: (prefix) => namesIn(root, prefix, hasJournal, warn),
     listDeleted: (prefix) => namesIn(root, prefix, async (path) => (await statusOf(path)).deletions.length > 0, warn),
     status: async (name) => statusOf(await directoryOf(root, name)),
-    async delete(name, { permanent = false } = {}) {
+    async delete(name) {
       const path = await directoryOf(root, name);
       const existed = await hasJournal(path);
       try {
-        return permanent ? (await recordDeletion(path, name, deletePermanently)) === "deleted" : await erase(path);
+        return (await recordDeletion(path, name, deleteStored)) === "deleted";
       } finally {
         // A deletion that fails may have removed the journal.
         if (existed) queues.changed(name);
@@ -194,21 +194,6 @@ async function* namesIn(root, prefix, isListed, warn) {
     .map((name) => Buffer.from(name))
     .sort(Buffer.compare)
     .map(String);
-}
-
-/** @param {string} path */
-async function erase(path) {
-  if (!(await exists(path, JOURNAL))) return false;
-  const directory = await Directory.open(path);
-  try {
-    await settle(directory);
-    await removeDocument(directory);
-  } finally {
-    await directory.close();
-  }
-  // It is not empty if it has deletion records, or if another process has just created the document again.
-  await rmdir(path).catch(() => {});
-  return true;
 }
 
 /**

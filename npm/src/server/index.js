@@ -15,17 +15,11 @@ import { Client } from "./client.js";
 import { NO_COPY } from "./creation.js";
 import { Endpoints, requireUpgrade } from "./endpoints.js";
 import { Followers } from "./follow/followers.js";
+import { Handshakes } from "./handshakes.js";
 import { createMetrics } from "./metrics.js";
 import { Router, checkName, pathOf } from "./names.js";
 import { openStorage } from "./open-storage.js";
-import {
-  checkDeleteOptions,
-  checkFollowArguments,
-  checkFollowerName,
-  checkOptions,
-  checkSelector,
-  withDefaults,
-} from "./options.js";
+import { checkFollowArguments, checkFollowerName, checkOptions, checkSelector, withDefaults } from "./options.js";
 import { Rooms } from "./rooms.js";
 import { Seats } from "./seats.js";
 import { SharedSocket } from "./shared-socket.js";
@@ -94,6 +88,7 @@ class DocumentServer {
   #sockets = new Set();
   /** @type {Set<SharedSocket>} */
   #sharedSockets = new Set();
+  #handshakes = new Handshakes();
   /** @type {Set<Client>} */
   #clients = new Set();
   /** @type {WeakSet<object>} */
@@ -191,7 +186,8 @@ class DocumentServer {
       // Each channel has its own rate limit. That of the socket is their sum, with room for opening them all.
       const rate = isShared ? (messagesPerSecond + OPENING_RECORDS) * documentsPerSocket : messagesPerSecond;
       const wrapped = new Socket(webSocket, socket, rate);
-      const ended = isShared ? this.#share(wrapped, request) : this.#welcome(wrapped, url, request, this.#context);
+      const handshake = { url, headers: request.headers, address: request.socket?.remoteAddress };
+      const ended = isShared ? this.#share(wrapped, handshake) : this.#welcome(wrapped, handshake, this.#context);
       this.#sockets.add(wrapped);
       webSocket.on("close", () => {
         this.#sockets.delete(wrapped);
@@ -220,7 +216,7 @@ class DocumentServer {
    * @returns {Promise<{ doc: import("../doc/doc.js").Doc, release: () => Promise<void>, signal: AbortSignal }>}
    */
   async open(name) {
-    const { doc, release, signal } = await this.#context.rooms.enter(checkName(name), NO_COPY);
+    const { doc, release, signal } = await this.#context.rooms.enter(checkName(name), { canWrite: true, request: NO_COPY });
     return { doc, release, signal };
   }
 
@@ -235,16 +231,15 @@ class DocumentServer {
   }
 
   /**
-   * Deletes a document, and disconnects its clients in all processes. Resolves with whether it existed. A client that
-   * connects later creates it again from its own copy, unless you pass `permanent`. The server then remembers the
-   * deletion, and refuses the copies from before it.
+   * Deletes a document, and disconnects its clients in all processes. Resolves with whether it existed. The server
+   * remembers the deletion, and refuses the copies from before it.
    *
    * @param {string} name
-   * @param {{ permanent?: boolean }} [options]
+   * @param {unknown[]} _ignored
    * @returns {Promise<boolean>}
    */
-  async delete(name, options) {
-    return this.#context.rooms.delete(checkName(name), checkDeleteOptions(options));
+  async delete(name, ..._ignored) {
+    return this.#context.rooms.delete(checkName(name));
   }
 
   /**
@@ -319,28 +314,29 @@ class DocumentServer {
 
   /**
    * @param {Socket} socket
-   * @param {import("node:http").IncomingMessage} request
+   * @param {import("./handshakes.js").Handshake} handshake
    * @returns {() => void} Forgets the socket.
    */
-  #share(socket, request) {
-    const prefix = pathOf(request.url ?? "");
-    // The router refuses the segments "." and ".." in every spelling, so a channel stays below the socket's path.
-    const shared = new SharedSocket(socket, this.#context, (channel, path, seats) =>
-      this.#welcome(channel, prefix + path, request, { ...this.#context, seats }),
-    );
+  #share(socket, handshake) {
+    const prefix = pathOf(handshake.url);
+    const shared = new SharedSocket(socket, this.#context, {
+      handshake,
+      handshakes: this.#handshakes,
+      // The router refuses the segments "." and ".." in every spelling, so a channel stays below the socket's path.
+      welcome: (channel, path, latest, seats) =>
+        this.#welcome(channel, { ...latest, url: prefix + path }, { ...this.#context, seats }),
+    });
     this.#sharedSockets.add(shared);
     return () => void this.#sharedSockets.delete(shared);
   }
 
   /**
    * @param {import("./socket.js").Transport} socket
-   * @param {string} url
-   * @param {import("node:http").IncomingMessage} request
+   * @param {import("./handshakes.js").Handshake} handshake
    * @param {import("./client.js").Context} context
    * @returns {() => void} Forgets the client.
    */
-  #welcome(socket, url, { headers, socket: connection }, context) {
-    const address = connection?.remoteAddress;
+  #welcome(socket, { url, headers, address }, context) {
     const route = this.#router.route(url);
     if (!("problem" in route)) {
       const client = new Client(socket, { ...route, headers, address }, context);

@@ -207,20 +207,6 @@ export function checkSelector(selector) {
 }
 
 /**
- * A mistyped option must not turn a permanent deletion into a plain one. A number is ignored, because
- * `names.map(server.delete, server)` passes an index.
- *
- * @param {{ permanent?: boolean }} [options]
- */
-export function checkDeleteOptions(options) {
-  if (options === undefined || options === null || typeof options === "number") return { permanent: false };
-  const { permanent = false, ...unknown } = options;
-  const isValid = typeof options === "object" && typeof permanent === "boolean" && Object.keys(unknown).length === 0;
-  expect(isValid, "the options of delete must be { permanent: true } or { permanent: false }");
-  return { permanent };
-}
-
-/**
  * @param {unknown} condition
  * @param {string} message
  */

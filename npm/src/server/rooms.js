@@ -8,7 +8,7 @@ import { NotCreated, chooseFill } from "./creation.js";
 import { keepOwnId, reuseOwnId } from "./own-ids.js";
 
 /** @typedef {import("./storage.js").Store} Store */
-/** @typedef {import("./creation.js").Request} Request */
+/** @typedef {import("./creation.js").Caller} Caller */
 
 /**
  * @typedef {object} RoomHooks
@@ -77,14 +77,14 @@ export class Rooms {
    * Opens a document, or joins it if it is open. It then has every edit that any process has acknowledged.
    *
    * @param {string} name
-   * @param {Request | undefined} request The user's sync request. Without it, this may reject with `NotCreated`.
+   * @param {Caller} caller If it cannot create a missing document, this rejects with `NotCreated`.
    * @param {(error: unknown) => void} [onFailure] Called after each failed write, and when the room ends.
    * @returns {Promise<Lease>}
    */
-  async enter(name, request, onFailure = () => {}) {
+  async enter(name, caller, onFailure = () => {}) {
     this.#checkOpen(name);
     const latest = this.#rooms.get(name);
-    const room = latest && !latest.closed ? latest : this.#create(name, request, latest?.closed);
+    const room = latest && !latest.closed ? latest : this.#create(name, caller, latest?.closed);
     const { signal } = room.ending;
     /** @type {{ onFailure?: typeof onFailure }} */
     const user = {};
@@ -93,7 +93,7 @@ export class Rooms {
       if (room !== latest || !(error instanceof NotCreated)) throw error;
     });
     // The user who came first could not create the document.
-    if (!store) return this.enter(name, request, onFailure);
+    if (!store) return this.enter(name, caller, onFailure);
     /** @type {Promise<void> | undefined} */
     let released;
     const leave = async () => {
@@ -112,7 +112,7 @@ export class Rooms {
     } catch (error) {
       leave().catch(() => {});
       // The copy was out of date: another process may have deleted the document and created it again.
-      if (signal.aborted && room === latest && !this.#deletions.has(name)) return this.enter(name, request, onFailure);
+      if (signal.aborted && room === latest && !this.#deletions.has(name)) return this.enter(name, caller, onFailure);
       throw error;
     }
     user.onFailure = onFailure;
@@ -129,14 +129,13 @@ export class Rooms {
    * Ends a document's room and deletes the document. Those who open it in the meantime get a new one afterwards.
    *
    * @param {string} name
-   * @param {{ permanent?: boolean }} [options]
    */
-  async delete(name, options) {
+  async delete(name) {
     this.#checkOpen(name);
     const room = this.#rooms.get(name);
     if (room) this.#end(room, new QuorateError("deleted", "the document was deleted"));
     const earlier = Promise.allSettled([room?.closed, this.#deletions.get(name)]);
-    const deletion = earlier.then(() => this.#storage.delete(name, options));
+    const deletion = earlier.then(() => this.#storage.delete(name));
     this.#deletions.set(name, deletion);
     try {
       return await deletion;
@@ -161,17 +160,17 @@ export class Rooms {
 
   /**
    * @param {string} name
-   * @param {Request | undefined} request
+   * @param {Caller} caller
    * @param {Promise<void> | undefined} previous The closing of the document's previous room.
    */
-  #create(name, request, previous) {
+  #create(name, caller, previous) {
     const doc = new Doc();
     const { onCreate, onStored } = this.#hooks;
     const open = async () => {
       await Promise.allSettled([previous, this.#deletions.get(name)]);
       try {
         const store = await this.#storage.open(name, doc, {
-          fill: chooseFill(name, await this.#storage.status(name), request, onCreate),
+          fill: chooseFill(name, await this.#storage.status(name), caller, onCreate),
           onError: (error) => this.#failed(room, error),
           onEnd: (error) => this.#end(room, error),
         });

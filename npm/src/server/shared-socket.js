@@ -5,28 +5,35 @@
 import { randomUUID } from "node:crypto";
 
 import {
+  HANDSHAKE,
   HELLO,
   KIND,
   MOST_OPENING,
+  RECEIPT_BYTES,
+  RECEIVED,
   TOO_MANY,
+  USE,
   WINDOW_BYTES,
+  bytesOf,
   costOf,
   decodeRecord,
   encodeClose,
   encodeRecord,
   textOf,
 } from "../sync/channel-records.js";
+import { Outbox } from "../sync/outbox.js";
 import { CLOSE, REFUSED, TOKEN_MS } from "../sync/wire.js";
 import { Channel } from "./channel.js";
 import { UNADMITTED_BYTES } from "./socket.js";
 
+/** @typedef {import("./handshakes.js").Handshake} Handshake */
 /** @typedef {import("./seats.js").Guest} Guest */
 /** @typedef {import("./seats.js").Seating} Seating */
 
 /**
  * Creates the client of a channel. Returns a function to call after the channel's last event.
  *
- * @typedef {(channel: Channel, path: string, seats: Seating) => () => void} Welcome
+ * @typedef {(channel: Channel, path: string, handshake: Handshake, seats: Seating) => () => void} Welcome
  */
 
 /** While more than this waits for the processor, the socket is not read. One channel cannot reach it. */
@@ -37,11 +44,23 @@ const HELD_BYTES = MOST_OPENING * WINDOW_BYTES;
 const UNREAD_REPLY_BYTES = 1 << 20;
 /** What a client may still have in flight when its last channel is closed: a window, and one message of presence. */
 const IN_FLIGHT_BYTES = WINDOW_BYTES + (1 << 20);
+/** A longer text cannot hold a ticket. */
+const LONGEST_TEXT = 100;
+/** @type {[code: number, reason: string]} */
+const NO_HANDSHAKE = [CLOSE.reconnect, "the handshake for this document has expired"];
 
 export class SharedSocket {
   #socket;
   #context;
   #welcome;
+  #handshakes;
+  #url;
+  #ticket;
+  /** What further channels are authorized with. It is missing after an invalid ticket. @type {Handshake | undefined} */
+  #handshake;
+  #outbox = new Outbox((record) => this.#socket.send(record));
+  #receivedBytes = 0;
+  #nextReceiptAt = 0;
   /** The channels that the client has not been told are closed. @type {Map<number, Channel>} */
   #channels = new Map();
   #lastNumber = 0;
@@ -64,21 +83,31 @@ export class SharedSocket {
   /**
    * @param {import("./socket.js").Socket} socket
    * @param {import("./client.js").Context} context
-   * @param {Welcome} welcome
+   * @param {{ handshake: Handshake, handshakes: import("./handshakes.js").Handshakes, welcome: Welcome }} admission
    */
-  constructor(socket, context, welcome) {
+  constructor(socket, context, { handshake, handshakes, welcome }) {
     this.#socket = socket;
     this.#context = context;
     this.#welcome = welcome;
+    this.#handshakes = handshakes;
+    this.#handshake = handshake;
+    this.#url = handshake.url;
+    this.#ticket = handshakes.offer(handshake, () => this.#reject(CLOSE.normal, "another socket has taken over"));
     socket.tasks.chargeTo([randomUUID()]);
     socket.listen({
       message: (message, isBinary) => this.#receive(message, isBinary),
       drained: () => this.#drained(),
+      receipt: (bytes) => this.#outbox.acknowledge(bytes),
       oversized: () => this.#channels.forEach((channel) => channel.oversized()),
       flooded: () => socket.close(CLOSE.rateLimited, "the client sends too fast; see limits.messagesPerSecond"),
       closed: () => this.#closed(),
     });
     this.#beginTrial();
+    socket.requestReceipts(RECEIPT_BYTES);
+    // Each side's window applies from its first receipt.
+    this.#outbox.acknowledge(0);
+    socket.sendText(`${RECEIVED}0`);
+    socket.sendText(`${HANDSHAKE}${handshakes.serverId} ${this.#ticket}`);
     socket.sendText(HELLO + Math.min(context.limits.documentsPerSocket, 2 ** 32 - 1));
   }
 
@@ -175,11 +204,17 @@ export class SharedSocket {
     if (!isBinary && this.#lastNumber === 0) {
       return this.#reject(REFUSED, 'there is no document at a path that ends with "/"');
     }
+    const text = isBinary || message.length > LONGEST_TEXT ? "" : textOf(message);
+    if (text.startsWith(USE)) {
+      this.#handshake = this.#handshakes.take(text.slice(USE.length), this.#url);
+      return;
+    }
     const record = isBinary ? decodeRecord(message) : undefined;
     // A number is never reused, so that a late record cannot reach another document.
     if (!record || record.channel > this.#lastNumber !== (record.kind === KIND.open)) {
       return this.#reject(CLOSE.unreadable, "the client sent a malformed record on a shared socket");
     }
+    this.#acknowledge(message.length);
     if (record.kind === KIND.open) {
       this.#open(record.channel, textOf(record.payload));
     } else {
@@ -194,6 +229,15 @@ export class SharedSocket {
       this.#trial.bytes += message.length;
       this.#updateHold();
     }
+  }
+
+  /** @param {number} bytes */
+  #acknowledge(bytes) {
+    this.#receivedBytes += bytes;
+    if (this.#receivedBytes < this.#nextReceiptAt) return;
+    this.#nextReceiptAt = this.#receivedBytes + RECEIPT_BYTES;
+    const receipt = RECEIVED + this.#receivedBytes;
+    if (this.#mayReply(bytesOf(receipt))) this.#socket.sendText(receipt);
   }
 
   /**
@@ -212,19 +256,23 @@ export class SharedSocket {
    */
   #open(number, path) {
     this.#lastNumber = number;
+    this.#handshakes.withdraw(this.#ticket);
+    const handshake = this.#handshake;
     const refusal = this.#refusal();
-    if (refusal) return this.#post(number, KIND.close, encodeClose(...refusal));
+    // The earlier headers may be those of a user who has signed out.
+    if (refusal || !handshake) return this.#post(number, KIND.close, encodeClose(...(refusal ?? NO_HANDSHAKE)));
     let ended = () => {};
     /** @type {Channel} */
     const channel = new Channel(
       {
-        post: (kind, payload) => this.#post(number, kind, payload),
+        post: (kind, payload) => this.#post(number, kind, payload, channel.lane),
         isBlocked: () => this.#socket.isBlocked && Boolean(this.#blocked.add(channel)),
         queued: (held, runnable) => {
           this.#queued.held += held;
           this.#queued.runnable += runnable;
           this.#updateHold();
         },
+        left: () => void this.#outbox.withdraw(channel.lane),
         closed: () => {
           this.#channels.delete(number);
           this.#blocked.delete(channel);
@@ -234,7 +282,7 @@ export class SharedSocket {
       this.#context.limits.messagesPerSecond,
     );
     this.#channels.set(number, channel);
-    ended = this.#welcome(channel, path, this.#seats);
+    ended = this.#welcome(channel, path, handshake, this.#seats);
   }
 
   /** @returns {[code: number, reason: string] | undefined} */
@@ -253,12 +301,26 @@ export class SharedSocket {
    * @param {number} number
    * @param {number} kind
    * @param {Uint8Array} payload
+   * @param {import("../sync/outbox.js").Lane} [lane]
    */
-  #post(number, kind, payload) {
-    // Only binary messages wait for the socket. A client could cause the others without end.
-    if (this.#socket.isBlocked && kind !== KIND.binary) this.#unreadReplyBytes += costOf(payload);
+  #post(number, kind, payload, lane) {
+    if (kind !== KIND.binary && !this.#mayReply(payload)) return;
+    const record = encodeRecord(number, kind, payload);
+    if (lane && (kind === KIND.binary || kind === KIND.text)) return this.#outbox.post(lane, record);
+    // A closed channel keeps nothing in memory, and its last acknowledgments must leave before the socket closes.
+    if (lane && kind === KIND.close) for (const earlier of this.#outbox.withdraw(lane)) this.#outbox.sendNow(earlier);
+    this.#outbox.sendNow(record);
+  }
+
+  /**
+   * Only binary messages wait for the socket. A client could cause the others without end, and is then dropped.
+   *
+   * @param {Uint8Array} payload
+   */
+  #mayReply(payload) {
+    if (this.#socket.isBlocked) this.#unreadReplyBytes += costOf(payload);
     if (this.#unreadReplyBytes > UNREAD_REPLY_BYTES) this.#socket.terminate();
-    else this.#socket.send(encodeRecord(number, kind, payload));
+    return this.#unreadReplyBytes <= UNREAD_REPLY_BYTES;
   }
 
   /** The scheduler serves the channels that have used the least time first, so a download starves no other. */
@@ -270,6 +332,7 @@ export class SharedSocket {
 
   #closed() {
     this.#isGone = true;
+    this.#handshakes.withdraw(this.#ticket);
     clearTimeout(this.#trial?.timer);
     this.#context.seats.leave(this);
     this.#channels.forEach((channel) => channel.leave());

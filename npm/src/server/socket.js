@@ -13,13 +13,15 @@ import { TaskQueue, hasTime, isOverdueAfter } from "./scheduler.js";
  * @property {() => void} oversized A message was above the limit. The socket is closing.
  * @property {() => void} flooded The client has been over the rate limit for too long.
  * @property {() => void} closed
+ * @property {(bytes: number) => void} [receipt] The client has received this many bytes of binary messages in all.
+ * @property {() => void} [resized] `queuedBytes` has changed.
  */
 
 /**
  * What a `Client` uses of its socket, or of its channel on a shared socket.
  *
  * @typedef {Pick<Socket, "tasks" | "isOpen" | "listen" | "hold" | "release" | "admit" | "isReady" | "send" | "sendText"
- *   | "close" | "terminate">} Transport
+ *   | "close" | "terminate" | "queuedBytes">} Transport
  */
 
 /** How often `beat` must be called. */
@@ -33,6 +35,8 @@ const BUFFER_BYTES = 256 << 10;
  * are answered as the download proceeds.
  */
 const PING_BYTES = 64 << 10;
+/** A ping holds the length of the binary messages before it, and its pong repeats that. */
+const COUNT_BYTES = 6;
 /** How much a client may send while it is not admitted, which includes its token. */
 export const UNADMITTED_BYTES = 256 << 10;
 /** How long a server that shuts down waits for the close handshake. */
@@ -47,6 +51,8 @@ const reading = new Set();
 
 export class Socket {
   tasks = new TaskQueue();
+  /** The memory of the messages that `send` has held back. Only a channel does that. */
+  queuedBytes = 0;
   #socket;
   #stream;
   #rate;
@@ -57,6 +63,8 @@ export class Socket {
   #pauses = new Set();
   #unadmittedBytes = 0;
   #silentBeats = 0;
+  #sentBytes = 0;
+  #pingBytes = PING_BYTES;
   #bytesSincePing = 0;
   #unansweredPings = 0;
   #isBlocked = false;
@@ -101,6 +109,7 @@ export class Socket {
     socket.on("pong", (data) => {
       if (this.#unansweredPings > 0) this.#unansweredPings--;
       else this.#limitRate(data);
+      if (data.length === COUNT_BYTES) this.#events?.receipt?.(data.readUIntBE(0, COUNT_BYTES));
     });
     // The socket closes after every error.
     socket.on("error", (/** @type {NodeJS.ErrnoException} */ { code }) => {
@@ -125,6 +134,15 @@ export class Socket {
   /** @param {SocketEvents} events */
   listen(events) {
     this.#events = events;
+  }
+
+  /**
+   * Asks for a receipt after the next message, and then after every so many bytes.
+   *
+   * @param {number} bytes
+   */
+  requestReceipts(bytes) {
+    this.#pingBytes = this.#bytesSincePing = bytes;
   }
 
   /** Stops reading and delivering until `release` or `close`. */
@@ -239,13 +257,16 @@ export class Socket {
   #ping() {
     this.#bytesSincePing = 0;
     this.#unansweredPings++;
-    this.#socket.ping();
+    const count = Buffer.alloc(COUNT_BYTES);
+    count.writeUIntBE(this.#sentBytes, 0, COUNT_BYTES);
+    this.#socket.ping(count);
   }
 
   /** @param {number} bytes */
   #sent(bytes) {
+    this.#sentBytes += bytes;
     this.#bytesSincePing += bytes;
-    if (this.#bytesSincePing >= PING_BYTES) this.#ping();
+    if (this.#bytesSincePing >= this.#pingBytes) this.#ping();
     this.#isBlocked = this.#stream.writableNeedDrain && this.#stream.writableLength >= BUFFER_BYTES;
   }
 

@@ -15,9 +15,9 @@
  * @property {(prefix: string) => AsyncIterable<string>} list The names that start with `prefix`, in UTF-8 byte order.
  * @property {(prefix: string) => AsyncIterable<string>} listDeleted Like `list`, for the names with deletion records.
  * @property {(name: string) => Promise<Status>} status Changes nothing.
- * @property {(name: string, options?: { permanent?: boolean }) => Promise<boolean>} delete Resolves with whether the
- *   document existed. This process must not have it open. With `permanent`, it adds a deletion record atomically, even
- *   if there is no document. It then rejects and changes nothing if the document cannot be read.
+ * @property {(name: string) => Promise<boolean>} delete Resolves with whether the document existed. This process must
+ *   not have it open. It adds a deletion record atomically, even if there is no document. It rejects and changes
+ *   nothing if the document cannot be read.
  * @property {(name: string, version: Uint8Array) => Promise<DeletionOutcome>} addDeletion Adds a deletion record of
  *   another storage. If the stored document is a copy of the deleted one, it is deleted atomically.
  * @property {() => Promise<void>} check Rejects if the storage cannot take writes, or while another process
@@ -30,7 +30,7 @@
 /**
  * @typedef {object} Status
  * @property {boolean} exists
- * @property {Uint8Array[]} deletions The name's deletion records. Each is what `doc.version()` returned at a permanent
+ * @property {Uint8Array[]} deletions The name's deletion records. Each is what `doc.version()` returned at a
  *   deletion, for an empty document if there was none. Records are never removed.
  */
 

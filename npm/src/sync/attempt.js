@@ -40,6 +40,11 @@ const CLOSE_ERRORS = {
 };
 /** A normal close, a server that shuts down, no code, and a network failure. */
 const ORDINARY_CLOSES = [1000, 1001, 1005, 1006];
+/** With this many open sockets, the browser's limit is a likely reason for one that does not open. */
+const MANY_SOCKETS = 100;
+
+/** The attempts that have an open socket of their own. @type {Set<Attempt>} */
+const withOwnSocket = new Set();
 
 export class Attempt {
   #doc;
@@ -88,7 +93,7 @@ export class Attempt {
   start(WebSocket, token, share) {
     if (this.#isOver) return;
     this.#share = share;
-    this.#giveUpAfter(CONNECT_MS, "the connection did not open");
+    this.#expectOpen();
     if (typeof token !== "function") return this.#dial(WebSocket, token);
     this.#newToken = token;
     fetchToken(token).then(
@@ -132,7 +137,7 @@ export class Attempt {
       // The shared socket has the deadlines of all its channels.
       clearTimeout(this.#deadline);
       socket.onrefused = () => {
-        if (!this.#isOver) this.#giveUpAfter(CONNECT_MS, "the connection did not open");
+        if (!this.#isOver) this.#expectOpen();
         this.#dial(WebSocket, token);
       };
     }
@@ -140,17 +145,18 @@ export class Attempt {
     socket.onopen = () => this.#guard(() => this.#opened(token));
     socket.onmessage = (/** @type {MessageEvent} */ { data }) => this.#guard(() => this.#receive(data));
     socket.onclose = (/** @type {CloseEvent} */ { code, reason }) => {
-      const error = this.#isClosing ? undefined : this.#closeError(code, reason);
+      const error = this.#isClosing ? undefined : (this.#closeError(code, reason) ?? this.#openError());
       this.#finish(error, code === REFUSED || (code === CLOSE.tokenExpired && !this.#newToken));
     };
     // Some implementations fire no `close` after a failure to connect.
     socket.onerror = () => {
-      if (!this.link && !this.#isClosing) this.#abandon();
+      if (!this.link && !this.#isClosing) this.#abandon(this.#openError());
     };
   }
 
   /** @param {string} token */
   #opened(token) {
+    if (!this.#isChannel) withOwnSocket.add(this);
     this.#expectMessage();
     this.#socket?.send(token);
     if (this.#newToken) this.#socket?.send(FIRST_TOKEN + this.#events.firstToken(token));
@@ -221,21 +227,23 @@ export class Attempt {
     }
   }
 
-  #expectMessage() {
-    if (!this.#isChannel) this.#giveUpAfter(SILENCE_MS, "the server sent nothing");
+  #expectOpen() {
+    this.#giveUpAfter(CONNECT_MS, () => this.#openError(` within ${CONNECT_MS / 1000} s`));
   }
+
+  #expectMessage() {
+    if (!this.#isChannel) this.#giveUpAfter(SILENCE_MS, this.#silenceError);
+  }
+
+  #silenceError = () => this.#error("unavailable", `the server sent nothing within ${SILENCE_MS / 1000} s`);
 
   /**
    * @param {number} ms
-   * @param {string} what
+   * @param {() => QuorateError | undefined} error
    */
-  #giveUpAfter(ms, what) {
+  #giveUpAfter(ms, error) {
     clearTimeout(this.#deadline);
-    this.#deadline = setTimeout(() => {
-      this.#abandon(
-        this.#isClosing ? undefined : this.#error("unavailable", `${what} within ${ms / 1000} s`),
-      );
-    }, ms);
+    this.#deadline = setTimeout(() => this.#abandon(this.#isClosing ? undefined : error()), ms);
   }
 
   /**
@@ -259,6 +267,7 @@ export class Attempt {
   #finish(error, isFinal) {
     if (this.#isOver) return;
     this.#isOver = true;
+    withOwnSocket.delete(this);
     clearTimeout(this.#deadline);
     this.#closeLink();
     this.#events.closed(error, isFinal);
@@ -269,6 +278,16 @@ export class Attempt {
     this.link = undefined;
     clearTimeout(this.#poll);
     link?.close();
+  }
+
+  /** A browser does not say why a socket has not opened. Returns `undefined` if it has. */
+  #openError(when = "") {
+    if (this.link) return undefined;
+    const advice =
+      withOwnSocket.size < MANY_SOCKETS
+        ? "Check the network, the URL, and that the server is running."
+        : `${withOwnSocket.size} others are open, and browsers limit their number. Use options.sharedSocket.`;
+    return this.#error("unavailable", `the connection did not open${when}. ${advice}`);
   }
 
   /**

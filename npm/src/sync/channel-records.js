@@ -6,10 +6,18 @@
 
 export const KIND = { open: 1, binary: 2, text: 3, close: 4, credit: 5 };
 /**
- * The server's first message is this text, followed by its limit of channels. An ordinary client that has asked for
+ * The server greets with this text, followed by its limit of channels. An ordinary client that has asked for
  * such a path by mistake ignores a text, and so gets to read the server's refusal.
  */
 export const HELLO = "channels ";
+/** Before `HELLO`, the server sends this text, its own ID, a space, and a secret ticket for this socket's handshake. */
+export const HANDSHAKE = "handshake ";
+/** A client sends this text and a ticket, so that the socket's further channels have the headers of that handshake. */
+export const USE = "use ";
+/** The server sends this text and the length of all records that it has received. A client's receipts are its pongs. */
+export const RECEIVED = "received ";
+/** There is a receipt for the first record, and then for every so many bytes. */
+export const RECEIPT_BYTES = 16 << 10;
 /** The channel's number, and the kind. */
 export const HEADER_BYTES = 5;
 /** The most channels of one socket whose tokens the server has yet to accept. */

@@ -11,13 +11,12 @@ import {
   encodeCount,
   textOf,
 } from "./channel-records.js";
+import { Lane } from "./outbox.js";
 import { CLOSE } from "./wire.js";
 
 /**
  * @typedef {object} Carrier The socket of a channel.
  * @property {(channel: Channel, kind: number, payload: Uint8Array) => void} post
- * @property {(channel: Channel) => void} withdraw Forgets a channel that has not begun.
- * @property {number} bufferedAmount
  */
 
 /** The values of `WebSocket.readyState`. */
@@ -27,6 +26,8 @@ export class Channel {
   readyState = CONNECTING;
   /** It is assigned when the channel begins. */
   number = 0;
+  /** The records that wait for the window of the whole socket. */
+  lane = new Lane();
   /** @type {(() => void) | undefined} */
   onopen;
   /** @type {((event: { data: string | Uint8Array }) => void) | undefined} */
@@ -36,8 +37,10 @@ export class Channel {
   /** Called instead of all others if the server takes no shared sockets. @type {(() => void) | undefined} */
   onrefused;
 
+  /** It is assigned when the channel begins. @type {Carrier | undefined} */
   #carrier;
   #path;
+  #withdraw;
   /** The records that wait for the window. @type {{ kind: number, payload: Uint8Array }[]} */
   #queue = [];
   #queuedBytes = 0;
@@ -48,16 +51,16 @@ export class Channel {
   #handledBytes = 0;
 
   /**
-   * @param {Carrier} carrier
    * @param {string} path The document's path, relative to the socket's.
+   * @param {() => void} withdraw Forgets the channel before it has begun.
    */
-  constructor(carrier, path) {
-    this.#carrier = carrier;
+  constructor(path, withdraw) {
     this.#path = path;
+    this.#withdraw = withdraw;
   }
 
   get bufferedAmount() {
-    return this.#queuedBytes + this.#carrier.bufferedAmount;
+    return this.#queuedBytes + this.lane.bytes;
   }
 
   /** @param {string | Uint8Array} data */
@@ -67,7 +70,7 @@ export class Channel {
 
   /** Closes the channel after what was sent so far. The server confirms that with a record of its own. */
   close() {
-    if (this.readyState === CONNECTING) return this.#carrier.withdraw(this);
+    if (this.readyState === CONNECTING) return this.#withdraw();
     if (this.readyState !== OPEN) return;
     this.readyState = CLOSING;
     this.#enqueue(KIND.close, encodeClose(CLOSE.normal, ""));
@@ -80,10 +83,13 @@ export class Channel {
     this.close();
   }
 
-  /** @param {number} number */
-  begin(number) {
-    [this.number, this.readyState] = [number, OPEN];
-    this.#carrier.post(this, KIND.open, bytesOf(this.#path));
+  /**
+   * @param {Carrier} carrier
+   * @param {number} number
+   */
+  begin(carrier, number) {
+    [this.#carrier, this.number, this.readyState] = [carrier, number, OPEN];
+    carrier.post(this, KIND.open, bytesOf(this.#path));
     this.onopen?.();
   }
 
@@ -99,7 +105,7 @@ export class Channel {
     }
     this.#handledBytes += costOf(payload);
     if (this.#handledBytes >= CREDIT_BYTES) {
-      this.#carrier.post(this, KIND.credit, encodeCount(this.#handledBytes));
+      this.#carrier?.post(this, KIND.credit, encodeCount(this.#handledBytes));
       this.#handledBytes = 0;
     }
     this.onmessage?.({ data: kind === KIND.text ? textOf(payload) : payload });
@@ -126,7 +132,7 @@ export class Channel {
     let sent = 0;
     for (const { kind, payload } of this.#queue) {
       if (kind !== KIND.close && !this.#hasRoomFor(payload)) break;
-      this.#carrier.post(this, kind, payload);
+      this.#carrier?.post(this, kind, payload);
       this.#window -= costOf(payload);
       this.#queuedBytes -= payload.length;
       this.#hasSentToken = true;

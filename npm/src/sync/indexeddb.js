@@ -3,10 +3,12 @@
 // Each write adds a record, and several tabs may add records at the same time. A write starts at once, without
 // waiting for earlier ones, because a page that is closing can only finish what the browser already knows about.
 
+import { sessionOf } from "../doc/session.js";
 import { QuorateError } from "../error.js";
 import { Backoff } from "./backoff.js";
+import { bindName } from "./bound-names.js";
 import { causedBy, handled, messageOf, notify, throwLater } from "./failures.js";
-import { addRecord, beginWrite, deleteRecords, mergeRecords, openDatabase, readRecords } from "./records.js";
+import { addRecord, beginWrite, deleteRecords, mergeRecords, openDatabase, readDeletions, readRecords } from "./records.js";
 import { Writer } from "./writer.js";
 
 /** @typedef {import("../doc/doc.js").Doc} Doc */
@@ -24,19 +26,46 @@ const SMALL_BYTES = 256 << 10;
  * @param {object} [options]
  * @param {(error: unknown) => void} [options.onError] Called with the browser's error after each failed write, for
  *   example a `QuotaExceededError`. The write is retried until it succeeds. By default the error is uncaught.
+ *   It is also called with `deleted` if another store deletes the document, which ends this store.
  * @returns {Promise<Store>}
  */
-export async function storeInBrowser(doc, name, { onError = throwLater } = {}) {
-  return BrowserStore.open(doc, name, onError);
+export async function storeInBrowser(doc, name, { onError } = {}) {
+  const unbind = bindName(doc, "in IndexedDB", `${name}`);
+  try {
+    return await BrowserStore.open(doc, name, onError);
+  } catch (error) {
+    unbind();
+    throw error;
+  }
+}
+
+/**
+ * Carries the number of each deletion to the other stores of a name. Where there is no such channel, they notice a
+ * deletion at their next write.
+ *
+ * @param {string} name
+ */
+function deletionChannel(name) {
+  if (typeof BroadcastChannel === "undefined") return undefined;
+  return new BroadcastChannel(`quorate-deletions:${name}`);
 }
 
 class BrowserStore {
+  #session;
   #name;
   #onError;
   #writer;
   #backoff = new Backoff(250, 30_000);
   /** @type {IDBDatabase | undefined} */
   #database;
+  /** After most errors, a connection may stay unusable. It stays open until it is replaced, to notice a deletion. */
+  #isSuspect = false;
+  /** How often the name had been deleted when this store read it. */
+  #deletions = Infinity;
+  /** @type {BroadcastChannel | undefined} */
+  #channel;
+  /** Set once the document is deleted. Nothing is written afterwards. @type {QuorateError | undefined} */
+  #deleted;
   /** A write that waits for the database to open again. @type {Promise<void> | undefined} */
   #reopening;
   /** Resolves when the writer knows the outcome of every write so far. */
@@ -57,9 +86,10 @@ class BrowserStore {
   /**
    * @param {Doc} doc
    * @param {string} name
-   * @param {(error: unknown) => void} onError
+   * @param {(error: unknown) => void} [onError]
    */
   constructor(doc, name, onError) {
+    this.#session = sessionOf(doc);
     this.#name = name;
     this.#onError = onError;
     this.#writer = new Writer(doc, { layout: "records", onPending: () => this.#schedule(), origin: this });
@@ -68,15 +98,15 @@ class BrowserStore {
   /**
    * @param {Doc} doc
    * @param {string} name
-   * @param {(error: unknown) => void} onError
+   * @param {(error: unknown) => void} [onError]
    */
   static async open(doc, name, onError) {
     const store = new BrowserStore(doc, name, onError);
     try {
+      store.#listenForDeletions();
       await store.load();
     } catch (error) {
-      store.#writer.close();
-      store.#disconnect();
+      store.#release();
       throw error;
     }
     globalThis.addEventListener?.("pagehide", store.#onPageHide);
@@ -87,8 +117,10 @@ class BrowserStore {
 
   /** Reads the stored records into the document. `storeInBrowser` has already done this once. */
   async load() {
+    if (this.#deleted) throw this.#deleted;
     if (this.#closed) throw new QuorateError("closed", `the store "${this.#name}" is closed. Open it again.`);
-    const records = await readRecords(this.#database ?? (await this.#connect()), this.#name);
+    const { records, deletions } = await readRecords(this.#usableDatabase ?? (await this.#connect()), this.#name);
+    this.#checkDeletions(deletions);
     try {
       this.#writer.loadRecords(records);
     } catch (cause) {
@@ -104,11 +136,12 @@ class BrowserStore {
 
   /**
    * Resolves when every edit made so far is stored. Rejects with `storage-failed` if a write fails first; reading it
-   * again retries the write at once.
+   * again retries the write at once. After a deletion, it rejects with `deleted`.
    *
    * @returns {Promise<void>}
    */
   get saved() {
+    if (this.#deleted) return handled(Promise.reject(this.#deleted));
     if (this.#lastSaved) return this.#lastSaved;
     this.#schedule();
     return this.#writer.saved;
@@ -119,20 +152,18 @@ class BrowserStore {
     await (this.#closed ??= this.#close());
   }
 
-  /** Stops storing, and deletes what is stored. */
+  /** Deletes what is stored, and ends every store of this name, in all tabs. */
   async delete() {
     await this.close();
     const database = await openDatabase();
-    try {
-      await deleteRecords(beginWrite(database), this.#name);
-    } finally {
-      database.close();
-    }
+    const deletions = await deleteRecords(database, this.#name).finally(() => database.close());
+    this.#end();
+    const channel = deletionChannel(this.#name);
+    channel?.postMessage(deletions);
+    channel?.close();
   }
 
   async #close() {
-    globalThis.removeEventListener?.("pagehide", this.#onPageHide);
-    globalThis.document?.removeEventListener?.("visibilitychange", this.#flush);
     // `close` may be called inside a step, whose edits are pending only when it ends.
     await Promise.resolve();
     this.#flush();
@@ -140,8 +171,51 @@ class BrowserStore {
     this.#backoff.cancel();
     await this.#reopening;
     await this.#reported;
-    this.#writer.close();
+    this.#release();
+  }
+
+  #release() {
+    globalThis.removeEventListener?.("pagehide", this.#onPageHide);
+    globalThis.document?.removeEventListener?.("visibilitychange", this.#flush);
+    this.#backoff.cancel();
+    this.#channel?.close();
+    this.#writer.close(this.#deleted);
     this.#disconnect();
+  }
+
+  #listenForDeletions() {
+    this.#channel = deletionChannel(this.#name);
+    // The number tells a store that has opened since the deletion to go on.
+    this.#channel?.addEventListener("message", ({ data }) => data > this.#deletions && this.#onDeleted());
+    // It must not keep Node running.
+    /** @type {any} */ (this.#channel)?.unref?.();
+  }
+
+  /**
+   * Throws if the document has been deleted.
+   *
+   * @param {number} deletions It is lower than before if the browser has evicted the database.
+   */
+  #checkDeletions(deletions) {
+    if (deletions > this.#deletions) this.#onDeleted();
+    if (this.#deleted) throw this.#deleted;
+    this.#deletions = deletions;
+  }
+
+  /** The application has asked for the deletion, so without `onError` it is no uncaught error. */
+  #onDeleted = () => {
+    if (this.#deleted) return;
+    this.#end();
+    if (this.#onError) notify(this.#onError, this.#deleted);
+  };
+
+  #end() {
+    if (this.#deleted) return;
+    const message = `"${this.#name}" was deleted from IndexedDB, so its edits are no longer stored. Open it again.`;
+    this.#deleted = new QuorateError("deleted", message);
+    this.#release();
+    // Otherwise this copy would pass the deleted contents to the next document of that name, which would store them.
+    for (const close of [...this.#session.tabs]) close();
   }
 
   #schedule() {
@@ -175,7 +249,7 @@ class BrowserStore {
     if (this.#lastSaved || this.#reopening || !this.#writer.isPending) return;
     let transaction;
     try {
-      transaction = this.#database && beginWrite(this.#database);
+      transaction = this.#usableDatabase && this.#beginWrite(this.#usableDatabase);
     } catch {
       // The browser has closed the connection without an event.
       this.#connectionLost();
@@ -186,12 +260,20 @@ class BrowserStore {
 
   async #reopenAndWrite() {
     try {
-      this.#write(beginWrite(await this.#connect()));
+      const database = await this.#connect();
+      this.#checkDeletions(await readDeletions(database, this.#name));
+      this.#write(this.#beginWrite(database));
     } catch (error) {
       if (this.#writer.next()) this.#report(Promise.reject(error));
     } finally {
       this.#reopening = undefined;
     }
+  }
+
+  /** @param {IDBDatabase} database */
+  #beginWrite(database) {
+    // The message of a deletion can arrive after a write, which would then be stored without the records before it.
+    return beginWrite(database, this.#name, this.#deletions, this.#onDeleted);
   }
 
   /** @param {IDBTransaction} transaction */
@@ -203,13 +285,13 @@ class BrowserStore {
     else this.#report(addRecord(transaction, this.#name, write.bytes));
     this.#bytes = (write.replaces ? 0 : this.#bytes) + write.bytes.length;
     // After `prune()`, the new edits have gone first, and the write that replaces the records follows.
-    if (this.#writer.isPending) return void this.#write(beginWrite(transaction.db));
+    if (this.#writer.isPending) return void this.#write(this.#beginWrite(transaction.db));
     const { documentBytes } = this.#writer;
     if (this.#records <= MOST_RECORDS && this.#bytes <= Math.max(SMALL_BYTES, 2 * documentBytes)) return;
     this.#records = 1;
     this.#bytes = Math.min(this.#bytes, documentBytes);
     // The merge has its own transaction, so that neither its failure nor a closing page takes the write with it.
-    handled(this.#merge(beginWrite(transaction.db)));
+    handled(this.#merge(this.#beginWrite(transaction.db)));
   }
 
   /**
@@ -228,7 +310,7 @@ class BrowserStore {
     } catch (error) {
       if (this.#merges.has(transaction)) throw error;
       await this.#hiding;
-      await this.#merge(beginWrite(transaction.db), ...added);
+      await this.#merge(this.#beginWrite(transaction.db), ...added);
     } finally {
       this.#merges.delete(transaction);
     }
@@ -255,27 +337,38 @@ class BrowserStore {
 
   /** @param {unknown} cause */
   #failed(cause) {
+    if (this.#deleted) return;
     const isFull = /** @type {Error | undefined} */ (cause)?.name === "QuotaExceededError";
     const advice = isFull ? "Free some of the site's storage." : "Check that the site may store data.";
     const message = `cannot store "${this.#name}" in IndexedDB (${messageOf(cause)}). ${advice}`;
     this.#writer.fail(causedBy("storage-failed", message, cause));
-    // After other errors, a connection may stay unusable without ever closing.
-    if (!isFull) this.#disconnect();
+    this.#isSuspect ||= !isFull;
     if (!this.#lastSaved) this.#backoff.schedule(this.#flush);
-    notify(this.#onError, cause);
+    notify(this.#onError ?? throwLater, cause);
+  }
+
+  get #usableDatabase() {
+    return this.#isSuspect ? undefined : this.#database;
   }
 
   async #connect() {
     const database = await openDatabase();
+    if (this.#deleted) {
+      database.close();
+      throw this.#deleted;
+    }
     this.#disconnect();
-    this.#database = database;
-    database.onclose = database.onversionchange = () => {
-      if (this.#database === database) this.#connectionLost();
+    [this.#database, this.#isSuspect] = [database, false];
+    database.onclose = () => this.#database === database && this.#connectionLost();
+    database.onversionchange = ({ newVersion }) => {
+      if (this.#database !== database) return;
+      if (newVersion === null) this.#onDeleted();
+      else this.#connectionLost();
     };
     return database;
   }
 
-  /** The stored data may be gone too, so the whole document is written again. */
+  /** The browser may have evicted the stored data too, so the whole document is written again. */
   #connectionLost() {
     this.#disconnect();
     this.#writer.invalidate();

@@ -1,9 +1,12 @@
 // The records of documents in IndexedDB. The key of a record is `[name, time, random number]`.
+//
+// Each deletion of a name leaves a *marker* with the key `[[name], number]`, which counts from 1.
 
 import { compactRecords } from "./writer.js";
 
 const DATABASE = "quorate";
 const STORE = "updates";
+const EMPTY = new Uint8Array();
 
 /** @returns {Promise<IDBDatabase>} */
 export function openDatabase() {
@@ -15,19 +18,38 @@ export function openDatabase() {
 /**
  * @param {IDBDatabase} database
  * @param {string} name
- * @returns {Promise<Uint8Array[]>}
+ * @returns {Promise<{ records: Uint8Array[], deletions: number }>}
  */
-export function readRecords(database, name) {
-  return resultOf(database.transaction(STORE, "readonly").objectStore(STORE).getAll(rangeOf(name)));
+export async function readRecords(database, name) {
+  const store = database.transaction(STORE, "readonly").objectStore(STORE);
+  const [records, deletions] = await Promise.all([resultOf(store.getAll(rangeOf(name))), countMarkers(store, name)]);
+  return { records, deletions };
+}
+
+/**
+ * @param {IDBDatabase} database
+ * @param {string} name
+ */
+export function readDeletions(database, name) {
+  return countMarkers(database.transaction(STORE, "readonly").objectStore(STORE), name);
 }
 
 /**
  * Starts a transaction that is on disk when it completes. Throws if the connection is closed.
  *
  * @param {IDBDatabase} database
+ * @param {string} name
+ * @param {number} deletions How often the name had been deleted when its records were read.
+ * @param {() => void} onDeleted Called if it has been deleted since. The transaction then aborts.
  */
-export function beginWrite(database) {
-  return database.transaction(STORE, "readwrite", { durability: "strict" });
+export function beginWrite(database, name, deletions, onDeleted) {
+  const transaction = begin(database);
+  const [store, nextMarker] = [transaction.objectStore(STORE), [[name], deletions + 1]];
+  // A closing page never receives the result of a read. Adding a key that exists fails without the page's help.
+  const check = store.add(EMPTY, nextMarker);
+  check.onerror = () => check.error?.name === "ConstraintError" && onDeleted();
+  store.delete(nextMarker);
+  return transaction;
 }
 
 /**
@@ -65,12 +87,37 @@ export function mergeRecords(transaction, name, ...added) {
 }
 
 /**
- * @param {IDBTransaction} transaction
+ * Resolves with how often the name has now been deleted.
+ *
+ * @param {IDBDatabase} database
  * @param {string} name
  */
-export async function deleteRecords(transaction, name) {
-  transaction.objectStore(STORE).delete(rangeOf(name));
+export async function deleteRecords(database, name) {
+  const transaction = begin(database);
+  const store = transaction.objectStore(STORE);
+  store.delete(rangeOf(name));
+  const markers = store.count(markersOf(name));
+  markers.onsuccess = () => store.add(EMPTY, [[name], markers.result + 1]);
   await completionOf(transaction);
+  return markers.result + 1;
+}
+
+/** @param {IDBDatabase} database */
+function begin(database) {
+  return database.transaction(STORE, "readwrite", { durability: "strict" });
+}
+
+/**
+ * @param {IDBObjectStore} store
+ * @param {string} name
+ */
+function countMarkers(store, name) {
+  return resultOf(store.count(markersOf(name)));
+}
+
+/** @param {string} name */
+function markersOf(name) {
+  return IDBKeyRange.bound([[name], 1], [[name], Infinity]);
 }
 
 /** @param {Uint8Array[]} records */

@@ -1,10 +1,15 @@
-// One WebSocket for the connections with the same `sharedSocket`. It opens with the first, and closes after the last.
+// Puts the connections with the same `sharedSocket` on one WebSocket for each server process.
+//
+// A browser sends cookies only with a handshake, and a script cannot see whether they have changed. So every channel
+// waits for a handshake that begins after it was asked for, as a socket of its own would. Otherwise it could open as a
+// user who has signed out. The new socket then hands its channels and its headers over to the earlier one.
 
 import { QuorateError } from "../error.js";
 import { Backoff } from "./backoff.js";
+import { Carrier } from "./carrier.js";
 import { Channel } from "./channel.js";
-import { HELLO, KIND, MOST_OPENING, TOO_MANY, decodeClose, decodeRecord, encodeRecord } from "./channel-records.js";
-import { CLOSE, CONNECT_MS, REFUSED, SILENCE_MS, STABLE_MS } from "./wire.js";
+import { messageOf } from "./failures.js";
+import { CLOSE, REFUSED } from "./wire.js";
 
 /**
  * One connection's use of a shared socket.
@@ -15,8 +20,6 @@ import { CLOSE, CONNECT_MS, REFUSED, SILENCE_MS, STABLE_MS } from "./wire.js";
  * @property {() => void} leave
  */
 
-/** The socket stays open this long without a channel, in case the page opens another document. */
-const LINGER_MS = 2_000;
 /** After a refusal, connections use sockets of their own for this long. The server may then have been upgraded. */
 const REFUSAL_MS = 60_000;
 
@@ -55,6 +58,9 @@ function split(prefix, url) {
     }
   };
   const [outer, inner] = [parse(prefix), parse(url)];
+  if (outer && !/^(ws|http)/.test(outer.protocol)) {
+    throw new QuorateError("bad-argument", `options.sharedSocket must start with "ws:" or "wss:", but is ${prefix}`);
+  }
   const isDirectory = outer && `${prefix}`.endsWith("/") && !outer.search && !outer.hash;
   if (isDirectory && inner?.href.startsWith(outer.href)) {
     const path = inner.pathname.slice(outer.pathname.length);
@@ -67,26 +73,19 @@ function split(prefix, url) {
 class SharedSocket {
   #dial;
   #forget;
-  /** @type {WebSocket & { terminate?: () => void } | undefined} */
-  #socket;
-  /** The most channels, once the server has announced that. @type {number | undefined} */
-  #limit;
   /** The connections, in the order of the calls of `connect`. @type {Set<() => void>} */
   #members = new Set();
-  /** The channels that have not begun, in order. @type {Set<Channel>} */
-  #waiting = new Set();
-  /** The channels that have begun, until the server has closed them. @type {Map<number, Channel>} */
-  #channels = new Map();
-  /** Those among them whose document has not answered yet. @type {Set<Channel>} */
-  #opening = new Set();
-  #lastNumber = 0;
-  /** Whether the server has accepted a token on this socket. */
-  #wasAdmitted = false;
+  /** The channels that wait for the next handshake, in order. @type {Set<Channel>} */
+  #pending = new Set();
+  /** @type {Set<Carrier>} */
+  #carriers = new Set();
+  /** The one that the server has not greeted yet. @type {Carrier | undefined} */
+  #connecting;
   #backoff = new Backoff(250, 30_000);
   #willRetry = false;
+  /** Whether the last handshake has failed. */
+  #isUnreachable = false;
   #refusedUntil = 0;
-  /** @type {Partial<Record<"deadline" | "stable" | "linger", ReturnType<typeof setTimeout>>>} */
-  #timers = {};
 
   /**
    * @param {() => WebSocket} dial
@@ -95,10 +94,6 @@ class SharedSocket {
   constructor(dial, forget) {
     this.#dial = dial;
     this.#forget = forget;
-  }
-
-  get bufferedAmount() {
-    return this.#socket?.bufferedAmount ?? 0;
   }
 
   /**
@@ -115,94 +110,91 @@ class SharedSocket {
     };
   }
 
-  /**
-   * @param {Channel} channel
-   * @param {number} kind
-   * @param {Uint8Array} payload
-   */
-  post(channel, kind, payload) {
-    const socket = this.#socket;
-    if (socket?.readyState === 1) socket.send(encodeRecord(channel.number, kind, payload));
-  }
-
-  /** @param {Channel} channel */
-  withdraw(channel) {
-    if (this.#waiting.delete(channel)) this.#lingerIfIdle();
-  }
-
   /** @param {string} path */
   #open(path) {
-    if (!this.#socket) this.#connect();
-    const channel = new Channel(this, path);
-    this.#waiting.add(channel);
-    this.#cancel("linger");
-    // The caller has yet to set the channel's handlers.
-    queueMicrotask(() => this.#beginWaiting());
+    const channel = new Channel(path, () => {
+      if (!this.#pending.delete(channel)) for (const carrier of this.#carriers) carrier.withdraw(channel);
+    });
+    this.#pending.add(channel);
+    this.#connectSoon();
     return channel;
   }
 
+  /** The channels that are asked for together share a handshake. */
+  #connectSoon() {
+    queueMicrotask(() => this.#pending.size > 0 && !this.#connecting && this.#connect());
+  }
+
   #connect() {
-    const socket = this.#dial();
-    this.#socket = socket;
-    socket.binaryType = "arraybuffer";
-    socket.onmessage = ({ data }) => this.#socket === socket && this.#receive(data);
-    socket.onclose = ({ code, reason }) => this.#socket === socket && this.#closed({ code, reason });
-    // Some implementations fire no `close` after a failure to connect.
-    socket.onerror = () => this.#socket === socket && this.#limit === undefined && this.#abandon(CLOSE.abnormal, "");
-    this.#giveUpAfter(CONNECT_MS, "the connection did not open");
+    let socket;
+    try {
+      socket = this.#dial();
+    } catch (cause) {
+      const reason = `cannot create the WebSocket: ${messageOf(cause)}`;
+      return this.#handshakeFailed({ code: CLOSE.serverError, reason }, []);
+    }
+    /** @type {Carrier} */
+    const carrier = new Carrier(socket, this.#takePending(), {
+      greeted: () => this.#greeted(carrier),
+      stable: () => this.#backoff.reset(),
+      closed: (close, channels) => this.#closed(carrier, close, channels),
+    });
+    this.#carriers.add((this.#connecting = carrier));
   }
 
-  #beginWaiting() {
-    // A limit on the channels that are opening lets the first documents sync before the server loads all others.
-    for (const channel of this.#waiting) {
-      if (this.#limit === undefined || this.#opening.size >= MOST_OPENING) break;
-      // Until it has accepted a token, the server takes no further channel in place of one that it has refused.
-      if (!this.#wasAdmitted && this.#lastNumber >= MOST_OPENING && this.#opening.size > 0) break;
-      this.#waiting.delete(channel);
-      if (this.#channels.size >= this.#limit) {
-        channel.end({ code: CLOSE.overloaded, reason: TOO_MANY });
-      } else {
-        this.#channels.set(++this.#lastNumber, channel);
-        this.#opening.add(channel);
-        channel.begin(this.#lastNumber);
-      }
-    }
+  #takePending() {
+    const channels = [...this.#pending];
+    this.#pending.clear();
+    return channels;
   }
 
-  /** @param {ArrayBuffer | string} data */
-  #receive(data) {
-    this.#giveUpAfter(SILENCE_MS, "the server sent nothing");
-    if (typeof data === "string") {
-      // Other texts are left for later versions.
-      if (this.#limit === undefined && data.startsWith(HELLO)) this.#greeted(Number(data.slice(HELLO.length)));
-      return;
-    }
-    if (data.byteLength === 0) return;
-    const record = decodeRecord(new Uint8Array(data));
-    if (!record || record.kind === KIND.open) {
-      return this.#abandon(CLOSE.serverError, "the server sent a malformed record on the shared socket");
-    }
-    const channel = this.#channels.get(record.channel);
-    if (!channel) return;
-    this.#wasAdmitted ||= record.kind === KIND.credit;
-    if (record.kind === KIND.close) {
-      this.#channels.delete(record.channel);
-      channel.end(decodeClose(record.payload));
-      this.#lingerIfIdle();
-    } else {
-      channel.receive(record.kind, record.payload);
-    }
-    const hasAnswered = record.kind === KIND.binary || record.kind === KIND.close;
-    if (hasAnswered && this.#opening.delete(channel)) this.#beginWaiting();
+  /** @param {Carrier} carrier */
+  #greeted(carrier) {
+    this.#connecting = undefined;
+    for (const other of this.#carriers) if (carrier.handOver(other)) break;
+    // A new connection may have reached the server while the others were waiting for their pause to end.
+    if (this.#isUnreachable && this.#willRetry) this.#retryAll();
+    this.#isUnreachable = false;
+    this.#connectSoon();
   }
 
-  /** @param {number} limit */
-  #greeted(limit) {
-    this.#limit = limit;
-    this.#timers.stable = setTimeout(() => this.#backoff.reset(), STABLE_MS);
-    this.#beginWaiting();
-    // A new connection may have opened the socket while the others were waiting for their pause to end.
-    this.#retryAll();
+  /**
+   * @param {Carrier} carrier
+   * @param {import("./carrier.js").Close} close
+   * @param {Channel[]} channels
+   */
+  #closed(carrier, close, channels) {
+    const wasConnecting = carrier === this.#connecting;
+    this.#carriers.delete(carrier);
+    if (wasConnecting) this.#connecting = undefined;
+    if (wasConnecting && channels.length > 0) this.#handshakeFailed(close, channels);
+    else this.#interrupt(close, channels);
+    this.#connectSoon();
+    this.#forgetIfUnused();
+  }
+
+  /**
+   * @param {import("./carrier.js").Close} close
+   * @param {Channel[]} channels Those that wait for the next handshake share their fate.
+   */
+  #handshakeFailed(close, channels) {
+    const all = [...channels, ...this.#takePending()];
+    this.#isUnreachable = close.code !== REFUSED;
+    if (this.#isUnreachable) return this.#interrupt(close, all);
+    this.#refusedUntil = performance.now() + REFUSAL_MS;
+    for (const channel of all) channel.onrefused?.();
+  }
+
+  /**
+   * @param {import("./carrier.js").Close} close
+   * @param {Channel[]} channels
+   */
+  #interrupt(close, channels) {
+    if (channels.length === 0) return;
+    // With a pause for each connection, some documents would stay offline long after the others have returned.
+    this.#willRetry = true;
+    this.#backoff.schedule(() => this.#retryAll());
+    for (const channel of channels) channel.end(close);
   }
 
   #retryAll() {
@@ -211,71 +203,10 @@ class SharedSocket {
     for (const retry of [...this.#members]) if (this.#members.has(retry)) retry();
   }
 
-  #lingerIfIdle() {
-    if (this.#channels.size + this.#waiting.size > 0 || !this.#socket) return;
-    this.#timers.linger ??= setTimeout(() => {
-      const socket = this.#socket;
-      this.#closed({ code: CLOSE.normal, reason: "" });
-      socket?.close();
-    }, LINGER_MS);
-  }
-
-  /**
-   * A channel has no deadlines of its own, because it may wait for its turn, or behind other channels' messages.
-   *
-   * @param {number} ms
-   * @param {string} what
-   */
-  #giveUpAfter(ms, what) {
-    this.#cancel("deadline");
-    this.#timers.deadline = setTimeout(() => this.#abandon(CLOSE.serverError, `${what} within ${ms / 1000} s`), ms);
-  }
-
-  /**
-   * Drops the socket without waiting for the close handshake, which a dead network never completes.
-   *
-   * @param {number} code
-   * @param {string} reason
-   */
-  #abandon(code, reason) {
-    const socket = this.#socket;
-    this.#closed({ code, reason });
-    if (socket?.terminate) socket.terminate();
-    else socket?.close();
-  }
-
-  /** @param {{ code: number, reason: string }} close */
-  #closed(close) {
-    const channels = [...this.#channels.values(), ...this.#waiting];
-    const isRefused = close.code === REFUSED && this.#limit === undefined;
-    this.#socket = this.#limit = undefined;
-    this.#lastNumber = 0;
-    this.#wasAdmitted = false;
-    for (const group of [this.#channels, this.#waiting, this.#opening]) group.clear();
-    for (const timer of /** @type {const} */ (["deadline", "stable", "linger"])) this.#cancel(timer);
-    if (isRefused) {
-      this.#refusedUntil = performance.now() + REFUSAL_MS;
-    } else if (channels.length > 0) {
-      // With a pause for each connection, some documents would stay offline long after the others have returned.
-      this.#willRetry = true;
-      this.#backoff.schedule(() => this.#retryAll());
-    }
-    for (const channel of channels) {
-      if (isRefused) channel.onrefused?.();
-      else channel.end(close);
-    }
-    this.#forgetIfUnused();
-  }
-
-  /** @param {"deadline" | "stable" | "linger"} timer */
-  #cancel(timer) {
-    clearTimeout(this.#timers[timer]);
-    this.#timers[timer] = undefined;
-  }
-
   #forgetIfUnused() {
-    if (this.#members.size > 0 || this.#socket) return;
+    if (this.#members.size > 0) return;
+    this.#willRetry = false;
     this.#backoff.cancel();
-    this.#forget();
+    if (this.#carriers.size === 0) this.#forget();
   }
 }

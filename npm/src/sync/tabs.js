@@ -1,5 +1,7 @@
 // Documents in several tabs, workers and frames of one browser, or threads of one Node process.
 
+import { sessionOf } from "../doc/session.js";
+import { bindName } from "./bound-names.js";
 import { Link } from "./link.js";
 
 /**
@@ -10,22 +12,26 @@ import { Link } from "./link.js";
  * @returns {{ close: () => void }}
  */
 export function connectTabs(doc, name) {
-  const channel = new BroadcastChannel(`quorate:${name}`);
+  bindName(doc, "for connectTabs", `${name}`);
   const link = new Link(doc, { role: "broadcast", send: (message) => channel.postMessage(message) });
+  // An open channel keeps Node running, so it comes after everything that can throw.
+  const channel = new BroadcastChannel(`quorate:${name}`);
   const leave = () => link.leave();
   const resume = (/** @type {PageTransitionEvent} */ { persisted }) => persisted && link.start();
   channel.onmessage = ({ data }) => link.receive(data);
   globalThis.addEventListener?.("pagehide", leave);
   globalThis.addEventListener?.("pageshow", resume);
-  link.start();
-  return {
-    close() {
-      globalThis.removeEventListener?.("pagehide", leave);
-      globalThis.removeEventListener?.("pageshow", resume);
-      link.leave();
-      link.flush();
-      link.close();
-      channel.close();
-    },
+  const { tabs } = sessionOf(doc);
+  const close = () => {
+    tabs.delete(close);
+    globalThis.removeEventListener?.("pagehide", leave);
+    globalThis.removeEventListener?.("pageshow", resume);
+    link.leave();
+    link.flush();
+    link.close();
+    channel.close();
   };
+  tabs.add(close);
+  link.start();
+  return { close };
 }

@@ -5,6 +5,7 @@ import { checkFunction } from "../doc/values.js";
 import { QuorateError } from "../error.js";
 import { Attempt } from "./attempt.js";
 import { Backoff } from "./backoff.js";
+import { bindPath } from "./bound-names.js";
 import { handled, notify } from "./failures.js";
 import { shareSocket } from "./shared-socket.js";
 import { UnsavedEdits } from "./unsaved-edits.js";
@@ -59,7 +60,13 @@ export function connect(
       "this runtime has no WebSocket. Pass the class from the package `ws` as `options.WebSocket`.";
     throw new QuorateError("bad-argument", message);
   }
-  return new ServerConnection(doc, url, { token, onStatus, WebSocket }, sharedSocket);
+  const unbind = bindPath(doc, url);
+  try {
+    return new ServerConnection(doc, url, { token, onStatus, WebSocket }, sharedSocket);
+  } catch (error) {
+    unbind();
+    throw error;
+  }
 }
 
 class ServerConnection {

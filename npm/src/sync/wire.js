@@ -48,6 +48,7 @@ export const CLOSE = {
   reconnect: 1012,
   overloaded: 1013,
   tokenExpired: 4403,
+  notFound: 4404,
   noToken: 4408,
   syncStuck: 4409,
   documentTooLarge: 4413,

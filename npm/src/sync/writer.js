@@ -135,13 +135,17 @@ export class Writer {
     return saved;
   }
 
-  /** Detaches the store from the document. */
-  close() {
+  /**
+   * Detaches the store from the document.
+   *
+   * @param {unknown} [error] What the pending promises of `saved` reject with.
+   */
+  close(error) {
     const isOpen = this.#isOpen;
     this.#detach?.();
     this.#detach = undefined;
     if (isOpen) this.#session.run((state) => state.detachStore(this.#id));
-    for (const { reject } of this.#waiting.splice(0)) reject(closed());
+    for (const { reject } of this.#waiting.splice(0)) reject(error ?? closed());
   }
 
   get #isOpen() {

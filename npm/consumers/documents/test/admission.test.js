@@ -13,8 +13,6 @@ await init();
 const database = await Postgres.create();
 after(() => database.remove());
 
-const PERMANENT = { permanent: true };
-
 /** `start` serves the same storage each time, and `startEmpty` a new one, as after a restore of an older backup. */
 function testEach(title, body) {
   for (const [kind, create] of Object.entries(storagesOn(database))) {
@@ -48,10 +46,10 @@ async function assertRefused(t, server, doc) {
   assert.deepEqual(doc.toJSON(), before);
 }
 
-testEach("copies from before a permanent deletion are refused, also when the name is in use again", async (t, start) => {
+testEach("copies from before a deletion are refused, also when the name is in use again", async (t, start) => {
   const first = await start();
   const copies = [await editedCopy(t, first, "phone")];
-  await first.delete("notes", PERMANENT);
+  await first.delete("notes");
   await first.close();
 
   const server = await start();
@@ -65,7 +63,7 @@ testEach("copies from before a permanent deletion are refused, also when the nam
   await enter(t, server, "/notes", { doc: copies[1] });
   assert.deepEqual(await contentsOf(server, "notes"), { m: { second: "final" } });
 
-  await server.delete("notes", PERMANENT);
+  await server.delete("notes");
   assert.deepEqual(await contentsOf(server, "notes"), {});
   for (const doc of copies) await assertRefused(t, server, doc);
 });
@@ -73,7 +71,7 @@ testEach("copies from before a permanent deletion are refused, also when the nam
 testEach("a copy that is loaded after the first sync is refused too", async (t, start) => {
   const server = await start({ onCreate });
   const copy = await editedCopy(t, server);
-  await server.delete("notes", PERMANENT);
+  await server.delete("notes");
   const late = await enter(t, server, "/notes");
   const fresh = late.doc.toJSON();
   late.doc.apply(copy.deltaSince());
@@ -81,13 +79,29 @@ testEach("a copy that is loaded after the first sync is refused too", async (t, 
   assert.deepEqual([fresh.m.status, await contentsOf(server, "notes")], ["draft", fresh]);
 });
 
-testEach("a copy returns after a plain deletion that follows a permanent one", async (t, start) => {
-  const server = await start();
-  await server.delete("notes", PERMANENT);
-  const copy = await editedCopy(t, server);
-  await server.delete("notes");
-  await enter(t, server, "/notes", { doc: copy });
-  assert.deepEqual(await contentsOf(server, "notes"), { m: { status: "final" } });
+testEach("a reader creates no document, and syncs once a writer has", async (t, start) => {
+  const authorize = ({ token }) => (token === TOKEN ? "write" : "read");
+  for (const [name, options] of Object.entries({ plain: {}, filled: { onCreate } })) {
+    const server = await start({ authorize, ...options });
+    const reader = visit(t, server, `/${name}`, { token: "reader" });
+    const { code, message } = await reader.errors.find();
+    assert.deepEqual([code, /does not exist/.test(message), reader.connection.isReadOnly], ["unavailable", true, true]);
+    assert.deepEqual([await namesOf(server, { prefix: name }), server.warnings.all], [[], []]);
+    await save(await enter(t, server, `/${name}`), "status", "final");
+    await reader.connection.synced;
+    assert.equal(reader.doc.toJSON().m.status, "final");
+    await server.close();
+  }
+});
+
+testEach("a reader does not start a deleted document again, and its old copy is refused", async (t, start) => {
+  const first = await start();
+  const copy = await editedCopy(t, first);
+  await first.delete("notes");
+  const server = await start({ authorize: () => "read" });
+  assert.match((await visit(t, server, "/notes").errors.find()).message, /does not exist/);
+  await assertRefused(t, server, copy);
+  assert.deepEqual(await namesOf(server), []);
 });
 
 testEach("after a restore, onCreate does not run for a client that has a copy", async (t, start, startEmpty) => {
@@ -115,11 +129,14 @@ testEach("onCreate fills a new document whose first client has edits, and those 
   assert.deepEqual([doc.toJSON().body, doc.toJSON().m], ["Agenda. ", { status: "mine" }]);
 });
 
-test("after a restore, a reader's copy is unchanged and does not leave the document empty", async (t) => {
+test("after a restore, a reader's copy waits for the document, and is then unchanged", async (t) => {
   const copy = await editedCopy(t, await serve(t, { onCreate }));
   const [expected, restored] = [copy.toJSON(), await serve(t, { onCreate, authorize: () => "read" })];
-  await enter(t, restored, "/notes", { doc: copy });
-  assert.deepEqual([copy.toJSON(), (await contentsOf(restored, "notes")).body], [expected, "Agenda. "]);
+  const reader = visit(t, restored, "/notes", { doc: copy });
+  assert.match((await reader.errors.find()).message, /does not exist/);
+  assert.equal((await contentsOf(restored, "notes")).body, "Agenda. ");
+  await reader.connection.synced;
+  assert.deepEqual(copy.toJSON(), expected);
 });
 
 test("a client that sends no sync request does not keep others from creating the document", async (t) => {

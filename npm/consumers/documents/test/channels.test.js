@@ -113,6 +113,23 @@ test("no spelling of a path leaves the socket's prefix", async (t) => {
   assert.equal(await (await dial(t, server, "/other/")).closed, 4401);
 });
 
+test("a ticket works once, at its own path, and an invalid one does not leave the earlier headers", async (t) => {
+  const server = await serveShared(t);
+  const ticketOf = async ({ socket }) => `${await socket.messages.find((it) => `${it}`.startsWith("handshake "))}`.split(" ")[2];
+  const [carrier, fresh, foreign, used] = await Promise.all(
+    ["team", "team", "other", "team"].map((path) => dialShared(t, server, `/sync/${path}/`)),
+  );
+  await Promise.all([carrier.open("a").admitted(), used.open("a").admitted()]);
+  const ticket = await ticketOf(fresh);
+  carrier.socket.send(`use ${ticket}`);
+  await carrier.open("b").admitted();
+  assert.equal(await fresh.socket.closed, 1000);
+  for (const invalid of [ticket, await ticketOf(foreign), await ticketOf(used), ""]) {
+    carrier.socket.send(`use ${invalid}`);
+    assert.equal((await carrier.open("c").closed()).code, 1012);
+  }
+});
+
 test("channels beyond a limit are refused, and the others go on", async (t) => {
   const checks = new Recorder();
   const authorize = ({ token }) => (token === "slow" ? new Promise(checks.add) : "write");

@@ -156,6 +156,34 @@ for (const [kind, edit] of Object.entries(EDITS)) {
     handles.forEach(edit);
     assert.deepEqual([...record.keys()], ["new", "old"]);
   });
+
+  test(`a handle that has known its container does not create it again: ${kind}`, () => {
+    const [doc, other] = replicas(2);
+    const open = (where) => where.map("records").map("a")[kind]("field");
+    const [creator, unused] = [open(doc), open(doc)];
+    edit(creator);
+    const loaded = Doc.load(doc.encode());
+    const handles = [creator, open(doc), doc.map("records").map("a")[kind]("missing"), open(loaded)];
+    sync(doc, other);
+    other.map("records").delete("a");
+    sync(doc, other, loaded);
+    for (const handle of handles) assert.throws(() => edit(handle), { code: "deleted" });
+    assert.deepEqual(sync(doc, other, loaded), {});
+    for (const [handle, where] of [[unused, doc], [open(other), other]]) {
+      edit(handle);
+      assert.ok(open(where).existing());
+    }
+  });
+
+  test(`a handle goes on after its creating edit is undone: ${kind}`, () => {
+    const doc = new Doc();
+    const [history, handle] = [doc.keepHistory(), doc.map("records").map("a")[kind]("field")];
+    edit(handle);
+    const created = doc.toJSON();
+    history.undo();
+    edit(handle);
+    assert.deepEqual(doc.toJSON(), created);
+  });
 }
 
 test("a listener may change the paths that it receives", () => {

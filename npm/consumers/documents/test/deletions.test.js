@@ -1,4 +1,4 @@
-// The records of permanent deletions in both kinds of storage, and in exports and imports.
+// The records of deletions in both kinds of storage, and in exports and imports.
 
 import assert from "node:assert/strict";
 import { readdir, writeFile } from "node:fs/promises";
@@ -17,7 +17,6 @@ const database = await Postgres.create();
 after(() => database.remove());
 
 const STORAGES = storagesOn(database);
-const PERMANENT = { permanent: true };
 const put = (key) => (doc) => doc.map("m").set(key, true);
 /** Whether a record is the version of `doc`, or a later one. */
 const covers = (record, doc) => doc.deltaSince(record) === undefined;
@@ -31,26 +30,26 @@ function testEach(title, body) {
   }
 }
 
-testEach("records outlive restarts, new documents and plain deletions", async (t, storage, options) => {
+testEach("records outlive restarts, new documents and further deletions", async (t, storage, options) => {
   for (const name of ["Trip", "旅".repeat(300)]) {
     assert.deepEqual(await storage.status(name), { exists: false, deletions: [] });
     const first = await write(storage, name, put("tent"));
-    assert.equal(await storage.delete(name, PERMANENT), true);
+    assert.equal(await storage.delete(name), true);
     assert.deepEqual(await namesOf(storage, ""), []);
     const second = await write(storage, name, put("map"));
     assert.deepEqual([second.doc.toJSON(), second.deletions.length], [{ m: { map: true } }, 1]);
-    assert.deepEqual([await storage.delete(name), await storage.delete(name, PERMANENT)], [true, false]);
+    assert.deepEqual([await storage.delete(name), await storage.delete(name)], [true, false]);
 
     const { exists, deletions } = await (await storageAt(t, options)).status(name);
-    assert.deepEqual([exists, deletions.length, deletions[0]], [false, 2, second.deletions[0]]);
+    assert.deepEqual([exists, deletions.length, deletions[0]], [false, 3, second.deletions[0]]);
     const covered = [first.doc, second.doc].flatMap((doc) => deletions.map((record) => covers(record, doc)));
-    assert.deepEqual(covered, [true, false, false, false]);
+    assert.deepEqual(covered, [true, false, false, false, true, false]);
   }
   assert.deepEqual(await namesOf({ list: storage.listDeleted.bind(storage) }, ""), ["Trip", "旅".repeat(300)]);
 });
 
 testEach("fill receives the records, and can supply the first update", async (t, storage) => {
-  await storage.delete("trip", PERMANENT);
+  await storage.delete("trip");
   const [copy, seen] = [new Doc(), []];
   put("tent")(copy);
   const early = copy.version();
@@ -62,16 +61,15 @@ testEach("fill receives the records, and can supply the first update", async (t,
   assert.deepEqual([doc.toJSON(), seen], [copy.toJSON(), [1, 1]]);
 });
 
-testEach("delete checks its options, and a permanent one ends the connections", async (t, storage, options) => {
+testEach("delete ends the connections and leaves a record, whatever else it is passed", async (t, storage, options) => {
   const server = await serve(t, options);
-  const client = await enter(t, server, "/trip");
-  for (const bad of [true, "permanent", { permanent: "yes" }, { permanently: true }]) {
-    await assert.rejects(server.delete("trip", bad), { code: "bad-argument" });
+  for (const [number, rest] of [[], [{ permanent: true }], [{ permanent: false }], [0, []]].entries()) {
+    const client = await enter(t, server, `/trip-${number}`);
+    await save(client, "tent");
+    assert.equal(await server.delete(`trip-${number}`, ...rest), true);
+    assert.equal((await client.errors.find()).code, "refused");
+    assert.ok(covers((await storage.status(`trip-${number}`)).deletions[0], client.doc));
   }
-  await save(client, "tent");
-  assert.equal(await server.delete("trip", PERMANENT), true);
-  assert.equal((await client.errors.find()).code, "refused");
-  assert.ok(covers((await storage.status("trip")).deletions[0], client.doc));
 });
 
 test("directory: a deletion that stops at any write leaves the document or its record", async (t) => {
@@ -89,7 +87,7 @@ test("directory: a deletion that stops at any write leaves the document or its r
       if (left-- <= 0) throw new Error("the process stops here");
       return sync.call(this);
     });
-    isDone = await storage.delete(name, PERMANENT).catch(() => false);
+    isDone = await storage.delete(name).catch(() => false);
     mock.restore();
     const { exists, deletions } = await storage.status(name);
     assert.equal(deletions.length, exists ? 0 : 1);
@@ -115,16 +113,16 @@ test("postgres: a record covers every edit that another server acknowledged", as
       }
     })().catch(() => {});
     await acknowledged.find();
-    await Promise.all([storage.delete(name, PERMANENT), writing]);
+    await Promise.all([storage.delete(name), writing]);
     assert.ok(covers((await storage.status(name)).deletions[0], Doc.load(acknowledged.all.at(-1))));
   }
 });
 
-test("postgres: fill runs again if the name is deleted permanently meanwhile", async (t) => {
+test("postgres: fill runs again if the name is deleted meanwhile", async (t) => {
   const storage = await storageAt(t, (await STORAGES.postgres(t)).options);
   async function fill(doc, deletions) {
     doc.list("seen").push(deletions.length);
-    if (deletions.length === 0) await storage.delete("trip", PERMANENT);
+    if (deletions.length === 0) await storage.delete("trip");
   }
   const { doc, deletions } = await write(storage, "trip", undefined, { fill });
   assert.deepEqual([doc.toJSON(), deletions.length], [{ seen: [1] }, 1]);
@@ -135,7 +133,7 @@ test("postgres: a damaged document is not deleted without its record", async (t)
   const storage = await storageAt(t, options);
   await write(storage, "trip", put("tent"));
   await database.sql(`UPDATE ${options.postgres.schema}.updates SET bytes = substr(bytes, 1, 9)`);
-  await assert.rejects(storage.delete("trip", PERMANENT), { code: "bad-bytes" });
+  await assert.rejects(storage.delete("trip"), { code: "bad-bytes" });
   assert.deepEqual(await storage.status("trip"), { exists: true, deletions: [] });
 });
 
@@ -158,7 +156,7 @@ for (const [from, to, copy, copyBack] of [
     const { [from]: live, [to]: backup, [copy]: backUp, [copyBack]: restore } = await bothStorages(t);
     for (const name of ["gone", "reused"]) await write(live, name, put("secret"));
     await backUp();
-    for (const name of ["gone", "reused", "never", "never"]) await live.delete(name, PERMANENT);
+    for (const name of ["gone", "reused", "never", "never"]) await live.delete(name);
     await write(live, "reused", put("fresh"));
 
     const restored = await restore();
@@ -180,9 +178,7 @@ for (const [from, to, copy, copyBack] of [
 test("a copy that an empty record cannot identify is reported, and neither imported nor deleted", async (t) => {
   const { dir, postgres, forth, back } = await bothStorages(t);
   await write(dir, "trip", put("secret"));
-  await forth();
   await postgres.delete("trip");
-  await postgres.delete("trip", PERMANENT);
   for (const command of [forth, back]) {
     const { status, stderr } = await command();
     assert.match(stderr, /"trip" was not .*may be from before that/);

@@ -83,11 +83,11 @@ const onBoth = {
     const follower = await follow(server, { prefix: "e\u0301_", act: ({ doc }) => doc?.map("m").set("private", 1) });
     assert.deepEqual(await follower.handled(), { "é_/a": 1, "é_/b": 1 });
     assert.deepEqual(await contentsOf(server, "é_/a"), { m: { value: 1 } });
-    await server.delete("é_absent", { permanent: true });
+    await server.delete("é_absent");
     await set(server, "éx/c", 2);
     assert.deepEqual(await follower.handled(), {});
 
-    await Promise.all([server.delete("é_/a"), server.delete("é_/b", { permanent: true }), contentsOf(server, "é_new")]);
+    await Promise.all([server.delete("é_/a"), server.delete("é_/b"), contentsOf(server, "é_new")]);
     assert.deepEqual(await follower.handled(), { "é_/a": "deleted", "é_/b": "deleted", é_new: undefined });
     await save(await enter(t, server, encodeURI("/é_new")), "value", 3);
     assert.deepEqual([await follower.handled(), await follower.status()], [{ é_new: 3 }, IDLE]);

@@ -1,4 +1,4 @@
-// A document in IndexedDB: closing pages, a full quota, a closed database, and compaction.
+// A document in IndexedDB: closing pages, a full quota, a closed database, deletions, and compaction.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -8,8 +8,9 @@ import { forceCloseDatabase } from "fake-indexeddb";
 import "fake-indexeddb/auto";
 import { Doc, init } from "quorate";
 import { storeInBrowser } from "quorate/indexeddb";
+import { connectTabs } from "quorate/tabs";
 
-import { Recorder, fakePage } from "../hosts.js";
+import { Recorder, defer, fakePage, until } from "../hosts.js";
 
 before(() => init());
 
@@ -63,7 +64,9 @@ test("a transaction that aborts after its request succeeded is an error, and is 
   const mocks = [
     t.mock.method(IDBTransaction.prototype, "commit", () => {}),
     t.mock.method(IDBObjectStore.prototype, "add", function (...values) {
-      add.apply(this, values).onsuccess = () => this.transaction.abort();
+      const request = add.apply(this, values);
+      request.onsuccess = () => this.transaction.abort();
+      return request;
     }),
   ];
   doc.map("m").set("lost", 1);
@@ -83,7 +86,6 @@ const LOSSES = {
     await closed;
   },
   "closed without an event": (database) => database.close(),
-  "deleted by another tab": () => resultOf(indexedDB.deleteDatabase("quorate")),
 };
 
 for (const [name, lose] of Object.entries(LOSSES)) {
@@ -100,6 +102,81 @@ for (const [name, lose] of Object.entries(LOSSES)) {
     await store.close();
   });
 }
+
+/** A document with a store, which has saved one edit. */
+async function openTab(t, name) {
+  const [doc, errors] = [new Doc(), new Recorder()];
+  const store = await storeInBrowser(doc, name, { onError: errors.add });
+  defer(t, () => store.close());
+  doc.list("l").push("secret");
+  await store.saved;
+  return { doc, store, errors };
+}
+
+const DELETIONS = {
+  "delete()": (store) => store.delete(),
+  deleteDatabase: () => resultOf(indexedDB.deleteDatabase("quorate")),
+};
+
+for (const [name, remove] of Object.entries(DELETIONS)) {
+  test(`${name} ends every store of the name, and a new one starts empty`, async (t) => {
+    const fire = fakePage(t);
+    const [first, second] = [await openTab(t, name), await openTab(t, name)];
+    // The stores do not keep Node running while the message travels.
+    const timer = setInterval(() => {}, 1_000);
+    defer(t, () => clearInterval(timer));
+    await remove(first.store);
+    assert.equal((await second.errors.find()).code, "deleted");
+    second.doc.list("l").push("late");
+    fire("pagehide");
+    for (const { store } of [first, second]) await assert.rejects(store.saved, { code: "deleted" });
+    await assert.rejects(second.store.load(), { code: "deleted" });
+    await second.store.close();
+    assert.deepEqual([await read(name), second.errors.all.length], [{}, 1]);
+    await openTab(t, name);
+    assert.deepEqual(await read(name), { l: ["secret"] });
+  });
+}
+
+test("a write that precedes the message of a deletion stores nothing, even if the name is in use again", async (t) => {
+  t.mock.method(BroadcastChannel.prototype, "postMessage", () => {});
+  const unrelated = await openTab(t, "race 2");
+  for (const edit of [(doc) => doc.list("l").push("late"), (doc) => (doc.list("l").delete(0), doc.prune())]) {
+    const [first, second] = [await openTab(t, "race"), await openTab(t, "race")];
+    await first.store.delete();
+    await openTab(t, "race");
+    edit(second.doc);
+    await assert.rejects(second.store.saved, { code: "deleted" });
+    assert.deepEqual([await read("race"), (await recordsOf("race")).length], [{ l: ["secret"] }, 1]);
+  }
+  await writeRecords(unrelated.doc, unrelated.store, 1);
+});
+
+test("a store whose write has failed does not bring back a deleted database", async (t) => {
+  const { doc, store } = await openTab(t, "failed");
+  const abort = function () {
+    this.abort();
+  };
+  t.mock.method(IDBTransaction.prototype, "commit", abort, { times: 1 });
+  doc.list("l").push("lost");
+  await assert.rejects(store.saved, { code: "storage-failed" });
+  await DELETIONS.deleteDatabase();
+  await assert.rejects(store.saved, { code: "deleted" });
+  assert.deepEqual(await read("failed"), {});
+});
+
+test("a deleted copy leaves the other tabs, so that it cannot fill the next document", async (t) => {
+  const [old, next, witness] = [await openTab(t, "tabs"), new Doc(), new Doc()];
+  defer(t, connectTabs(old.doc, "tabs").close);
+  await DELETIONS.deleteDatabase();
+  witness.list("l").push("new");
+  for (const doc of [next, witness]) defer(t, connectTabs(doc, "tabs").close);
+  for (let length = 1; length < 4; length++) {
+    await until(next, () => next.list("l").length >= length);
+    witness.list("l").push("new");
+  }
+  assert.deepEqual([old.doc.toJSON(), next.toJSON().l.includes("secret")], [{ l: ["secret"] }, false]);
+});
 
 test("many records are merged, but never with one that is unreadable", async () => {
   const doc = new Doc();
@@ -146,7 +223,8 @@ for (const order of ["edit prune hide", "prune await edit hide", "hide prune awa
       if (action === "hide") fire("pagehide");
       if (action === "await") await undefined;
     }
-    assert.deepEqual([adds.callCount(), aborts.callCount()], [1, reads.callCount()]);
+    const records = adds.calls.filter(({ arguments: [, [name]] }) => name === order);
+    assert.deepEqual([records.length, aborts.callCount()], [1, reads.callCount()]);
     // The page comes back from the browser's cache.
     await store.close();
     await store.saved;

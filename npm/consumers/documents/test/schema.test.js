@@ -53,7 +53,7 @@ test("after the upgrade, the release's statements work, except on a name that wa
   assert.deepEqual([await contentsOf(server, "trip"), await contentsOf(server, "new")], [STORED, {}]);
   assert.equal(await released.delete(schema, "new"), "t");
 
-  await server.delete("trip", { permanent: true });
+  await server.delete("trip");
   await assert.rejects(released.create(schema, "trip"), /deleted permanently/);
   await save(await enter(t, server, "/trip"), "stove");
   await assert.rejects(released.append(schema, "trip"), /deleted permanently/);
@@ -99,7 +99,7 @@ test("a role without DDL rights exports an old schema, and serves it once the ow
   await save(await enter(t, server, "/trip"), "stove");
   await follower.caughtUp();
   assert.equal(await server.unfollow("index"), true);
-  await server.delete("other", { permanent: true });
+  await server.delete("other");
   assert.equal((await fetch(`http://127.0.0.1:${server.port}/healthz`)).status, 200);
   assert.equal(await backUp(), "exported 1 document and the deletion records of 1 name\n");
 });
@@ -128,7 +128,7 @@ test("a dump that is edited to another name stays apart from its original", asyn
   await database.restore((await database.dump(original.schema)).replaceAll(` ${original.schema}`, ` ${copy.schema}`));
   const server = await serve(t, { postgres: copy });
   await save(await enter(t, server, "/trip"), "stove");
-  assert.equal(await server.delete("trip", { permanent: true }), true);
+  assert.equal(await server.delete("trip"), true);
   assert.deepEqual([await contentsOf(server, "trip"), await contentsOf(live, "trip")], [{}, STORED]);
 });
 

@@ -11,6 +11,7 @@ import { connect } from "quorate/websocket";
 import { WebSocket } from "ws";
 
 import { Recorder, contentsOf, enter, save, serve, until, visit } from "../hosts.js";
+import { proxy } from "../proxy.js";
 
 before(() => init());
 
@@ -128,28 +129,111 @@ test("an upload of 20 MB that is held and rate-limited completes once, while ano
   assert.deepEqual([sockets.length, await contentsOf(server, "team/large")], [1, large.doc.toJSON()]);
 });
 
-test("an edit of another document waits for at most one window of a large download", async (t) => {
-  const server = await serveShared(t);
-  const stored = await server.open("team/large");
-  for (let part = 0; part < 8; part++) stored.doc.map("m").set(`${part}`, randomBytes(750_000).toString("base64"));
-  await stored.release();
-  const { sockets, options } = page(server);
-  const [small, writer] = [await enter(t, server, "/team/small", options), await enter(t, server, "/team/small")];
-  const large = visit(t, server, "/team/large", options);
-  let bytes = 0;
-  const downloading = new Recorder();
-  sockets[0].on("message", (data) => (bytes += data.byteLength) > 100_000 && downloading.add());
-  await downloading.find();
+/** 60 documents of 100 kB, with their names. */
+const largeDocuments = () =>
+  names(60).map((name) => {
+    const doc = new Doc();
+    doc.map("m").set("body", randomBytes(100_000).toString("base64"));
+    return { name, doc };
+  });
 
-  sockets[0].pause();
-  const bytesBefore = bytes;
-  await save(writer, "news");
-  await sleep(100);
-  sockets[0].resume();
-  let bytesUntilEdit;
-  await until(small.doc, () => small.doc.map("m").has("news") && (bytesUntilEdit ??= bytes - bytesBefore + 1));
-  assert.ok(bytesUntilEdit < 400_000, `${bytesUntilEdit} bytes came first`);
-  await large.connection.synced;
+/** A page whose link passes a little in each direction, and then pauses. `traffic` counts the bytes. */
+function slowPage(t, server) {
+  const traffic = { bytes: 0 };
+  const slow = (deliver) => {
+    const queue = [];
+    const timer = setInterval(() => {
+      for (let room = 16_000; room > 0 && queue.length > 0; queue.shift()) {
+        const size = queue[0][0].byteLength ?? 0;
+        [room, traffic.bytes] = [room - size, traffic.bytes + size];
+        deliver(...queue[0]);
+      }
+    }, 100);
+    timer.unref();
+    t.after(() => clearInterval(timer));
+    return (...message) => queue.push(message);
+  };
+  class Slow extends WebSocket {
+    constructor(url) {
+      super(url, { autoPong: false });
+      const receive = slow((data, type, isBinary) => (type === "ping" ? this.pong(data) : super.emit(type, data, isBinary)));
+      this.emit = (type, data, more) => (["message", "ping"].includes(type) ? receive(data, type, more) : super.emit(type, data, more));
+      this.send = slow((data) => super.send(data));
+    }
+  }
+  return { traffic, options: { ...page(server).options, WebSocket: Slow } };
+}
+
+for (const direction of ["download", "upload"]) {
+  test(`an edit is saved after a small part of 60 other documents' ${direction}`, async (t) => {
+    const [server, documents] = [await serveShared(t), largeDocuments()];
+    for (const { name, doc } of direction === "download" ? documents : []) await enter(t, server, `/${name}`, { doc });
+    const { traffic, options } = slowPage(t, server);
+    const visible = await enter(t, server, "/team/visible", options);
+    for (const { name, doc } of documents) {
+      visit(t, server, `/${name}`, { ...options, doc: direction === "upload" ? doc : new Doc() });
+    }
+    while (traffic.bytes < 200_000) await sleep(10);
+    const before = traffic.bytes;
+    await save(visible, "keystroke");
+    assert.ok(traffic.bytes - before < 1_000_000, `${traffic.bytes - before} bytes came first`);
+  });
+}
+
+/** A page whose handshakes carry its current cookie, and a server that takes the cookie for the user. */
+function signedIn(t) {
+  const site = { cookie: "ada", sockets: [] };
+  site.serve = () => serveShared(t, { authorize: ({ headers }) => ({ access: "write", user: headers.cookie }) });
+  class WithCookie extends WebSocket {
+    constructor(url) {
+      super(url, { headers: { cookie: site.cookie } });
+      site.sockets.push(this);
+    }
+  }
+  site.visit = (server, name) => visit(t, server, `/team/${name}`, { ...page(server).options, WebSocket: WithCookie });
+  site.awaitSockets = async (count) => {
+    while (site.sockets.filter(({ readyState }) => readyState !== WebSocket.CLOSED).length > count) await sleep(5);
+  };
+  return site;
+}
+
+const usersOf = (...servers) =>
+  Object.fromEntries(servers.flatMap(({ clients }) => clients.map(({ name, user }) => [name.slice(5), user])));
+
+test("each document opens with the cookie of its own time, and all end up on the first socket", async (t) => {
+  const site = signedIn(t);
+  const server = await site.serve();
+  const first = site.visit(server, "first");
+  await undefined;
+  // The first handshake is still in flight.
+  site.cookie = "bob";
+  const second = site.visit(server, "second");
+  await allSynced([first, second]);
+  site.cookie = "cy";
+  const third = site.visit(server, "third");
+  await third.connection.synced;
+  assert.deepEqual(usersOf(server), { first: "ada", second: "bob", third: "cy" });
+  await site.awaitSockets(1);
+  assert.equal(site.sockets[0].readyState, WebSocket.OPEN);
+  [first, second, third].forEach(assertUnharmed);
+
+  site.cookie = "dee";
+  await server.disconnect({ user: "ada" });
+  await server.events.find(() => server.events.all.filter(({ type }) => type === "connected").length === 4);
+  assert.deepEqual(usersOf(server), { first: "dee", second: "bob", third: "cy" });
+});
+
+test("behind a load balancer, a page keeps one socket for each process", async (t) => {
+  const site = signedIn(t);
+  const servers = [await site.serve(), await site.serve()];
+  const balancer = await proxy(t, () => servers[site.sockets.length % 2].port);
+  const expected = {};
+  for (let number = 0; number < 6; number++) {
+    expected[number] = site.cookie = `user-${number}`;
+    await site.visit(balancer, number).connection.synced;
+  }
+  assert.deepEqual(usersOf(...servers), expected);
+  await site.awaitSockets(2);
 });
 
 test("closing a connection sends what is beyond its window first", async (t) => {
@@ -200,6 +284,7 @@ test("silence ends the socket and all its channels after 45 seconds, but waiting
   }
   const options = { WebSocket: Scripted, sharedSocket: "ws://127.0.0.1:1/team/" };
   const clients = names(65).map((name) => visit(t, { port: 1 }, `/${name}`, options));
+  await undefined;
   sockets[0].onmessage({ data: "channels 256" });
   t.mock.timers.tick(44_999);
   sockets[0].onmessage({ data: new ArrayBuffer(0) });
@@ -209,6 +294,7 @@ test("silence ends the socket and all its channels after 45 seconds, but waiting
   assert.equal(sockets[0].terminate.mock.callCount(), 1);
   for (const { errors } of clients) assert.match(errors.all[0].message, /the server sent nothing within 45 s/);
   t.mock.timers.tick(375);
+  await undefined;
   assert.deepEqual([sockets.length, clients.every(({ connection }) => connection.status === "connecting")], [2, true]);
 });
 

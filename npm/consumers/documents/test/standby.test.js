@@ -76,15 +76,11 @@ for (const [ending, endWait] of Object.entries(ENDINGS)) {
 test("a creation or deletion whose wait is cancelled fails, and its repetition waits", async (t) => {
   const postgres = database.newSchema();
   const server = await serve(t, { postgres });
-  for (const name of ["plain", "permanent"]) await server.open(name);
+  await server.open("old");
   const other = await serve(t, { postgres });
   await server.close();
   const repair = await loseStandby(t);
-  const calls = [
-    ...Array(2).fill(() => other.delete("plain")),
-    ...Array(2).fill(() => other.delete("permanent", { permanent: true })),
-    () => other.open("new"),
-  ];
+  const calls = [...Array(2).fill(() => other.delete("old")), () => other.open("new")];
   for (const call of calls) {
     const result = call();
     assert.ok(await isWaiting(result), `${call}`);

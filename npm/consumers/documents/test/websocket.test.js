@@ -93,6 +93,31 @@ test("a socket that never opens or falls silent is given up without a close hand
   assert.deepEqual([errors.all.length, sockets[0].readyState, sockets[1].readyState], [2, 2, 2]);
 });
 
+test("a socket that cannot open has an error, which names sharedSocket if many others are open", async (t) => {
+  const server = await serve(t);
+  const [{ port }, own] = [server, { sharedSocket: undefined }];
+  class Limited extends WebSocket {
+    constructor() {
+      super(`ws://127.0.0.1:${port}/trip`);
+      queueMicrotask(() => this.terminate());
+    }
+  }
+  const failure = async (options) => {
+    const { connection, errors } = visit(t, server, "/trip", { WebSocket: Limited, ...options });
+    await errors.find();
+    connection.close();
+    return connection.state.error.message;
+  };
+  for (const options of [own, { sharedSocket: `ws://127.0.0.1:${port}/` }]) {
+    assert.match(await failure(options), /did not open\. Check the network/);
+  }
+  const clients = await Promise.all(Array.from({ length: 100 }, () => enter(t, server, "/trip", own)));
+  assert.match(await failure(own), /100 others are open.*sharedSocket/);
+  for (const { connection } of clients) connection.close();
+  await Promise.all(clients.map(({ statuses }) => statuses.find((status) => status === "closed")));
+  assert.match(await failure(own), /Check the network/);
+});
+
 test("a refusal is final, and rejects both promises", async (t) => {
   const fire = fakePage(t);
   const { sockets, pause, connection } = scripted(t);

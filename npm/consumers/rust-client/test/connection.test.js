@@ -82,6 +82,9 @@ test("a reader's edits stay local until it may write", async (t) => {
   const { server, url } = await serve(t, { authorize: () => access });
   const rust = await connectRust(t, url, TOKEN);
   await rust("push", "a");
+  // A reader creates no document, so the client retries until this one exists.
+  await server.events.find(({ code }) => code === 4404);
+  await (await server.open("list")).release();
   await assert.rejects(rust("saved"), { kind: "ReadOnly" });
   assert.deepEqual(await rust("state"), { status: "Open", error: null, access, edits: "unsaved" });
   access = "write";
@@ -156,19 +159,17 @@ test("presence travels in both directions, survives a new token, and ends with t
   assert.deepEqual(await rust("presence"), ["returned"]);
 });
 
-for (const permanent of [false, true]) {
-  test(`a deletion ends the connection, and the copy ${permanent ? "is refused" : "can return"}`, async (t) => {
-    const { server, url } = await serve(t);
-    const rust = await connectRust(t, url, TOKEN);
-    await rust("push", "a");
-    await rust("saved");
-    await server.delete("list", { permanent });
-    assert.match((await rust("ended")).error, /deleted/);
-    await rust("connect", url, TOKEN);
-    await (permanent ? assert.rejects(rust("saved"), { kind: "Refused", message: /deleted/ }) : rust("saved"));
-    assert.deepEqual((await connectNode(t, url)).items.toJSON(), permanent ? [] : ["a"]);
-  });
-}
+test("a deletion ends the connection, and the copy is refused", async (t) => {
+  const { server, url } = await serve(t);
+  const rust = await connectRust(t, url, TOKEN);
+  await rust("push", "a");
+  await rust("saved");
+  await server.delete("list");
+  assert.match((await rust("ended")).error, /deleted/);
+  await rust("connect", url, TOKEN);
+  await assert.rejects(rust("saved"), { kind: "Refused", message: /deleted/ });
+  assert.deepEqual((await connectNode(t, url)).items.toJSON(), []);
+});
 
 test("each socket starts with the new and the first token, and an unknown message ends the connection", async (t) => {
   const server = new WebSocketServer({ host: "127.0.0.1", port: 0 });

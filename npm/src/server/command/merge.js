@@ -66,8 +66,8 @@ export async function mergeDocument(target, name, source) {
 
 /**
  * Throws unless the source's document was created after all of the target's deletions. A record does not identify
- * every older copy: its version is empty if a plain deletion came first. But a storage with a later document has the
- * record too.
+ * every older copy: its version is empty if the storage did not have the document. But a storage with a later document
+ * has the record too.
  *
  * @param {Source} source
  * @param {Uint8Array[]} deletions

@@ -1,4 +1,4 @@
-// The records of permanent deletions in PostgreSQL.
+// The records of deletions in PostgreSQL.
 
 import { withTemporaryDoc } from "../temporary.js";
 import { readOnce } from "./log.js";

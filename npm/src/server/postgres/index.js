@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { QuorateError } from "../../error.js";
 import { causedBy, messageOf } from "../../sync/failures.js";
-import { adoptRecord, deletePermanently } from "../deletion-records.js";
+import { adoptRecord, deleteStored } from "../deletion-records.js";
 import { withFirstContents } from "../first-contents.js";
 import { importOptional } from "../optional.js";
 import { Bus } from "./bus.js";
@@ -176,11 +176,8 @@ class PostgresStorage {
   }
 
   /** @type {Storage["delete"]} */
-  async delete(name, { permanent = false } = {}) {
-    if (permanent) return (await this.#recordDeletion(name, deletePermanently)) === "deleted";
-    const id = await this.#tables.delete(name);
-    if (id) this.#bus.post("changed", id);
-    return id !== null;
+  async delete(name) {
+    return (await this.#recordDeletion(name, deleteStored)) === "deleted";
   }
 
   /** @type {Storage["addDeletion"]} */

@@ -217,12 +217,9 @@ export class Tables {
     }
   }
 
-  /**
-   * @param {string} name
-   * @returns {Promise<string | null>} The document's ID, if it existed.
-   */
+  /** @param {string} name */
   async delete(name) {
-    return (await this.#query(`SELECT ${this.#schema}.delete_document($1, ${this.#home}) AS id`, [name]))[0].id;
+    await this.#query(`SELECT ${this.#schema}.delete_document($1, ${this.#home})`, [name]);
   }
 
   /** Commits the writes of a new document and an edit, and leaves no row behind. */
