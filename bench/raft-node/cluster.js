@@ -61,6 +61,11 @@ export class Cluster {
   }
 
   /** @param {number} id */
+  hasStarted(id) {
+    return this.#processes.has(id);
+  }
+
+  /** @param {number} id */
   async kill(id) {
     const child = this.#processes.get(id);
     child.kill("SIGKILL");
@@ -109,6 +114,7 @@ export function raftNode(cluster, id, streams) {
   const options = {
     id,
     peers: Object.fromEntries(peers),
+    founds: FOUNDERS.includes(id) && !cluster.hasStarted(id),
     join: !FOUNDERS.includes(id),
     port: cluster.peerPort(id),
     dir: join(cluster.directory, `${id}`),

@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 
 import { RaftNode } from "quorate/raft/node";
 
-const { clientPort, streams, ...options } = JSON.parse(process.argv[2]);
+const { clientPort, streams, founds, ...options } = JSON.parse(process.argv[2]);
 const store = new Map();
 let revision = 0;
 
@@ -54,7 +54,7 @@ const buffered = {
 };
 
 process.on("disconnect", () => process.exit());
-const node = await RaftNode.open({ ...options, machine: streams ? streaming : buffered });
+const node = await RaftNode[founds ? "create" : "open"]({ ...options, machine: streams ? streaming : buffered });
 
 const routes = {
   "/v3/kv/put": async (command) => ({ header: { revision: await node.propose(command) } }),

@@ -138,8 +138,10 @@ impl Drop for Directory {
 
 /// The host numbers its unfinished files. Other names with their prefix belong to someone else.
 fn is_unfinished(name: &str) -> bool {
-    let number = name.rsplit('-').next().unwrap_or_default();
-    name.starts_with(TEMPORARY_PREFIX) && number.parse::<u64>().is_ok()
+    name.strip_prefix(TEMPORARY_PREFIX).is_some_and(|rest| {
+        let number = rest.strip_prefix("incoming-").unwrap_or(rest);
+        number.parse::<u64>().is_ok()
+    })
 }
 
 /// A new directory survives a power loss only if its parent is synced.

@@ -163,8 +163,20 @@ fn recover_with<M: StateStore>(
         Initial::Store(store) => store.state_bookmark().map_err(failed)?,
         _ => None,
     };
+    // A restart clears the store whatever it holds, so it does not ask.
+    let has_data_without_bookmark = match &initial {
+        Initial::Store(store)
+            if !matches!(mode, Mode::Open) && bookmark.as_ref().is_none_or(Vec::is_empty) =>
+        {
+            !store.is_empty().map_err(failed)?
+        }
+        _ => false,
+    };
     let mut sessions = None;
     let (directory, host) = recover(config, options, mode, &mut |stored| {
+        if has_data_without_bookmark {
+            stored.attach_data_without_bookmark();
+        }
         sessions = bookmark.as_ref().and_then(|it| stored.attach_state(it));
         sessions.is_some()
     })?;

@@ -156,8 +156,9 @@ impl Stored {
     ///
     /// # Errors
     ///
-    /// If the source holds no log, or lacks the state from which the log continues.
+    /// If the source holds no log, or lacks the state from which the log continues, or the store has other data.
     pub fn into_new_group(mut self, options: &Options) -> Result<Self, OpenError> {
+        self.check_empty()?;
         self.check_state()?;
         let log = &mut self.restored;
         if log.entries.is_empty() && log.snapshot.position.index == 0 {

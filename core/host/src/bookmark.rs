@@ -46,8 +46,8 @@ impl Commit {
 
 impl Stored {
     /// Declares that the state is durable, and has this [bookmark](Commit::bookmark), which is empty in a new state.
-    /// Call it before [`Stored::into_new_group`]. Refuse a state that has data, but has never stored even an empty
-    /// bookmark: no node wrote that data.
+    /// Call it before [`Stored::into_new_group`]. If the bookmark is empty and the state has data, also call
+    /// [`Stored::attach_data_without_bookmark`].
     ///
     /// Returns the session table if the node continues from that state. Otherwise, once the node has opened and before
     /// you poll it, commit an empty bookmark and clear the state. Do the same before each

@@ -12,7 +12,8 @@ const REPLACE: &str = "remove this node from its group, and add one with a new I
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "the data needs application version {required}, and this node has version {own}: run version {required} or \
-     later; to roll back, first lower the group's version while this node is running"
+     later, and set `version` in its options, also for a restore or a new member; to roll back, first lower the \
+     group's version while this node is running"
 )]
 #[non_exhaustive]
 pub struct Outdated {
@@ -108,6 +109,12 @@ pub enum OpenError {
          current store of this directory, or an empty one for a new node, a backup or a restore up to an earlier index"
     )]
     OtherState,
+    /// The store of a new node has data, which the node would erase. It is unchanged.
+    #[error(
+        "the store has data but no bookmark, and a new node would erase it: pass an empty database; to keep the \
+         data, import it with commands"
+    )]
+    StoreNotEmpty,
 }
 
 /// The reason why a node has stopped.

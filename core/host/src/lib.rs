@@ -10,8 +10,8 @@
 //!
 //! # Writing a driver
 //!
-//! 1. Lock the node's directory, remove the files whose names start with [`TEMPORARY_PREFIX`], and pass the rest to
-//!    [`Stored::read`].
+//! 1. Lock the node's directory, remove each [`File::Temporary`] and [`File::Incoming`], whose names start with
+//!    [`TEMPORARY_PREFIX`], and pass the rest to [`Stored::read`].
 //! 2. Call [`Node::create`] on the first start, and [`Node::open`] on every later one.
 //! 3. Pass every waiting event to [`Node::handle`]. Events that you pass together share one packet and one sync.
 //! 4. Call [`Node::poll`] until it returns `None`, and carry out each [`Output`].

@@ -28,8 +28,6 @@ pub struct Options {
     /// The version of the application, 0 by default. [`Status::version`](crate::Status::version) is that of the group.
     /// A node with a lower one stops.
     pub version: u32,
-    /// Whether the node accepts data of any version.
-    pub(crate) ignores_version: bool,
     /// Whether a restore sets the group's time to this node's clock, even if it then goes back. It is off by default.
     pub resets_time: bool,
     /// The log growth at which a snapshot starts, whatever its size. Commands are slowed down to about this much for
@@ -79,7 +77,6 @@ impl Options {
             max_queued_bytes: 64 << 20,
             audits: true,
             version: 0,
-            ignores_version: false,
             resets_time: false,
             max_log_bytes: u64::MAX,
             piece_bytes: 8 << 10,

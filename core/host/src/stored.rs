@@ -21,6 +21,8 @@ pub struct Stored {
     pub(crate) is_new_group: bool,
     pub(crate) torn_bytes: usize,
     pub(crate) state: State,
+    /// See [`Stored::attach_data_without_bookmark`].
+    pub(crate) has_data_without_bookmark: bool,
     /// The application version at which the directory last ran, or 0 if that is unknown.
     pub(crate) last_version: u32,
 }
@@ -82,7 +84,22 @@ impl Stored {
             is_new_group: false,
             torn_bytes: journal.len() - intact_bytes,
             state: State::Disposable,
+            has_data_without_bookmark: false,
         })
+    }
+
+    /// Declares that the application's store has data, but no bookmark or an empty one.
+    /// [`Node::create`](crate::Node::create) and [`Stored::into_new_group`] then refuse to start.
+    pub fn attach_data_without_bookmark(&mut self) {
+        self.has_data_without_bookmark = true;
+    }
+
+    /// A new node has not written that data, and would erase it. After a restart, it is the node's own.
+    pub(crate) fn check_empty(&self) -> Result<(), OpenError> {
+        if self.has_data_without_bookmark {
+            return Err(OpenError::StoreNotEmpty);
+        }
+        Ok(())
     }
 
     /// Checks that the state from which the log continues is at hand.

@@ -37,7 +37,9 @@ pub struct Divergence {
     pub index: u64,
     /// The peer whose hash differs from this node's.
     pub peer: NodeId,
-    /// Whether this node is outvoted: a quorum of the voters has the same hash as the peer.
+    /// Whether this node is outvoted: a quorum of the voters has the same hash as the peer, and has not differed from
+    /// the peer before. The members of that quorum are not outvoted at this index or an earlier one, so a majority
+    /// remains if the outvoted nodes stop.
     pub is_outvoted: bool,
 }
 
@@ -113,8 +115,10 @@ impl Audit {
             let Some(other) = self.hash(peer, index).filter(|hash| *hash != own) else {
                 continue;
             };
-            let agrees = |voter| self.hash(voter, index).map(|hash| hash == other);
-            let is_outvoted = group.is_voter(peer) && group.tally(agrees) == Tally::Won;
+            if self.histories[position].is_reported && self.is_outvoted {
+                continue;
+            }
+            let is_outvoted = self.has_quorum(group, peer, Digest { index, hash: other });
             if !self.histories[position].is_reported || (is_outvoted && !self.is_outvoted) {
                 self.histories[position].is_reported = true;
                 self.is_outvoted |= is_outvoted;
@@ -164,6 +168,30 @@ impl Audit {
             digests.pop_front();
         }
         digests.push_back(digest);
+    }
+
+    /// Returns whether a quorum of the voters shares this digest of `peer`, and has not differed from `peer` before.
+    /// Without the second condition, random results would outvote each node in turn.
+    fn has_quorum(&self, group: &Membership, peer: NodeId, digest: Digest) -> bool {
+        let agrees = |voter| Some(self.hash(voter, digest.index)? == digest.hash);
+        let has_always_agreed =
+            |voter| Some(agrees(voter)? && !self.has_differed(voter, peer, digest.index));
+        // The first tally spares the members of a healthy majority a search of the whole window for every entry.
+        group.is_voter(peer)
+            && group.tally(agrees) == Tally::Won
+            && group.tally(has_always_agreed) == Tally::Won
+    }
+
+    /// Returns whether two nodes have different hashes at an index before `end`.
+    fn has_differed(&self, first: NodeId, second: NodeId, end: u64) -> bool {
+        let Some(digests) = self.digests(first).filter(|_| first != second) else {
+            return false;
+        };
+        let mut earlier = digests.iter().rev().filter(|digest| digest.index < end);
+        earlier.any(|digest| {
+            self.hash(second, digest.index)
+                .is_some_and(|hash| hash != digest.hash)
+        })
     }
 
     fn digests(&self, node: NodeId) -> Option<&VecDeque<Digest>> {

@@ -215,14 +215,17 @@ impl<M> Node<M> {
     ///
     /// # Errors
     ///
-    /// If no majority answers in time, the node stops, or the directory is not empty or cannot be written.
+    /// If no majority answers in time, the node stops or is [outvoted](Node::divergence), or the directory is not empty
+    /// or cannot be written.
     pub async fn backup(&self, directory: impl Into<PathBuf>) -> Result<(), Error> {
         let path = directory.into();
         let name = path.display().to_string();
         let failed = |error| Error::Backup(format!("{name}: {error}"));
         self.perform(Request::Read).await?;
-        if self.divergence().is_some() {
-            tracing::warn!("this node has diverged from another, so its backup may be wrong");
+        // A restore would make the wrong state that of the whole group.
+        if self.divergence().is_some_and(|it| it.is_outvoted) {
+            let reason = "this node has diverged from the majority, so use another node";
+            return Err(Error::Backup(reason.into()));
         }
         let mut has_replaced_snapshot = false;
         loop {
@@ -296,7 +299,8 @@ impl<M> Node<M> {
         status
     }
 
-    /// Returns the first difference between the replies of this node and a peer since the node started.
+    /// Returns the first difference between the replies of this node and a peer since the node started. Once a majority
+    /// has outvoted this node, it returns that difference.
     ///
     /// A difference means that `apply` is not deterministic, or that the nodes run different code. The node keeps
     /// running.

@@ -73,9 +73,9 @@ impl<M: StateMachine + Send + 'static> Node<M> {
     }
 }
 
-/// Starting a node on your own [`StateStore`]. The node **clears it** first, unless it is durable and the node can
-/// continue from its bookmark. Make [`StateStore::state_bookmark`] refuse data that no node wrote. A store with the
-/// bookmark of another log is refused, and stays unchanged.
+/// Starting a node on your own [`StateStore`]. A new node refuses a store that has data and no bookmark. A restart
+/// **clears** the store, unless it is durable and the node can continue from its bookmark. A store with the bookmark of
+/// another log is refused. A refused store stays unchanged.
 impl<M: StateStore + Send + 'static> Node<M> {
     /// Starts a founder like [`Node::create`], and keeps its state in `store`.
     ///

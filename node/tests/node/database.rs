@@ -232,6 +232,10 @@ impl StateStore for Hanging {
         self.commits.recv().map_err(io::Error::other)
     }
 
+    fn is_empty(&self) -> io::Result<bool> {
+        Ok(true)
+    }
+
     fn clear_state(&mut self) -> io::Result<()> {
         Ok(())
     }
@@ -366,6 +370,10 @@ async fn a_failing_store_stops_its_node_and_is_released() {
 
         fn apply_command(&mut self, (): (), _: Context) -> io::Result<()> {
             Err(io::Error::other(&*self.0))
+        }
+
+        fn is_empty(&self) -> io::Result<bool> {
+            Ok(true)
         }
 
         fn clear_state(&mut self) -> io::Result<()> {

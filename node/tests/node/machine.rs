@@ -92,6 +92,36 @@ async fn different_replies_are_reported() {
 }
 
 #[tokio::test]
+async fn an_outvoted_node_writes_no_backup() {
+    #[derive(Default, Serialize, Deserialize)]
+    struct WrongStore(Store);
+
+    impl StateMachine for WrongStore {
+        type Command = Command;
+        type Reply = Option<String>;
+
+        fn apply(&mut self, _: Command) -> Option<String> {
+            Some("wrong".into())
+        }
+    }
+
+    let mut group = Group::new(3).await;
+    group.close(3).await;
+    let wrong = Node::<WrongStore>::open(group.config(3)).await.unwrap();
+    let healthy = group.node(1);
+    eventually(async {
+        while healthy.divergence().is_none() || !wrong.divergence().is_some_and(|it| it.is_outvoted)
+        {
+            healthy.propose(put("a", "1")).await.unwrap();
+        }
+    })
+    .await;
+    let error = wrong.backup(group.directory(100)).await.unwrap_err();
+    assert!(error.to_string().contains("use another node"), "{error}");
+    healthy.backup(group.directory(100)).await.unwrap();
+}
+
+#[tokio::test]
 async fn an_old_node_stops_at_an_unknown_command_and_continues_after_an_upgrade() {
     #[derive(Default, Serialize, Deserialize)]
     struct OldStore(Store);

@@ -5,6 +5,7 @@
 mod backups;
 mod chaos;
 mod database;
+mod existing_data;
 mod machine;
 mod members;
 mod requests;

@@ -20,11 +20,11 @@ export class Group {
     this.options = options;
   }
 
-  /** Starts nodes 1 to `size`, and resolves when all of them run. */
-  static async start(size, options) {
+  /** Starts nodes 1 to `size`, and resolves when all of them run. `first` has the options of that start alone. */
+  static async start(size, options, first = { founds: true }) {
     const directory = await mkdtemp(join(tmpdir(), "quorate-"));
     const group = new Group(directory, await freePorts(size), options);
-    await Promise.all(group.ids.map((id) => group.spawn(id)));
+    await Promise.all(group.ids.map((id) => group.spawn(id, first)));
     return group;
   }
 
@@ -33,11 +33,11 @@ export class Group {
   }
 
   /** Adds the next node to the group, as a voter. */
-  async add() {
+  async add(options) {
     const id = Math.max(...this.ids) + 1;
     const [port] = await freePorts(1);
     this.addresses[id] = `ws://127.0.0.1:${port}`;
-    await this.spawn(id, { join: true });
+    await this.spawn(id, { join: true, ...options });
     await this.change({ voter: id });
   }
 

@@ -1,12 +1,13 @@
 // A node as a process of its own. The test that started it says what to do, and ends it by going away.
 
-import { RaftNode } from "quorate/raft/node";
+const { founds, release = "quorate/raft/node", ...options } = JSON.parse(process.argv[2]);
+const { RaftNode } = await import(release);
 
 /** What was written, in order: the place of a value is the version that it made. */
 let written = [];
 
-const node = await RaftNode.open({
-  ...JSON.parse(process.argv[2]),
+const node = await RaftNode[founds ? "create" : "open"]({
+  ...options,
   machine: {
     apply: (value) => written.push(value),
     snapshot: () => Buffer.from(JSON.stringify(written)),
@@ -20,6 +21,7 @@ const does = {
   read: () => node.read(() => ({ version: written.length, value: written.at(-1) }), { timeout: 2e6 }),
   all: () => node.read(() => written),
   status: () => node.status(),
+  close: () => node.close(),
   change: ({ change }) => node.changeMembers(change),
 };
 

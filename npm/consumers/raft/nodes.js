@@ -30,7 +30,7 @@ export class Nodes {
       await Promise.all([...nodes.#open].map((node) => node.close()));
       await rm(directory, { recursive: true });
     });
-    nodes.all = await Promise.all(Array.from({ length: size }, (_, at) => nodes.open(at + 1)));
+    nodes.all = await Promise.all(Array.from({ length: size }, (_, at) => nodes.create(at + 1)));
     return nodes;
   }
 
@@ -38,8 +38,17 @@ export class Nodes {
     return join(this.directory, `${id}`);
   }
 
-  /** Starts a node. One beyond the first waits to be added. With `source`, it founds a restored group. */
-  async open(id, options, source, restoring) {
+  /** Starts a founder for the first time. */
+  create(id, options) {
+    return this.#start(id, options, (all) => RaftNode.create(all));
+  }
+
+  /** Restarts a node. A new one beyond the founders waits to be added. With `source`, it founds a restored group. */
+  open(id, options, source, restoring) {
+    return this.#start(id, options, (all) => (source ? RaftNode.restore(all, source, restoring) : RaftNode.open(all)));
+  }
+
+  async #start(id, options, start) {
     const scheme = this.options.tls ? "wss" : "ws";
     const urls = this.ports.map((port, at) => [at + 1, `${scheme}://127.0.0.1:${port}`]);
     const peers = urls.filter(([peer]) => peer !== id);
@@ -55,7 +64,7 @@ export class Nodes {
       ...this.options,
       ...options,
     };
-    const node = await (source ? RaftNode.restore(all, source, restoring) : RaftNode.open(all));
+    const node = await start(all);
     this.#open.add(node);
     node.closed.catch(() => {});
     return node;

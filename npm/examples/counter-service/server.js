@@ -1,6 +1,7 @@
 // A counter that three processes share, each with an HTTP API: GET reads it, and POST increments it.
 //
-// `node server.js` starts all three, `node server.js 2` the second.
+// `node server.js create` founds the group. Later, `node server.js open` starts all three, and `node server.js open 2`
+// the second.
 
 import { fork } from "node:child_process";
 import { createServer } from "node:http";
@@ -12,9 +13,10 @@ import { RaftNode } from "quorate/raft/node";
 const PORTS = (process.env.RAFT_PORTS ?? "7001 7002 7003").split(" ");
 const STATUS = { "no-leader": 503, busy: 503, timeout: 504 };
 
-const id = Number(process.argv[2]);
+const [mode, id] = [process.argv[2], Number(process.argv[3])];
+if (mode !== "create" && mode !== "open") throw new Error("pass `create` for the first start, and `open` later");
 if (id) await serve();
-else for (const node of ["1", "2", "3"]) fork(fileURLToPath(import.meta.url), [node]);
+else for (const node of ["1", "2", "3"]) fork(fileURLToPath(import.meta.url), [mode, node]);
 
 async function serve() {
   // With the process that has started all three, if there is one.
@@ -22,7 +24,7 @@ async function serve() {
   let count = 0;
   const peers = Object.fromEntries(PORTS.map((port, at) => [at + 1, `ws://127.0.0.1:${port}`]));
   delete peers[id];
-  const node = await RaftNode.open({
+  const options = {
     id,
     peers,
     port: Number(PORTS[id - 1]),
@@ -33,7 +35,8 @@ async function serve() {
       snapshot: () => Buffer.from(`${count}`),
       restore: (state) => (count = Number(Buffer.from(state).toString())),
     },
-  });
+  };
+  const node = await (mode === "create" ? RaftNode.create(options) : RaftNode.open(options));
   const server = createServer(async (request, response) => {
     try {
       const answer = request.method === "POST" ? node.propose({ add: 1 }) : node.read(() => count);

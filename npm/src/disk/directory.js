@@ -15,6 +15,8 @@ import { lock } from "./lock.js";
 export const JOURNAL = "journal";
 /** Files that are not whole yet. */
 const BESIDE = "new-";
+/** Their names, also those of a Raft node. Any other file with that prefix belongs to someone else. */
+const UNFINISHED = /^new-([0-9a-f]{12}|(incoming-)?\d+)$/;
 /**
  * With these flags, a write includes its `fdatasync`, which saves a trip through the thread pool. They are used only
  * on Linux: on macOS, for example, they do not flush the drive's cache.
@@ -56,7 +58,7 @@ export class Directory {
 
   /** Removes the files that were never completed. */
   async removeUnfinished() {
-    const unfinished = (await readdir(this.#path)).filter((name) => name.startsWith(BESIDE));
+    const unfinished = (await readdir(this.#path)).filter((name) => UNFINISHED.test(name));
     await Promise.all(unfinished.map((name) => rm(join(this.#path, name), { force: true })));
   }
 

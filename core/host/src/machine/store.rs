@@ -11,8 +11,8 @@ use crate::replicated::Context;
 
 /// A replicated state that you open yourself, and whose operations can fail, such as a database.
 ///
-/// Nothing else may write to the store. By default, it is a disposable copy that needs no syncs: at every start, the
-/// node **clears it**, and rebuilds it from its snapshot and its log.
+/// A new node needs an empty store, to which nothing else may write. By default, it is a disposable copy that needs no
+/// syncs: at every restart, the node **clears it**, and rebuilds it from its snapshot and its log.
 ///
 /// To make it *durable*, implement [`StateStore::state_bookmark`] and [`StateStore::commit_state`]. The node then
 /// continues from the store, and takes snapshots only for transfers, backups and checkpoints. It still clears a
@@ -35,6 +35,15 @@ pub trait StateStore: Sized {
         command: Self::Command,
         context: Context,
     ) -> io::Result<Self::Reply>;
+
+    /// Returns whether the store has no data that [`StateStore::clear_state`] would erase. The bookmark does not count.
+    ///
+    /// A new node refuses a store that has data, unless a bookmark shows that it is from the source of a restore.
+    ///
+    /// # Errors
+    ///
+    /// If the store fails. The node then does not start, and changes nothing.
+    fn is_empty(&self) -> io::Result<bool>;
 
     /// Resets the store to the state before the first command. It need not touch the bookmark.
     ///
@@ -86,8 +95,8 @@ pub trait StateStore: Sized {
     ///
     /// If the store fails. The node then does not start, and changes nothing.
     ///
-    /// **Also return an error if the store has data, but no bookmark was ever stored,** or the node erases that data.
-    /// A node commits a bookmark, if only an empty one, before it writes anything else.
+    /// A node commits a bookmark, if only an empty one, before it writes anything else. So return an error if the store
+    /// has data, but no bookmark was ever stored: a restart then refuses a wrong database too.
     fn state_bookmark(&self) -> io::Result<Option<Vec<u8>>> {
         Ok(None)
     }
@@ -142,6 +151,11 @@ impl<M: StateMachine> StateStore for M {
     fn apply_command(&mut self, command: M::Command, context: Context) -> io::Result<M::Reply> {
         self.before_apply(context);
         Ok(self.apply(command))
+    }
+
+    /// A value in memory is no stored data.
+    fn is_empty(&self) -> io::Result<bool> {
+        Ok(true)
     }
 
     fn clear_state(&mut self) -> io::Result<()> {

@@ -118,7 +118,7 @@ impl Node {
     ///
     /// # Errors
     ///
-    /// If the directory has been used, `voters` omits this node, or a setting is invalid.
+    /// If the directory has been used, the store has data, `voters` omits this node, or a setting is invalid.
     pub fn create(
         options: Options,
         mut stored: Stored,
@@ -128,6 +128,7 @@ impl Node {
         if !stored.is_unused() {
             return Err(OpenError::AlreadyCreated);
         }
+        stored.check_empty()?;
         stored.restored = match voters {
             [] => Restored::default(),
             _ if !voters.contains(&options.raft.id) => {
@@ -151,7 +152,7 @@ impl Node {
         Self::start(options, stored, now)
     }
 
-    fn start(mut options: Options, stored: Stored, now: Micros) -> Result<Self, OpenError> {
+    fn start(options: Options, stored: Stored, now: Micros) -> Result<Self, OpenError> {
         stored.check_state()?;
         let id = options.raft.id;
         let mut random = Random::new(options.seed);
@@ -174,9 +175,6 @@ impl Node {
         };
         let raft = Raft::new(options.raft.clone(), stored.restored, now)?;
         let mut roster = Roster::new(&raft, disk);
-        // A program may restore without declaring a version.
-        options.ignores_version =
-            options.version == 0 && stored.roster.is_none() && random_id.is_some();
         let mut version = Version::recover(&raft, &options)?;
         version.previous = stored.last_version;
         let reads = Reads::new(read * u64::from(options.keeps(Rule::UniqueReadIds)), &raft);

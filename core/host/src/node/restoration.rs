@@ -62,10 +62,6 @@ impl Node {
         {
             *founding = entry::stamp(founding, time);
         }
-        // Otherwise the same program could neither restart this node nor add a member.
-        if self.options.ignores_version {
-            entries.push((last_index, entry::encode(0, &entry::lower_version(0))));
-        }
         let index = if self.options.keeps(Rule::SkipsIndexes) {
             unused_index(last_index, time.unwrap_or_default())
         } else {

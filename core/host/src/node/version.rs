@@ -27,10 +27,9 @@ pub(super) struct Version {
     /// Whether the version was lowered while this process ran. It must not rise again before the rollback.
     pub(super) awaits_rollback: bool,
     /// Whether the node reports the lowest version among the profiles, because the log has none yet. That is so for a
-    /// directory of Quorate 0.3.0, which committed no version, and after a deferral.
+    /// directory of Quorate 0.3.0, which committed no version, and can be for a `RaftNode` of up to 0.7.0 that founded
+    /// its group alone.
     pub(super) is_derived: bool,
-    /// See [`Node::defer_version`].
-    is_deferred: bool,
 }
 
 impl Version {
@@ -62,7 +61,7 @@ pub(super) fn required_version(entry: &raft::Entry) -> Option<u32> {
 
 pub(super) fn check_version(required: u32, options: &Options) -> Result<(), Outdated> {
     let own = options.version;
-    if own < required && !options.ignores_version && options.keeps(Rule::RefusesNewerVersions) {
+    if own < required && options.keeps(Rule::RefusesNewerVersions) {
         return Err(Outdated { own, required });
     }
     Ok(())
@@ -79,17 +78,8 @@ impl Node {
         }
     }
 
-    /// While this is set, the node proposes no first version for its group, and reports the lowest among the members.
-    /// Older members can then still join a group that is being assembled.
-    #[doc(hidden)]
-    pub fn defer_version(&mut self, is_deferred: bool) {
-        // The status must not fall until the version is committed.
-        self.version.is_derived |= self.version.is_deferred;
-        self.version.is_deferred = is_deferred;
-    }
-
     pub(super) fn group_version(&self, members: &[NodeId]) -> u32 {
-        if !(self.version.is_derived || self.version.is_deferred) || self.version.committed > 0 {
+        if !self.version.is_derived || self.version.committed > 0 {
             return self.version.committed;
         }
         let version = |id: &NodeId| self.group.profile(*id).map_or(0, |it| it.version);
@@ -101,10 +91,6 @@ impl Node {
         check_version(applied.version, &self.options)?;
         let version = &mut self.version;
         if applied.index >= version.index {
-            // A restore without a version lowers that of its source at the end of the log.
-            if applied.index == self.raft.last_index() {
-                version.previous = version.previous.max(version.committed);
-            }
             version.awaits_rollback |= applied.version < version.committed;
             (version.committed, version.index) = (applied.version, applied.index);
         }
@@ -128,7 +114,6 @@ impl Node {
             && self.raft.role() == Role::Leader
             && self.raft.log().term_at(applied) == Some(term)
             && self.version.proposed <= (term, applied)
-            && (self.version.committed > 0 || !self.version.is_deferred)
             && !self.is_rollback_awaited()
             && let Some(version) = self.announced_version()
             && version > self.version.committed

@@ -48,24 +48,20 @@ fn open(files: &Files, version: u32) -> Result<Driver, OpenError> {
 fn older_code_refuses_newer_data_until_the_version_is_lowered() {
     let mut new = Driver::leader(release(2));
     let rollbacks = |new: &Driver| [open(&new.files, 1), restore(new, release(1), None, TODAY)];
+    let refusals = |new: &Driver| {
+        let without_version = restore(new, release(0), None, TODAY);
+        rollbacks(new).into_iter().chain([without_version])
+    };
     write(&mut new);
-    for old in rollbacks(&new) {
+    for old in refusals(&new) {
         assert!(matches!(old, Err(OpenError::Outdated(_))));
     }
     new.request(Request::Checkpoint);
-    for old in rollbacks(&new) {
+    for old in refusals(&new) {
         assert!(matches!(
             old.unwrap().settle()[..],
             [Output::Stopped(Stop::Outdated(_))]
         ));
-    }
-
-    let mut undeclared = restore(&new, release(0), None, TODAY).unwrap();
-    write(&mut undeclared);
-    for version in [0, 2] {
-        let mut restarted = open(&undeclared.files, version).unwrap();
-        write(&mut restarted);
-        assert_eq!(restarted.node.status().version, version);
     }
 
     write(&mut new);
@@ -109,23 +105,6 @@ fn a_start_warns_once_if_the_directory_last_ran_at_a_higher_version() {
         assert_eq!(rollbacks(&mut driver), expected);
         assert_eq!(rollbacks(&mut open(&driver.files, version).unwrap()), []);
     }
-}
-
-#[test]
-fn a_restore_warns_if_it_lowers_the_version() {
-    let mut source = Driver::leader(release(3));
-    let restored = |source: &Driver, version| {
-        rollbacks(&mut restore(source, release(version), None, TODAY).unwrap())
-    };
-    assert_eq!(restored(&source, 0), [(3, 0)]);
-    source.request(Request::Checkpoint);
-    assert_eq!(restored(&source, 0), [(3, 0)]);
-    assert_eq!(restored(&source, 3), []);
-    // The lowering stays in the log, after a snapshot of version 3.
-    source.holds_snapshots = true;
-    source.node.lower_version(RequestId(99), 2, Micros::MAX);
-    source.settle();
-    assert_eq!(restored(&source, 0), [(2, 0)]);
 }
 
 #[test]

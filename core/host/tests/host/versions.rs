@@ -3,10 +3,9 @@
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
     Change, File, Frame, Input, Laboratory, LinkId, Node, Output, Refusal, Request, RequestId,
-    Stored,
 };
 
-use crate::driver::{Driver, Files, options, read, release};
+use crate::driver::{Driver, options, read, release};
 
 /// Encoded announcements: flags, group, applied index and version.
 const AT_VERSION_1: &[u8] = &[32, 0, 0, 1];
@@ -15,12 +14,6 @@ const AWAITING_ROLLBACK: &[u8] = &[48, 0, 0, 2];
 
 const LEARNER: u64 = 2;
 const STRANGER: u64 = 3;
-
-fn deferring() -> Driver {
-    let mut node = Node::create(release(2), Stored::default(), &[NodeId(1)], Micros::ZERO).unwrap();
-    node.defer_version(true);
-    Driver::new(node, Files::new())
-}
 
 /// A leader of version 2 whose group has no version, and a learner that is down.
 fn with_learner() -> Driver {
@@ -33,6 +26,11 @@ fn with_learner() -> Driver {
 
 /// A peer connects again, and sends an announcement.
 fn announce(driver: &mut Driver, id: u64, announcement: &[u8]) {
+    enqueue_announcement(driver, id, announcement);
+    driver.settle();
+}
+
+fn enqueue_announcement(driver: &mut Driver, id: u64, announcement: &[u8]) {
     let (link, peer) = (LinkId(id), Driver::create(options(id), &[]).node.identity());
     driver.handle(Input::Disconnected(link));
     let outputs = driver.handle(Input::Connected { link, peer });
@@ -43,7 +41,6 @@ fn announce(driver: &mut Driver, id: u64, announcement: &[u8]) {
     for frame in [announcement, Frame::Roster(Vec::new())] {
         driver.node.handle(driver.now, Input::Frame { link, frame });
     }
-    driver.settle();
 }
 
 /// Restarts a node whose learner was at `version`, with `node.json` as Quorate 0.3.0 wrote it.
@@ -82,21 +79,7 @@ fn the_version_rises_with_one_entry_when_every_member_is_ready_for_it() {
         announce(&mut driver, LEARNER, announcement);
         assert_eq!(driver.node.status().version, version);
         assert_eq!(driver.node.raft().last_index(), start + u64::from(version));
-        // Only the first version can be deferred.
-        driver.node.defer_version(version > 0);
     }
-}
-
-#[test]
-fn a_deferred_version_is_reported_and_does_not_fall_while_it_is_committed() {
-    let mut driver = deferring();
-    let index = driver.node.raft().last_index();
-    assert_eq!(driver.node.status().version, 2);
-    driver.node.defer_version(false);
-    driver.is_stuck = true;
-    driver.request(Request::Read);
-    assert_eq!(driver.node.raft().last_index(), index + 1);
-    assert_eq!(driver.node.status().version, 2);
 }
 
 #[test]
@@ -174,9 +157,8 @@ fn the_entries_of_a_laboratory_are_never_read_as_versions() {
 fn a_version_that_is_not_committed_allows_a_rollback() {
     let mut driver = with_learner();
     // The entry reaches the journal, but the node crashes before it learns that.
-    driver.node.defer_version(true);
-    announce(&mut driver, LEARNER, AT_VERSION_2);
-    driver.node.defer_version(false);
+    announce(&mut driver, LEARNER, AT_VERSION_1);
+    enqueue_announcement(&mut driver, LEARNER, AT_VERSION_2);
     driver.holds_jobs = true;
     for output in driver.request(Request::Read) {
         if let Output::Store(job) = output {
@@ -211,8 +193,7 @@ fn a_request_that_is_refused_does_not_lower_the_version() {
 #[test]
 fn a_member_that_is_down_does_not_count_with_the_version_that_it_had() {
     let mut driver = with_learner();
-    driver.node.defer_version(true);
-    announce(&mut driver, LEARNER, AT_VERSION_2);
+    announce(&mut driver, LEARNER, AWAITING_ROLLBACK);
     let (link, kind) = (LinkId(LEARNER), Frame::Profiles(Vec::new()).kind());
     let frame = Frame::decode(kind, br#"[[2,1,2,""]]"#).unwrap().unwrap();
     driver.handle(Input::Frame { link, frame });

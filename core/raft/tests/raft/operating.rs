@@ -201,6 +201,17 @@ fn only_a_quorum_that_agrees_outvotes_a_node() {
     );
 }
 
+/// Otherwise all three nodes could stop.
+#[test]
+fn a_voter_that_has_differed_before_outvotes_nobody() {
+    let at_5 = [(1, 5, 0), (2, 5, 0), (3, 5, 1)];
+    let at_6 = [(1, 6, 0), (2, 6, 1), (3, 6, 1)];
+    assert_eq!(findings(&[at_5, at_6].concat()), [(3, false), (2, false)]);
+    // It counts again once it has restarted, and has applied the entry correctly.
+    let repaired = [&at_5[..], &[(3, 5, 0)], &at_6].concat();
+    assert_eq!(findings(&repaired), [(3, false), (2, false), (3, true)]);
+}
+
 #[test]
 fn an_audit_reports_once_and_forgets_old_or_replaced_digests() {
     assert_eq!(

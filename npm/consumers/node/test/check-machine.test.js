@@ -95,6 +95,7 @@ test("what RaftNode would not accept is reported", async () => {
     [{ apply: async () => 1 }, {}, /must not be asynchronous/],
     [{ snapshot: () => ({}) }, {}, /must consist of Uint8Arrays/],
     [{}, { commands: () => undefined }, /a command must be a JSON value/],
+    [{}, { commands: () => ({ until: Infinity }) }, /`until` is Infinity/],
   ]) {
     await assert.rejects(check(methods, options), { code: "check-failed", message });
   }

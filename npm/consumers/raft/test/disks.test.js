@@ -13,7 +13,7 @@ test("an empty directory under the leader's ID is excluded", LIMIT, async (t) =>
   const nodes = await Nodes.start(t, 3);
   for (const node of nodes.all) await node.propose(1);
   const leader = await nodes.leader();
-  const wiped = await nodes.open(leader.status().id, { dir: nodes.path("empty"), port: 0 });
+  const wiped = await nodes.create(leader.status().id, { dir: nodes.path("empty"), port: 0 });
   await assert.rejects(wiped.closed, { code: "excluded", message: /has lost its disk/ });
   assert.equal(await leader.propose(1), 4);
 });

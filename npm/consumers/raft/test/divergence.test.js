@@ -19,15 +19,44 @@ function refuse() {
   throw new Error("unknown command");
 }
 
-test("a command that fails on one node is reported on all, and none stops", LIMIT, async (t) => {
+test("a node on which a command fails stops, and the majority continues", LIMIT, async (t) => {
   const nodes = await withOddNode(t, { apply: refuse });
+  await nodes.all[0].propose(1);
+  await assert.rejects(nodes.all[2].closed, { code: "diverged", message: /the result at index \d+.*`version`/ });
+  await assert.rejects(nodes.all[2].read(() => {}), { code: "closed" });
+  assert.equal(await nodes.all[1].propose(1), 2);
+});
+
+test("if each node is wrong in turn, only the first stops", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 3);
+  for (const id of [1, 2, 3]) {
+    await nodes.all[id - 1].close();
+    nodes.all[id - 1] = await nodes.open(id, { machine: { ...counter(), apply: (wrong) => wrong === id } });
+  }
+  for (const node of nodes.all) await node.read(() => {});
+  for (const wrong of [3, 2, 1]) await nodes.all[0].propose(wrong);
+  await assert.rejects(nodes.all[2].closed, { code: "diverged" });
+  for (const [id, peer] of [[1, 2], [2, 1]]) await nodes.warning(new RegExp(`^${id}: .*from node ${peer}`));
+  assert.equal(await nodes.all[0].propose(0), false);
+});
+
+test("a node whose snapshot is outvoted only warns", LIMIT, async (t) => {
+  const nodes = await withOddNode(t, { snapshot: () => Buffer.from("01") });
+  await nodes.all[2].propose(1);
+  await nodes.all[0].checkpoint();
+  await nodes.warning(/^3: node 3 has diverged from the majority: the snapshot/);
+  assert.equal(await nodes.all[2].propose(1), 2);
+});
+
+test("with `warn`, a command that fails on one node is reported on all, and none stops", LIMIT, async (t) => {
+  const nodes = await withOddNode(t, { apply: refuse }, { divergence: "warn" });
   await nodes.all[0].propose(1);
   await nodes.warning(/^3: node 3 has diverged from the majority: the result at index \d+/);
   for (const id of [1, 2]) await nodes.warning(new RegExp(`^${id}: node ${id} has diverged from node 3`));
   const [{ index }] = nodes.all[2].divergences();
   assert.deepEqual(nodes.all[0].divergences(), [{ kind: "result", index, peer: 3, outvoted: false }]);
-  await nodes.all[2].backup(nodes.path("backup"));
-  await nodes.warning(/^3: .*its backup may be wrong/);
+  await assert.rejects(nodes.all[2].backup(nodes.path("backup")), { code: "diverged", message: /another node/ });
+  await nodes.all[0].backup(nodes.path("backup"));
 });
 
 test("a storage failure in `apply` stops the node, which executes the command after its repair", LIMIT, async (t) => {
@@ -46,7 +75,7 @@ test("a storage failure in `apply` stops the node, which executes the command af
   }
 });
 
-test("the snapshots of a checkpoint are compared, and only the outvoted node stops", LIMIT, async (t) => {
+test("with `stop`, a node whose snapshot is outvoted stops too", LIMIT, async (t) => {
   const nodes = await withOddNode(t, { snapshot: () => Buffer.from("0") }, { divergence: "stop" });
   const count = await nodes.all[0].propose(1);
   await nodes.all[2].read(() => {});

@@ -48,7 +48,7 @@ test("the example service counts on every node", LIMIT, async (t) => {
   await copyFile(join(PACKAGE, "examples/counter-service/server.js"), file);
   const cwd = await emptyDirectory();
   const env = { ...process.env, RAFT_PORTS: (await freePorts(3)).join(" "), HTTP_PORT: "0" };
-  const nodes = ["1", "2", "3"].map((id) => fork(file, [id], { cwd, env, silent: true }));
+  const nodes = ["1", "2", "3"].map((id) => fork(file, ["create", id], { cwd, env, silent: true }));
   t.after(() => Promise.all(nodes.map((node) => [once(node, "exit"), node.kill("SIGKILL")][0])));
   const firstLines = await Promise.all(nodes.map((node) => once(createInterface(node.stdout), "line")));
   const urls = firstLines.map(([line]) => line.match(/http:\S+/)[0]);

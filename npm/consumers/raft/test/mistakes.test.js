@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { cert, key, otherCert } from "../certificate.js";
-import { LIMIT, Nodes, counter, until } from "../nodes.js";
+import { LIMIT, Nodes, counter } from "../nodes.js";
 
 function damage(directory, prefix, fraction) {
   const path = join(directory, fs.readdirSync(directory).find((name) => name.startsWith(prefix)));
@@ -21,13 +21,15 @@ function damage(directory, prefix, fraction) {
 test("older code refuses a newer log, snapshot and backup, until the version is lowered", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 1, { version: 2 });
   let [node] = nodes.all;
-  await node.waitFor(() => node.status().version === 2);
   await node.propose(5);
   for (const backup of ["log", "snapshot"]) {
     await node.backup(nodes.path(backup));
     await node.close();
     await assert.rejects(nodes.open(1, { version: 1 }), { code: "outdated" });
-    await assert.rejects(nodes.open(2, { version: 1 }, nodes.path(backup)), { code: "outdated" });
+    for (const version of [0, 1]) {
+      const restored = nodes.open(2, { version }, nodes.path(backup));
+      await assert.rejects(restored, { code: "outdated", message: /set `version`/ });
+    }
     node = await nodes.open(1);
     await node.checkpoint();
   }
@@ -36,9 +38,12 @@ test("older code refuses a newer log, snapshot and backup, until the version is 
   assert.equal(await (await nodes.open(1, { version: 1 })).propose(1), 6);
 });
 
-test("a rollback before the first committed version is reported with both versions", LIMIT, async (t) => {
-  const nodes = await Nodes.start(t, 1, { version: 3 });
-  const [node] = nodes.all;
+test("a rollback before the version is committed is reported with both versions", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1, { version: 2 });
+  // This member never runs, so the version cannot rise.
+  await (await nodes.leader()).changeMembers({ learner: 9 });
+  await nodes.all[0].close();
+  const node = await nodes.open(1, { version: 3 });
   await node.propose(5);
   await node.backup(nodes.path("backup"));
   await node.close();
@@ -49,33 +54,13 @@ test("a rollback before the first committed version is reported with both versio
   }
 });
 
-test("so is a restore from the backup of a member that has restarted before the founder", LIMIT, async (t) => {
-  const nodes = await Nodes.start(t, 1, { version: 3 });
-  const joined = await nodes.open(2);
-  await nodes.all[0].changeMembers({ learner: 2 });
-  await nodes.all[0].propose(5);
-  await joined.read(() => {});
-  await joined.close();
-  const restarted = await nodes.open(2);
-  await restarted.backup(nodes.path("backup"));
-  await nodes.open(3, { version: 2, peers: {} }, nodes.path("backup"));
-  await nodes.warning(/^3: .*version 3, and this node has version 2/);
-});
-
-test("a group that grew from one founder refuses a rollback once each member has restarted", LIMIT, async (t) => {
+test("a group that grows from one founder refuses an older member and a rollback at once", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 1, { version: 2 });
-  const members = new Map([[1, nodes.all[0]]]);
-  for (const id of [2, 3]) {
-    members.set(id, await nodes.open(id));
-    await members.get(1).changeMembers({ voter: id });
-  }
-  for (const [id, node] of members) {
-    await node.close();
-    members.set(id, await nodes.open(id));
-    await members.get(id).read(() => {});
-  }
-  for (const node of members.values()) await until(node, () => node.status().version === 2);
-  for (const [id, node] of members) {
+  const [founder, older, member] = [await nodes.leader(), await nodes.open(2, { version: 1 }), await nodes.open(3)];
+  for (const learner of [2, 3]) await founder.changeMembers({ learner });
+  await assert.rejects(older.closed, { code: "outdated" });
+  await member.propose(1);
+  for (const [id, node] of [[3, member], [1, founder]]) {
     await node.close();
     await assert.rejects(nodes.open(id, { version: 1 }), { code: "outdated" });
   }

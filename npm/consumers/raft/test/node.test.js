@@ -232,7 +232,7 @@ test("a node without its disk is told so, and a new one takes its place with a s
   await until(leader, () => leader.status().snapshotIndex > 0);
   await lost.close();
   await rm(nodes.path(id), { recursive: true });
-  const empty = await nodes.open(id);
+  const empty = await nodes.open(id, { join: true });
   await assert.rejects(empty.closed, { code: "excluded", message: new RegExp(`node ${id} has lost its disk`) });
 
   await assert.rejects(nodes.all.find((node) => ![leader, lost].includes(node)).changeMembers({ remove: id }), {
@@ -271,7 +271,7 @@ test("a node starts without the package's .wasm files, as in a bundle", LIMIT, a
   await cp(dist, moved, { recursive: true, filter: (file) => !file.endsWith(".wasm") });
   const copy = await import(pathToFileURL(join(moved, "raft/node/index.js")));
   const options = { id: 1, peers: {}, port: 0, secret: "0123456789abcdef", machine: counter() };
-  const node = await copy.RaftNode.open({ ...options, dir: join(moved, "data") });
+  const node = await copy.RaftNode.create({ ...options, dir: join(moved, "data") });
   assert.equal(await node.propose(1), 1);
   await node.close();
 });
@@ -287,7 +287,7 @@ test("options are checked", LIMIT, async () => {
     [{ peers: { 2: "ws://b:7000" }, tls: { cert, key } }, /must begin with wss:/],
     [{ machine: {} }, /method `apply`/],
     [{ machine: { ...counter(), snapshotStream() {} } }, /method `restoreStream`/],
-    [{ divergence: true }, /warn, stop or ignore/],
+    [{ divergence: true }, /stop-on-results, stop, warn or ignore/],
     [{ prot: 7000 }, /no field `prot`/],
   ]) {
     await assert.rejects(RaftNode.open({ ...options, ...wrong }), { code: "bad-argument", message });

@@ -37,11 +37,11 @@ test("a new group starts from a backup or a survivor, and refuses old members an
 test("added members learn each other's addresses and versions", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 1, { version: 5 });
   const leader = await nodes.leader();
-  const [second, third] = [await nodes.open(2), await nodes.open(3, { version: 4 })];
+  const [second, third] = [await nodes.open(2), await nodes.open(3, { version: 6 })];
   for (const learner of [2, 3]) await leader.changeMembers({ learner });
   await until(leader, () => leader.status().followers.filter((it) => it.lag + it.applyLag === 0).length === 2);
   for (const voter of [2, 3]) await leader.changeMembers({ voter });
-  await until(third, () => second.status().version === 4);
+  await until(third, () => second.status().version === 5);
   await leader.close();
   assert.equal(await third.propose(1), 1);
 });

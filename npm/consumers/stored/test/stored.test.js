@@ -99,7 +99,7 @@ async function read(path) {
 }
 
 /** A group of one, which keeps a list of words. */
-async function openNode(dir, version = 0) {
+async function startNode(start, dir, version = 0) {
   const words = [];
   const machine = {
     apply: (word) => words.push(word),
@@ -107,22 +107,18 @@ async function openNode(dir, version = 0) {
     restore: (saved) => words.splice(0, Infinity, ...JSON.parse(saved)),
   };
   const secret = "sixteen letters!";
-  const node = await RaftNode.open({ id: 1, peers: {}, dir, machine, secret, version, port: 0, snapshotBytes: 200 });
+  const node = await start({ id: 1, peers: {}, dir, machine, secret, version, port: 0, snapshotBytes: 200 });
   return { node, words };
 }
 
 async function readWords(directory, version) {
-  const { node, words } = await openNode(directory, version);
+  const { node, words } = await startNode(RaftNode.open, directory, version);
   return node.read(() => [...words]).finally(() => node.close());
 }
 
 async function writeWords(directory, words, version) {
-  const { node } = await openNode(directory, version);
-  for (const word of words) {
-    await node.propose(word);
-    // A group of one commits its version only after its status has been read.
-    node.status();
-  }
+  const { node } = await startNode(RaftNode.create, directory, version);
+  for (const word of words) await node.propose(word);
   await node.close();
 }
 

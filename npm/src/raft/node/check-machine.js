@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 
 import { QuorateError } from "../../error.js";
 import { checkSeed } from "../../quorate_host.js";
-import { execute, isError, requireChunk, requireMachine } from "./commands.js";
+import { execute, isError, requireChunk, requireMachine, stringifyCommand } from "./commands.js";
 import { loadHost } from "./module.js";
 import { refuse } from "./options.js";
 
@@ -69,10 +69,7 @@ class Subject {
   generate(fraction, instance) {
     const random = { fraction: () => fraction(), below: (/** @type {number} */ end) => Math.floor(fraction() * end) };
     try {
-      const command = this.#options.commands(random, instance.machine);
-      const text = command instanceof Promise ? undefined : JSON.stringify(command);
-      refuse(text === undefined, "a command must be a JSON value");
-      return /** @type {string} */ (text);
+      return stringifyCommand(this.#options.commands(random, instance.machine));
     } catch (error) {
       throw failed("`commands`", error);
     }

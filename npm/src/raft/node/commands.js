@@ -1,4 +1,4 @@
-// What `RaftNode` and `checkMachine` ask of a state machine, and how both execute a command.
+// What `RaftNode` and `checkMachine` ask of a state machine, and how both encode and execute a command.
 
 import { QuorateError } from "../../error.js";
 import { hasDefaultParameter } from "./default-parameter.js";
@@ -50,6 +50,64 @@ import { hasDefaultParameter } from "./default-parameter.js";
  */
 
 export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
+
+/**
+ * Returns a command as JSON, or throws if that would lose a part of it.
+ *
+ * @param {unknown} command
+ * @returns {string}
+ */
+export function stringifyCommand(command) {
+  let text;
+  try {
+    text = JSON.stringify(command, requireJson);
+  } catch (error) {
+    if (error instanceof RangeError) {
+      throw new QuorateError("bad-argument", "the command is nested too deeply, or is too long: flatten or split it");
+    }
+    // This is how a cycle is reported.
+    if (!(error instanceof TypeError)) throw error;
+    throw new QuorateError("bad-argument", `a command must be a JSON value: ${error.message}`);
+  }
+  if (text === undefined) throw new QuorateError("bad-argument", "a command must be a JSON value");
+  return text;
+}
+
+/**
+ * A replacer for `JSON.stringify`, which has already called `toJSON`.
+ *
+ * @this {Record<string, unknown>} The object that holds the value.
+ * @param {string} key @param {unknown} value
+ */
+function requireJson(key, value) {
+  const found = value === null && this[key] instanceof Date ? "an invalid date" : describeNonJson(value);
+  if (found === undefined) return value;
+  const place = key === "" ? "it" : `its field \`${key}\``;
+  throw new QuorateError(
+    "bad-argument",
+    `a command must be a JSON value, but ${place} is ${found}: convert that to a string, an array or a plain object`,
+  );
+}
+
+/** Names a value that JSON cannot hold. It does not look inside arrays and objects. @param {unknown} value */
+function describeNonJson(value) {
+  switch (typeof value) {
+    case "number":
+      return Number.isFinite(value) ? undefined : String(value);
+    case "object": {
+      if (value === null || Array.isArray(value)) return undefined;
+      // An instance of an ordinary class has this tag too. A `Map`, a `Set`, an `Error` or bytes have their own.
+      const tag = Object.prototype.toString.call(value);
+      return tag === "[object Object]" ? undefined : `of the type ${tag.slice("[object ".length, -1)}`;
+    }
+    case "bigint":
+    case "function":
+    case "symbol":
+      return `a ${typeof value}`;
+    default:
+      return undefined;
+  }
+}
 
 /**
  * Executes a command, and returns an `Answer` as JSON.

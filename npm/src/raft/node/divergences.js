@@ -14,7 +14,9 @@ import { REPLACE } from "./storage.js";
  */
 
 const ADVICE = {
-  result: "check that `apply` is deterministic, and that all nodes run the same code",
+  result:
+    "check that `apply` is deterministic, that it throws `storage-failed` if its storage fails, " +
+    "and that a release which changes its results raises `version`",
   snapshot: "check that `apply` is deterministic, and that equal states serialize to equal bytes",
 };
 
@@ -36,7 +38,9 @@ export class Divergences {
     this.found.push(found);
     const others = outvoted ? "the majority" : `node ${peer}`;
     const what = `node ${id} has diverged from ${others}: the ${kind} at index ${index} differs; ${ADVICE[kind]}`;
-    if (outvoted && divergence === "stop") this.#fail(new QuorateError("diverged", `${what}; then ${REPLACE}`));
+    // Equal states can have different snapshots, so only a result proves that this node answers wrongly.
+    const stops = divergence === "stop" || (divergence === "stop-on-results" && kind === "result");
+    if (outvoted && stops) this.#fail(new QuorateError("diverged", `${what}; then ${REPLACE}`));
     else warn(what);
   }
 }

@@ -42,14 +42,19 @@ export class Driver {
   #ready = deferred();
   #stopped = deferred();
 
-  /** Starts a node, or a new group from `source`. @param {Options} options @param {Source} [source] */
-  static async open(options, source) {
+  /**
+   * Restarts a node, or starts one that joins.
+   *
+   * @param {Options} options
+   * @param {{ founds?: boolean, source?: Source }} [newGroup] Founds a group instead, or restores one from `source`.
+   */
+  static async open(options, { founds = false, source } = {}) {
     const certificate = new Certificate(options);
     if (options.tls) await certificate.set(options.tls);
     const storage = await Storage.open(options.dir, options.fileMode);
     let driver;
     try {
-      const host = await (source === undefined ? openHost(options, storage) : restoreHost(options, storage, source));
+      const host = await (source ? restoreHost(options, storage, source) : openHost(options, storage, founds));
       const torn = host.tornBytes;
       if (torn > 0) options.warn(`discarded ${torn} bytes in ${options.dir}: a crash interrupted the last write`);
       const isRestart = !source && host.status().term > 0;
@@ -220,12 +225,13 @@ export class Driver {
   }
 }
 
-/** @param {Options} options @param {Storage} storage */
-async function openHost(options, storage) {
+/** @param {Options} options @param {Storage} storage @param {boolean} founds */
+async function openHost(options, storage, founds) {
   const contents = await storage.read();
   const isBackup = !contents.journal && contents.names.includes(BACKUP);
   refuse(isBackup, `${options.dir} holds a backup: pass it to RaftNode.restore`);
-  const host = new Host(settings(options), contents);
+  const founders = founds ? [options.id, ...Object.keys(options.peers).map(Number)] : [];
+  const host = new Host({ ...settings(options), founders }, contents);
   for (const name of contents.names.filter((it) => /^(journal|node\.json|snapshot-\d+)$/.test(it))) {
     storage.setMode(name);
   }
@@ -246,11 +252,11 @@ async function restoreHost(options, storage, { directory, ...restoring }) {
 }
 
 /** @param {Options} options @returns {import("../../quorate_host.js").Settings} */
-function settings({ id, peers, join, electionTimeout, snapshotBytes, divergence, version }) {
-  const voters = join ? [] : [id, ...Object.keys(peers).map(Number)];
+function settings({ id, join, electionTimeout, snapshotBytes, divergence, version }) {
   const seed = randomBytes(8).readBigUInt64BE();
   const audits = divergence !== "ignore";
-  return { id, voters, seed, electionTimeout, snapshotBytes, audits, version, restores: false, resetTime: false };
+  const restart = { founders: [], joins: Boolean(join), restores: false, resetTime: false };
+  return { id, seed, electionTimeout, snapshotBytes, audits, version, ...restart };
 }
 
 /** Like `Promise.withResolvers`, which Node 20 lacks. */

@@ -2,6 +2,7 @@
 
 import { QuorateError } from "../../error.js";
 import { init } from "../index-node.js";
+import { stringifyCommand } from "./commands.js";
 import { Driver } from "./driver.js";
 import { loadHost } from "./module.js";
 import { checked, checkedSource, refuse, requireVersion } from "./options.js";
@@ -71,11 +72,9 @@ export class RaftNode {
   #driver;
   #options;
   #closed;
-  /** Whether `status` has reported a version, so that commands may use its additions. */
-  #hasShownVersion = false;
 
   /**
-   * Starts a node whose state machine streams its snapshots, and recovers its state from `options.dir`.
+   * Starts a founder whose state machine streams its snapshots, for the first time.
    *
    * @template Command, Result
    * @overload
@@ -83,7 +82,34 @@ export class RaftNode {
    * @returns {Promise<RaftNode<Command, Result>>}
    */
   /**
-   * Starts a node, and recovers its state from `options.dir`.
+   * Starts a founder of a new group for the first time. The voters are this node and its `peers`.
+   *
+   * Use `open` for every later start. Never fall back from `open` to `create`: nodes that have lost their disks would
+   * found a second group.
+   *
+   * @template Command, Result
+   * @overload
+   * @param {RaftNodeOptions<Command, Result>} options
+   * @returns {Promise<RaftNode<Command, Result>>}
+   */
+  /** @param {RaftNodeOptions<any, any> | StreamingRaftNodeOptions<any, any>} options */
+  static async create(options) {
+    const all = checked(options);
+    refuse(all.join, "RaftNode.create founds a new group: to join an existing one, call RaftNode.open");
+    await load();
+    return new RaftNode(await Driver.open(all, { founds: true }), all);
+  }
+
+  /**
+   * Restarts a node whose state machine streams its snapshots.
+   *
+   * @template Command, Result
+   * @overload
+   * @param {StreamingRaftNodeOptions<Command, Result>} options
+   * @returns {Promise<RaftNode<Command, Result>>}
+   */
+  /**
+   * Restarts a node from `options.dir`. It refuses a directory that holds no node, unless `options.join` is set.
    *
    * @template Command, Result
    * @overload
@@ -93,8 +119,7 @@ export class RaftNode {
   /** @param {RaftNodeOptions<any, any> | StreamingRaftNodeOptions<any, any>} options */
   static async open(options) {
     const all = checked(options);
-    // A program may use `quorate/raft` after this without calling its `init`.
-    await Promise.all([loadHost(), init()]);
+    await load();
     return new RaftNode(await Driver.open(all), all);
   }
 
@@ -113,8 +138,8 @@ export class RaftNode {
   static async restore(options, source, restoring = {}) {
     const all = checked(options);
     const from = checkedSource(source, restoring);
-    await Promise.all([loadHost(), init()]);
-    return new RaftNode(await Driver.open(all, from), all);
+    await load();
+    return new RaftNode(await Driver.open(all, { source: from }), all);
   }
 
   /** @private @param {Driver} driver @param {import("./options.js").Options} options */
@@ -145,7 +170,6 @@ export class RaftNode {
   status() {
     const { host, isStopped } = this.#driver;
     const status = host.status();
-    this.#hasShownVersion ||= host.version > 0;
     if (isStopped) Object.assign(status, { role: "follower", leader: undefined, progress: [] });
     const followers = status.progress.map(({ node, matchIndex }) => {
       return { node, lag: Math.max(0, status.commitIndex - matchIndex), applyLag: host.applyLag(node) };
@@ -156,6 +180,7 @@ export class RaftNode {
 
   /**
    * Writes a backup to a new directory, for `RaftNode.restore`. It includes every command that has finished.
+   * A node that a majority has outvoted rejects with `diverged`.
    *
    * @param {string} directory
    * @returns {Promise<void>}
@@ -163,8 +188,9 @@ export class RaftNode {
   async backup(directory) {
     refuse(typeof directory !== "string" || directory === "", "a backup needs the name of a directory");
     await this.read(() => {});
+    // A restore would make the wrong state that of the whole group.
     if (this.#driver.divergences.found.some((it) => it.outvoted)) {
-      this.#options.warn("this node has diverged from the majority, so its backup may be wrong: back up another node");
+      throw new QuorateError("diverged", "this node has diverged from the majority: back up another node");
     }
     await this.#driver.backup(directory, () => this.checkpoint());
   }
@@ -216,16 +242,17 @@ export class RaftNode {
    * With a `session` from `openSession`, you can safely resend the command to any node, for example after a crash.
    * Number the commands from 1 in `sequence`, and wait for each result before you send the next.
    *
-   * @param {Command} command
+   * @param {Command} command A JSON value. One that JSON would change, such as `NaN` or a `Map`, is refused.
    * @param {{ session?: number, sequence?: number, timeout?: Micros }} [options]
    * @returns {Promise<Result>}
    */
-  async propose(command, { session, sequence = 0, timeout = this.#options.timeout } = {}) {
-    const text = stringify(command);
-    refuse(text === undefined, "a command must be a JSON value");
+  async propose(command, { session, sequence, timeout = this.#options.timeout } = {}) {
+    // A number without its session cannot keep a retry from running twice.
+    const isHalf = (session === undefined) !== (sequence === undefined);
+    refuse(isHalf, "pass both `session` and `sequence`, or neither; `openSession` returns a session");
+    const text = stringifyCommand(command);
     refuse(text.length > COMMAND_LENGTH, `the command has ${text.length} characters; the limit is ${COMMAND_LENGTH}`);
     const [{ host, requests }, bytes] = [this.#driver, Buffer.from(text)];
-    if (this.#hasShownVersion) host.commitVersion();
     if (session === undefined) return requests.add(timeout, (id, time) => host.propose(id, time, bytes));
     return requests.add(timeout, (id, time) => host.call(id, time, bytes, session, sequence), TIMEOUTS.session);
   }
@@ -308,12 +335,7 @@ export class RaftNode {
   }
 }
 
-/** @param {unknown} command */
-function stringify(command) {
-  try {
-    return JSON.stringify(command);
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-    throw new QuorateError("bad-argument", "the command is nested too deeply, or is too long: flatten or split it");
-  }
+/** A program may use `quorate/raft` after it has started a node, without calling `init`. */
+function load() {
+  return Promise.all([loadHost(), init()]);
 }

@@ -8,11 +8,11 @@ import { requireMachine } from "./commands.js";
  * @typedef {object} RaftNodeOptions
  * @property {number} id The ID of this node, a whole number. Never reuse it with another directory.
  * @property {Record<number, string>} peers The addresses of the others, such as `{ 2: "ws://b:7000" }`.
- * @property {string} dir The directory of this node's log. It is created if there is none.
+ * @property {string} dir The directory of this node's log. A first start creates it if there is none.
  * @property {string} secret The secret that the nodes share, of at least 16 characters.
  * @property {import("./commands.js").StateMachine<Command, Result>} machine The state machine, in its initial state.
- * @property {boolean} [join] On an empty directory, wait to be added to a group by `changeMembers`. Otherwise the node
- *   forms a new group with its peers.
+ * @property {boolean} [join] Lets `open` start on a directory that holds no node. The node then waits to be added to a
+ *   group by `changeMembers`.
  * @property {string} [host] Where to listen: `127.0.0.1` by default, which other machines cannot reach.
  * @property {number} [port] 7000 by default; 0 for one that the system picks.
  * @property {string} [advertise] The URL that the other members learn for this node, or "" for none. By default, it is
@@ -29,8 +29,9 @@ import { requireMachine } from "./commands.js";
  *   half a second by default. Use the same value on all nodes.
  * @property {number} [snapshotBytes] The log growth that triggers a snapshot: 16 MiB by default, and at least a
  *   quarter of the previous snapshot.
- * @property {"warn" | "stop" | "ignore"} [divergence] What to do if results or snapshots differ between nodes: `warn`
- *   by default. With `stop`, a node that disagrees with a majority stops with the code `diverged`.
+ * @property {"stop-on-results" | "stop" | "warn" | "ignore"} [divergence] What to do if nodes differ. By default
+ *   (`stop-on-results`), a node whose results differ from those of a majority stops with the code `diverged`. With
+ *   `stop`, so does one whose snapshot differs. With `warn`, none stops.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
  */
 /**
@@ -61,7 +62,7 @@ const DEFAULTS = {
   timeout: 10_000_000,
   electionTimeout: 500_000,
   snapshotBytes: 16 << 20,
-  divergence: "warn",
+  divergence: "stop-on-results",
   /** @param {string} text */
   warn: (text) => process.emitWarning(text, "QuorateWarning"),
 };
@@ -103,7 +104,8 @@ export function checked(options) {
     if (key === "timeout" && all.timeout === Infinity) continue;
     refuse(!isWhole(all[key]), `options.${key} must be a whole number, not ${all[key]}`);
   }
-  refuse(!["warn", "stop", "ignore"].includes(all.divergence), "options.divergence must be warn, stop or ignore");
+  const isKnown = ["stop-on-results", "stop", "warn", "ignore"].includes(all.divergence);
+  refuse(!isKnown, "options.divergence must be stop-on-results, stop, warn or ignore");
   return all;
 }
 

@@ -15,6 +15,8 @@ pub(crate) fn of_open(error: OpenError) -> JsValue {
     match error {
         OpenError::Journal(error) => return damaged_journal(error),
         OpenError::Config(error) => error.into(),
+        OpenError::NotCreated => QuorateError::bad_argument(NOT_CREATED),
+        OpenError::AlreadyCreated => QuorateError::bad_argument(ALREADY_CREATED),
         OpenError::OtherNode { .. } => QuorateError::bad_argument(format!("options.dir: {error}")),
         OpenError::Membership(_) => QuorateError::bad_argument(format!("options.peers: {error}")),
         OpenError::IndexOutOfRange { .. } => QuorateError::bad_argument(error.to_string()),
@@ -54,5 +56,10 @@ pub(crate) fn of_request(error: &RequestError) -> (&'static str, String) {
     (code, error.to_string())
 }
 
+const NOT_CREATED: &str = "options.dir holds no node: check the path. For the first start of a new group, call \
+    RaftNode.create. To add this node to a running group, set `join: true`. If this node has lost its disk, do not \
+    create it again: remove it from its group, and add one with a new ID; or restore a backup if no majority is left";
+const ALREADY_CREATED: &str = "options.dir already holds a node: call RaftNode.create only for the first start, \
+    and RaftNode.open for every later one";
 const TIMED_OUT: &str =
     "the request timed out: the command may have been executed, or may be executed later";

@@ -16,8 +16,10 @@ use crate::{Host, errors};
 const TYPES: &str = r"
 export interface Settings {
   id: number;
-  /** The founders of the group, or none for a node that joins. A used directory overrides them. */
-  voters: number[];
+  /** The founders of a new group. Without any, the node restarts from its directory. */
+  founders: number[];
+  /** Whether a node without founders waits to be added, if its directory holds no node. */
+  joins: boolean;
   seed: bigint;
   electionTimeout: number;
   snapshotBytes: number;
@@ -43,7 +45,9 @@ extern "C" {
     #[wasm_bindgen(method, getter)]
     fn id(this: &Settings) -> f64;
     #[wasm_bindgen(method, getter)]
-    fn voters(this: &Settings) -> Vec<f64>;
+    fn founders(this: &Settings) -> Vec<f64>;
+    #[wasm_bindgen(method, getter)]
+    fn joins(this: &Settings) -> bool;
     #[wasm_bindgen(method, getter)]
     fn seed(this: &Settings) -> u64;
     #[wasm_bindgen(method, getter, js_name = electionTimeout)]
@@ -75,25 +79,19 @@ extern "C" {
 
 #[wasm_bindgen]
 impl Host {
-    /// Creates a node in an unused directory, and otherwise restarts the one that the directory holds.
+    /// Founds, restores or joins a group, or restarts the node that the directory holds.
     #[wasm_bindgen(constructor)]
     pub fn new(settings: &Settings, contents: &Contents) -> Result<Host, JsValue> {
         let (options, stored) = (options(settings), read(settings, contents)?);
         let torn_bytes = stored.torn_bytes();
+        let founders = settings.founders().into_iter().map(whole).map(NodeId);
+        let founders: Vec<_> = founders.collect();
         let node = if settings.restores() {
             stored
                 .into_new_group(&options)
                 .and_then(|stored| Node::open(options, stored, now()))
-        } else if stored.is_unused() {
-            let voters = settings.voters().into_iter().map(whole).map(NodeId);
-            let voters: Vec<_> = voters.collect();
-            Node::create(options, stored, &voters, now()).map(|mut node| {
-                // A group that grows from one node accepts members of any version.
-                if voters.len() <= 1 {
-                    node.defer_version(true);
-                }
-                node
-            })
+        } else if !founders.is_empty() || (settings.joins() && !stored.is_created()) {
+            Node::create(options, stored, &founders, now())
         } else {
             Node::open(options, stored, now())
         };

@@ -71,12 +71,6 @@ impl Host {
             .drain(RequestId(whole(id)), now() + Micros(whole(timeout)));
     }
 
-    /// Lets a new group commit its version, because the application may now depend on it.
-    #[wasm_bindgen(js_name = commitVersion)]
-    pub fn commit_version(&self) {
-        self.node.borrow_mut().defer_version(false);
-    }
-
     /// Lowers the group's application version.
     #[wasm_bindgen(js_name = lowerVersion)]
     pub fn lower_version(&self, id: f64, timeout: f64, version: u32) {

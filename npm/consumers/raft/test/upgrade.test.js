@@ -1,0 +1,69 @@
+// A group of the last release, which is not part of the repository, is upgraded under load.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { fileURLToPath, pathToFileURL } from "node:url";
+
+import { RaftNode } from "quorate/raft/node";
+
+import { Group } from "../group.js";
+import { Load } from "../load.js";
+
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-6014f79b.tgz");
+const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
+const OPTIONS = { electionTimeout: 300_000, snapshotBytes: 20_000 };
+/** How many writes are answered between two steps. */
+const WRITES = 60;
+
+/** Returns the option with which a member runs 0.7.0. That release founds a group with `open`. */
+function unpack(t) {
+  // The release must be able to import `ws`.
+  const dir = mkdtempSync(join(fileURLToPath(new URL("..", import.meta.url)), "release-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  execFileSync("tar", ["xzf", PACKAGE, "-C", dir, "--strip-components=1"]);
+  return { release: pathToFileURL(join(dir, "dist/raft/node/index.js")) };
+}
+
+/** Upgrades one node at a time, and checks every answer. The second node crashes instead of closing. */
+async function upgrade(t, group) {
+  const load = new Load(group);
+  for (const id of group.ids) {
+    await load.progress(WRITES);
+    if (id !== 2) await group.ask(id, "close");
+    await group.kill(id);
+    await load.progress(WRITES);
+    await group.spawn(id);
+    await group.ask(id, "all");
+  }
+  await load.progress(WRITES);
+  t.diagnostic(`${await load.judge()} writes`);
+}
+
+test("a group of three founders is upgraded without a lost write", LIMIT, async (t) => {
+  const group = await Group.start(3, OPTIONS, unpack(t));
+  t.after(() => group.stop());
+  await upgrade(t, group);
+});
+
+test("so is a group that grew from one founder with a version, which it then commits", LIMIT, async (t) => {
+  const old = unpack(t);
+  const group = await Group.start(1, { ...OPTIONS, version: 2 }, old);
+  t.after(() => group.stop());
+  await group.add(old);
+  await group.add(old);
+  await upgrade(t, group);
+
+  for (const id of group.ids) {
+    while ((await group.ask(id, "status")).version < 2) await group.ask(id, "all");
+  }
+  const machine = { apply() {}, snapshot() {}, restore() {} };
+  for (const id of group.ids) {
+    await group.ask(id, "close");
+    const dir = join(group.directory, `${id}`);
+    const older = RaftNode.open({ id, peers: {}, port: 0, dir, secret: "another secret here", machine, version: 1 });
+    await assert.rejects(older.then((node) => node.close()), { code: "outdated" });
+  }
+});
