@@ -1,6 +1,6 @@
 //! Everything that the user can set.
 
-use quorate::autoscale::{Guards, Policy, Strategy};
+use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
 use quorate_advisor::MetricMapping;
 use quorate_advisor::study::Inputs;
 use quorate_manifests::Pod;
@@ -77,7 +77,12 @@ pub enum Origin {
 
 impl Entry {
     pub fn new(name: &str, description: &str, origin: Origin, policy: &impl Serialize) -> Self {
-        let policy = serde_json::to_value(policy).expect("a policy has a JSON form");
+        let mut policy = serde_json::to_value(policy).expect("a policy has a JSON form");
+        // A policy leaves out a default maximum, but its slider needs a value.
+        let maximum = &mut policy["guards"]["bounds"]["max_nodes"];
+        if maximum.is_null() {
+            *maximum = Bounds::default().max_nodes().into();
+        }
         Self {
             name: name.into(),
             stem: name.into(),

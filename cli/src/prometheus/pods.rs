@@ -82,9 +82,7 @@ pub(super) fn full_at(workload: &Workload, usage: &Containers, load: &Series) ->
         };
         (slope > share / 10.0).then(|| whole(1e3 * (line.x + (limit - line.y) / slope)).max(1))
     });
-    // The user can declare a ceiling that only the program has.
-    let declared = workload.full_at.filter(|&it| it != NEVER_FULL);
-    limits.chain(declared).min().unwrap_or(NEVER_FULL)
+    limits.min().unwrap_or(NEVER_FULL)
 }
 
 /// The bytes that an idle pod uses, and those that each core of its `load` adds.
@@ -176,8 +174,6 @@ mod tests {
         let agent = ("agent".into(), series(|_| 0.05));
         let usage = [app, agent].into();
         assert_eq!(full_at(&workload, &usage, &load), 550);
-        workload.full_at = Some(400);
-        assert_eq!(full_at(&workload, &usage, &load), 400);
     }
 
     #[test]

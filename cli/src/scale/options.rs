@@ -27,7 +27,7 @@ pub(crate) struct StudyArguments {
     /// The CPU request of a pod, such as 250m [default: from the workload in the manifest]
     #[arg(long, value_name = "CPU", value_parser = millicores)]
     cpu_request: Option<u64>,
-    /// The CPU limit of a pod [default: from the workload in the manifest, or else the request]
+    /// The most CPU that a pod can use, as a load test shows [default: the limit in the manifest, or else the request]
     #[arg(long, value_name = "CPU", value_parser = millicores)]
     cpu_limit: Option<u64>,
     /// The unit of the load [default: from its name]

@@ -52,6 +52,7 @@ fn the_written_manifest_gives_the_promised_numbers() {
         &load,
         "--policy",
         &old,
+        "--cpu-limit=1",
         "--write-cheapest",
         &new,
         "--html",
@@ -61,12 +62,12 @@ fn the_written_manifest_gives_the_promised_numbers() {
     assert_eq!(first["replay"]["capacity_rps"], 50.0);
     let proposal = &first["advice"]["cheapest"]["proposal"];
     assert_eq!(proposal["manifest"], fs::read_to_string(&new).unwrap());
-    let second = json(&["advise", &load, "--policy", &new, "--json"]);
+    let second = json(&["advise", &load, "--policy", &new, "--cpu-limit=1", "--json"]);
     assert_eq!(second["advice"]["today"], proposal["tested"]);
 
     let (page, text) = (
         fs::read_to_string(&html).unwrap(),
-        quorate(&["advise", &load, "--policy", &old]).stdout,
+        quorate(&["advise", &load, "--policy", &old, "--cpu-limit=1"]).stdout,
     );
     for sentence in [
         &first["headline"][0],
@@ -85,12 +86,27 @@ fn the_written_manifest_gives_the_promised_numbers() {
 }
 
 #[test]
+fn without_a_declared_ceiling_it_names_the_load_test_and_writes_nothing() {
+    let (load, old) = (recording(), file("undeclared.yaml", SCALED_OBJECT));
+    let new = file("undeclared-new.yaml", "");
+    let ran = quorate(&["advise", &load, "--policy", &old, "--write-cheapest", &new]);
+    assert!(
+        ran.stdout.contains("first test a pod under load"),
+        "{ran:?}"
+    );
+    assert_eq!(fs::read_to_string(new).unwrap(), "");
+}
+
+#[test]
 fn the_hint_for_checking_a_proposal_names_only_missing_options() {
     let (load, old) = (recording(), file("hinted.yaml", SCALED_OBJECT));
     let new = file("hinted-new.yaml", "");
     let command = ["advise", &load, "--policy", &old, "--write-cheapest", &new];
     for (given, ending) in [
-        (&[][..], "as the policy, and add --capacity 50"),
+        (
+            &["--cpu-limit=1"][..],
+            "as the policy, and add --capacity 50",
+        ),
         (&["--capacity", "50"], "as the policy"),
         (&["--peak-nodes", "18"], "as the policy"),
     ] {
@@ -219,6 +235,13 @@ fn a_proposal_is_written_through_a_symbolic_link() {
     let _ = fs::remove_file(&link);
     std::os::unix::fs::symlink(&target, &link).unwrap();
     let write = format!("--write-cheapest={link}");
-    quorate(&["advise", &recording(), "--policy", &target, &write]);
+    quorate(&[
+        "advise",
+        &recording(),
+        "--policy",
+        &target,
+        "--capacity=50",
+        &write,
+    ]);
     assert_ne!(fs::read_to_string(target).unwrap(), SCALED_OBJECT);
 }

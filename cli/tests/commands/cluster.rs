@@ -40,7 +40,7 @@ impl Workload {
             "\
 - apiVersion: apps/v1
   kind: {kind}
-  metadata: {{name: {name:?}, namespace: shop}}
+  metadata: {{name: {name:?}, namespace: shop, annotations: {{quorate/full-at-millicores: \"1000\"}}}}
   spec:
     template:
       spec:

@@ -59,7 +59,7 @@ impl CounterfactualSearch<'_> {
             current: self.evaluation.current,
             ..Reading::of(&self.evaluation.chain.fleet, since_last_action)
         };
-        let bounds = self.policy.bounds();
+        let bounds = self.policy.bounds().for_size(self.evaluation.current);
         let (change, nodes) = threshold.after_smallest_change(&reading, record, bounds)?;
         // As in a real evaluation, adjust the proposal if the observed node count differs from the requested size.
         let mut ordered = self.state_before.ordered;
@@ -103,7 +103,7 @@ impl CounterfactualSearch<'_> {
     /// Relaxes or removes the guard that reported `reason`. Returns a description of this change, and the changed
     /// policy.
     fn relax_guard(&self, reason: GuardReason) -> Option<(Change, Policy)> {
-        let bounds = self.policy.bounds();
+        let bounds = self.policy.bounds().for_size(self.evaluation.current);
         let evaluation = self.evaluation;
         let proposed = evaluation.chain.proposed();
         let (change, bounds) = match reason {

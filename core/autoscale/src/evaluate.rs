@@ -3,7 +3,7 @@
 use super::ordered::CurrentSize;
 use super::policy::Input;
 use super::{
-    Chain, Evaluation, Fleet, GuardInput, Observation, Policy, Rule, State, StrategyRecord,
+    Chain, Evaluation, Fleet, GuardInput, Observation, Policy, State, StrategyRecord, validity,
 };
 use crate::Micros;
 
@@ -30,7 +30,7 @@ pub fn evaluate(
                 target: guards.target(),
                 chain: Chain {
                     fleet: *input.fleet,
-                    strategy: size.adjust_record(record, policy.bounds()),
+                    strategy: size.adjust_record(record, policy.bounds().for_size(input.current)),
                     guards,
                 },
             }
@@ -59,30 +59,22 @@ fn propose_then<T>(
     apply_guards: impl FnOnce(&mut State, &GuardInput<'_>, CurrentSize, StrategyRecord) -> T,
 ) -> T {
     state.fix_time_unit_of_initial_change(policy, now);
-    // A sample from the future has an unknown age, so it counts as stale. (`enforces` is always true, except in
-    // mutation tests, which turn off one rule to inject a bug.)
-    let without_future_samples;
-    let observation = if observation.has_samples_after(now)
-        && policy.rules().enforces(Rule::ReadingsFromTheFutureAreStale)
-    {
-        without_future_samples = observation.with_future_samples_stale(now);
-        &without_future_samples
-    } else {
-        observation
-    };
+    let screened = validity::screen(observation, policy, now);
+    let observation = &*screened;
     let fleet = Fleet::of(observation);
     // `ordered` is the requested fleet size, like `spec.replicas` in Kubernetes. If it is zero although the autoscaler
     // expects nodes, someone else has stopped the fleet.
     let was_stopped = observation.ordered() == Some(0) && state.expects_nodes();
     let size = CurrentSize::of(&mut state.ordered, observation, &fleet, now);
     let current = size.current;
+    let bounds = policy.bounds().for_size(current);
     let last_action = state.last_action();
     let record = policy.strategy.evaluate(
         &mut state.strategy,
         &Input {
             observation,
             fleet: &fleet,
-            bounds: policy.bounds(),
+            bounds,
             current,
             now,
             interval: policy.evaluation_interval(),
@@ -98,7 +90,7 @@ fn propose_then<T>(
         fleet: &fleet,
         current,
         // The proposal is adjusted if the observed node count differs from the requested size.
-        proposed: size.adjust(record.nodes(), policy.bounds()),
+        proposed: size.adjust(record.nodes(), bounds),
         now,
     };
     apply_guards(state, &input, size, record)

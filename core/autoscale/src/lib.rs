@@ -86,6 +86,7 @@ mod rules;
 mod saved;
 mod state;
 mod text;
+mod validity;
 
 use quorate_base::{Micros, NodeId, Random};
 

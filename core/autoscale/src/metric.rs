@@ -55,12 +55,9 @@ impl Metric {
 
     /// Marks a fresh value as stale, so that decisions ignore it.
     #[must_use]
-    pub(super) const fn into_stale(self) -> Self {
+    pub(super) const fn into_stale(self, age: Micros) -> Self {
         match self {
-            Self::Fresh(value) => Self::Stale {
-                value,
-                age: Micros::ZERO,
-            },
+            Self::Fresh(value) => Self::Stale { value, age },
             other => other,
         }
     }

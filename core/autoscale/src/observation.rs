@@ -67,7 +67,8 @@ pub struct NodeSample {
         )
     )]
     pub state_since: Option<Micros>,
-    /// The time at which the metrics were read. `None` means the time of the decision.
+    /// The time at which the metrics were read. `None` means the time of the decision. Metrics count as stale if this
+    /// time is in the future, or is older than both 15 minutes and the policy's evaluation interval.
     #[cfg_attr(
         feature = "serde",
         serde(
@@ -127,13 +128,6 @@ impl NodeSample {
     /// Returns the node's custom metric `name`, or [`Metric::Absent`] if there is none.
     pub fn custom(&self, name: &str) -> Metric {
         self.custom.get(name).copied().unwrap_or_default()
-    }
-
-    fn for_each_metric(&mut self, change: impl Fn(&mut Metric)) {
-        change(&mut self.cpu);
-        change(&mut self.memory);
-        change(&mut self.queue);
-        self.custom.values_mut().for_each(change);
     }
 
     /// Returns the exclusive end of this sample's range of node IDs, or `None` on overflow.
@@ -301,26 +295,17 @@ impl Observation {
         (self.nodes, self.metrics)
     }
 
-    /// Returns whether any sample has a timestamp later than `now`.
-    #[inline]
-    pub(super) fn has_samples_after(&self, now: Micros) -> bool {
-        self.nodes
-            .iter()
-            .any(|sample| sample.sampled_at > Some(now))
+    /// Returns the state of `node`, or `None` if it is not listed. Takes O(log n) time.
+    pub(super) fn state_of(&self, node: NodeId) -> Option<NodeState> {
+        let after = self.nodes.partition_point(|sample| sample.node <= node);
+        let sample = &self.nodes[after.checked_sub(1)?];
+        (node.0 - sample.node.0 < u64::from(sample.count)).then_some(sample.state)
     }
 
-    /// Returns a copy in which samples with a timestamp later than `now` are stale. Such a timestamp means that a clock
-    /// is wrong, so the real age of the sample is unknown.
-    pub(super) fn with_future_samples_stale(&self, now: Micros) -> Self {
-        let mut other = self.clone();
-        for sample in other
-            .nodes
-            .iter_mut()
-            .filter(|sample| sample.sampled_at > Some(now))
-        {
-            sample.for_each_metric(|metric| *metric = metric.into_stale());
-        }
-        other
+    /// Returns the samples and the fleet-wide metrics, so that their values can be changed. The caller must keep the
+    /// IDs and counts.
+    pub(super) fn values_mut(&mut self) -> (&mut [NodeSample], &mut BTreeMap<MetricName, Metric>) {
+        (&mut self.nodes, &mut self.metrics)
     }
 
     /// Sets every metric to `permille` thousandths of its value in `original`, for what-if analysis. `self` must be a

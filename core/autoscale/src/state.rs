@@ -35,7 +35,7 @@ pub struct State {
     #[cfg_attr(feature = "serde", serde(rename = "last_evaluation_micros"))]
     last_evaluation: Option<Micros>,
     /// The number of nodes that the fleet was asked to have, like `spec.replicas` in Kubernetes. It can differ from the
-    /// number that exist. `None` until an evaluation or a reported resize sets it, and again after a cancelled resize.
+    /// number that exist. `None` until an evaluation or a reported resize sets it, and again after a failed scale-out.
     pub(super) ordered: Option<Ordered>,
     /// The state of the strategy, which proposes a size. If the policy switches to another strategy, the next
     /// evaluation resets this field.
@@ -143,9 +143,9 @@ impl State {
         }
     }
 
-    /// Forgets the requested size after a cancelled resize, so that the next observation determines the size.
-    pub(super) const fn forget_requested_size(&mut self) {
-        self.ordered = None;
+    /// Sets the requested size after a cancelled resize. With `None`, the next observation determines it.
+    pub(super) fn assume_requested_size(&mut self, nodes: Option<u32>) {
+        self.ordered = nodes.map(Ordered::exactly);
     }
 
     /// Records the time and the result of an evaluation.

@@ -15,7 +15,7 @@ use serde_json::Value;
 use crate::files::{Reader, Sample};
 
 pub(crate) const READERS: &[Reader] = &[
-    ("policy", read::<Policy>),
+    ("policy", policy),
     ("state", read::<State>),
     ("controller", read::<ControllerState>),
 ];
@@ -76,9 +76,17 @@ pub(crate) fn samples() -> Vec<Sample> {
     let sample = |(file, text): (&'static str, &str)| Sample {
         file,
         bytes: text.into(),
-        says: read::<Policy>(text.as_bytes()),
+        says: policy(text.as_bytes()),
     };
     WRITTEN.map(sample).into()
+}
+
+/// Every setting, and the size to which a fleet may grow. A policy does not save that size if it is the default.
+fn policy(bytes: &[u8]) -> Value {
+    let policy: Policy = serde_json::from_slice(bytes).unwrap();
+    let mut tree = serde_json::to_value(&policy).unwrap();
+    tree["guards"]["bounds"]["max_nodes"] = policy.bounds().max_nodes().into();
+    tree
 }
 
 /// Every field, also those that are left out.

@@ -18,6 +18,7 @@ export interface AdviseOptions {
   capacity?: number;
   /** Cores, or a quantity such as `"250m"`. */
   cpu_request?: number | string;
+  /** The most CPU that a pod can use, as a load test shows. Without it, a saving needs recorded usage. */
   cpu_limit?: number | string;
   /** The utilization above which replicas count as overloaded. */
   slo_percent?: number;
@@ -92,6 +93,8 @@ export interface Findings {
       changes: { setting: string; from: string; to: string }[];
       outcome: Outcome;
     } | null;
+    /** The usage that a load test must confirm before a withheld step, in percent of the CPU request. */
+    load_test_percent?: number | null;
     /** The texts of the warnings to show beside a diff. */
     caveats?: string[];
   };

@@ -132,8 +132,6 @@ export interface Report {
   /** The strategy; with a number if it is not the first policy with that strategy. */
   name: string;
   strategy: StrategyName;
-  /** Present if the policy reads metrics that a replay lacks. The scores then say nothing about the policy. */
-  missing_metrics?: string[];
   /** Minutes in which fewer nodes were ready than needed. */
   under_provisioned_min: number;
   node_hours: number;

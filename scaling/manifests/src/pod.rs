@@ -11,6 +11,7 @@ use crate::{Quantity, choose};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Pod {
     /// The CPU request, in millicores.
     pub cpu_request_milli: Option<u64>,
@@ -32,6 +33,9 @@ pub struct Pod {
     pub is_limit_assumed: bool,
     /// Whether the CPU figures and the recording cover only the container that the autoscaler measures.
     pub is_one_container: bool,
+    /// Whether the user has declared the most CPU that a pod can use. A container's limit is no such declaration.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_ceiling_declared: bool,
 }
 
 impl Pod {
@@ -77,10 +81,12 @@ impl Pod {
         };
         let request = requested("cpu", |it| it.cpu_request);
         // Limits do not add up: a throttled container cannot use what another one leaves.
-        let full_at = workload.full_at.or_else(|| main_limit(containers));
-        let limits = full_at
-            .filter(|&it| it != NEVER_FULL)
+        let declared = workload.declared_ceiling;
+        let known = workload.full_at.or(declared);
+        let limits = [known.or_else(|| main_limit(containers)), declared]
             .into_iter()
+            .flatten()
+            .filter(|&it| it != NEVER_FULL)
             .chain(shared.cpu_limit);
         let limit = limits.min();
         Self {
@@ -88,7 +94,8 @@ impl Pod {
             cpu_limit_milli: limit,
             is_unlimited: limit.is_none() && request.is_some(),
             containers: containers.len(),
-            is_limit_assumed: containers.len() > 1 && workload.full_at.is_none(),
+            is_limit_assumed: containers.len() > 1 && known.is_none(),
+            is_ceiling_declared: declared.is_some_and(|it| it != NEVER_FULL),
             is_one_container: measured("cpu").is_some(),
             memory_request: requested("memory", |it| it.memory_request).map(|milli| milli / 1_000),
             memory_percent: None,

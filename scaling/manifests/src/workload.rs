@@ -8,6 +8,7 @@ use crate::hpa::{Identity, MetricSource};
 use crate::yaml::{Node, Writer};
 
 const FULL_AT: &str = "quorate/full-at-millicores";
+const LIMIT_AT: &str = "quorate/limit-at-millicores";
 const START_UP: &str = "quorate/start-up-seconds";
 const MEMORY: [&str; 2] = ["quorate/memory-base-bytes", "quorate/memory-bytes-per-core"];
 const BY_CONTAINER: &str = "quorate/by-container";
@@ -67,6 +68,8 @@ pub struct Workload {
     stated: Container,
     /// The recorded usage of a pod at which its first container reaches its limit, in millicores.
     pub full_at: Option<u64>,
+    /// The most that a pod can use according to its owner, in millicores. The program can stop below any limit.
+    pub declared_ceiling: Option<u64>,
     pub start_up_seconds: Option<u64>,
     /// The bytes that an idle pod uses, and those that each core of load adds.
     pub memory: Option<[u64; 2]>,
@@ -98,6 +101,13 @@ impl Workload {
         };
         let annotation = |name| workload.text_at(&["metadata", "annotations", name]);
         let number = |name| annotation(name)?.parse::<u64>().ok();
+        let is_by_container = annotation(BY_CONTAINER) == Some("true");
+        let stated = annotation(FULL_AT).and_then(|it| it.trim_end_matches('m').parse().ok());
+        let (full_at, declared_ceiling) = match number(LIMIT_AT) {
+            // Versions up to 0.7.0 saved their measurement under the name of a declaration.
+            None if is_by_container => (stated, None),
+            recorded => (recorded, stated),
+        };
         Self {
             containers,
             shared,
@@ -106,10 +116,11 @@ impl Workload {
                 memory_request: stated_request(spec, "memory"),
                 ..Container::default()
             },
-            full_at: annotation(FULL_AT).and_then(|it| it.trim_end_matches('m').parse().ok()),
+            full_at,
+            declared_ceiling,
             start_up_seconds: number(START_UP),
             memory: number(MEMORY[0]).zip(number(MEMORY[1])).map(Into::into),
-            is_by_container: annotation(BY_CONTAINER) == Some("true"),
+            is_by_container,
         }
     }
 
@@ -140,7 +151,8 @@ impl Workload {
     /// Returns a document to append to the autoscaler. It has no `env` or other field that could hold a secret.
     pub fn to_yaml(&self, identity: &Identity) -> String {
         let numbers = [
-            (FULL_AT, self.full_at),
+            (FULL_AT, self.declared_ceiling),
+            (LIMIT_AT, self.full_at),
             (START_UP, self.start_up_seconds),
             (MEMORY[0], self.memory.map(|it| it[0])),
             (MEMORY[1], self.memory.map(|it| it[1])),

@@ -36,11 +36,13 @@ pub fn policy(tree: Value) -> Result<Policy, FieldError> {
     Policy::with_interval(strategy, guards, interval).map_err(|error| FieldError::at("", &error))
 }
 
-/// Serializes a policy as a tree.
+/// Serializes a policy as a tree with every setting, so that a tool can edit it. That includes a default maximum.
 // The simulator and the advisor do not depend on each other. If this crate did not instantiate the serializers, each
 // would compile its own copy, and the workbench would download both.
 pub fn policy_tree(policy: &Policy) -> Value {
-    serde_json::to_value(policy).expect("a policy has a JSON form")
+    let mut tree = serde_json::to_value(policy).expect("a policy has a JSON form");
+    tree["guards"]["bounds"]["max_nodes"] = policy.bounds().max_nodes().into();
+    tree
 }
 
 /// Serializes a policy as indented text. It is here for the same reason.

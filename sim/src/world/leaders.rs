@@ -13,10 +13,10 @@
 use std::collections::BTreeMap;
 
 use quorate::autoscale::controller::{
-    Effect, Effects, Event as ControllerEvent, Failure, Input, OrderId,
+    ControllerSettings, Effect, Effects, Event as ControllerEvent, Failure, Input, OrderId,
 };
 use quorate::autoscale::quorate::SERVED;
-use quorate::autoscale::{Action, Metric, MetricName, Strategy};
+use quorate::autoscale::{Action, Decision, Metric, MetricName, Strategy};
 use quorate::crdt::{Entry, Member, ReplicaId};
 use quorate::raft::{self, MemberChange, MembershipChange};
 use quorate::{Micros, NodeId};
@@ -24,7 +24,7 @@ use quorate::{Micros, NodeId};
 use super::World;
 use super::platform::name;
 use crate::environment::SERVE_INTERVAL;
-use crate::machine::{Command, Scaling};
+use crate::machine::{Command, Scaling, WorkerState};
 use crate::network::Parcel;
 use crate::queue::Event;
 use crate::situation::Situation;
@@ -112,6 +112,9 @@ impl World {
         self.observe_orders(id, &effects);
         for event in &effects.events {
             if let ControllerEvent::Evaluated { decision } = event {
+                if open.is_none() && self.nodes[id].open_order().is_none() {
+                    self.observe_idle(id, decision);
+                }
                 let view = DecisionView {
                     at: self.env.now,
                     by: id,
@@ -125,6 +128,24 @@ impl World {
         }
     }
 
+    /// Tells the observer of a decision that led to no order, although none was open.
+    fn observe_idle(&mut self, id: NodeId, decision: &Decision) {
+        let mut workers = self.nodes[id].machine.fleet().workers();
+        if workers.any(|(_, state)| matches!(state, WorkerState::Draining { .. })) {
+            return;
+        }
+        let (size, bounds) = (self.logged_size(id), self.env.scenario.autoscale.bounds());
+        let (scaling, ledger) = self.env.scaling();
+        scaling.stalls.idle(ledger, (id, size), decision, bounds);
+    }
+
+    /// The number of nodes that serve or boot, according to the log of `id`.
+    fn logged_size(&self, id: NodeId) -> u32 {
+        let workers = self.nodes[id].machine.fleet().workers();
+        let active = workers.map(|(_, state)| u32::from(state == WorkerState::Active));
+        self.env.scenario.voters + active.sum::<u32>()
+    }
+
     /// Proposes a decision; where it stands in the log, if it gives an order.
     fn propose_scaling(&mut self, id: NodeId, scaling: Scaling) -> Option<u64> {
         let is_order = !scaling.orders.is_empty();
@@ -136,10 +157,19 @@ impl World {
     /// Tells the observer which orders were given, and which are over.
     fn observe_orders(&mut self, id: NodeId, effects: &Effects) {
         for event in &effects.events {
+            let size = self.logged_size(id);
             let (scaling, ledger) = self.env.scaling();
             match event {
-                ControllerEvent::ScaleOutCompleted { order, .. }
-                | ControllerEvent::ScaleInCompleted { order, .. } => scaling.closed(name(*order)),
+                ControllerEvent::ScaleOutCompleted { order, to, .. }
+                | ControllerEvent::ScaleInCompleted { order, to, .. } => {
+                    scaling.closed(name(*order));
+                    // Too few machines were free, and the controller waits for the others to appear.
+                    if size < *to {
+                        let until = ledger.now() + ControllerSettings::default().settle_timeout;
+                        scaling.stalls.excuse(Action::Out, until);
+                        scaling.stalls.excuse(Action::In, until);
+                    }
+                }
                 ControllerEvent::ScaleOutFailed {
                     order,
                     from,
@@ -155,7 +185,9 @@ impl World {
                     retry_at,
                 } => {
                     scaling.closed(name(*order));
-                    let (orders, action) = (&mut self.platform.orders, Action::between(*from, *to));
+                    let action = Action::between(*from, *to);
+                    scaling.stalls.excuse(action, *retry_at);
+                    let orders = &mut self.platform.orders;
                     orders.given_up(self.env.now, *order, failure.to_string());
                     orders.decisions.back_off(action, *retry_at);
                     if matches!(failure, Failure::Fenced { .. }) {

@@ -26,7 +26,7 @@ macro_rules! invariants {
 
         impl Invariant {
             /// All invariants that the simulator and the test cluster check, in declaration order.
-            pub const ALL: [Self; 47] = [$($(Self::$invariant,)*)*];
+            pub const ALL: [Self; 48] = [$($(Self::$invariant,)*)*];
 
             /// Returns the group that the invariant belongs to.
             pub const fn group(self) -> InvariantGroup {
@@ -157,6 +157,9 @@ invariants! {
         OrderOutcome "Order outcome"
             "An accepted scaling order completes, or is reported as abandoned with a reason, within 60 s of its \
              drain or boot.",
+        ScalingResumes "Scaling resumes"
+            "After an order ends, even by a leader's crash, the next one waits only for the backoff, the cooldown and \
+             the guards.",
     }
 }
 

@@ -111,3 +111,37 @@ fn without_fencing_a_scale_in_is_abandoned_while_a_replica_is_down() {
     let mut decisions = world.orders().decisions();
     assert!(!decisions.any(|it| matches!(it.outcome, DecisionOutcome::Leaving(_))));
 }
+
+/// Five voters and up to three workers, on links so slow that an evaluation can fall within a commit.
+fn slow_cluster() -> Scenario {
+    Scenario::parse(
+        r#"{"version": 6, "name": "Slow links", "seed": 11, "until": 150000000, "voters": 5,
+        "raft": {"election_timeout": 2500000, "heartbeat_interval": 1000000, "max_voters": 5, "max_learners": 0},
+        "network": {"latency_min": 425000, "latency_max": 425000},
+        "workload": {"client_operations_per_second_milli": 0, "set_operations_per_second_milli": 0},
+        "service": {"startup": 3000000, "report_interval": 1000000},
+        "load": {"kind": "flash_crowd", "base": 100, "peak": 520, "at_s": 10, "rise_s": 1, "hold_s": 15, "fall_s": 1},
+        "autoscale": {"strategy": {"kind": "threshold", "cooldown_micros": 1000000},
+            "guards": {"bounds": {"min_nodes": 5, "max_nodes": 8}}, "evaluation_interval_micros": 1000000}}"#,
+    )
+    .unwrap()
+}
+
+#[test]
+fn scaling_resumes_after_a_leader_crashes_at_any_moment_of_an_order() {
+    let mut healthy = World::new(slow_cluster(), None, Recording::Off).unwrap();
+    let run_until = |world: &mut World, time| while world.now() < time && world.step() {};
+    let mut abandoned = 0;
+    for moment in (10_000..60_000).step_by(1_300).map(Micros::from_millis) {
+        run_until(&mut healthy, moment);
+        let (mut world, node) = (healthy.clone(), healthy.leader().unwrap());
+        world.act(Action::Crash { node }).unwrap();
+        run_until(&mut world, moment + Micros::from_secs(8));
+        world.act(Action::Restart { node }).unwrap();
+        while world.step() {}
+        assert!(!world.is_violated(), "{moment}: {:?}", world.verdict());
+        assert_eq!(world.running(), 5, "{moment}");
+        abandoned += world.orders().abandoned();
+    }
+    assert!(abandoned > 0, "no crash fell into a drain");
+}

@@ -81,7 +81,7 @@ test("the disclosure of the invariants gives the verdict, and opens their list",
   await lab.pause();
   await expect(lab.disclosure("Invariants")).toHaveText("Invariants no violations");
   await lab.tab("Invariants");
-  await expect(lab.panel).toContainText(/\d+ of 47 checked so far/);
+  await expect(lab.panel).toContainText(/\d+ of 48 checked so far/);
 });
 
 test("nodes can be of another size and number", async ({ lab, page }) => {

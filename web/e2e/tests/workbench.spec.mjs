@@ -73,7 +73,12 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   const replicas = (row) => 3 + Math.abs((row % 12) - 6);
   const day = csv((row) => [replicas(row) * 24_000, replicas(row)], 144, { step: 10 }).replace("\n", ",replicas\n");
   const commented = MANIFEST.replace("40", "40 # Chosen in 2019.");
-  const manifest = `\ufeff# Owned by the store team.${commented}`.replaceAll("\n", "\r\n");
+  const tested = `---
+kind: StatefulSet
+metadata: {name: checkout, namespace: store, annotations: {quorate/full-at-millicores: "500"}}
+spec: {template: {spec: {containers: [{name: app, resources: {requests: {cpu: 500m}}}]}}}
+`;
+  const manifest = `\ufeff# Owned by the store team.${commented}${tested}`.replaceAll("\n", "\r\n");
   await drop(page, { "day.csv": day, "hpa.yaml": manifest });
   await expect(bench.verdict).toContainText(/^Raise the CPU target of store\/checkout from 40%.*That saves/);
   await expect(bench.card("Recording")).toContainText(/derived One replica serves up to 100 requests/);

@@ -15,8 +15,9 @@
 //! * **Backoff.** After a failure, the next order waits. The delay doubles with each failure, up to
 //!   a cap, and has random jitter. Scale-out and scale-in have separate delays.
 //! * **Restarts.** Store [`Controller::save`] before you perform effects (see
-//!   [`Effects::must_save`]). After a restart, an open order is repeated with the same ID. An order
-//!   whose outcome is unknown counts against the policy's budgets as if it had succeeded.
+//!   [`Effects::must_save`]). After a restart, an open order is repeated with the same ID, and so
+//!   is a cancellation until its nodes are seen back in service. An order whose outcome is unknown
+//!   counts against the policy's budgets as if it had succeeded.
 //!
 //! ```
 //! use quorate::Micros;
@@ -43,6 +44,7 @@
 //! [`MetricProvider`] and [`ScalingExecutor`]. [`InMemoryFleet`] implements both for tests.
 
 mod backoff;
+mod cancellation;
 mod driver;
 mod effects;
 mod error;
@@ -65,6 +67,7 @@ pub use state::ControllerState;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use self::cancellation::Cancellation;
 use self::order::{OpenOrder, Phase};
 use self::state::Settling;
 use super::history::History;
@@ -273,6 +276,9 @@ impl Controller {
         self.leader_term = Some(term);
         self.state.fence = term;
         self.effects.must_save = true;
+        // The last leader may have stopped before it performed these, and the nodes would then drain for ever.
+        let cancellations = self.state.cancellations.iter().map(Cancellation::request);
+        self.effects.orders.extend(cancellations);
         match self.state.open.take() {
             Some(mut order) if order.id.term == term => {
                 // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
@@ -302,6 +308,8 @@ impl Controller {
             return;
         }
         self.check_settled(now, observation);
+        let cancellations = &mut self.state.cancellations;
+        cancellations.retain_mut(|it| it.is_pending_in(observation));
         self.mark_gone_nodes_drained(now, observation);
         if now >= self.next_evaluation() {
             self.evaluate(now, observation);
@@ -331,7 +339,8 @@ impl Controller {
             .draining()
             .iter()
             .copied()
-            .filter(|node| is_gone(observation, *node))
+            // A node that is merely missing from the observation may come back, so it does not count.
+            .filter(|node| observation.state_of(*node) == Some(NodeState::Gone))
             .collect();
         for node in gone {
             self.handle_drained(now, id, node);
@@ -366,6 +375,9 @@ impl Controller {
             return;
         }
         if self.state.settling.is_some() && rules.enforces(Rule::OrdersSettle) {
+            return;
+        }
+        if decision.action == Action::In && cancellation::awaits_nodes(&decision, observation) {
             return;
         }
         if decision.action != Action::None && now >= self.state.backoff(decision.action).until {
@@ -504,12 +516,11 @@ impl Controller {
 
     /// Ends an order as failed, and returns its draining or drained nodes to service.
     fn cancel(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
-        self.state.autoscaler.forget_requested_size();
-        if !order.remove.is_empty() {
-            self.effects.orders.push(Effect::CancelDrain {
-                order: order.id,
-                nodes: order.remove.clone(),
-            });
+        let size = cancellation::size_after(&order, &failure);
+        self.state.autoscaler.assume_requested_size(size);
+        if let Some(cancellation) = Cancellation::of(&order) {
+            self.effects.orders.push(cancellation.request());
+            self.state.cancellations.push(cancellation);
         }
         let retry_at = self.state.backoff(order.action()).until.max(now);
         self.effects
@@ -536,15 +547,4 @@ impl Controller {
         };
         self.state.autoscaler.executed(&self.policy, change);
     }
-}
-
-/// Returns whether `observation` reports `node` as gone. A node that is merely missing from the observation may come
-/// back, so it does not count. Takes O(log n) time.
-fn is_gone(observation: &Observation, node: NodeId) -> bool {
-    let nodes = observation.nodes();
-    let after = nodes.partition_point(|sample| sample.node <= node);
-    let sample = after.checked_sub(1).map(|index| &nodes[index]);
-    sample.is_some_and(|sample| {
-        sample.state == NodeState::Gone && node.0 - sample.node.0 < u64::from(sample.count)
-    })
 }

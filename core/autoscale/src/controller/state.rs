@@ -4,8 +4,11 @@
 //! process would be lost in a crash, and the successor would scale again immediately. This state is plain data, so an
 //! application can store it in a file or a replicated log.
 
+use alloc::vec::Vec;
+
 use super::ControllerSettingsError;
 use super::backoff::Backoff;
+use super::cancellation::Cancellation;
 use super::order::{OpenOrder, Phase};
 use crate::Micros;
 use crate::{Action, State};
@@ -30,6 +33,9 @@ pub struct ControllerState {
     pub(super) open: Option<OpenOrder>,
     /// The last executed order, while the controller waits to observe the new fleet size.
     pub(super) settling: Option<Settling>,
+    /// The cancelled drains whose nodes have not been seen back in service. No node is in two of them.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Vec::is_empty"))]
+    pub(super) cancellations: Vec<Cancellation>,
     /// The backoff after failed scale-out orders.
     scale_out: Backoff,
     /// The backoff after failed scale-in orders.

@@ -7,6 +7,9 @@
 
 use core::fmt;
 
+/// The size up to which a fleet may grow if no maximum is set.
+const DEFAULT_MAX_NODES: u32 = 100;
+
 /// The minimum and maximum number of nodes in the fleet, both inclusive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -16,8 +19,10 @@ use core::fmt;
 pub struct Bounds {
     /// The minimum number of nodes, at most `max_nodes`.
     min_nodes: u32,
-    /// The maximum number of nodes, at least 1.
-    max_nodes: u32,
+    /// The maximum number of nodes, at least 1, if one was set. A default is not saved, because it would then be loaded
+    /// as a maximum that was set.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    max_nodes: Option<u32>,
 }
 
 impl Bounds {
@@ -38,7 +43,7 @@ impl Bounds {
         }
         Ok(Self {
             min_nodes,
-            max_nodes,
+            max_nodes: Some(max_nodes),
         })
     }
 
@@ -49,29 +54,44 @@ impl Bounds {
 
     /// Returns the largest number of nodes to which the autoscaler may grow the fleet.
     pub const fn max_nodes(self) -> u32 {
-        self.max_nodes
+        match self.max_nodes {
+            Some(nodes) => nodes,
+            None => DEFAULT_MAX_NODES,
+        }
+    }
+
+    /// Returns the bounds that apply to a fleet of `current` nodes.
+    ///
+    /// The default maximum only stops growth. Nobody chose it, so it must not remove nodes from a larger fleet.
+    #[inline]
+    pub(crate) fn for_size(self, current: u32) -> Self {
+        Self {
+            max_nodes: self.max_nodes.or(Some(DEFAULT_MAX_NODES.max(current))),
+            ..self
+        }
     }
 
     /// Returns the fleet size within the bounds that is nearest to `nodes`.
     #[inline]
     pub fn clamp(self, nodes: u32) -> u32 {
-        nodes.clamp(self.min_nodes, self.max_nodes)
+        nodes.clamp(self.min_nodes, self.max_nodes())
     }
 }
 
 impl Default for Bounds {
-    /// Returns bounds of 1 to 100 nodes.
+    /// Returns a minimum of 1 node, and no maximum of its own: a fleet grows to at most 100 nodes, but a larger one is
+    /// not shrunk to that size.
     fn default() -> Self {
         Self {
             min_nodes: 1,
-            max_nodes: 100,
+            max_nodes: None,
         }
     }
 }
 
 impl fmt::Display for Bounds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} to {} nodes", self.min_nodes, self.max_nodes)
+        write!(f, "{} to {} nodes", self.min_nodes, self.max_nodes())
     }
 }
 
@@ -99,9 +119,10 @@ pub enum BoundsError {
 struct UncheckedBounds {
     /// The minimum number of nodes.
     min_nodes: u32,
-    /// The maximum number of nodes.
+    /// The maximum number of nodes. Without it, a fleet grows to at most 100 nodes, but a larger one is not shrunk.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
-    max_nodes: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    max_nodes: Option<u32>,
 }
 
 #[cfg(feature = "serde")]
@@ -122,6 +143,14 @@ impl Default for UncheckedBounds {
 impl TryFrom<UncheckedBounds> for Bounds {
     type Error = BoundsError;
     fn try_from(unchecked: UncheckedBounds) -> Result<Self, BoundsError> {
-        Self::new(unchecked.min_nodes, unchecked.max_nodes)
+        let UncheckedBounds {
+            min_nodes,
+            max_nodes,
+        } = unchecked;
+        Self::new(min_nodes, max_nodes.unwrap_or(DEFAULT_MAX_NODES))?;
+        Ok(Self {
+            min_nodes,
+            max_nodes,
+        })
     }
 }

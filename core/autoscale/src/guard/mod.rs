@@ -103,7 +103,7 @@ impl Guards {
             && self.rules().enforces(Rule::BoundsHold)
         {
             state.advance_clock(input.now, self.rules());
-            return bounds.clamp(input.proposed);
+            return bounds.for_size(input.current).clamp(input.proposed);
         }
         self.apply(state, input).target()
     }
@@ -138,7 +138,8 @@ impl Guards {
             before_bounds.push(proposal.accept(flaps.judge(&state.flaps, proposal, now)));
         }
 
-        let bounds_verdict = proposal.accept(proposal.clamp_to(settings.bounds));
+        let bounds = settings.bounds.for_size(input.current);
+        let bounds_verdict = proposal.accept(proposal.clamp_to(bounds));
 
         let mut after_bounds = Vec::new();
         if let Some(cost) = &settings.cost {
@@ -146,7 +147,7 @@ impl Guards {
             let cost_input = CostInput {
                 spending: &state.spending,
                 fleet: input.fleet,
-                bounds: settings.bounds,
+                bounds,
                 calendar,
                 rules,
             };

@@ -10,6 +10,8 @@ pub mod controller;
 pub mod decisions;
 #[cfg(feature = "serde")]
 pub mod every;
+#[cfg(feature = "serde")]
+pub mod evidence;
 pub mod fleet;
 pub mod guards;
 #[cfg(feature = "serde")]

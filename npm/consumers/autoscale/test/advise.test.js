@@ -22,12 +22,18 @@ function recording(column) {
 
 test("cores and a CPU request give a patched manifest, unless the replicas contradict them", async () => {
   await init();
-  const { headline, advice, fit } = advise(recording("cpu_cores"), MANIFEST, { cpu_request: "200m" });
+  const { headline, advice, fit } = advise(recording("cpu_cores"), MANIFEST, { cpu_request: "200m", cpu_limit: "200m" });
   const [, target] = headline[0].match(/^Raise the CPU target of shop\/web from 40% to (\d+)%\./);
   assert.equal(advice.cheapest.proposal.manifest, MANIFEST.replace("40", target));
   assert.ok(fit.error_percent < 15);
-  const wrong = advise(recording("cpu_cores"), MANIFEST, { cpu_request: 0.4 });
+  const wrong = advise(recording("cpu_cores"), MANIFEST, { cpu_request: 0.4, cpu_limit: 0.4 });
   assert.equal(wrong.advice.cheapest.proposal, null);
+});
+
+test("without a CPU limit, a saving names its load test and has no manifest", async () => {
+  await init();
+  const { advice } = advise(recording("cpu_cores"), MANIFEST, { cpu_request: "200m" });
+  assert.deepEqual([advice.cheapest.proposal, advice.load_test_percent], [null, 50]);
 });
 
 test("what is unclear or missing is an error that names it", async () => {
@@ -39,7 +45,7 @@ test("what is unclear or missing is an error that names it", async () => {
 
 test("the overload budget is an option, and a saving is a small step and says so", async () => {
   await init();
-  const options = { cpu_request: "200m", overload_budget_micros: 120e6 };
+  const options = { cpu_request: "200m", cpu_limit: "200m", overload_budget_micros: 120e6 };
   const { headline, advice } = advise(recording("cpu_cores"), MANIFEST, options);
   assert.equal(advice.budget_min_per_day, 2);
   assert.match(headline[0], /from 40% to 45%.*untested/);

@@ -41,11 +41,13 @@ test("a replay has the figures of `quorate scale`", async () => {
   assert.deepEqual(replay(trace, policies.map(({ policy }) => policy)), expected);
 });
 
-test("a report names the metrics that the replay lacks", async () => {
+test("a policy whose metric the replay lacks is refused", async () => {
   await init();
   const metrics = [{ type: "fleet_average", name: "parcels", target: 5000 }];
-  const reports = replay(await flashDay(), [{ strategy: { kind: "hpa", metrics } }, "hpa"]);
-  assert.deepEqual(reports.map((report) => report.missing_metrics), [["parcels"], undefined]);
+  const trace = await flashDay();
+  const error = refusal(() => replay(trace, ["hpa", { strategy: { kind: "hpa", metrics } }]));
+  assert.equal(error.code, "bad-policy");
+  assert.match(error.message, /^policies\[1\] scales on `parcels`/);
 });
 
 test("the fleet of a replay can be another one, and policies of one kind get numbers", async () => {
@@ -97,10 +99,11 @@ test("what a file leaves open is asked for, and said beside its bytes", async ()
   same(table(series, { sum: true }), table("time,count\n2025-06-16,4\n2025-06-17,6\n"));
 
   const columns = "time,cats,dogs\n2025-06-16,1,50\n2025-06-17,2,10\n2025-06-18,3,40\n";
-  same(table(columns), table(columns, { column: "cats" }));
-  assert.notDeepEqual(replay(table(columns), ["hpa"]), replay(table(columns, { column: "dogs" }), ["hpa"]));
+  assert.match(refused(table(columns)), /\n {2}column: "cats"[^]*\n {2}column: "dogs"/);
+  same(table(columns, { column: "dogs" }), table("time,count\n2025-06-16,50\n2025-06-17,10\n2025-06-18,40\n"));
   assert.match(refused(table(columns, { column: "cows" })), /no numeric column `cows`[^]*\n {2}column: "cats"/);
-  same(table(columns, { numbers: "increases" }), table("time,count\n2025-06-16,1\n2025-06-17,1\n"));
+  const increases = table(columns, { column: "cats", numbers: "increases" });
+  same(increases, table("time,count\n2025-06-16,1\n2025-06-17,1\n"));
   const wrong = refusal(() => replay(table(columns, { numbers: "many" }), ["hpa"]));
   assert.equal(wrong.code, "bad-argument");
   assert.match(wrong.message, /^trace.numbers must be one of counts, rates, increases, events, not "many"/);

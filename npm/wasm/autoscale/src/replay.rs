@@ -1,6 +1,6 @@
 //! Recorded load against policies.
 
-use js_sys::{Array, Reflect};
+use js_sys::Array;
 use quorate_advisor::comparison::{Figures, Recording};
 use quorate_advisor::{Model, unmeasured};
 use quorate_autoscale::Policy;
@@ -51,12 +51,7 @@ pub fn replay(
     for (name, policy) in &contenders {
         let figures = Figures::of(&recording, model, name, policy)
             .map_err(|error| QuorateError::bad_argument(error.to_string()))?;
-        let (report, missing) = (plain(&figures)?, unmeasured(policy));
-        if !missing.is_empty() {
-            Reflect::set(&report, &"missing_metrics".into(), &plain(&missing)?)
-                .expect("a report is a plain object");
-        }
-        reports.push(&report);
+        reports.push(&plain(&figures)?);
     }
     Ok(reports.into())
 }
@@ -70,6 +65,14 @@ fn contenders(policies: &JsValue) -> Result<Vec<(String, Policy)>, QuorateError>
     let mut contenders: Vec<(String, Policy)> = Vec::new();
     for (at, value) in Array::from(policies).iter().enumerate() {
         let policy = policy(&value, &format!("policies[{at}]"))?;
+        // Without its metric, a policy keeps its first size, and that would look like a score.
+        if let Some(metric) = unmeasured(&policy).first() {
+            let what = format!(
+                "policies[{at}] scales on `{metric}`, which a replay does not measure; leave that policy out, or \
+                 give the metric a source with `quorate scale --metric`"
+            );
+            return Err(QuorateError::new(Code::BadPolicy, what));
+        }
         let kind = policy.strategy().kind();
         let is_alike = |other: &&(String, Policy)| other.1.strategy().kind() == kind;
         let name = match contenders.iter().filter(is_alike).count() {

@@ -9,7 +9,7 @@ use std::io::Cursor;
 use js_sys::{JSON, Object, Reflect};
 use quorate_traces::{
     Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Opened,
-    Question, TextFile, TimeUnit, Trace, TraceError,
+    Question, TextFile, TimeUnit, Trace,
 };
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -87,12 +87,8 @@ fn read(
 ) -> Result<Trace, QuorateError> {
     let name = argument::text(&fields.get("name")?, "trace.name")?;
     let mut file = file(fields)?;
-    let mut open = |choices: &Choices| reader(&name, &mut file, choices, &mut |_| {});
-    let mut opened = open(&said(fields, Choices::lenient())?);
-    if let Err(OpenError::Refused(TraceError::SeveralSeries { .. })) = opened {
-        // The default options ask a question with answers instead.
-        opened = open(&said(fields, Choices::default())?);
-    }
+    let choices = said(fields, Choices::default())?;
+    let opened = reader(&name, &mut file, &choices, &mut |_| {});
     opened.map(|opened| opened.trace).map_err(refusal)
 }
 

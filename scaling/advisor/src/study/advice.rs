@@ -7,6 +7,7 @@ use super::dials::Dials;
 use super::player::{Bill, Player};
 use super::scope::Scope;
 use super::selection::{Candidate, MIN_SAVING_PERCENT, Selection};
+use super::verdict::percent_less;
 use super::{
     Advice, Findings, Offer, Period, Point, Proposal, Study, Subject, WarningKind, headline,
 };
@@ -123,6 +124,7 @@ impl<'a> Advising<'a> {
                 .usual_ratio
                 .map(|it| (it / 10) as f64 / 1e2),
             possibility: None,
+            load_test_percent: None,
             caveats: Vec::new(),
         }
     }
@@ -208,6 +210,7 @@ impl<'a> Advising<'a> {
             .possible()
             .filter(is_larger)
             .map(|it| Point::new(dials, &it.values, it.bill));
+        advice.load_test_percent = selection.withheld().map(|(_, percent)| percent);
         if let Some(candidate) = cheapest {
             advice.cheapest = self.offer(dials, candidate, true);
             let saving = headline::saving(candidate.bill.outcome(), today);
@@ -256,6 +259,13 @@ impl<'a> Advising<'a> {
             format!(
                 "it has not scaled up from {size} replicas. Either its load is steady, or its pods are saturated; \
                  if latency is high, lower the target"
+            )
+        } else if let Some((step, percent)) = selection.withheld() {
+            advice.is_kept = true;
+            let hours = step.bill.outcome().billed_node_hours;
+            format!(
+                "a step could save {}, but first test a pod under load at {percent}% of its CPU request",
+                percent_less(hours, advice.today.billed_node_hours)
             )
         } else if advice.possibility.is_some() {
             advice.is_kept = true;

@@ -2,6 +2,7 @@
 
 use quorate_autoscale::Policy;
 use quorate_base::Micros;
+use quorate_traces::LoadUnit;
 
 use super::advice::Advising;
 use super::cpu::scale_up_percent;
@@ -11,7 +12,7 @@ use super::player::Player;
 use super::selection::HEAVY_OVERLOAD_PERCENT;
 use super::tuning::follows_load;
 use super::verdict::percent_less;
-use super::{Advice, Warning, WarningKind};
+use super::{Advice, Warning, WarningKind, headline};
 use crate::Source;
 use crate::feed::Formula;
 use crate::number::Span;
@@ -46,6 +47,12 @@ impl Advising<'_> {
         let mut warn = |kind, text: &str| caveats.push(self.warning(kind, text));
         if let Some(step) = &advice.cheapest.proposal {
             warn(WarningKind::Untested, &self.risk(&step.policy));
+        }
+        if let Some(text) = advice
+            .load_test_percent
+            .and_then(|_| self.load_test(player))
+        {
+            warn(WarningKind::Untested, &text);
         }
         let is_taken_back = advice.is_demand_unknown && advice.trade_off.is_some();
         if is_taken_back {
@@ -108,6 +115,31 @@ impl Advising<'_> {
         caveats
     }
 
+    /// The step that is withheld, and how to confirm it.
+    fn load_test(&self, player: &Player<'_>) -> Option<String> {
+        let selection = self.selection.as_ref().ok()?;
+        let (step, needed) = selection.withheld()?;
+        let shown = match self.scope.study.evidence.sustained / 10 {
+            0 => "does not show the usage of a pod".to_owned(),
+            seen => format!("has shown only {seen}%"),
+        };
+        let declare = match player.recording.trace().unit() {
+            None | Some(LoadUnit::Requests) => {
+                "the requests per second that it can serve as the capacity"
+            }
+            Some(_) => {
+                "the most CPU that it can use as the CPU limit of this advice, or in the annotation \
+                 `quorate/full-at-millicores`"
+            }
+        };
+        Some(format!(
+            "For a step ({}), a pod of {} must serve load at {needed}% of its CPU request, and the recording {shown}. \
+             Test one pod under load. Then give {declare}.",
+            headline::summary(&selection.dials, &step.values),
+            self.scope.subject.title()
+        ))
+    }
+
     /// What can go wrong after a step to `policy`.
     fn risk(&self, policy: &Policy) -> String {
         let title = self.scope.subject.title();
@@ -119,13 +151,20 @@ impl Advising<'_> {
         };
         let needed = scale_up_percent(target, policy);
         let shown = match self.scope.study.evidence.sustained / 10 {
-            0 => "does not show whether they can".to_owned(),
-            seen if seen < needed => format!("has not shown that usage, only {seen}%"),
-            seen => format!("has shown {seen}%, but that can include background work"),
+            _ if self.scope.study.is_ceiling_declared => {
+                "You have declared that they can".to_owned()
+            }
+            0 => "The recording does not show whether they can".to_owned(),
+            seen if seen < needed => {
+                format!("The recording has not shown that usage, only {seen}%")
+            }
+            seen => {
+                format!("The recording has shown {seen}%, but that can include background work")
+            }
         };
         format!(
             "If the pods of {title} cannot reach {needed}% of their CPU request, it will never scale up on CPU \
-             again. The recording {shown}."
+             again. {shown}."
         )
     }
 

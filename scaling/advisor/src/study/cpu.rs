@@ -157,6 +157,13 @@ fn scale_up_tolerance(strategy: &Strategy) -> u32 {
     own.unwrap_or(general)
 }
 
+/// Whether the user has said how much a replica can serve: as CPU, or as a capacity if the load is not CPU usage.
+pub(super) const fn is_declared(pod: Pod, inputs: &Inputs, is_cpu: bool) -> bool {
+    pod.is_ceiling_declared
+        || inputs.cpu_limit_milli.is_some()
+        || inputs.capacity.is_some() && !is_cpu
+}
+
 /// The pod with the user's values in place of the manifest's.
 pub(super) fn overridden(mut pod: Pod, inputs: &Inputs) -> Pod {
     pod.cpu_request_milli = inputs

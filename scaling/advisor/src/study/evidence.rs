@@ -52,8 +52,6 @@ pub(super) struct Evidence {
     pub(super) is_throttled: bool,
     /// The level at which that begins, if it depends on the usage.
     pub(super) throttled_at: Option<u64>,
-    /// The level of one core, unless pods were seen to use more.
-    pub(super) one_core: Option<u64>,
     /// The replicas, if the fleet has not scaled up recently.
     pub(super) settled_size: Option<u64>,
     pub(super) history: History,
@@ -126,9 +124,6 @@ impl Evidence {
             ceiling,
             is_throttled,
             throttled_at: quantile(&throttled, 100).filter(|it| is_throttled && is_high(it)),
-            one_core: request
-                .map(|it| 1_000_000 / it)
-                .filter(|core| quantile(&levels, TOP) <= Some(core * 21 / 20)),
             settled_size: settled_size(&samples[samples.len().saturating_sub(recent)..], rows),
             history: history(columns, &samples, request, rows, day)?,
             means,

@@ -232,8 +232,11 @@ pub struct Advice {
     pub is_demand_unknown: bool,
     /// The busiest replica's usual usage as a multiple of the mean, if the recording has it.
     pub busiest_ratio: Option<f64>,
-    /// Settings that save more than `cheapest` in the replay, but are more than one step away.
+    /// Settings that save more than `cheapest` in the replay, but are more than one step away or need a load test.
     pub possibility: Option<Point>,
+    /// The usage that a load test must confirm before a withheld step, in percent of the CPU request.
+    #[serde(default)]
+    pub load_test_percent: Option<u64>,
     /// The [warnings](Findings::warnings) that belong beside the diff.
     #[serde(default)]
     pub caveats: Vec<String>,

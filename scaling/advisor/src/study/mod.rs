@@ -84,6 +84,8 @@ pub struct Study {
     levels: Levels,
     evidence: Evidence,
     is_invented: bool,
+    /// Whether the user has said how much a replica can serve.
+    is_ceiling_declared: bool,
     /// The replicas that the peak needs.
     needed: u32,
     /// The subjects that have all their metrics.
@@ -176,6 +178,7 @@ impl Study {
             levels,
             evidence,
             is_invented: columns.is_invented(),
+            is_ceiling_declared: cpu::is_declared(pod, inputs, is_cpu),
             needed,
             scored,
             findings,

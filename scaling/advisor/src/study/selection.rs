@@ -8,6 +8,7 @@ use quorate_base::Micros;
 use quorate_manifests::edit::{Role, Unit};
 use quorate_traces::arithmetic::{scaled, scaled_up};
 
+use super::cpu::scale_up_percent;
 use super::dials::{Dial, Dials, Edited};
 use super::metrics::MEMORY;
 use super::player::{Bill, Player};
@@ -173,8 +174,37 @@ impl<'a> Selection<'a> {
     pub(super) fn cheapest(&self) -> Option<&Candidate> {
         self.possible()?;
         self.best(&self.cheaper, &|it| {
-            self.is_small_step(it) && self.saves(it, 1)
+            self.is_small_step(it) && self.saves(it, 1) && self.load_test(it).is_none()
         })
+    }
+
+    /// A small step that saves more than [`Self::cheapest`] but lacks evidence, with the usage that it needs.
+    pub(super) fn withheld(&self) -> Option<(&Candidate, u64)> {
+        self.possible()?;
+        let step = self.best(&self.cheaper, &|it| {
+            self.is_small_step(it) && self.saves(it, 1)
+        })?;
+        Some((step, self.load_test(step)?))
+    }
+
+    /// The usage that a higher target asks of the busiest pod, in percent, unless it was recorded or declared.
+    ///
+    /// Pods that are saturated below the level at which a CPU target scales up never make the fleet grow again.
+    fn load_test(&self, candidate: &Candidate) -> Option<u64> {
+        let Scope { study, subject, .. } = self.scope;
+        let mut changes = self.dials.changed(&candidate.values);
+        if study.is_ceiling_declared || !changes.any(|(dial, _)| dial.role == Role::Target) {
+            return None;
+        }
+        let policy = &candidate.edited.policy;
+        let mean = match self.scope.cpu_target(policy) {
+            Some(target) if Some(target) > self.scope.cpu_target(&subject.policy) => {
+                scale_up_percent(target, policy).saturating_mul(10)
+            }
+            _ => candidate.bill.peak,
+        };
+        let needed = study.evidence.busiest(mean);
+        (needed > study.evidence.sustained).then(|| needed.div_ceil(10))
     }
 
     fn saves(&self, candidate: &Candidate, percent: u64) -> bool {
@@ -192,12 +222,9 @@ impl<'a> Selection<'a> {
                 && value.saturating_sub(dial.value_milli) > UNTESTED_STEP * 100
                 || dial.is_cpu() && rejected.is_some_and(|it| value >= it)
         };
-        // A single thread could never trigger a scale-up at such a target, so this one step would be an outage.
-        let needs_threads = |core| old * 11 / 10 < core && core <= new * 11 / 10;
         // Pods that struggle already have failed the test. A lower minimum can raise the usage as a target does.
         !study.evidence.is_throttled
             && !study.levels.is_cut_off
-            && !study.evidence.one_core.is_some_and(needs_threads)
             && !self.dials.changed(&candidate.values).any(is_too_far)
             && new <= old + UNTESTED_STEP
             && new.min(candidate.bill.peak) <= old.min(self.today.peak) + UNTESTED_STEP

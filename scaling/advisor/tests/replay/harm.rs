@@ -7,7 +7,7 @@ use quorate_manifests::edit::{self, Role};
 use quorate_testing::scaled;
 use quorate_traces::Choices;
 
-use crate::pods::{advise, manifest, open, table};
+use crate::pods::{advise, declared, manifest, open, table};
 
 /// The ready replicas in each 15 s of a load that has five-minute rows of millicores.
 fn fleet(load: &[u64], manifest: &str) -> Vec<u64> {
@@ -65,6 +65,7 @@ fn proposals_can_scale_up_keep_their_budget_and_need_every_change() {
             limit,
             [1 + random.below(10), 10 + random.below(90)],
         ) + &format!("  behavior: {{scaleUp: {{tolerance: 0.{tolerance}}}}}\n");
+        let today = declared(&today, limit);
         let excess = |fleet: &[u64]| -> u64 {
             fleet
                 .iter()
@@ -140,6 +141,7 @@ fn a_step_is_small_whatever_pods_have_sustained_and_names_its_risk() {
         (3, "2,33,14,0.143,0", "from 30% to 35%"),
         (3, "2,33,14,0.143,0", "cannot reach 39%"),
         (3, "2,33,14,0.143,0", "has shown 71%"),
+        (2, "2,33,14,0.143,0", "first test a pod under load"),
         (2, "2,33,14,0.143,0", "only 30%"),
         (3, "2,33,14,0.143,40", "Keep"),
         // A job in one pod is neither evidence, nor a reason to pay for more pods.
@@ -164,7 +166,7 @@ fn a_change_is_judged_by_the_time_before_it() {
         ),
         (["1,10,45,1,11", "2,12,45,2,22"], "from 0 to 720 min"),
         (["1,10,45,1,11", "2,12,45,2,22"], "from 50% to 45%"),
-        (["2,20,45,2,22", "2.3,23,45,2.5,28"], "from 50% to 55%"),
+        (["2,20,45,2,22", "2.3,23,45,2.5,28"], "50% → 55%"),
         (["2,20,55,2,19", "2.3,23,55,2,19"], "change lowered"),
         (["2,20,0.45,2,22"; 2], "cannot be judged"),
         (["2,20,45,0,0"; 2], "cannot be judged"),
@@ -241,12 +243,32 @@ fn an_earlier_average_value_must_be_in_cores() {
 }
 
 #[test]
-fn no_untested_step_needs_a_second_core() {
-    let csv = table("cores", |row| (5 + row / 8).to_string());
-    for (target, expected) in [("40", "to 45%"), ("45", "under load")] {
-        let text = manifest(target, 4_000, [2, 60]).replace("200m", "2");
-        assert!(advise(&csv, &text).headline[0].contains(expected));
+fn a_target_is_raised_only_to_a_usage_that_was_recorded_or_declared() {
+    // A target of 50% scales up at 56%. The pods reach 45% in all other rows.
+    let undeclared = manifest("45", 4_000, [2, 20]);
+    for (text, peak, test) in [
+        (&undeclared, "1.8,20,20,0.09", Some(56)),
+        (&undeclared, "1.8,20,17,0.106", Some(56)),
+        (&undeclared, "1.8,20,16,0.113", None),
+        (&declared(&undeclared, 200), "1.8,20,20,0.09", None),
+    ] {
+        let cells = |row| if row < 3 { peak } else { "1.8,20,20,0.09" }.into();
+        let findings = advise(&table("cores,replicas,ready,busiest_cores", cells), text);
+        let (headline, advice) = (&findings.headline[0], findings.advice.unwrap());
+        assert_eq!(advice.load_test_percent, test, "{peak}: {headline}");
+        assert_eq!(advice.proposals().count(), usize::from(test.is_none()));
+        let says = test.map_or("from 45% to 50%", |_| "could save 10%, but first test");
+        assert!(headline.contains(says), "{headline}");
     }
+}
+
+#[test]
+fn the_load_test_covers_the_busiest_pod() {
+    // That pod has sustained 45%, above the 39% at which a target of 35% scales up. The step would take it to 59%.
+    let csv = table("cores,replicas,busiest_cores", |_| "1.2,20,0.09".into());
+    let advice = advise(&csv, &manifest("30", 400, [2, 20])).advice.unwrap();
+    assert_eq!(advice.load_test_percent, Some(59));
+    assert!(advice.caveats.concat().contains("has shown only 45%"));
 }
 
 #[test]

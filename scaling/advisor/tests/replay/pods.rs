@@ -68,6 +68,12 @@ pub(crate) fn open(
     Ok((opened.trace, study.map_err(|it| it.to_string())?))
 }
 
+/// `manifest` with a declaration that a pod can use `millicores`.
+pub(crate) fn declared(manifest: &str, millicores: u64) -> String {
+    let annotations = format!("annotations: {{quorate/full-at-millicores: {millicores}m}}");
+    manifest.replace("{name: web}", &format!("{{name: web, {annotations}}}"))
+}
+
 pub(crate) fn advise(csv: &str, manifest: &str) -> Findings {
     let (trace, study) = open(csv, &Choices::default(), manifest, &Inputs::default()).unwrap();
     Tuning::new(&study, &trace, Some("web"))
@@ -178,6 +184,27 @@ fn a_pod_adds_up_its_requests_but_is_full_when_its_main_container_is() {
 }
 
 #[test]
+fn a_saved_measurement_is_no_declaration() {
+    let (full, limit) = ("quorate/full-at-millicores", "quorate/limit-at-millicores");
+    let saved = "quorate/by-container: 'true'";
+    for (annotations, expected) in [
+        (String::new(), (400, false)),
+        (format!("{full}: 300"), (300, true)),
+        (format!("{saved}, {limit}: 350"), (350, false)),
+        (format!("{saved}, {limit}: 350, {full}: 300"), (300, true)),
+        (format!("{saved}, {limit}: 0, {full}: 900"), (900, true)),
+        // As version 0.7.0 saved it.
+        (format!("{saved}, {full}: 350"), (350, false)),
+    ] {
+        let metadata = format!("{{name: web, annotations: {{{annotations}}}}}");
+        let text = manifest("50", 400, [2, 9]).replace("{name: web}", &metadata);
+        let pod = Pod::of(&text, None);
+        let found = (pod.cpu_limit_milli.unwrap(), pod.is_ceiling_declared);
+        assert_eq!(found, expected, "{annotations}");
+    }
+}
+
+#[test]
 fn errors_in_opposite_directions_prevent_advice() {
     let csv = table("cores,replicas", |row| {
         format!("2,{}", if row < 72 { 15 } else { 25 })
@@ -263,7 +290,7 @@ fn an_excerpt_follows_owners_and_workload_references() {
 
 #[test]
 fn flaggers_copy_is_judged_and_its_source_is_named() {
-    let source = manifest("30", 400, [2, 90]);
+    let source = declared(&manifest("30", 400, [2, 90]), 400);
     let owner = "shop, ownerReferences: [{kind: Canary, name: web, controller: true}]";
     let copy = source.replace("web", "web-primary").replace("shop", owner);
     let excerpts = quorate_manifests::excerpts(&format!("{source}---\n{copy}")).unwrap();

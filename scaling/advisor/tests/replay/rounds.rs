@@ -6,7 +6,7 @@ use std::f64::consts::TAU;
 use quorate::Random;
 use quorate_testing::scaled;
 
-use crate::pods::{advise, manifest};
+use crate::pods::{advise, declared, manifest};
 
 /// Ticks of 15 s. All usage is in parts of the CPU request.
 const DAY: u32 = 5_760;
@@ -65,6 +65,20 @@ impl Service {
             partitions: peak * pick(&[0.0, 0.0, 0.0, 0.0, 3.0, 6.0]),
             job: pick(&[0.0, 0.0, 0.0, 0.3]),
         }
+    }
+
+    /// The most CPU that a pod can use for load, in millicores. A load test would show it.
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "the usage is small and positive"
+    )]
+    fn full_at(&self) -> u64 {
+        (1e3 * (self.ceiling * (1.0 + self.sidecar) + self.fixed)) as u64
+    }
+
+    fn is_healthy(&self) -> bool {
+        self.hot <= 1.0 && self.ceiling >= 1.0 && self.partitions + self.job == 0.0
     }
 
     fn run(&self, target: f64, seed: u64) -> Day {
@@ -137,8 +151,14 @@ impl Service {
     }
 }
 
-/// The target that the advice gives after `day`. `earlier` is the target and the day before the last change.
-fn advised(target: f64, day: &Day, earlier: Option<&(f64, Day)>) -> f64 {
+/// The next target after `day`, and whether the advice withholds it. `earlier` is the target and the day before the
+/// last change, and `full_at` the declared ceiling.
+fn advised(
+    target: f64,
+    day: &Day,
+    earlier: Option<&(f64, Day)>,
+    full_at: Option<u64>,
+) -> (f64, bool) {
     let header = "time,cpu_cores,replicas,busiest_cores,ready,\
         earlier_target,earlier_cores,earlier_replicas,earlier_busiest_cores";
     let mut lines = vec![header.to_owned()];
@@ -150,60 +170,96 @@ fn advised(target: f64, day: &Day, earlier: Option<&(f64, Day)>) -> f64 {
         lines.push(format!("{time},{}", cells.join(",")));
     }
     let text = manifest(&target.to_string(), 4_000, [2, 250]).replace("200m", "1");
+    let text = full_at.map_or_else(|| text.clone(), |it| declared(&text, it));
     let advice = advise(&lines.join("\n"), &text).advice.unwrap();
+    if advice.load_test_percent.is_some() && advice.reason.is_some() {
+        return (target + 5.0, true);
+    }
     let mut changes = advice.proposals().take(1).flat_map(|(_, it)| &it.changes);
-    changes
-        .find_map(|it| it.to.strip_suffix('%')?.parse().ok())
-        .unwrap_or(target)
+    let proposed = changes.find_map(|it| it.to.strip_suffix('%')?.parse().ok());
+    (proposed.unwrap_or(target), false)
 }
 
-#[test]
-fn a_healthy_service_saves_and_most_outages_are_taken_back() {
-    // For each outcome of a step: how often it happened, and how often the next round took the step back.
-    let mut steps = BTreeMap::<&str, [u32; 2]>::new();
-    let mut healthy = [0.0; 2];
+/// What a step did to `day`, compared with the same load `without` it.
+fn effect(day: &Day, without: &Day) -> &'static str {
+    let added = [0, 1].map(|it| day.minutes[it] - without.minutes[it]);
+    if day.unserved > without.unserved + 0.1 {
+        "outage"
+    } else if added[1] > 5.0 {
+        "saturation"
+    } else if added[0] > 5.0 {
+        "overload"
+    } else {
+        "harmless"
+    }
+}
+
+/// The steps that had one effect.
+#[derive(Clone, Copy, Debug, Default)]
+struct Steps {
+    proposed: u32,
+    withheld: u32,
+    /// Those of both kinds that the next round took back.
+    taken_back: u32,
+}
+
+/// Takes every step until none is left, also a withheld one, to learn what it would have done. Returns the steps by
+/// their effect, and the percentage that the healthy services save in the end.
+fn follow(is_declared: bool) -> (impl Fn(&str) -> Steps, f64) {
+    let mut steps = BTreeMap::<&str, Steps>::new();
+    let [mut services, mut costs] = [0.0; 2];
     // The rules were developed on seeds below 1,000.
     for seed in 1_000..1_000 + scaled(200_u64).max(20) {
         let mut random = Random::new(seed);
         let service = Service::draw(&mut random);
+        let full_at = is_declared.then(|| service.full_at());
         let first = [20.0, 27.0, 40.0][random.index(3)];
-        let (mut target, mut earlier) = (first, None);
+        let (mut target, mut earlier, mut was_withheld) = (first, None, false);
         loop {
             let load = random.below(1 << 32);
             let day = service.run(target, load);
-            let next = advised(target, &day, earlier.as_ref());
+            let (next, is_withheld) = advised(target, &day, earlier.as_ref(), full_at);
             assert!(next <= target + 5.0, "seed {seed}: {service:?}");
             if let Some((old, _)) = earlier {
-                let without = service.run(old, load);
-                let added = [0, 1].map(|it| day.minutes[it] - without.minutes[it]);
-                let outcome = if day.unserved > without.unserved + 0.1 {
-                    "outage"
-                } else if added[1] > 5.0 {
-                    "saturation"
-                } else if added[0] > 5.0 {
-                    "overload"
-                } else {
-                    "harmless"
-                };
-                let [count, undone] = steps.entry(outcome).or_default();
-                *count += 1;
-                *undone += u32::from(next <= old);
+                let effect = effect(&day, &service.run(old, load));
+                if effect != "harmless" && !was_withheld {
+                    println!("seed {seed}: {effect} at a target of {target}%, in {service:?}");
+                }
+                let counts = steps.entry(effect).or_default();
+                counts.proposed += u32::from(!was_withheld);
+                counts.withheld += u32::from(was_withheld);
+                counts.taken_back += u32::from(next <= old);
             }
-            earlier = Some((target, day));
+            (earlier, was_withheld) = (Some((target, day)), is_withheld);
             if next <= std::mem::replace(&mut target, next) {
                 break;
             }
         }
-        if service.hot <= 1.0 && service.ceiling >= 1.0 && service.partitions + service.job == 0.0 {
+        if service.is_healthy() {
             let [old, new] = [first, target].map(|it| service.run(it, seed).hours);
-            healthy = [healthy[0] + 1.0, healthy[1] + new / old];
+            (services, costs) = (services + 1.0, costs + new / old);
         }
     }
-    let [services, costs] = healthy;
     let saving = 100.0 - 100.0 * costs / services;
-    println!("[steps, taken back]: {steps:?}; {services} healthy services save {saving:.0}%");
+    println!("declared: {is_declared}; {steps:?}; {services} healthy services save {saving:.0}%");
+    let of_effect = move |effect: &str| steps.get(effect).copied().unwrap_or_default();
+    (of_effect, saving)
+}
+
+#[test]
+fn without_a_declared_ceiling_every_outage_is_withheld_and_most_would_be_taken_back() {
+    let (steps, _) = follow(false);
+    let [outages, harmless] = ["outage", "harmless"].map(steps);
+    assert!(outages.proposed == 0 && outages.withheld > 0, "{outages:?}");
+    assert!(outages.taken_back >= outages.withheld * 3 / 4);
+    assert!(harmless.taken_back * 10 <= harmless.proposed + harmless.withheld);
+}
+
+#[test]
+fn with_a_declared_ceiling_a_healthy_service_saves_and_no_step_is_an_outage() {
+    let (steps, saving) = follow(true);
+    let [outages, harmless] = ["outage", "harmless"].map(steps);
+    assert_eq!((outages.proposed, harmless.withheld), (0, 0));
+    assert!(harmless.taken_back * 10 <= harmless.proposed);
     assert!(saving > 35.0);
-    let [outages, undone] = steps.get("outage").copied().unwrap_or_default();
-    assert!(undone >= outages * 3 / 4);
-    assert!(steps["harmless"][1] * 10 <= steps["harmless"][0]);
 }

@@ -4,12 +4,15 @@
 //! stay within its bounds and budgets, not flap, not act twice or for a leader that was deposed,
 //! and not switch off a node that has something which no other has.
 
+mod stalls;
+
 use std::collections::{BTreeSet, VecDeque};
 
 use quorate::autoscale::guard::{ChangeLimit, ChangeWindow};
 use quorate::autoscale::{Bounds, Policy, Strategy};
 use quorate::{Micros, NodeId};
 
+use self::stalls::Stalls;
 use super::{Finding, Invariant, Ledger};
 
 /// The identifier of a scaling order: the leader's term and a sequence number.
@@ -37,6 +40,7 @@ pub(crate) struct Scaling {
     last_change: Option<Micros>,
     /// Changes within the longest window of the budget: when, the size before, the size after.
     changes: VecDeque<(Micros, u32, u32)>,
+    pub(crate) stalls: Stalls,
 }
 
 impl Scaling {
@@ -57,6 +61,7 @@ impl Scaling {
             done: BTreeSet::new(),
             last_change: None,
             changes: VecDeque::new(),
+            stalls: Stalls::default(),
         }
     }
 

@@ -64,6 +64,27 @@ impl Needs {
         }
     }
 
+    /// Records that `nodes` are needed at `now`, after a period without measurements.
+    ///
+    /// The load in that period may have been high, so one low sample must not end the scale-in delay. The last known
+    /// need therefore counts as present. If there is none, the `current` size takes its place.
+    pub(super) fn resume(&mut self, nodes: u32, current: u32, now: Micros, hold_limit: Micros) {
+        let assumed = self.needs.back().map_or(current, |last| last.nodes);
+        self.push(assumed.max(nodes), now, hold_limit);
+        // Keep the measured need apart, as the last known one. Otherwise a host that always calls too rarely would
+        // renew the assumed need for ever, and never scale in.
+        if self.needs.back().is_some_and(|last| last.nodes > nodes) {
+            self.needs.push_back(Need { at: now, nodes });
+        }
+    }
+
+    /// Returns whether a need was recorded at most `span` before `now`.
+    pub(super) fn has_recent(&self, span: Micros, now: Micros) -> bool {
+        self.needs
+            .back()
+            .is_some_and(|last| now.since(last.at) <= span)
+    }
+
     /// Returns the largest need within the window of length `hold` that ends at `now`.
     pub(super) fn largest(&self, hold: Micros, now: Micros) -> Option<Need> {
         self.needs
@@ -96,13 +117,13 @@ pub(super) fn scale_in_delay(settings: &QuorateSettings, penalty: i64) -> Micros
 
 /// Returns the penalty after one interval of exponential decay.
 ///
-/// The penalty stops decaying once it is below `1 + damping_time / interval`, because integer division then rounds the
-/// decrease to zero. The rest extends the delay permanently: by 43 seconds with the default settings and an interval of
-/// 15 seconds.
+/// It falls by at least 1. Integer division would otherwise round a small decrease to zero, and the rest would extend
+/// the delay for ever.
 pub(super) fn decayed_penalty(settings: &QuorateSettings, penalty: i64, interval: Micros) -> i64 {
     let dt = signed(interval);
     let tau = signed(settings.damping_time);
-    penalty - scaled(penalty, dt, tau.saturating_add(dt))
+    let decrease = scaled(penalty, dt, tau.saturating_add(dt)).max(1);
+    penalty.saturating_sub(decrease).max(0)
 }
 
 /// Returns the penalty after one more premature scale-in.
@@ -139,6 +160,14 @@ mod tests {
             );
             assert!(needs.needs.len() as u64 <= MAX_NEEDS + 1);
         }
+    }
+
+    #[test]
+    fn the_penalty_decays_to_zero() {
+        let settings = QuorateSettings::default();
+        let decay = |penalty, _| decayed_penalty(&settings, penalty, Micros::from_secs(15));
+        assert!((0..60).fold(PENALTY_STEP, decay) > PENALTY_STEP / 2);
+        assert_eq!((0..1_440).fold(PENALTY_STEP, decay), 0);
     }
 
     #[test]

@@ -168,7 +168,12 @@ impl Quorate {
         state.penalty = hold::decayed_penalty(settings, state.penalty, interval);
         record.penalty = state.penalty;
         record.hold = hold::scale_in_delay(settings, state.penalty);
-        state.needs.push(record.need, now, settings.hold_limit);
+        let needs = &mut state.needs;
+        if needs.has_recent(record.hold.max(interval.times(2)), now) {
+            needs.push(record.need, now, settings.hold_limit);
+        } else {
+            needs.resume(record.need, tick.current, now, settings.hold_limit);
+        }
         record.held = state.needs.largest(record.hold, now);
         record.roomy = self.nodes_for(self.with_hysteresis(record.work));
         record.decide(|record| self.rule_behind_need(record));

@@ -1,8 +1,10 @@
 //! A restart is no restart.
 
+use quorate::NodeId;
 use quorate::autoscale::controller::{Controller, ControllerState, Input};
+use quorate::autoscale::{NodeSample, NodeState, Observation};
 
-use crate::controller::bench::{Bench, HIGH, LOW, MIDDLE, SETTINGS, order, policy};
+use crate::controller::bench::{Bench, HIGH, LOW, MIDDLE, SETTINGS, order, policy, ready};
 
 /// The process dies and comes back with what it saved.
 fn restarted(bench: &Bench) -> Bench {
@@ -81,4 +83,49 @@ fn nothing_is_a_state_and_a_broken_one_is_none() {
             format!("the saved controller state is invalid: {wrong}")
         );
     }
+}
+
+/// `ready` idle nodes, and a further one that drains.
+fn one_draining(count: u32) -> Input {
+    let (mut samples, _) = ready(count, LOW).into_parts();
+    let node = NodeId(u64::from(count) + 1);
+    samples.push(NodeSample::unmeasured(node, NodeState::Draining));
+    Input::Observed(Observation::new(samples).unwrap())
+}
+
+#[test]
+fn a_new_leader_scales_in_as_soon_as_the_cancelled_drain_has_ended() {
+    for is_drained in [false, true] {
+        let mut bench = Bench::new();
+        bench.see(0, 8, LOW);
+        if is_drained {
+            bench.drained(1, order(1, 1), 8);
+        }
+        let mut bench = restarted(&bench);
+        assert_eq!(bench.step(2, Input::Lead { term: 2 })[0], "cancel 1.1 n8");
+        assert!(bench.step(15, one_draining(7)).is_empty());
+        assert_eq!(bench.see(30, 8, LOW)[0], "drain 2.2 n8");
+    }
+}
+
+#[test]
+fn a_scale_out_that_shows_only_after_a_change_of_leader_blocks_no_scale_in() {
+    let mut bench = Bench::new();
+    bench.see(0, 4, HIGH);
+    let mut bench = restarted(&bench);
+    bench.step(2, Input::Lead { term: 2 });
+    assert!(bench.see(15, 4, MIDDLE).is_empty());
+    assert_eq!(bench.see(30, 6, LOW)[0], "drain 2.2 n6");
+}
+
+#[test]
+fn a_cancellation_is_repeated_until_its_nodes_are_seen_in_service() {
+    let mut bench = Bench::new();
+    bench.see(0, 8, LOW);
+    assert_eq!(bench.failed(1, order(1, 1))[0], "cancel 1.1 n8");
+    bench.step(15, one_draining(7));
+    let lead = |bench: &Bench| restarted(bench).step(40, Input::Lead { term: 2 });
+    assert_eq!(lead(&bench), ["cancel 1.1 n8"]);
+    bench.see(30, 8, MIDDLE);
+    assert!(lead(&bench).is_empty());
 }

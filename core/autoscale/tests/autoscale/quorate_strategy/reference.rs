@@ -99,10 +99,14 @@ impl Plain {
 
     /// Step 10.
     fn largest_need(&mut self, set: &QuorateSettings, seen: &Seen, need: i64) -> i64 {
-        self.penalty -= self.penalty * seen.dt / (seconds(set.damping_time) + seen.dt);
+        let decay = self.penalty * seen.dt / (seconds(set.damping_time) + seen.dt);
+        self.penalty = (self.penalty - decay.max(1)).max(0);
         let base = seconds(set.hold);
         let longer = base * self.penalty / 1_000 * i64::from(set.damping) / 1_000;
         let hold = (base + longer).min(seconds(set.hold_limit));
+        if self.needs.is_empty() {
+            self.needs.push((seen.now, seen.nodes));
+        }
         self.needs.push((seen.now, need));
         let window = self.needs.iter().filter(|(at, _)| seen.now - at < hold);
         window.map(|(_, need)| *need).max().unwrap_or(1)

@@ -1,9 +1,7 @@
 //! The tile Scaling: the leader's latest decision with its reason, and the samples of the chart.
 
 use quorate::autoscale::threshold::{Proposal, ThresholdRecord, ThresholdRule, Verdict};
-use quorate::autoscale::{
-    BindingRule, Decision, GuardReason, Resource, SizeDoubt, StrategyRecord, StrategyRule,
-};
+use quorate::autoscale::{BindingRule, Decision, GuardReason, Resource, StrategyRecord};
 use quorate::{Micros, NodeId};
 use quorate_sim::watch::Cluster;
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, LoadPoint};
@@ -92,11 +90,6 @@ impl Checks {
     fn obstacle(&self, decision: &Decision, min_nodes: usize) -> Option<String> {
         let (size, rule) = (decision.current, threshold(&decision.chain.strategy).rule);
         Some(match (decision.binding, rule) {
-            // The fleet then differs from the size that was ordered, which the autoscaler accepts only much later.
-            (
-                BindingRule::Strategy(StrategyRule::Size(SizeDoubt::Surplus | SizeDoubt::Missing)),
-                _,
-            ) => "an order had failed".into(),
             // The controller gives one order at a time, and waits after one has failed.
             _ if decision.target != size => "it had to wait".into(),
             (BindingRule::Guard(GuardReason::MaxNodes), _) => format!("{size} is the maximum"),

@@ -1,0 +1,59 @@
+//! Checks that the autoscaler orders what its strategy proposes, as soon as nothing stands in the way.
+//!
+//! An autoscaler that does nothing breaks no limit. The size of the fleet comes from the log, and not from the
+//! controller, whose belief about that size is what a leader's crash can damage.
+
+use quorate::autoscale::guard::GuardNumbers;
+use quorate::autoscale::{Action, Bounds, Decision, StrategyRecord};
+use quorate::{Micros, NodeId};
+
+use crate::observer::{Finding, Invariant, Ledger};
+
+/// The times before which no order is expected.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Stalls {
+    scale_out: Micros,
+    scale_in: Micros,
+}
+
+impl Stalls {
+    /// Expects no order in the direction of `action` before `until`.
+    pub(crate) fn excuse(&mut self, action: Action, until: Micros) {
+        let time = self.not_before(action);
+        *time = until.max(*time);
+    }
+
+    /// Checks a decision after which `leader` has no open order, and before which it had none. The leader's log has
+    /// `size` nodes, of which none is draining.
+    pub(crate) fn idle(
+        &mut self,
+        ledger: &mut Ledger,
+        (leader, size): (NodeId, u32),
+        decision: &Decision,
+        bounds: Bounds,
+    ) {
+        let proposed = bounds.clamp(match &decision.chain.strategy {
+            StrategyRecord::Size(adjusted) => adjusted.proposed.nodes(),
+            record => record.nodes(),
+        });
+        let mut verdicts = decision.chain.guards.verdicts();
+        let is_guarded =
+            verdicts.any(|it| it.binds() && !matches!(it.numbers, GuardNumbers::Bounds(_)));
+        let is_due = ledger.now() >= *self.not_before(Action::between(size, proposed));
+        let broken = (proposed != size && is_due && !is_guarded).then(|| {
+            let words = format!(
+                "{leader} gave no order, although its strategy proposed {proposed} nodes instead of {size}, and no \
+                 order, backoff or guard was in the way"
+            );
+            Finding::of(leader, words)
+        });
+        ledger.check(Invariant::ScalingResumes, broken);
+    }
+
+    const fn not_before(&mut self, action: Action) -> &mut Micros {
+        match action {
+            Action::In => &mut self.scale_in,
+            Action::Out | Action::None => &mut self.scale_out,
+        }
+    }
+}
