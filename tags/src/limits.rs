@@ -22,5 +22,8 @@ pub(crate) const SEARCH_STEPS: u64 = 100_000;
 pub(crate) const FEED_PAGE_STEPS: usize = 100_000;
 pub(crate) const EXPORTS: usize = 4;
 pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(300);
-/// The time for sending a request's head or its body, and for which a client may stop reading.
+/// The time until the head of the next request has arrived. A load balancer that keeps an idle connection for longer
+/// can use it just as it closes, and then answers 502. That of AWS keeps one for 60 seconds.
+pub(crate) const IDLE: Duration = Duration::from_secs(75);
+/// The time for sending a request's body, and for which a client may stop reading.
 pub(crate) const STALL: Duration = Duration::from_secs(30);

@@ -12,11 +12,11 @@ import { Node, freePort, membersOf, until } from "./processes.js";
 import { PROGRAM, scratch } from "./support.js";
 
 /** Returns ready nodes with slow links. Set a node's `allowance` to hold back what arrives after that many bytes. */
-export async function distantCluster(t, count, options, program = PROGRAM) {
+export async function distantCluster(t, count, options) {
   const nodes = [];
   t.after(() => Promise.all(nodes.map((node) => node.stop())));
   while (nodes.length < count) {
-    const node = await Node.create(program, scratch(), nodes.length + 1, options);
+    const node = await Node.create(PROGRAM, scratch(), nodes.length + 1, options);
     await addRelay(t, node);
     nodes.push(node);
   }

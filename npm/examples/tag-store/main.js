@@ -3,6 +3,7 @@ import pg from "pg";
 import { CREATE_TABLE, PostgresTags } from "./tags.js";
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+pool.on("error", console.error); // Without a listener, losing an idle connection ends the process.
 await pool.query(CREATE_TABLE);
 const tags = new PostgresTags(pool);
 

@@ -10,9 +10,14 @@ import { applyChanges, transaction } from "./writes.js";
 
 /** @typedef {{ id?: undefined, idLifetime?: undefined }} WriteOptions Other options of `TagClient` are ignored. */
 
+// `CREATE INDEX IF NOT EXISTS` locks the table even if the index exists, so all writers would wait for any open write.
 export const CREATE_TABLE = `
   CREATE TABLE IF NOT EXISTS objects (key text COLLATE "C" PRIMARY KEY, tags jsonb NOT NULL);
-  CREATE INDEX IF NOT EXISTS objects_by_tag ON objects USING gin (tags jsonb_path_ops)`;
+  DO $$ BEGIN
+    IF to_regclass(format('%I.objects_by_tag', current_schema())) IS NULL THEN
+      CREATE INDEX IF NOT EXISTS objects_by_tag ON objects USING gin (tags jsonb_path_ops);
+    END IF;
+  END $$`;
 
 const DEFAULT_LIMIT = 100;
 const EVERYTHING = { all: [] };

@@ -36,14 +36,21 @@ function scalarJson(value) {
     const bytes = Buffer.from(value.bytes, "base64");
     if (bytes.toString("base64") === value.bytes) return scalarJson(bytes);
   }
-  const [, seconds, fraction = "", zone] = TIME.exec(value?.time) ?? [];
-  const milliseconds = Date.parse(seconds + zone);
-  if (!(milliseconds >= 0)) {
-    throw invalid("expected a string, a number, a boolean, a time from 1970 on, bytes, or a flat list of those");
-  }
+  const time = timeOf(value?.time);
+  if (time) return JSON.stringify({ time });
+  throw invalid("expected a string, a number, a boolean, a time in the years 1970 to 9999, bytes, or a flat list of those");
+}
+
+/** @type {(text: string) => string | undefined} Returns a valid time in UTC, with six decimal places. */
+function timeOf(text) {
+  const [, seconds = "", fraction = "", zone] = TIME.exec(text) ?? [];
+  // `Date` takes 30 February for 2 March.
+  if (!seconds || !new Date(`${seconds}Z`).toJSON()?.startsWith(seconds)) return undefined;
   const micros = Math.round(Number(fraction.padEnd(7, "0").slice(0, 7)) / 10);
-  const start = new Date(milliseconds + Math.floor(micros / 1_000)).toISOString().slice(0, -1);
-  return JSON.stringify({ time: `${start}${String(micros % 1_000).padStart(3, "0")}Z` });
+  const date = new Date(Date.parse(seconds + zone) + Math.floor(micros / 1_000));
+  // A later year has more digits, and would not sort as text.
+  if (!(date.getTime() >= 0 && date.getUTCFullYear() <= 9999)) return undefined;
+  return `${date.toISOString().slice(0, -1)}${String(micros % 1_000).padStart(3, "0")}Z`;
 }
 
 /** @type {(json: string) => any} Parses stored JSON. Each value has the form in which `TagClient` returns it. */

@@ -20,12 +20,14 @@ const UPSERT = `
 
 /** @type {<T>(pool: Pool, work: (sql: PoolClient) => Promise<T>) => Promise<T>} */
 export async function transaction(pool, work) {
-  const sql = await pool.connect();
+  // A lost connection rejects its statement, but also emits `error`, which would end the process.
+  const ignore = () => {};
+  const sql = (await pool.connect()).on("error", ignore);
   try {
     await sql.query("BEGIN");
     const result = await work(sql);
     await sql.query("COMMIT");
-    sql.release();
+    sql.off("error", ignore).release();
     return result;
   } catch (error) {
     // Closing the connection rolls the transaction back.

@@ -51,7 +51,8 @@ export { TagError } from "./error.js";
  * @property {string} [accessToken] The server's `--token` or `--read-token`.
  * @property {number} [timeoutMs] The time for a call, on all nodes together. The default is 10,000.
  * @property {number} [copies] The number of nodes that must store a write. The default is 1.
- * @property {number} [contact] Use only nodes that reach this many members, including themselves.
+ * @property {number} [contact] Use only nodes that have caught up since their start, and reach this many members,
+ *   including themselves. The default is 1. With 0, a node that is catching up answers from its old data.
  * @property {boolean} [repeatWrites] Whether to send a write again if its answer was lost. The first attempt can then
  *   still arrive later, and bring back a tag that you have removed since. The default is to throw `unknown_outcome`.
  * @property {number} [forgetReadsMs] Set it to make calls fail with `behind` for this long, instead of returning older
@@ -198,6 +199,7 @@ export class TagClient {
   /**
    * Yields all matching objects and then their changes, in pages, and moves between nodes until you abort. With the
    * `cursor` of a page, it continues after that page. The first page comes at once, and an empty one every ten seconds.
+   * It throws `unavailable` if proxies or certificates have refused it on every address for `timeoutMs`.
    * @param {FeedQuery} [query]
    * @param {{ signal?: Signal }} [options]
    * @returns {AsyncGenerator<FeedPage>}

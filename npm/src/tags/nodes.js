@@ -1,15 +1,13 @@
 // Choosing a node for each request, and carrying the tokens of earlier answers to it.
 
 import { TagError } from "./error.js";
-import { decode, encode } from "./json.js";
+import { LastingFailures, answerOf, eventsOf, failureOf, isRefusal, listOf } from "./failures.js";
+import { encode } from "./json.js";
+import { following, inTime } from "./signals.js";
 import { Tokens } from "./tokens.js";
 
 /** @import { CallOptions, ClientOptions, FeedPage, FeedQuery } from "./index.js" */
 
-/** The node has done nothing, and another may do better. */
-const REFUSALS = ["not_ready", "read_only", "busy", "behind", "cut_off"];
-/** With these errors of Node, the request has not left this machine. */
-const UNSENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$|CERT|UNABLE_TO_VERIFY/;
 /** The time for an answer beyond the server's own limit, and the pause after all nodes have failed. */
 const GRACE_MS = 1_000;
 const PAUSE_MS = 200;
@@ -80,10 +78,9 @@ export class Nodes {
       const url = this.#url;
       // Each node gets a share of the time, so that a silent one does not use all of it.
       const waitMs = Math.ceil(Math.max(0, Math.min(timeoutMs / this.#urls.length, deadline - performance.now(), 3e5)));
-      const limit = AbortSignal.timeout(waitMs + GRACE_MS);
       const seconds = Math.min(waitMs, this.#longestWaitMs(timeoutMs, isWrite && (copies ?? 1) > 1)) / 1_000;
       const query = `timeout=${seconds}${isWrite && copies !== undefined ? `&copies=${copies}` : ""}`;
-      const outcome = await this.#attempt(`${url}${path}?${query}`, text, either(limit, signal));
+      const outcome = await this.#attempt(`${url}${path}?${query}`, text, waitMs + GRACE_MS, signal);
       if (!(outcome instanceof TagError)) return outcome;
       signal?.throwIfAborted();
       // A read can have shown a write that only a lost node has. Unless the program has chosen to wait for that, it
@@ -107,26 +104,23 @@ export class Nodes {
    * @returns {AsyncGenerator<{ type: string, keys: string[] }>}
    */
   async *follow(path, signal) {
+    const failures = new LastingFailures(this.#urls, this.#timeoutMs);
     while (!signal?.aborted) {
-      const [url, silence] = [this.#url, new AbortController()];
+      const [url, request] = [this.#url, following(signal)];
       const [start, losses] = [performance.now(), this.tokens.losses];
       let covered = this.tokens.all;
-      /** @type {<T>(promise: Promise<T>) => Promise<T>} */
-      const inTime = (promise) => {
-        const timer = setTimeout(() => silence.abort(), SILENCE_MS);
-        return promise.finally(() => clearTimeout(timer));
-      };
       try {
-        const init = { signal: either(silence.signal, signal) };
-        const response = await inTime(this.#fetch(`${url}${path}?timeout=2`, init));
-        if (!response.ok || !response.body) throw errorOf(await inTime(response.json()));
+        const init = { signal: request.signal };
+        const response = await inTime(request, SILENCE_MS, this.#fetch(`${url}${path}?timeout=2`, init));
+        const body = await inTime(request, SILENCE_MS, eventsOf(response));
+        failures.note(url);
         this.tokens.noteAnswer();
         const ahead = new TransformStream({}, new ByteLengthQueuingStrategy({ highWaterMark: READ_AHEAD_BYTES }));
-        const reader = response.body.pipeThrough(ahead).pipeThrough(new TextDecoderStream()).getReader();
+        const reader = body.pipeThrough(ahead).pipeThrough(new TextDecoderStream()).getReader();
         // Start again with a reset if the client has given up the events' tokens, because a read may then lack a
         // reported change. Do the same if a request has left this node, which may be cut off and miss the writes.
         for (let rest = ""; url === this.#url && losses === this.tokens.losses; ) {
-          const { value, done } = await inTime(reader.read());
+          const { value, done } = await inTime(request, SILENCE_MS, reader.read());
           if (done) break;
           const events = (rest + value).split("\n\n");
           rest = events.pop() ?? "";
@@ -137,10 +131,9 @@ export class Nodes {
           }
         }
       } catch (error) {
-        const persists = error instanceof TagError && !this.tokens.giveUpReads(error.code, start);
-        if (persists && !isRefusal(error) && error.code !== "unknown_outcome") throw error;
+        this.#throwIfFinal(failureOf(error), url, start, failures);
       } finally {
-        silence.abort();
+        request.abort();
       }
       if (signal?.aborted) return;
       this.#leave(url);
@@ -167,7 +160,7 @@ export class Nodes {
   }
 
   /**
-   * Asks one node after the other, without a time limit.
+   * Asks one node after the other, for as long as one may still answer.
    * @param {FeedQuery} query
    * @param {number} seconds How long a node may wait for a change.
    * @param {AbortSignal | undefined} signal
@@ -176,14 +169,13 @@ export class Nodes {
   async #nextPage(query, seconds, signal) {
     const forgetMs = this.#options.forgetReadsMs ?? DEFAULT_FORGET_READS_MS;
     let [body, behindSince] = [encode(query), Infinity];
+    const failures = new LastingFailures(this.#urls, this.#timeoutMs);
     for (let attempt = 1; !signal?.aborted; attempt++) {
       const [url, start] = [this.#url, performance.now()];
-      const limit = either(AbortSignal.timeout(SILENCE_MS), signal);
-      const outcome = await this.#attempt(`${url}/changes?timeout=${seconds}`, body, limit);
+      const outcome = await this.#attempt(`${url}/changes?timeout=${seconds}`, body, SILENCE_MS, signal);
       if (signal?.aborted) break;
       if (!(outcome instanceof TagError)) return /** @type {FeedPage} */ (outcome);
-      const mayPass = this.tokens.giveUpReads(outcome.code, start) || outcome.code === "unknown_outcome";
-      if (!mayPass && !isRefusal(outcome)) throw outcome;
+      this.#throwIfFinal(outcome, url, start, failures);
       if (outcome.code === "behind") {
         behindSince = Math.min(behindSince, start);
         // The cursor may have seen a write whose only node is lost. Without a cursor, the next page has `reset`.
@@ -193,6 +185,19 @@ export class Nodes {
       if (attempt % this.#urls.length === 0) await pause();
     }
     return undefined;
+  }
+
+  /**
+   * Throws unless a feed can get past an error by asking again.
+   * @param {TagError} error
+   * @param {string} url
+   * @param {number} start When the request began.
+   * @param {LastingFailures} failures
+   */
+  #throwIfFinal(error, url, start, failures) {
+    const mayPass = this.tokens.giveUpReads(error.code, start) || error.code === "unknown_outcome";
+    if (!mayPass && !isRefusal(error)) throw error;
+    failures.note(url, error);
   }
 
   /**
@@ -228,33 +233,44 @@ export class Nodes {
     if (accessToken) headers.set("authorization", `Bearer ${accessToken}`);
     const tokens = this.tokens.all;
     const after = tokens.length > 0 ? `&after=${encodeURIComponent(tokens.join())}` : "";
-    return fetch(url + after + (contact ? `&contact=${contact}` : ""), { ...init, headers });
+    return fetch(url + after + (contact || contact === 0 ? `&contact=${contact}` : ""), { ...init, headers });
   }
 
   /**
    * @param {string} url
    * @param {string} body
-   * @param {AbortSignal} signal
+   * @param {number} limitMs
+   * @param {AbortSignal | undefined} signal
    * @returns {Promise<object | TagError>}
    */
-  async #attempt(url, body, signal) {
-    const awaited = this.tokens.all;
+  async #attempt(url, body, limitMs, signal) {
+    const request = following(signal);
     try {
-      const response = await this.#fetch(url, { method: "POST", body, signal });
-      const answer = decode(await response.text());
-      // Waiting for a write with too few copies would tie the client to the one node that has it.
-      if (!response.ok) return errorOf(answer);
-      this.tokens.noteAnswer();
-      const shown = response.headers?.get("quorate-token");
-      if (answer.token) this.tokens.addWrite(answer.token, awaited);
-      else if (shown) this.tokens.addRead(shown.split(","), awaited);
-      return answer;
+      return await inTime(request, limitMs, this.#exchange(url, { method: "POST", body, signal: request.signal }));
     } catch (error) {
-      const { message, cause } = /** @type {Error & { cause?: { code?: string } }} */ (error);
-      const code = UNSENT.test(cause?.code ?? "") ? "unavailable" : "unknown_outcome";
-      const advice = code === "unknown_outcome" && url.includes("/batch?") ? "; the write may have happened" : "";
-      return new TagError(code, `the node did not answer (${cause?.code ?? message})${advice}`, { cause: error });
+      const failure = failureOf(error);
+      if (failure.code === "unknown_outcome" && url.includes("/batch?")) failure.message += "; the write may have happened";
+      return failure;
+    } finally {
+      request.abort();
     }
+  }
+
+  /**
+   * @param {string} url
+   * @param {RequestInit} init
+   * @returns {Promise<object>}
+   */
+  async #exchange(url, init) {
+    const awaited = this.tokens.all;
+    const response = await this.#fetch(url, init);
+    // The token of an error is not kept. Waiting for a write with too few copies would tie the client to one node.
+    const answer = await answerOf(response);
+    this.tokens.noteAnswer();
+    const shown = response.headers?.get("quorate-token");
+    if (answer.token) this.tokens.addWrite(answer.token, awaited);
+    else if (shown) this.tokens.addRead(shown.split(","), awaited);
+    return answer;
   }
 }
 
@@ -266,16 +282,6 @@ function parseEvent(text) {
   return [{ type, keys, tokens: token.split(",") }];
 }
 
-/** @type {(error: TagError) => boolean} */
-const isRefusal = ({ code }) => code === "unavailable" || REFUSALS.includes(code);
-
-/** @type {(answer: { code?: string, message?: string, token?: string }) => TagError} A proxy's answer has no code. */
-const errorOf = ({ code = "unknown_outcome", message = "the answer is not a tag server's", token }) =>
-  Object.assign(new TagError(code, message), { token });
-
-/** @type {(own: AbortSignal, users?: AbortSignal) => AbortSignal} */
-const either = (own, users) => (users ? AbortSignal.any([own, users]) : own);
-
 /** @type {() => Promise<void>} */
 const pause = () => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
 
@@ -283,8 +289,7 @@ const pause = () => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
 function timedOut(failures, isWrite, timeoutMs) {
   const codes = [...failures.values()].map((error) => error.code);
   const code = [...(isWrite ? ["unknown_outcome"] : []), "behind"].find((it) => codes.includes(it)) ?? "unavailable";
-  const reasons = [...failures].map(([url, error]) => `\n  ${url}: ${error.message}`);
-  return new TagError(code, `the request timed out after ${timeoutMs} ms:${reasons.join("")}`);
+  return new TagError(code, `the request timed out after ${timeoutMs} ms:${listOf(failures)}`);
 }
 
 /**

@@ -1,7 +1,8 @@
 //! Importing objects. The whole input is checked first, so a bad line changes nothing.
 //!
 //! Each batch has an ID that follows from the whole input, and the cluster remembers those. An import that is repeated
-//! therefore continues where it stopped, and brings back nothing that was changed or removed since.
+//! therefore continues where it stopped, and brings back nothing that was changed or removed since. If nothing is
+//! left to continue, it fails.
 
 use std::borrow::Cow;
 use std::fmt::Write;
@@ -177,6 +178,13 @@ impl Upload {
             }
         }
         drop(bar);
+        // The store may have other values by now, so success would be wrong.
+        if total > 0 && repeated == total {
+            return Err(
+                "nothing was imported, because the same input was imported before; to write it again, pass --again"
+                    .into(),
+            );
+        }
         println!(
             "Objects read: {}. Tags and labels changed: {changed}.",
             batches.objects

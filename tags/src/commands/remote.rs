@@ -108,7 +108,7 @@ impl Remote<'_> {
         let error: Value =
             serde_json::from_slice(&response.into_body().read_to_vec()?).unwrap_or_default();
         let message = if status == 401 {
-            Some("pass its access token with --token")
+            Some("pass its access token in QUORATE_TAGS_TOKEN, or with --token")
         } else {
             error["message"].as_str()
         };

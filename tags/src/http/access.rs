@@ -10,6 +10,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use sha2::{Digest, Sha256};
 
+use super::request::refuse_preconditions;
 use super::{Error, State, headers};
 
 /// The reads that take a body.
@@ -83,7 +84,11 @@ pub(super) async fn guard(server: State, request: Request, next: Next) -> Respon
     let path = request.uri().path();
     let shows_tags = method == Method::POST && POSTED_READS.contains(&path)
         || method.is_safe() && (path.starts_with("/objects/") || path == "/export");
-    let mut response = match server.access.check(&request) {
+    let mut checked = server.access.check(&request);
+    if !method.is_safe() && !shows_tags {
+        checked = checked.and_then(|()| refuse_preconditions(request.headers()));
+    }
+    let mut response = match checked {
         Ok(()) if server.shutdown.refuses_requests() => Error::stopping().into_response(),
         Ok(()) => next.run(request).await,
         Err(error) => error.into_response(),

@@ -14,7 +14,7 @@ use quorate_node::tags::{TagError, TagStore, TagStoreError};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::request::{Body, Wait, cut_off};
+use super::request::{Body, NoBody, Wait, cut_off};
 use super::{BATCH_IDS, Error, Reply, Server, State, is_loopback, respond, typed};
 
 /// Other parameters are ignored, because some health checks add their own.
@@ -258,7 +258,7 @@ pub(super) async fn set_members(server: State, Body(list): Body<BTreeMap<u64, St
     members(server).await
 }
 
-pub(super) async fn erase(server: State, wait: Wait) -> Reply {
+pub(super) async fn erase(server: State, wait: Wait, _: NoBody) -> Reply {
     wait.before_read(&server).await?;
     // In a task, so that it starts even if the time is up.
     let erasure = tokio::spawn(async move { server.node.erase().await });

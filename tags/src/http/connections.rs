@@ -22,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::occurrences::Occurrences;
 use super::{Error, Reply, Server};
-use crate::limits::STALL;
+use crate::limits::{IDLE, STALL};
 
 /// The connections above the limit that are told so. Any further ones are closed.
 const REFUSALS: usize = 128;
@@ -206,7 +206,7 @@ pub(super) async fn converse(
     };
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
-        .header_read_timeout(STALL)
+        .header_read_timeout(IDLE)
         .keep_alive(keeps_alive)
         .serve_connection(TokioIo::new(stream), TowerToHyperService::new(routes));
     shutdown.watch(connection).await.ok()

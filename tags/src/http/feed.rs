@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::request::{Body, Wait, cut_off};
+use super::request::{Body, Wait};
 use super::search::BYTES_PER_STEP;
 use super::{Error, Reply, Server, State, respond};
 use crate::json::{Condition, Key, Object};
@@ -133,10 +133,7 @@ async fn poll(
             Err(_) => until == wait.deadline,
         };
         // A node that is cut off would look like a cluster in which nothing changes.
-        if !server.has_contact(wait.contact) {
-            let reached = server.node.health().contact;
-            return Err(Error::late("cut_off", cut_off(reached, wait.contact)));
-        }
+        wait.check_contact(server)?;
         if is_over {
             return check_current(server).await.map(|()| page);
         }

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::json;
 use tokio::time::timeout_at;
 
-use super::request::{Body, PathKey, Wait};
+use super::request::{Body, NoBody, PathKey, Wait};
 use super::search::BYTES_PER_STEP;
 use super::{Error, Reply, Server, State, batch_ids, respond, typed};
 use crate::json::{self, Change, Key, Object};
@@ -94,7 +94,7 @@ pub(super) async fn patch(
     .await
 }
 
-pub(super) async fn delete(server: State, key: PathKey, wait: Wait) -> Reply {
+pub(super) async fn delete(server: State, key: PathKey, wait: Wait, _: NoBody) -> Reply {
     patch(
         server,
         key,

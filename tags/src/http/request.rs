@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use axum::extract::{FromRequest, FromRequestParts, Path, Query, Request};
-use axum::http::StatusCode;
 use axum::http::request::Parts;
+use axum::http::{HeaderMap, StatusCode, header};
 use futures_util::StreamExt;
 use quorate_node::tags::{TagError, TagStore, WriteToken};
 use serde::Deserialize;
@@ -20,6 +20,9 @@ const RECHECK: Duration = Duration::from_millis(50);
 
 /// JSON, whatever its content type says, so that `curl -d` works.
 pub(super) struct Body<T>(pub(super) T);
+
+/// Refuses a body, whose sender expects it to limit what the request does.
+pub(super) struct NoBody;
 
 /// The parameters `after`, `copies`, `contact` and `timeout`.
 pub(super) struct Wait {
@@ -58,6 +61,18 @@ impl Wait {
         self.until(server, 0).await
     }
 
+    /// Fails unless the node has caught up, and reaches enough members now.
+    pub(super) fn check_contact(&self, server: &Server) -> Result<(), Error> {
+        if server.has_contact(self.contact) {
+            return Ok(());
+        }
+        let reached = server.node.health().contact;
+        if reached >= self.contact {
+            return Err(Error::catching_up());
+        }
+        Err(Error::late("cut_off", cut_off(reached, self.contact)))
+    }
+
     async fn until(&self, server: &Server, copies: usize) -> Result<(), Error> {
         if self.contact > 1 && self.contact > server.node.members().len() {
             return Err(Error::invalid(format!(
@@ -68,12 +83,8 @@ impl Wait {
         while !server.has_contact(self.contact) {
             server.node.check_ready().await?;
             let is_late = timeout_at(self.deadline, sleep(RECHECK)).await.is_err();
-            if is_late && !server.has_contact(self.contact) {
-                let reached = server.node.health().contact;
-                if reached >= self.contact {
-                    return Err(Error::catching_up());
-                }
-                return Err(Error::late("cut_off", cut_off(reached, self.contact)));
+            if is_late {
+                self.check_contact(server)?;
             }
         }
         // Usually they have all arrived, and then one visit to the store is enough.
@@ -157,8 +168,9 @@ impl<S: Sync> FromRequestParts<S> for Wait {
         Ok(Self {
             after,
             copies: copies.unwrap_or(0),
+            // A node that is catching up would miss objects, and report a deletion that removes nothing.
             // A write that cannot get its copies is better refused than left on a node that is cut off.
-            contact: contact.max(copies).unwrap_or(0),
+            contact: contact.unwrap_or(1).max(copies.unwrap_or(0)),
             deadline: Instant::now() + limit,
         })
     }
@@ -182,21 +194,55 @@ impl<T: DeserializeOwned, S: Sync> FromRequest<S> for Body<T> {
     type Rejection = Error;
 
     async fn from_request(request: Request, _: &S) -> Result<Self, Error> {
-        let late = |_| {
-            Error::new(
-                StatusCode::REQUEST_TIMEOUT,
-                "invalid",
-                format!(
-                    "the body has not arrived within {} seconds",
-                    STALL.as_secs()
-                ),
-            )
-        };
-        let bytes = timeout(STALL, read(request.into_body()))
-            .await
-            .map_err(late)??;
+        let bytes = read_in_time(request).await?;
         json::parse(&bytes).map(Self).map_err(Error::invalid)
     }
+}
+
+impl<S: Sync> FromRequest<S> for NoBody {
+    type Rejection = Error;
+
+    async fn from_request(request: Request, _: &S) -> Result<Self, Error> {
+        // Some HTTP libraries always send a JSON value.
+        match read_in_time(request).await?.trim_ascii() {
+            b"" | b"{}" | b"null" => Ok(Self),
+            _ => Err(Error::invalid(
+                "this request takes no body, so nothing was done; \
+                 to remove tags or labels, use PATCH /objects/KEY, and to filter, POST /query or POST /changes",
+            )),
+        }
+    }
+}
+
+/// Fails if a write has a precondition. Each node accepts writes by itself, so none could enforce one.
+pub(super) fn refuse_preconditions(headers: &HeaderMap) -> Result<(), Error> {
+    let names = [
+        header::IF_MATCH,
+        header::IF_NONE_MATCH,
+        header::IF_UNMODIFIED_SINCE,
+    ];
+    match names.iter().find(|&name| headers.contains_key(name)) {
+        Some(name) => Err(Error::invalid(format!(
+            "a tag store has no conditional writes, so nothing was done; remove the header `{name}`"
+        ))),
+        None => Ok(()),
+    }
+}
+
+async fn read_in_time(request: Request) -> Result<Vec<u8>, Error> {
+    let late = |_| {
+        Error::new(
+            StatusCode::REQUEST_TIMEOUT,
+            "invalid",
+            format!(
+                "the body has not arrived within {} seconds",
+                STALL.as_secs()
+            ),
+        )
+    };
+    timeout(STALL, read(request.into_body()))
+        .await
+        .map_err(late)?
 }
 
 async fn read(body: axum::body::Body) -> Result<Vec<u8>, Error> {

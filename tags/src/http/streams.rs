@@ -18,7 +18,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
 use tokio_util::io::ReaderStream;
 
-use super::request::Wait;
+use super::request::{NoBody, Wait};
 use super::{Error, Reply, Server, State, headers, typed};
 use crate::json::{self, Key, Object};
 
@@ -33,7 +33,7 @@ const UNBUFFERED: [(&str, &str); 2] = [
 ];
 
 /// Every stream begins with `reset`, because a reader that connects again has missed what happened in between.
-pub(super) async fn changes(server: State, wait: Wait) -> Reply {
+pub(super) async fn changes(server: State, wait: Wait, _: NoBody) -> Reply {
     wait.before_read(&server).await?;
     let state = (server.clone(), server.node.watch().await?);
     // After subscribing, so that each change is covered by this token or comes as an event.
@@ -89,6 +89,7 @@ pub(super) async fn export(
     version: Version,
     request: HeaderMap,
     wait: Wait,
+    _: NoBody,
 ) -> Reply {
     wait.before_read(&server).await?;
     let turn = Arc::clone(&server.exports)

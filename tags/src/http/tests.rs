@@ -110,7 +110,7 @@ async fn a_request_waits_for_a_token_or_a_peer_until_its_timeout() {
 }
 
 #[tokio::test]
-async fn a_client_has_thirty_seconds_for_its_head_and_for_its_body() {
+async fn a_client_has_thirty_seconds_for_its_body_and_may_idle_for_seventy_five() {
     let (node, _folder) = start_node().await;
     let routes = server(node, Shutdown::default()).routes();
     let body = Body::from_stream(stream::pending::<Result<Bytes, Infallible>>());
@@ -121,7 +121,7 @@ async fn a_client_has_thirty_seconds_for_its_head_and_for_its_body() {
 
     let ((_client, socket), shutdown) = (connection().await, GracefulShutdown::new());
     takes(
-        30.0,
+        75.0,
         converse(socket, None, routes, true, shutdown.watcher()),
     )
     .await;

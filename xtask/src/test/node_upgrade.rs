@@ -1,4 +1,4 @@
-//! Runs the tests of `quorate-node` with TLS, and starts their drill on processes of the oldest supported release.
+//! Runs the tests of `quorate-node` with TLS, and upgrades a Raft group and a tag cluster from the last release.
 
 use super::context::{Context, Ran, before_counting};
 use crate::counts::Counts;
@@ -16,7 +16,17 @@ QUORATE_RELEASED_NODE=$(cd "$RELEASED" &&
     sed -n 's/.*"executable":"\([^"]*\)".*/\1/p')
 test -x "$QUORATE_RELEASED_NODE"
 export QUORATE_RELEASED_NODE
-cargo test --locked --package=quorate-node --features=tls --test=node"#;
+cargo test --locked --package=quorate-node --features=tls --test=node
+build_tags() {
+    cargo build --locked --package=quorate-tags --message-format=json-render-diagnostics "$@" |
+        sed -n 's/.*"executable":"\([^"]*\)".*/\1/p'
+}
+QUORATE_RELEASED_TAGS=$(cd "$RELEASED" && build_tags --target-dir=target)
+QUORATE_CURRENT_TAGS=$(build_tags)
+test -x "$QUORATE_RELEASED_TAGS"
+test -x "$QUORATE_CURRENT_TAGS"
+export QUORATE_RELEASED_TAGS QUORATE_CURRENT_TAGS
+node --test --test-timeout=600000 npm/consumers/tags/upgrade.js"#;
 
 pub(super) fn run(context: &Context) -> Ran {
     let directory = context.workspace.target().join("released-node");

@@ -35,7 +35,7 @@ pub(crate) enum Suite {
     Bundlers,
     /// The packed npm package in Deno, Bun, Next.js and workerd (release only)
     Platforms,
-    /// `quorate-node` with TLS, and a rolling upgrade from processes of earlier releases (release only)
+    /// `quorate-node` with TLS, and rolling upgrades of it and of `quorate-tags` from the last release (release only)
     NodeUpgrade,
     /// The commands of docs/install.md, outside the checkout (release only)
     Install,
@@ -160,13 +160,7 @@ impl Suite {
     /// The tools without which none of its tests can run.
     pub(crate) fn tools(self, profile: Profile) -> &'static [Tool] {
         match self {
-            Self::Native
-            | Self::Seeds
-            | Self::Doc
-            | Self::Check
-            | Self::Schema
-            | Self::Size
-            | Self::NodeUpgrade => &[],
+            Self::Native | Self::Seeds | Self::Doc | Self::Check | Self::Schema | Self::Size => &[],
             Self::Fuzz => &[Tool::Fuzz],
             Self::Licences => &[Tool::Deny, Tool::About],
             Self::WasmNode => &[Tool::WasmTarget, Tool::WasmTestRunner, Tool::Node],
@@ -185,9 +179,12 @@ impl Suite {
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
-            Self::Consumers | Self::Engines | Self::Exports | Self::Install | Self::TagServer => {
-                &[Tool::Node]
-            }
+            Self::Consumers
+            | Self::Engines
+            | Self::Exports
+            | Self::Install
+            | Self::NodeUpgrade
+            | Self::TagServer => &[Tool::Node],
             Self::Compat => &[Tool::Node, Tool::Python],
             Self::Manual => &[Tool::Node, Tool::Browser, Tool::Postgres],
             Self::Bundlers | Self::Platforms | Self::RustClient | Self::E2e => {

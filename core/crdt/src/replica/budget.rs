@@ -78,9 +78,30 @@ impl Replica {
             frontier: Some(frontier),
             ..options.clone()
         };
+        self.prune_store(now, &options, trigger);
+    }
+
+    /// Prunes the tombstones within `limit` that are old, or that every member has.
+    pub(super) fn prune_within(&mut self, now: Micros, limit: &VersionVector) {
+        self.push();
+        let usual = PruneOptions {
+            frontier: Some(self.frontier()),
+            ..self.config.prune.clone()
+        };
+        let horizon = self.store.prunable(now, &usual, PruneTrigger::Explicit);
+        let only_horizon = PruneOptions {
+            frontier: Some(horizon.meet(limit)),
+            stability_threshold: Micros(u64::MAX),
+            max_tombstones: usize::MAX,
+            ..usual
+        };
+        self.prune_store(now, &only_horizon, PruneTrigger::Explicit);
+    }
+
+    fn prune_store(&mut self, now: Micros, options: &PruneOptions, trigger: PruneTrigger) {
         self.pruned_from
             .get_or_insert_with(|| self.store.horizon().clone());
-        let report = self.store.prune(now, &options, trigger);
+        let report = self.store.prune(now, options, trigger);
         self.effects.pruned = Some(match self.effects.pruned.take() {
             Some(before) => PruneReport {
                 tags_removed: before.tags_removed + report.tags_removed,

@@ -52,7 +52,7 @@ impl Replica {
         self.has_work = has_work;
     }
 
-    /// From now on, tombstones are pruned only by their age and their number.
+    /// From now on, only [`prune_within`](Self::prune_within) prunes a tombstone because every member has it.
     pub(super) fn keep_confirmed_tombstones(&mut self) {
         self.keeps_confirmed = true;
     }

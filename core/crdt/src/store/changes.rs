@@ -4,15 +4,15 @@ use super::Store;
 use crate::{Dot, PathRef, Tombstone, VersionVector};
 
 impl Store {
-    /// Returns the dot and path of each live event and each tombstone after `since`, sorted by dot. Characters of
-    /// collaborative texts are not included.
+    /// Returns the dot and path of each live event and each tombstone after `since`, in one sorted list for each
+    /// replica. Characters of collaborative texts are not included.
     ///
     /// Returns `None` if some of those tombstones were pruned. Each item takes constant time, after O(log n) for each
     /// replica.
     pub(crate) fn paths_since<'a>(
         &'a self,
         since: &'a VersionVector,
-    ) -> Option<impl Iterator<Item = (Dot, PathRef<'a>)>> {
+    ) -> Option<impl Iterator<Item = impl Iterator<Item = (Dot, PathRef<'a>)>>> {
         let of_replica = |(replica, counter)| {
             let live = self.live.above(replica, counter);
             let mut live = live.map(|event| (event.dot, event.path)).peekable();
@@ -28,7 +28,17 @@ impl Store {
             })
         };
         self.can_send_delta_since(since)
-            .then(|| self.context.beyond(since).flat_map(of_replica))
+            .then(|| self.context.beyond(since).map(of_replica))
+    }
+
+    /// Returns the tombstones after `since`, sorted by dot.
+    pub(crate) fn tombstones_since<'a>(
+        &'a self,
+        since: &'a VersionVector,
+    ) -> impl Iterator<Item = &'a Tombstone> {
+        self.context
+            .beyond(since)
+            .flat_map(|(replica, counter)| self.tombstones.above(replica, counter))
     }
 
     /// Returns the oldest unpruned tombstone of each replica that has one.

@@ -99,6 +99,8 @@ test("a refused request says why, and changes nothing", async (t) => {
   const [node] = await cluster(t, 1);
   const batch = (...changes) => ["POST /batch", { changes: [{ key: "a", ...LABEL }, ...changes] }];
   const large = (bytes) => ({ key: "b", tags: { "t:v": "x".repeat(bytes) } });
+  const unwanted = [{ removeLabels: ["y"] }, { headers: { "transfer-encoding": "chunked" } }];
+  await ok(node, "PATCH /objects/kept", LABEL);
   const nested = (depth) => `{"where":${'{"not":'.repeat(depth)}{"label":"x"}${"}".repeat(depth)}}`;
   for (const [pattern, ...request] of [
     [/400 invalid: changes\[1\].tags.*namespace:name/, ...batch({ key: "b", tags: { colour: 1 } })],
@@ -128,10 +130,16 @@ test("a refused request says why, and changes nothing", async (t) => {
     [/is missing/, "PUT /members", { 2: "localhost:1" }],
     [/--secret/, "PUT /members", { 1: "node.invalid:1" }],
     [/405 no_route/, "PUT /objects/a", LABEL],
+    [/400 invalid.*`if-none-match`/, "PATCH /objects/a", LABEL, { headers: { "if-none-match": "*" } }],
+    [/400 invalid.*`if-match`/, "DELETE /objects/kept", undefined, { headers: { "if-match": '"other"' } }],
+    [/`if-unmodified-since`/, ...batch(), { headers: { "if-unmodified-since": new Date(0).toUTCString() } }],
+    ...["DELETE /objects/kept", "POST /erase", "GET /export"].map((line) => [/400 invalid.*no body/, line, ...unwanted]),
   ]) {
     await refused(pattern, node, ...request);
   }
-  assert.equal(await ok(node, "GET /export"), "");
+  const cached = { headers: { "if-none-match": '"old"' } };
+  assert.deepEqual((await ok(node, "POST /query", {}, cached)).keys, ["kept"]);
+  assert.equal((await ok(node, "DELETE /objects/kept", {}, unwanted[1])).changed, 1);
 });
 
 test("only the full token writes, and only readiness and the description are public", async (t) => {
@@ -162,6 +170,7 @@ test("waits end with a clear answer, and a concurrent addition wins", async (t) 
   await ok(one, `GET /objects/a?after=${token}&timeout=0`);
   await Promise.all([one.stop(), two.stop()]);
   await two.start();
+  await two.ready();
   await refused(/504 behind/, two, `PATCH /objects/a?after=${token}&timeout=0.1`, LABEL);
   await ok(two, "PATCH /objects/a", { removeLabels: ["kept", "removed"] });
   await one.start();

@@ -11,10 +11,7 @@ import { TagClient } from "quorate/tags";
 import { PostgresTags, collect, database, mirror } from "../database.js";
 import { distantCluster, haproxy, nginx } from "../network.js";
 import { TOKEN, protection, until } from "../processes.js";
-import { PROGRAM, ok, reload, restart, scratch, settle } from "../support.js";
-
-/** The program of an earlier release, or else the one under test. */
-const RELEASED = process.env.QUORATE_RELEASED_TAGS ?? PROGRAM;
+import { ok, reload, restart, scratch, settle } from "../support.js";
 
 /** Adds objects, and deletes every third. `connect` returns the function with which one writer sends a change. */
 function startWriters(t, connect) {
@@ -129,30 +126,6 @@ test("restarts, rotations and a returning node fail no write, and the index ends
   await check(t, nodes, writers, index);
 });
 
-test("while the program is replaced one node at a time, all nodes agree on tokens and batch IDs", async (t) => {
-  const nodes = await distantCluster(t, 3, {}, RELEASED);
-  const connect = () => new TagClient(nodes.map((node) => node.url), { copies: 2, timeoutMs: 30_000 });
-  const writers = startWriters(t, () => {
-    const client = connect();
-    return (change) => client.batch([change]);
-  });
-  const index = follow(connect(), t.signal);
-  for (const node of nodes) {
-    await writers.progress();
-    node.program = PROGRAM;
-    await restart(node);
-    const batch = { id: `${node.id}`, changes: [] };
-    await ok(node, "POST /batch", { ...batch, idLifetime: 600 });
-    const after = (await node.send("POST /query", {})).headers["quorate-token"];
-    for (const other of nodes) {
-      assert.equal((await ok(other, `POST /batch?after=${after}&timeout=60`, batch)).repeated, true);
-      const { keys, count } = await ok(other, "POST /query", { count: true, limit: 100_000 });
-      assert.equal(count, keys.length);
-    }
-  }
-  await check(t, nodes, writers, index);
-});
-
 /** Runs `pagesFrom(cursor)` up to the key `end`, and starts it again after every 50 pages, as after a crash. */
 async function followWithRestarts(pagesFrom) {
   const state = { copy: new Map(), resets: 0, starts: 0 };
@@ -194,19 +167,4 @@ test("behind HAProxy, a filtered reader and the mirror follow through restarts a
   const matching = all.filter(({ tags }) => !(tags["t:n"] >= 300 && tags["t:n"] < 900));
   assert.deepEqual((await filtered).copy, new Map(matching.map((object) => [object.key, object])));
   for (const { resets, starts } of [await filtered, await mirrored]) assert.deepEqual([resets, starts > 3], [1, true]);
-});
-
-test("a reader moves between upgraded and released nodes, and its copy ends equal to an export", async (t) => {
-  const nodes = await distantCluster(t, 3, {}, RELEASED);
-  const connect = () => new TagClient(nodes.map((node) => node.url), { copies: 2, timeoutMs: 30_000 });
-  nodes[2].program = PROGRAM;
-  await restart(nodes[2], { HISTORY: 100_000 });
-  const writers = startWriters(t, () => {
-    const client = connect();
-    return (change) => client.batch([change]);
-  });
-  const reader = followWithRestarts((cursor) => connect().follow({ cursor }, { signal: t.signal }));
-  await writers.progress();
-  await restart(nodes[2]);
-  await check(t, nodes, writers, reader.then(({ copy }) => copy));
 });

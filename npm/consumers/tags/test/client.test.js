@@ -47,6 +47,7 @@ test("on another node, the client reads its own writes or times out", async (t) 
   await nodes[0].stop();
   await assert.rejects(client.get("0", { timeoutMs: 300 }), { code: "unavailable", message: /ECONNREFUSED/ });
   await nodes[1].start();
+  await nodes[1].ready();
   await assert.rejects(client.get("0", { timeoutMs: 1_000 }), { code: "behind", message: /timed out/ });
   const other = Object.assign(new TagClient(nodes[1].url, { timeoutMs: 60_000 }), { token: client.token });
   const deletion = other.delete("39");
@@ -68,6 +69,7 @@ test("the client waits for what it has read, until it gives that up with an erro
   await Promise.all([writer.get("b"), changes.next()]);
   await nodes[0].stop();
   await nodes[1].start();
+  await nodes[1].ready();
   const isBehind = (client, message = /./) =>
     assert.rejects(client.get("a", { timeoutMs: 1_000 }), { code: "behind", message });
   await Promise.all([isBehind(patient), isBehind(writer), isBehind(hasty, /no longer waits/)]);
@@ -93,6 +95,7 @@ test("by default, a reader and a session with its token go on without a lost nod
   assert.equal((await fetch(`${nodes[0].url}/objects/lost?after=${cookie}`)).status, 200);
   await nodes[0].stop();
   await nodes[1].start();
+  await nodes[1].ready();
 
   const read = (client) => client.getMany(["kept", "lost"], { timeoutMs: 4_000 });
   const survivors = [reader, create(cookie), create([cookie, cookie].join())].map(async (client) => {

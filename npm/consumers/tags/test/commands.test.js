@@ -1,13 +1,16 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { test } from "node:test";
 
 import { cluster, ok, refused, scratch } from "../support.js";
 
 const line = (key, tags, labels = []) => `${JSON.stringify({ key, tags, labels })}\n`;
 
-test("an import checks every line first, and a repeated one brings nothing back", async (t) => {
+test("an import checks every line first, and a repeated one fails and brings nothing back", async (t) => {
   const [node] = await cluster(t, 1);
   // This object exceeds one write, and in JSON one request.
   const large = Object.fromEntries([..."abcdefghij"].map((name) => [`t:${name}`, "\x01".repeat(65_536)]));
@@ -19,9 +22,29 @@ test("an import checks every line first, and a repeated one brings nothing back"
   assert.match((await node.run(["import", "-"], `\ufeff${input.replaceAll("\n", "\r\n")}`)).output, /changed: 12\./);
   assert.ok((await node.run(["export"])).output === input);
   await ok(node, "DELETE /objects/a");
-  assert.match((await node.run(["import", "-"], input)).output, /changed: 0\.\nSkipped/);
+  const repeated = await node.run(["import", "-"], input);
+  assert.deepEqual([repeated.code, repeated.output], [1, ""]);
+  assert.match(repeated.errors, /nothing was imported.*--again/);
   assert.match((await node.run(["status"])).output, /is ready.\nObjects: 1\./);
   assert.match((await node.run(["import", "-", "--again"], input)).output, /changed: 2\./);
+});
+
+test("an interrupted import continues", async (t) => {
+  const [node] = await cluster(t, 1);
+  const input = [..."abcdef"].map((key) => line(key, { "t:v": key.repeat(60_000) })).join("");
+  let requests = 0;
+  const proxy = createServer(async (request, response) => {
+    const body = await text(request);
+    if (++requests === 2) response.writeHead(502).end();
+    else response.end((await node.send(`POST ${request.url}`, body)).raw);
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  t.after(() => proxy.close());
+  const run = () => node.run(["import", "-", `--url=http://127.0.0.1:${proxy.address().port}`], input);
+  assert.match((await run()).errors, /stopped at 50%/);
+  const { code, output } = await run();
+  assert.deepEqual([code, /changed: 3\.\nSkipped 1 of 2/.test(output)], [0, true]);
+  assert.equal((await node.run(["import", "-"], "")).code, 0);
 });
 
 test("legacy sets are merged before they become labels", async (t) => {

@@ -90,7 +90,7 @@ test("no write with two copies is lost, no removed label returns, and no refused
   await three.stop();
   await three.start({ isFull: true });
   await until(async () => (await three.send("GET /ready")).body.code === "read_only");
-  assert.equal((await ok(three, "POST /query", { limit: 5 })).keys.length, 5);
+  assert.equal((await ok(three, "POST /query?contact=0", { limit: 5 })).keys.length, 5);
   await clients.progress();
   await outage(three, clients);
 

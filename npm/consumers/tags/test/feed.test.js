@@ -29,6 +29,7 @@ test("a filtered reader loads in pages, and continues on another node and after 
   await settle(nodes);
   await nodes[1].stop();
   await nodes[1].start();
+  await nodes[1].ready();
   const { cursor, ...page } = await poll(nodes[1], { ...filter, cursor: pages.at(-1).cursor });
   assert.deepEqual(page, { reset: false, objects: [], removed: ["in", "in/0"], more: false });
 
@@ -54,12 +55,12 @@ test("a wrong cursor resets, and wrong input is refused", async (t) => {
   assert.equal(await metric(node, "feed_resets_total"), 0);
 });
 
-test("without a history, pruning resets a reader, and the node names the option", async (t) => {
+test("pruning resets a reader, and the node names the option", async (t) => {
   const [node] = await cluster(t, 1);
   await write(node, [{ key: "a", ...LABEL }]);
   const { cursor } = await poll(node, {});
   await write(node, [{ key: "a", delete: true }]);
-  await until(async () => (await metric(node, "tombstones")) === 0);
+  await ok(node, "POST /erase");
   assert.equal((await poll(node, { cursor })).reset, true);
   assert.equal(await metric(node, "feed_resets_total"), 1);
   await until(() => node.log.includes("--history"));
@@ -93,7 +94,7 @@ test("a node that lacks what a cursor has seen refuses, and the client starts ag
   const { cursor } = await poll(nodes[0], {});
   await nodes[0].stop();
   await nodes[1].start();
-  await refused(/504 behind.*drop the cursor/, nodes[1], "POST /changes?timeout=0.1", { cursor });
+  await refused(/504 behind.*drop the cursor/, nodes[1], "POST /changes?contact=0&timeout=0.1", { cursor });
   const client = new TagClient(nodes.map((node) => node.url), { forgetReadsMs: 0 });
   const { value } = await client.follow({ cursor }).next();
   assert.deepEqual([value.reset, value.objects], [true, []]);

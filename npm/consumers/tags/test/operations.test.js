@@ -10,6 +10,8 @@ import { join } from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { test } from "node:test";
 
+import { TagClient } from "quorate/tags";
+
 import { distantCluster } from "../network.js";
 import { READ_TOKEN, TOKEN, protection, until } from "../processes.js";
 import { cluster, metric, ok, refused, reload, restart, scratch, settle } from "../support.js";
@@ -57,14 +59,14 @@ test("after many restarts, tokens stay short, reads write nothing, and they work
 
   await Promise.all(nodes.map((node) => node.stop()));
   await one.start({ isFull: true });
-  token = await tokenOf(one, `GET /objects/7?after=${token}`);
+  token = await tokenOf(one, `GET /objects/7?contact=0&after=${token}`);
   await one.stop();
   await two.start();
-  await ok(two, `GET /objects/7?after=${token}`);
+  await ok(two, `GET /objects/7?timeout=60&after=${token}`);
   await two.ready();
 });
 
-test("a returning node serves plain requests at once, and the others when it has caught up", async (t) => {
+test("a returning node serves a request when it has caught up, or at once with `contact=0`", async (t) => {
   const [one, two] = await distantCluster(t, 2, {});
   await two.stop();
   for (let key = 0; key < 20; key++) await ok(one, `PATCH /objects/${key}`, { tags: { "t:v": `${key}`.repeat(3e4) } });
@@ -73,12 +75,13 @@ test("a returning node serves plain requests at once, and the others when it has
   await until(async () => (await ok(two, "GET /status")).behind > 0);
   const { ready, caughtUp } = await ok(two, "GET /status");
   assert.deepEqual([ready, caughtUp, await metric(two, "caught_up")], [true, false, 0]);
-  await refused(/404 not_found/, two, "GET /objects/19");
-  for (const line of ["GET /ready", "GET /objects/19?contact=2&timeout=0", "DELETE /objects/19?copies=1&timeout=0"]) {
+  await refused(/404 not_found/, two, "GET /objects/19?contact=0");
+  assert.equal(await new TagClient(two.url, { contact: 0 }).get("19"), null);
+  for (const line of ["GET /ready", "GET /objects/19?timeout=0", "DELETE /objects/19?timeout=0", "GET /export?timeout=0"]) {
     await refused(/503 not_ready.*catching up/, two, line);
   }
   assert.match((await two.run(["status"])).output, /is catching up/);
-  const deletion = ok(two, "DELETE /objects/19?copies=2&timeout=60");
+  const deletion = ok(two, "DELETE /objects/19?timeout=60");
   two.allowance = Infinity;
   assert.equal((await deletion).changed, 1);
   await ok(two, "GET /ready");

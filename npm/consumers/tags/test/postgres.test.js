@@ -100,6 +100,9 @@ test("the table refuses what the server refuses, and batch IDs and U+0000, and t
       ...[NaN, [[1]], [null], {}, "\uD800", { decimal: "1}" }, { bytes: "?" }, new Date(-1)].map((value) => ({
         tags: { "t:a": value },
       })),
+      ...["2026-02-30T00:00:00Z", "2026-01-01T24:00:00Z", "9999-12-31T23:59:59-01:00"].map((time) => ({
+        tags: { "t:a": { time } },
+      })),
     ]) {
       await assert.rejects(store.batch([first, { key: "b", ...change }]), { code: "invalid" });
     }
@@ -123,6 +126,29 @@ test("concurrent batches in opposite orders lose no tag", async (t) => {
   };
   await Promise.all(Array.from({ length: 8 }, write));
   for (const { tags } of await table.getMany(KEYS)) assert.deepEqual(Object.values(tags), Array(8).fill(19));
+});
+
+test("a write whose connection is lost rejects, and the next one succeeds", async (t) => {
+  const { table, pool } = await setUp(t);
+  const write = () => table.update("a", { addLabels: ["x"] });
+  pool.once("acquire", (sql) => setImmediate(() => sql.connection.stream.destroy()));
+  await assert.rejects(write(), /Connection terminated/);
+  await write();
+  assert.deepEqual((await table.query()).keys, ["a"]);
+});
+
+test("starting a mirror does not wait for an open write", async (t) => {
+  const { server, pool } = await setUp(t);
+  assert.equal((await pool.query("SELECT FROM pg_indexes WHERE indexname = 'objects_by_tag'")).rowCount, 1);
+  const [writer, impatient] = [await pool.connect(), await pool.connect()];
+  try {
+    await writer.query("BEGIN; DELETE FROM objects");
+    await impatient.query("SET lock_timeout = 1");
+    const sql = { query: (text) => impatient.query(text), connect: () => pool.connect() };
+    assert.equal((await mirror(server, sql).next()).value.reset, true);
+  } finally {
+    for (const client of [writer, impatient]) client.release(true);
+  }
 });
 
 test("during the guide's move, every read succeeds and no write is lost", async (t) => {

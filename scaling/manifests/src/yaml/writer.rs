@@ -18,7 +18,9 @@ impl Writer {
     /// A line of comment at the left margin.
     pub(crate) fn comment(&mut self, words: &str) {
         for line in words.lines() {
-            let _ = writeln!(self.text, "# {line}");
+            self.text.push_str("# ");
+            line.chars().for_each(|c| push_printable(&mut self.text, c));
+            self.text.push('\n');
         }
     }
 
@@ -102,12 +104,38 @@ fn quoted(text: &str) -> String {
             '"' => quoted.push_str("\\\""),
             '\\' => quoted.push_str("\\\\"),
             '\n' => quoted.push_str("\\n"),
-            c if c.is_control() || matches!(c, '\u{2028}' | '\u{2029}' | '\u{feff}') => {
-                let _ = write!(quoted, "\\U{:08X}", u32::from(c));
-            }
-            c => quoted.push(c),
+            c => push_printable(&mut quoted, c),
         }
     }
     quoted.push('"');
     quoted
+}
+
+/// Escapes a character that a reader of YAML 1.1 refuses, or takes for a line break.
+fn push_printable(text: &mut String, c: char) {
+    if c.is_control()
+        || matches!(
+            c,
+            '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}'
+        )
+    {
+        let _ = write!(text, "\\U{:08X}", u32::from(c));
+    } else {
+        text.push(c);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_line_break_of_yaml_ends_a_comment() {
+        let mut writer = Writer::default();
+        writer.comment("a\rb\u{85}c\u{2028}d\u{2029}e\nf");
+        assert_eq!(
+            writer.finish(),
+            "# a\\U0000000Db\\U00000085c\\U00002028d\\U00002029e\n# f\n"
+        );
+    }
 }

@@ -104,6 +104,7 @@ impl TagStore {
                 replica.prune(now, &everything, PruneTrigger::Explicit);
             });
         }
+        self.last_tombstones.update(self.replica.store());
     }
 
     /// Returns whether the node takes in no events, because it could not store them.

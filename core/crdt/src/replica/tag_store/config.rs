@@ -27,7 +27,8 @@ pub struct ClusterConfig {
     pub max_message_bytes: usize,
     /// The least number of tombstones to keep for readers that resume, even if every member has them. The default is 0.
     ///
-    /// The newest are kept, until they are as old as [`retention`](crate::PruneOptions::retention).
+    /// The newest are kept, until they are as old as [`retention`](crate::PruneOptions::retention). With 0, a node
+    /// keeps those of the last minute, within [`max_tombstones`](crate::PruneOptions::max_tombstones).
     pub history: usize,
     /// The types of the keys, and the settings for syncing and pruning. `members` replaces its `contacts` and `fanout`.
     pub replica: ReplicaConfig,

@@ -6,20 +6,29 @@
 //!
 //! A reader without a cursor first makes a *pass* over all matching keys. Each page reports the changes to the keys
 //! that the pass has covered, and only then continues the pass. So a long pass does not fall behind the pruning.
+//!
+//! An object is reported at the last of its events that the reader lacks, so a reader that resumes receives it once.
+//! If the keys to remove would cost more than all matching objects, the reader starts again instead.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::TagSearch;
 use crate::codec::{self, Reader, put_bytes};
 use crate::encoding::{put_vector, read_vector};
 use crate::keyspace::{Query, object_at};
-use crate::{PathRef, VersionVector};
+use crate::{Dot, PathRef, VersionVector};
 
 /// The steps for visiting an event.
 const EVENT_STEPS: usize = 8;
 /// The steps for finding an object in the store, apart from reading it.
 const OBJECT_STEPS: usize = 96;
+/// The steps for seeking to the other events of an object.
+const SEEK_STEPS: usize = 32;
+/// The events of an object that one step passes over after that.
+const EVENTS_PER_STEP: usize = 16;
+/// The bytes of a key that one step sends.
+const KEY_BYTES_PER_STEP: usize = 4;
 
 /// A feed of the objects that match a filter, with which a reader keeps its own copy of them up to date.
 ///
@@ -104,6 +113,8 @@ pub enum FeedReset {
     Pruned,
     /// A merge mode has changed, which can change what any object shows.
     MergeMode,
+    /// So many objects were deleted or do not match that their keys would cost more than all matching objects.
+    Cheaper,
 }
 
 /// The reason why a node cannot return a page now.
@@ -113,7 +124,8 @@ pub enum FeedError {
     /// The node lacks an event that an earlier page has shown. Wait for it, or ask another node.
     #[error("this node lacks a write that the cursor has seen; wait, or use another node")]
     Behind,
-    /// The search of the index has exceeded its limit. Repeat it on a snapshot. Only the first pages use it.
+    /// The search of the index has exceeded its limit. Repeat it on a snapshot. Only the first pages use it, and a
+    /// page that weighs many removed keys against a reset.
     #[error("the search has exceeded its limit of steps; repeat it on a snapshot")]
     OutOfSteps,
 }
@@ -132,7 +144,10 @@ impl Feed {
         }
     }
 
-    /// Returns the page after `cursor`. It ends with the first object or event that reaches `budget` steps.
+    /// Returns the page after `cursor`. It takes about `budget` steps.
+    ///
+    /// A page can take twice as many, so that busy objects delay neither the other changes nor the first load. It also
+    /// ends only between two objects.
     ///
     /// `read` returns a matching object with the steps that it took, or `None` to treat the object as absent.
     ///
@@ -158,16 +173,23 @@ impl Feed {
             read,
             // With a budget of 0, no page would make progress.
             budget: budget.max(1),
+            later_events: BTreeMap::new(),
             page: FeedPage::at(FeedCursor {
                 seen: version.clone(),
                 reported: version.clone(),
                 loaded: cursor.and_then(|cursor| cursor.loaded.clone()),
             }),
         };
-        let changes = cursor.map_or(Err(FeedReset::NoCursor), |cursor| {
-            pager.add_changes(&cursor.reported)
-        });
-        if let Err(reason) = changes {
+        let reset = match cursor {
+            None => Some(FeedReset::NoCursor),
+            Some(cursor) => match pager.add_changes(&cursor.reported) {
+                Ok(()) => pager
+                    .is_reload_cheaper(cursor)?
+                    .then_some(FeedReset::Cheaper),
+                Err(reason) => Some(reason),
+            },
+        };
+        if let Some(reason) = reset {
             pager.restart(reason);
         }
         pager.continue_pass()?;
@@ -235,36 +257,127 @@ struct Pager<'a, T, R> {
     search: &'a TagSearch<'a>,
     read: R,
     budget: usize,
+    /// For each object that this page has postponed, the event that was unreported then.
+    later_events: BTreeMap<&'a [u8], Dot>,
     page: FeedPage<T>,
 }
 
-impl<T, R: FnMut(&[u8]) -> Option<(T, usize)>> Pager<'_, T, R> {
+impl<'a, T, R: FnMut(&[u8]) -> Option<(T, usize)>> Pager<'a, T, R> {
     /// Adds the objects of the events after `since`, until the page is full.
-    fn add_changes(&mut self, since: &VersionVector) -> Result<(), FeedReset> {
+    fn add_changes(&mut self, since: &'a VersionVector) -> Result<(), FeedReset> {
+        let store = self.search.store();
         // Without all tombstones after `since`, the reader would keep an object that was deleted.
-        let events = self.search.store().paths_since(since);
-        let (mut reported, mut added) = (since.clone(), BTreeSet::new());
-        for (dot, path) in events.ok_or(FeedReset::Pruned)? {
-            if self.is_full() {
-                self.page.cursor.reported = reported;
-                break;
+        let authors = store.paths_since(since).ok_or(FeedReset::Pruned)?;
+        // Each author has a share even of a full page. Otherwise a busy one would hold back the others for good.
+        let count = store.context().beyond(since).count();
+        let share = self.budget.div_ceil(count.max(1));
+        let mut reported = since.clone();
+        let mut is_complete = true;
+        for events in authors {
+            let start = self.page.steps;
+            for (dot, path) in events {
+                if self.is_full() && self.page.steps - start >= share {
+                    is_complete = false;
+                    break;
+                }
+                reported.raise(dot.replica, dot.counter);
+                self.add_change(path, &reported)?;
             }
-            let key = object_at(path).and_then(PathRef::only);
-            let key = key.ok_or(FeedReset::MergeMode)?;
-            // The pass will read the later keys as they are then.
-            let loaded = self.page.cursor.loaded.as_deref();
-            let is_loaded = loaded.is_none_or(|last| *key <= *last);
-            if is_loaded
-                && key.starts_with(&self.feed.prefix)
-                && added.insert(key.clone())
-                && !self.add_if_matching(&key)
-            {
-                self.page.removed.push(key.into_owned());
-            }
-            self.page.steps += EVENT_STEPS;
-            reported.raise(dot.replica, dot.counter);
+        }
+        if !is_complete {
+            self.page.cursor.reported = reported;
         }
         Ok(())
+    }
+
+    /// Adds the object of an event, unless the pass or a later event will report it.
+    fn add_change(&mut self, path: PathRef<'a>, reported: &VersionVector) -> Result<(), FeedReset> {
+        self.page.steps += EVENT_STEPS;
+        let object = object_at(path).ok_or(FeedReset::MergeMode)?;
+        let key = object.only().ok_or(FeedReset::MergeMode)?;
+        // The pass will read the later keys as they are then.
+        let loaded = self.page.cursor.loaded.as_deref();
+        if loaded.is_none_or(|last| *key <= *last)
+            && key.starts_with(&self.feed.prefix)
+            && !self.has_later_event(object, path, reported)
+            && !self.add_if_matching(&key)
+        {
+            self.page.removed.push(key.into_owned());
+        }
+        Ok(())
+    }
+
+    /// Returns whether `object` has an event that is not `reported`. `path` is that of its last reported event.
+    ///
+    /// If so, any node that continues the cursor reports the object, or resets the reader. That node has either the
+    /// event, or the tombstone of one that superseded it, which the cursor has not seen.
+    fn has_later_event(
+        &mut self,
+        object: PathRef<'a>,
+        path: PathRef<'_>,
+        reported: &VersionVector,
+    ) -> bool {
+        let known = self.later_events.get(object.as_bytes());
+        if known.is_some_and(|&dot| !reported.contains(dot)) {
+            return true;
+        }
+        let store = self.search.store();
+        let mut passed = 0;
+        let later = self.search.last_tombstones.beyond(store, object, reported);
+        let later = later.or_else(|| {
+            // Tags are often added in order. A search from the object's start would then take quadratic time.
+            let after = store.live_from(&path.to_path());
+            let after = after.take_while(|live| live.path.is_under(object));
+            let before = store.live_in(object).take_while(|live| live.path < path);
+            let dots = after.chain(before).map(|live| live.dot);
+            dots.inspect(|_| passed += 1)
+                .find(|&dot| !reported.contains(dot))
+        });
+        self.page.steps += SEEK_STEPS + passed / EVENTS_PER_STEP;
+        self.later_events
+            .extend(later.map(|dot| (object.as_bytes(), dot)));
+        later.is_some()
+    }
+
+    /// Returns whether a new pass would send less than the removed keys, if those go on at the rate of this page.
+    fn is_reload_cheaper(&mut self, from: &FeedCursor) -> Result<bool, FeedError> {
+        let FeedCursor { seen, reported, .. } = &self.page.cursor;
+        let (before, left) = (seen.excess_over(&from.reported), seen.excess_over(reported));
+        // The test can take as long as a pass. So it runs only on the first page, and when the backlog has halved.
+        if left == 0 || from.has_more() && before.ilog2() == left.ilog2() {
+            return Ok(false);
+        }
+        let removed: usize = self.page.removed.iter().map(|key| key_steps(key)).sum();
+        let expected = (removed as u64).saturating_mul(before) / (before - left).max(1);
+        let expected = usize::try_from(expected).unwrap_or(usize::MAX);
+        // A reset makes a reader clear its copy, which a small part of one page is not worth.
+        if expected <= self.budget / 8 {
+            return Ok(false);
+        }
+        self.is_pass_below(expected)
+    }
+
+    /// Returns whether reading all matching objects takes fewer than `steps`. It stops when it has taken that many.
+    fn is_pass_below(&mut self, mut steps: usize) -> Result<bool, FeedError> {
+        let Feed { prefix, query, .. } = self.feed;
+        let (mut last, mut limit) = (prefix.as_slice(), self.budget.div_ceil(OBJECT_STEPS));
+        loop {
+            let keys = self.search.find_page(query, Some(last), limit);
+            let mut keys = keys.ok_or(FeedError::OutOfSteps)?;
+            keys.retain(|key| key.starts_with(prefix));
+            for &key in &keys {
+                let cost = (self.read)(key).map_or(0, |(_, it)| it).max(key_steps(key));
+                self.search.spend(cost).ok_or(FeedError::OutOfSteps)?;
+                if cost >= steps {
+                    return Ok(false);
+                }
+                (steps, last) = (steps - cost, key);
+            }
+            if keys.len() < limit {
+                return Ok(true);
+            }
+            limit = limit.saturating_mul(2);
+        }
     }
 
     /// Drops the contents of the page, and begins a pass.
@@ -283,9 +396,12 @@ impl<T, R: FnMut(&[u8]) -> Option<(T, usize)>> Pager<'_, T, R> {
     /// Adds the next matching objects in the order of their keys, until the page is full.
     fn continue_pass(&mut self) -> Result<(), FeedError> {
         let last = self.page.cursor.loaded.as_deref();
-        if last.is_none() || self.is_full() {
+        if last.is_none() {
             return Ok(());
         }
+        // Otherwise the pass would never end while the changes fill every page.
+        let share = self.budget.div_ceil(2);
+        self.budget = self.budget.max(self.page.steps.saturating_add(share));
         let limit = (self.budget - self.page.steps).div_ceil(OBJECT_STEPS);
         let keys = self.search.find_page(&self.feed.query, last, limit);
         let mut keys = keys.ok_or(FeedError::OutOfSteps)?;
@@ -306,7 +422,7 @@ impl<T, R: FnMut(&[u8]) -> Option<(T, usize)>> Pager<'_, T, R> {
     /// Returns whether it has added the object.
     fn add_if_matching(&mut self, key: &[u8]) -> bool {
         // The key counts too, because a page can consist of removed keys alone.
-        self.page.steps += OBJECT_STEPS * (1 + self.feed.query.lookups()) + key.len() / 4;
+        self.page.steps += OBJECT_STEPS * (1 + self.feed.query.lookups()) + key_steps(key);
         self.search.matches(key, &self.feed.query) && self.add(key)
     }
 
@@ -324,6 +440,10 @@ impl<T, R: FnMut(&[u8]) -> Option<(T, usize)>> Pager<'_, T, R> {
     fn is_full(&self) -> bool {
         self.page.steps >= self.budget
     }
+}
+
+fn key_steps(key: &[u8]) -> usize {
+    1 + key.len() / KEY_BYTES_PER_STEP
 }
 
 /// Subtracts the counters of `part` from those of `whole`.

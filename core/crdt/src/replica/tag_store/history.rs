@@ -5,6 +5,8 @@ use crate::{Micros, PruneOptions, PruneTrigger, Replica, Store};
 
 /// The number of sync intervals between two prunings of confirmed and old tombstones.
 const PRUNE_INTERVALS: u64 = 25;
+/// Without a history, a node keeps a tombstone for this long, so that a reader does not miss it between two pages.
+const GRACE: Micros = Micros::from_secs(60);
 
 /// Starts a replica whose limits leave room for the history.
 pub(super) fn start_replica(
@@ -18,9 +20,7 @@ pub(super) fn start_replica(
     let limit = config.history.saturating_add(config.history.div_ceil(7));
     settings.prune.max_tombstones = settings.prune.max_tombstones.max(limit);
     let mut replica = Replica::restart(settings, store, now, random);
-    if config.history > 0 {
-        replica.keep_confirmed_tombstones();
-    }
+    replica.keep_confirmed_tombstones();
     replica
 }
 
@@ -32,8 +32,8 @@ impl TagStore {
             return;
         }
         self.pruned_at = now;
-        let (options, trigger) = if self.config.history == 0 {
-            (settings.prune.clone(), PruneTrigger::Explicit)
+        if self.config.history == 0 {
+            self.prune_after_grace(now);
         } else if self.has_expired_tombstone(now) {
             // Pruning visits every tombstone. Taking the oldest hour of a day at once makes that rare.
             let retention = settings.prune.retention.0;
@@ -42,11 +42,24 @@ impl TagStore {
                 max_tombstones: usize::MAX,
                 ..settings.prune.clone()
             };
-            (options, PruneTrigger::Automatic)
-        } else {
-            return;
-        };
-        self.act(now, |replica| replica.prune(now, &options, trigger));
+            self.act(now, |replica| {
+                replica.prune(now, &options, PruneTrigger::Automatic);
+            });
+        }
+    }
+
+    /// The grace counts from a tombstone's arrival. By its own date, it can be old already, or never become old.
+    fn prune_after_grace(&mut self, now: Micros) {
+        let grace = GRACE.min(self.config.replica.prune.stability_threshold);
+        let version = self.store().context().clone();
+        self.recent_versions.push_back((self.uptime, version));
+        let expired = self
+            .recent_versions
+            .partition_point(|&(at, _)| self.uptime.since(at) >= grace);
+        let newest_expired = self.recent_versions.drain(..expired).next_back();
+        if let Some((_, limit)) = newest_expired {
+            self.act(now, |replica| replica.prune_within(now, &limit));
+        }
     }
 
     /// Checks only the first tombstone of each author, so the time does not depend on the length of the history.

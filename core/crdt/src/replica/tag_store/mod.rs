@@ -2,7 +2,7 @@
 //!
 //! - `write`, `token`, `read`, `search`, `changes`, `feed` and `status` are what clients see.
 //! - `commit` runs the timers and the background work, and `log` makes changes durable.
-//! - `history` keeps tombstones for the readers of the feed.
+//! - `history` keeps tombstones for the readers of the feed, and `last_tombstones` finds them by object.
 //! - `peer` knows who is at the other end, `connection` what that process has, and `envelope` the messages.
 //! - `fill` merges a peer's snapshot, which arrives as a `stream`, into a `staging` copy.
 //! - `migrations` reads the logs and the messages that only earlier releases write.
@@ -19,6 +19,7 @@ mod error;
 mod feed;
 mod fill;
 mod history;
+mod last_tombstones;
 mod log;
 mod migrations;
 mod network;
@@ -51,6 +52,7 @@ use crate::store::Repacker;
 use crate::{Dot, Micros, NodeId, ReplicaId, Store, VersionVector};
 use changes::Changes;
 use fill::{Cancellation, Fill};
+use last_tombstones::LastTombstones;
 use log::Log;
 use network::Early;
 use peer::Peer;
@@ -99,6 +101,7 @@ pub struct TagStore {
     config: ClusterConfig,
     replica: Replica,
     index: TagIndex,
+    last_tombstones: LastTombstones,
     repacker: Repacker,
     log: Log,
     peers: BTreeMap<NodeId, Peer>,
@@ -123,6 +126,8 @@ pub struct TagStore {
     /// While commits fail: the round of the last attempt, and its error.
     failure: Option<(u64, TagStoreError)>,
     pruned_at: Micros,
+    /// The uptime and the version at each periodic pruning of the last minute, oldest first.
+    recent_versions: VecDeque<(Micros, VersionVector)>,
 }
 
 impl TagStore {
@@ -151,6 +156,7 @@ impl TagStore {
         }
         let mut opened = Self {
             index: TagIndex::build(&store),
+            last_tombstones: LastTombstones::default(),
             settled: [store.context().clone(), store.context().clone()],
             replica: history::start_replica(&config, store, now, random),
             config,
@@ -172,7 +178,9 @@ impl TagStore {
             committed_at: None,
             failure: None,
             pruned_at: now,
+            recent_versions: VecDeque::new(),
         };
+        opened.last_tombstones.update(opened.replica.store());
         opened.set_members(opened.config.members.clone())?;
         Ok(opened)
     }

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use super::LastTombstones;
 use crate::Store;
 use crate::keyspace::{
     Keyspace, Query, Registry, Search, Steps, TagIndex, TagName, TagValue, matches,
@@ -33,6 +34,7 @@ use crate::keyspace::{
 pub struct TagSearch<'a> {
     search: Search<'a>,
     index: &'a TagIndex,
+    pub(super) last_tombstones: &'a LastTombstones,
     keyspace: Keyspace<'a>,
     store: &'a Store,
 }
@@ -82,6 +84,7 @@ impl<'a> TagSearch<'a> {
     pub(super) fn new(
         store: &'a Store,
         index: &'a TagIndex,
+        last_tombstones: &'a LastTombstones,
         registry: &'a Registry,
         steps: u64,
     ) -> Self {
@@ -90,6 +93,7 @@ impl<'a> TagSearch<'a> {
         Self {
             search,
             index,
+            last_tombstones,
             keyspace: Keyspace::new(store, registry),
             store,
         }

@@ -12,6 +12,9 @@ use super::{YEAR, apply, key, name, tag, untag, version};
 
 type Object = (Value, Option<Tag>);
 
+/// The steps for reading a small object, as the tag server counts them.
+const READ_STEPS: usize = 12;
+
 /// A reader, with an oracle that knows its filter but does not use the index or the kernel's test of a query.
 pub(super) struct Follower {
     prefix: &'static [u8],
@@ -92,13 +95,15 @@ impl Follower {
         let cursor = feed.decode(&self.cursor);
         let has_cursor = !self.cursor.is_empty() && self.shown.1 == cluster;
         assert_eq!(cursor.is_some(), has_cursor);
-        // Only the pass may need the index.
+        // Only the pass and a full page may need the index.
         let needs_index = cursor.as_ref().is_none_or(FeedCursor::has_more);
-        let read = |key: &[u8]| Some(((key.to_vec(), object(store.keyspace(), key)), 1));
+        let read = |key: &[u8]| Some(((key.to_vec(), object(store.keyspace(), key)), READ_STEPS));
         let page = match feed.page(&store.search(0), cursor.as_ref(), budget, read) {
             Err(FeedError::OutOfSteps) => feed
                 .page(&store.search(u64::MAX), cursor.as_ref(), budget, read)
-                .inspect(|page| assert!(needs_index || page.reset.is_some())),
+                .inspect(|page| {
+                    assert!(needs_index || page.reset.is_some() || page.cursor.has_more())
+                }),
             result => result,
         };
         let is_behind = has_cursor && !version(store).covers(&self.shown.0);

@@ -4,6 +4,7 @@ mod clients;
 mod cluster;
 mod costs;
 mod disk;
+mod feed_costs;
 mod feeds;
 mod fills;
 mod ledger;

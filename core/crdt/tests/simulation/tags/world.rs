@@ -96,6 +96,9 @@ impl World {
         if config.history > 0 {
             // At the end, the nodes must have pruned everything.
             config.replica.prune.retention = Micros::from_secs(10);
+        } else if !seed.is_multiple_of(4) {
+            // By default, a tombstone stays for a minute, so the periodic pruning would meet few faults.
+            config.replica.prune.stability_threshold = Micros::from_secs(4);
         }
         let mut network = Network::new(seed);
         network.jitter = Micros::from_millis([0, 50, 1_000][random.index(3)]);
