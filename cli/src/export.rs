@@ -9,7 +9,7 @@ use quorate_manifests::hpa::{self, Identity, NodeSize};
 use quorate_manifests::{Exported, Quantity, ec2, vmss};
 
 use crate::failure::Failure;
-use crate::input::{self, Delay};
+use crate::input::{self, Delay, Limit};
 use crate::policy::{self, Named};
 
 /// Which policy, for which cloud.
@@ -119,7 +119,7 @@ pub(crate) struct ImportArguments {
 /// Prints the policy of a manifest as JSON, what is lost on standard error.
 pub(crate) fn import(arguments: &ImportArguments) -> Result<ExitCode, Failure> {
     let path = &arguments.manifest;
-    let text = input::text(path)?;
+    let text = input::text(path, Limit::POLICY)?;
     let size = arguments.size.size()?;
     let option = |name: &str| format!("--name {name}");
     let named = policy::of_manifest(path, &text, arguments.name.as_deref(), size, option)?;

@@ -1,13 +1,12 @@
 //! Reads and validates files and options.
 
-use std::fs;
+use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 use std::str::FromStr;
 
 use jiff::SignedDuration;
 use quorate::Micros;
-use quorate_json::without_position;
 use quorate_sim::{Scenario, presets};
 use quorate_traces::{Encoding, decoded};
 
@@ -48,6 +47,51 @@ impl FromStr for Delay {
     }
 }
 
+/// The size limit of one kind of input that is held in memory.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Limit {
+    bytes: u64,
+    kind: &'static str,
+}
+
+impl Limit {
+    const SCENARIO: Self = Self::new(Scenario::MAX_BYTES as u64, "a scenario");
+    pub(crate) const POLICY: Self = Self::new(
+        quorate_manifests::MAX_BYTES as u64,
+        "a policy or a manifest",
+    );
+    pub(crate) const NAMESPACE: Self = Self::new(256 << 20, "the manifests of a namespace");
+    pub(crate) const HISTORY: Self = Self::new(1 << 30, "a history");
+    pub(crate) const PIPED_TRACE: Self = Self::new(4 << 30, "a pipe; save the trace as a file");
+
+    const fn new(bytes: u64, kind: &'static str) -> Self {
+        Self { bytes, kind }
+    }
+
+    /// Reads to the end, but stops at the limit, because a pipe does not tell its size.
+    pub(crate) fn read(self, source: impl Read) -> io::Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        source.take(self.bytes + 1).read_to_end(&mut bytes)?;
+        self.check(bytes.len() as u64)?;
+        Ok(bytes)
+    }
+
+    fn check(self, bytes: u64) -> io::Result<()> {
+        if bytes <= self.bytes {
+            return Ok(());
+        }
+        let limit = match self.bytes >> 30 {
+            0 => format!("{} MiB", self.bytes >> 20),
+            gibibytes => format!("{gibibytes} GiB"),
+        };
+        let message = format!(
+            "the input is larger than the limit of {limit} for {}",
+            self.kind
+        );
+        Err(io::Error::new(io::ErrorKind::FileTooLarge, message))
+    }
+}
+
 /// Decodes the bytes of a file. See [`quorate_traces::Decoder`].
 pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
     let encoding = encoding_rs::Encoding::for_label(encoding.label().as_bytes());
@@ -56,18 +100,20 @@ pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
 }
 
 /// Reads a file in UTF-8 or UTF-16.
-pub(crate) fn text(path: &Path) -> Result<String, Failure> {
-    fs::read(path)
-        .and_then(|bytes| decoded(&bytes, decode))
-        .map_err(|error| Failure::Unreadable(path.into(), error))
+pub(crate) fn text(path: &Path, limit: Limit) -> Result<String, Failure> {
+    let read = || {
+        let file = File::open(path)?;
+        limit.check(file.metadata()?.len())?;
+        decoded(&limit.read(file)?, decode)
+    };
+    read().map_err(|error| Failure::Unreadable(path.into(), error))
 }
 
 /// Reads standard input in UTF-8 or UTF-16.
-pub(crate) fn standard_input() -> Result<String, Failure> {
-    let mut bytes = Vec::new();
-    io::stdin()
-        .read_to_end(&mut bytes)
-        .and_then(|_| decoded(&bytes, decode))
+pub(crate) fn standard_input(limit: Limit) -> Result<String, Failure> {
+    limit
+        .read(io::stdin())
+        .and_then(|bytes| decoded(&bytes, decode))
         .map_err(Failure::Stream)
 }
 
@@ -80,11 +126,27 @@ pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
     if !path.exists() {
         return Err(Failure::UnknownScenario(name.into()));
     }
-    Scenario::parse(&text(path)?).map_err(|error| Failure::Scenario(path.into(), error))
+    Scenario::parse(&text(path, Limit::SCENARIO)?)
+        .map_err(|error| Failure::Scenario(path.into(), error))
 }
 
-/// What is wrong with JSON, the place first.
-pub(crate) fn json_error(error: &serde_json::Error) -> String {
-    let (line, column) = (error.line(), error.column());
-    format!("line {line}, column {column}: {}", without_position(error))
+#[cfg(test)]
+mod tests {
+    use std::io::{self, Read};
+
+    use super::Limit;
+
+    #[test]
+    fn a_stream_is_read_up_to_the_limit_and_no_further() {
+        let limit = Limit::SCENARIO;
+        let all = limit.read(io::repeat(b' ').take(limit.bytes)).unwrap();
+        assert_eq!(all.len(), 1 << 20);
+        let mut long = io::repeat(b' ').take(3 * limit.bytes);
+        let error = limit.read(&mut long).unwrap_err().to_string();
+        assert_eq!(
+            error,
+            "the input is larger than the limit of 1 MiB for a scenario"
+        );
+        assert!(long.limit() > limit.bytes);
+    }
 }

@@ -9,7 +9,7 @@ use quorate_lincheck::{DEFAULT_STEPS, Numbering, Participant, Report, Verdict, W
 use serde_json::{Value, json};
 
 use crate::failure::Failure;
-use crate::input;
+use crate::input::{self, Limit};
 use crate::output::count;
 
 /// Which history, in which format.
@@ -32,8 +32,8 @@ pub(crate) struct LincheckArguments {
 /// Judges the history and prints the verdict.
 pub(crate) fn run(arguments: &LincheckArguments) -> Result<ExitCode, Failure> {
     let text = match arguments.history.as_str() {
-        "-" => input::standard_input()?,
-        path => input::text(Path::new(path))?,
+        "-" => input::standard_input(Limit::HISTORY)?,
+        path => input::text(Path::new(path), Limit::HISTORY)?,
     };
     let refuse = |error| Failure::History(arguments.history.clone(), error);
     let format = match arguments.format {

@@ -1,7 +1,7 @@
 //! Recorded loads: how a file is read, said in the same words by every command.
 
 use std::fs::File;
-use std::io::{Cursor, Read, Seek};
+use std::io::{Cursor, Seek};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use quorate_traces::{
 };
 
 use crate::failure::Failure;
-use crate::input::decode;
+use crate::input::{Limit, decode};
 use crate::progress::Progress;
 
 /// A recorded load, and how it was read.
@@ -172,8 +172,7 @@ impl Source {
             TextFile::new(file, decode)
         } else {
             // A pipe can be read only once.
-            let mut bytes = Vec::new();
-            file.read_to_end(&mut bytes).map_err(unreadable)?;
+            let bytes = Limit::PIPED_TRACE.read(file).map_err(unreadable)?;
             TextFile::new(Cursor::new(bytes), decode)
         };
         Ok(Self {

@@ -8,7 +8,7 @@ use quorate_manifests::CloudFault;
 use quorate_manifests::hpa::{Identity, MetricSource, NodeSize};
 
 use crate::failure::Failure;
-use crate::input;
+use crate::input::{self, Limit};
 
 /// A policy, and what to call it.
 #[derive(Clone, Debug)]
@@ -41,13 +41,13 @@ pub(crate) fn find(text: &str, size: NodeSize) -> Result<Named, Failure> {
     if !path.exists() {
         return Err(Failure::UnknownPolicy(text.to_owned()));
     }
-    let content = input::text(path)?;
+    let content = input::text(path, Limit::POLICY)?;
     let stem = path.file_stem().map(|stem| stem.to_string_lossy());
     let own = chosen.and_then(|chosen| chosen.rsplit('/').next());
     let name = own.map_or_else(|| stem.unwrap_or_default().into(), str::to_owned);
     if !quorate_manifests::is_manifest(&content) {
-        let policy = serde_json::from_str(&content)
-            .map_err(|error| Failure::Policy(path.into(), input::json_error(&error)))?;
+        let policy = quorate_manifests::read_policy(&content)
+            .map_err(|error| Failure::Manifest(path.into(), error))?;
         return Ok(of(Subject::new(name, policy)));
     }
     let option = |autoscaler: &str| format!("--policy {file}#{autoscaler}");

@@ -128,13 +128,14 @@ fn set_release_flags(command: &mut Command, target: &str, mut flags: Vec<String>
     for (directory, name) in [(home, "~"), (cargo_home, "~/.cargo")] {
         let Some(directory) = directory else { continue };
         let flag = format!("--remap-path-prefix={}={name}", directory.display());
-        if flag.contains(char::is_whitespace) {
+        if !flag.contains(char::is_whitespace) {
+            flags.push(flag);
+        } else if target != WASM {
+            // `home::erase` covers WebAssembly.
             eprintln!(
-                "warning: the built files may contain `{}`, because Cargo splits flags at spaces",
+                "warning: the built programs may contain `{}`, because Cargo splits flags at spaces",
                 directory.display()
             );
-        } else {
-            flags.push(flag);
         }
     }
     let target = target.to_uppercase().replace('-', "_");

@@ -13,6 +13,7 @@ mod check;
 mod counts;
 mod documentation;
 mod error;
+mod home;
 mod laboratory;
 mod lints;
 mod mutants;

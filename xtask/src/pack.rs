@@ -366,8 +366,9 @@ fn optimise(file: &Path, module: &Module, tools: &Toolbox) -> Result<(), Error> 
     fs::rename(&better, file).map_err(Error::file(file))
 }
 
-/// Makes a module compress better.
+/// Finishes a module of a release build: erases the builder's directories, and makes it compress better.
 pub(crate) fn arrange(workspace: &Workspace, file: &Path) -> Result<(), Error> {
+    crate::home::erase(file)?;
     process::run(
         cargo::command(workspace)
             .args(["run", "--quiet", "--profile", "tool"])

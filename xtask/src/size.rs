@@ -206,7 +206,7 @@ fn refuse_home(file: &Path) -> Result<(), Error> {
     match std::env::home_dir().map(|home| home.join("").display().to_string()) {
         Some(home) if home.len() > 1 && String::from_utf8_lossy(&bytes).contains(&home) => {
             Err(Error::Other(format!(
-                "{} contains {home}; build it without RUSTFLAGS",
+                "{} contains {home}; find the code that embeds this path",
                 file.display()
             )))
         }

@@ -81,14 +81,17 @@ fn read_manifests(files: &[String]) -> Result<Vec<Excerpt>, Failure> {
     let (origin, text) = if !files.is_empty() {
         let texts: Result<Vec<_>, _> = files
             .iter()
-            .map(|file| input::text(Path::new(file)))
+            .map(|file| input::text(Path::new(file), input::Limit::NAMESPACE))
             .collect();
         (files.join(", "), texts?.join("\n---\n"))
     } else if io::stdin().is_terminal() {
         let message = "pipe `kubectl get deploy,sts,hpa -o yaml` into this command, or name a file with --policy";
         return Err(Failure::Options(message.to_owned()));
     } else {
-        ("standard input".to_owned(), input::standard_input()?)
+        (
+            "standard input".to_owned(),
+            input::standard_input(input::Limit::NAMESPACE)?,
+        )
     };
     quorate_manifests::excerpts(&text).map_err(|error| Failure::Manifest(origin.into(), error))
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use quorate::Micros;
 use quorate_advisor::comparison::{Comparison, ScoreRow};
 use quorate_advisor::study::{Assumption, Basis, Findings, Fit, Topic};
-use quorate_advisor::sweep::{Axes, Point, Sweep};
+use quorate_advisor::sweep::{Axes, Point, Search, Sweep};
 
 use super::Outcome;
 use super::json::{gap_rule, seconds, spread};
@@ -236,10 +236,20 @@ fn row(f: &mut fmt::Formatter<'_>, cells: &[String; 12]) -> fmt::Result {
 /// The points from which nothing can be taken without giving something.
 fn front(f: &mut fmt::Formatter<'_>, sweep: &Sweep) -> fmt::Result {
     let points = &sweep.front_with_flips;
+    let chosen = match sweep.search {
+        Search::Grid => sweep.grid_points,
+        Search::Random { points, .. } => points.min(sweep.grid_points),
+    };
+    let tried = chosen - sweep.refused_count;
+    // The policy as it was given is always replayed, also if it is none of the combinations.
+    let original = if sweep.points.len() as u64 > tried {
+        " and the original policy"
+    } else {
+        ""
+    };
     writeln!(
         f,
-        "\nsweep   tried {} of {} combinations; {} on the Pareto front of minutes, node-hours and flips",
-        sweep.points.len(),
+        "\nsweep   tried {tried} of {} combinations{original}; {} on the Pareto front of minutes, node-hours and flips",
         sweep.grid_points,
         points.len()
     )?;

@@ -11,6 +11,7 @@ mod cluster;
 mod common;
 mod decide;
 mod export;
+mod files;
 mod fuzz;
 mod fuzz_merge;
 mod inspect;

@@ -134,7 +134,7 @@ fn bad_rows_end_the_run_or_are_reported() {
     let dirty = file("dirty.csv", DIRTY);
     let said = refusal(&["scale", &dirty]);
     assert!(
-        said.ends_with("dirty.csv: line 5: expected 2 fields as on the first line, found 1"),
+        said.ends_with("dirty.csv: line 5: expected 2 fields, found 1"),
         "{said}"
     );
     let ran = quorate(&["scale", &dirty, "--keep-going", "--json", "--policy", "hpa"]);
@@ -142,7 +142,7 @@ fn bad_rows_end_the_run_or_are_reported() {
     assert_eq!(
         ran.stderr,
         "note: 3 of 7 steps of 1 min have no row. The longest gap lasts 4 min\n\
-         skipped: line 5: expected 2 fields as on the first line, found 1\n\
+         skipped: line 5: expected 2 fields, found 1\n\
          skipped: line 6, column 2 (requests): `many` is not a number\n"
     );
     let value: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();
@@ -210,6 +210,23 @@ fn a_manifest_or_a_file_is_a_policy() {
     );
     assert_eq!(web["policy"]["guards"]["bounds"]["max_nodes"], 60);
     assert_eq!(safe["policy"]["strategy"]["cover"], 2_000);
+}
+
+#[test]
+fn a_sweep_counts_the_original_policy_apart() {
+    let rows = "time,requests\n08:00,600\n08:01,900\n08:02,1500\n";
+    let load = file("short-sweep.csv", rows);
+    for (values, count) in [
+        (
+            "700,900",
+            "tried 2 of 2 combinations and the original policy;",
+        ),
+        ("700,800", "tried 2 of 2 combinations;"),
+    ] {
+        let sweep = format!("/strategy/cpu_up={values}");
+        let ran = quorate(&["scale", &load, "--policy", "threshold", "--sweep", &sweep]);
+        assert!(ran.stdout.contains(count), "{ran:?}");
+    }
 }
 
 #[test]

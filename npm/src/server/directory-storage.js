@@ -7,7 +7,7 @@ import { basename, join, resolve } from "node:path";
 import { Directory, JOURNAL } from "../disk/directory.js";
 import { requireUnlocked } from "../disk/lock.js";
 import { DirectoryLog, loadJournal } from "../sync/directory-log.js";
-import { messageOf } from "../sync/failures.js";
+import { messageOf, storageAdvice } from "../sync/failures.js";
 import { Writer } from "../sync/writer.js";
 import { adoptRecord, deleteStored } from "./deletion-records.js";
 import { settle, statusOf, writeRecords } from "./directory-deletions.js";
@@ -49,7 +49,7 @@ export function directoryStorage(dir, warn) {
       afterEachWrite(directory, () => queues.changed(name));
       const scheduler = { scheduleLoad, scheduleWrite };
       const onPruneError = (/** @type {unknown} */ error) =>
-        warn(`cannot erase deleted data in ${path} (${messageOf(error)}). Check the disk and its free space.`);
+        warn(`cannot erase deleted data in ${path} (${messageOf(error)}). ${storageAdvice(error)}`);
       const log = await DirectoryLog.open(doc, directory, { onError, onPruneError, lendsIds: true, scheduler });
       if (!status.exists) queues.changed(name);
       return storeOf(directory, log, status.deletions);

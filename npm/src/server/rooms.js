@@ -3,7 +3,7 @@
 import { sessionOf } from "../doc/session.js";
 import { QuorateError } from "../error.js";
 import { Doc } from "../node.js";
-import { messageOf } from "../sync/failures.js";
+import { messageOf, storageAdvice } from "../sync/failures.js";
 import { NotCreated, chooseFill } from "./creation.js";
 import { keepOwnId, reuseOwnId } from "./own-ids.js";
 
@@ -199,7 +199,7 @@ export class Rooms {
   #failed(room, error) {
     const name = JSON.stringify(room.name);
     if (!room.isFailing) {
-      const next = "Its clients are refused until a write succeeds. Check the storage and its free space.";
+      const next = `Its clients are refused until a write succeeds. ${storageAdvice(error)}`;
       this.#warn(`cannot store the document ${name} (${messageOf(error)}). ${next}`);
     }
     room.isFailing = true;

@@ -9,7 +9,7 @@ import { JOURNAL } from "../disk/directory.js";
 import { sessionOf } from "../doc/session.js";
 import { QuorateError } from "../error.js";
 import { Backoff } from "./backoff.js";
-import { causedBy, handled, messageOf, notify } from "./failures.js";
+import { causedBy, handled, messageOf, notify, storageAdvice } from "./failures.js";
 import { IDS_FILE, Ids } from "./ids.js";
 import { Writer } from "./writer.js";
 
@@ -183,7 +183,7 @@ export class DirectoryLog {
       this.#erasures = write.erasures;
     } catch (cause) {
       const what = `cannot write ${join(directory.path, JOURNAL)} (${messageOf(cause)})`;
-      const failure = causedBy("storage-failed", `${what}. Check the disk and its free space.`, cause);
+      const failure = causedBy("storage-failed", `${what}. ${storageAdvice(cause)}`, cause);
       this.#isBehind = !this.#writer.fail(failure);
       // This runs before anyone sees `saved` reject. After `close`, its promise reports the failure.
       if (this.#state === "open") notify(this.#isBehind ? this.#onError : this.#onPruneError, cause);

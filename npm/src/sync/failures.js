@@ -60,3 +60,15 @@ export function messageOf(error) {
     return "an error without a message";
   }
 }
+
+/**
+ * Returns the next step after a failure of storage.
+ *
+ * @param {unknown} error
+ */
+export function storageAdvice(error) {
+  // The system's code is in the message, also in that of an error that wraps it.
+  return /\bE[MN]FILE\b/.test(messageOf(error))
+    ? "Raise the limit on open files (`ulimit -n`)."
+    : "Check the storage and its free space.";
+}

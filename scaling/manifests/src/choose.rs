@@ -2,6 +2,7 @@
 //!
 //! A file may hold several documents, and a document a list, as `kubectl get hpa -A -o yaml` prints it.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use super::yaml::{self, Node, Place, Value};
@@ -18,7 +19,7 @@ pub(super) struct Candidate {
 }
 
 /// The formats that can be imported.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Format {
     Hpa,
     Keda,
@@ -114,14 +115,19 @@ pub(super) fn skipped(object: &Node) -> Note {
 
 /// Puts the kind before the name of a Kubernetes object that an autoscaler in another format would hide.
 pub(super) fn disambiguate(candidates: &mut [Candidate]) {
-    for index in 0..candidates.len() {
-        let Candidate { format, name, node } = &candidates[index];
-        let clashes = |other: &Candidate| other.name == *name && other.format != *format;
+    let mut formats: BTreeMap<String, BTreeSet<Format>> = BTreeMap::new();
+    for Candidate { format, name, .. } in &*candidates {
+        formats.entry(name.clone()).or_default().insert(*format);
+    }
+    for Candidate { format, name, node } in candidates {
         if let Some(kind) = node.text_at(&["kind"])
             && !format.is_hpa()
-            && candidates.iter().any(clashes)
+            && let Some(formats) = formats.get_mut(name)
+            && formats.iter().any(|other| other != format)
         {
-            candidates[index].name = format!("{kind}/{name}");
+            // The last of several formats keeps the plain name.
+            formats.remove(format);
+            *name = format!("{kind}/{name}");
         }
     }
 }

@@ -32,11 +32,11 @@ mod yaml;
 
 pub use error::{CloudError, CloudFault};
 pub use excerpt::{Excerpt, copied_from, excerpts, obstacle};
-pub use import::{Found, is_manifest, names, read, recognize};
+pub use import::{Found, is_manifest, names, read, read_policy, recognize};
 pub use note::{Note, NoteKind};
 pub use pod::Pod;
 pub use quantity::{Quantity, QuantityError};
-pub use yaml::{Place, YamlFault};
+pub use yaml::{MAX_BYTES, Place, YamlFault};
 
 /// A policy exported to another system's configuration format.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -44,6 +44,19 @@ pub fn without_position(error: &serde_json::Error) -> String {
     text[..end].into()
 }
 
+/// Returns the message of an error in parsing `text`, without its position. It names a comment or a code fence.
+pub fn syntax_error(text: &str, error: &serde_json::Error) -> String {
+    let line = text.lines().nth(error.line().saturating_sub(1));
+    let rest = line.and_then(|line| line.as_bytes().get(error.column().saturating_sub(1)..));
+    match rest.filter(|_| error.is_syntax()) {
+        Some([b'/', b'/' | b'*', ..] | [b'#', ..]) => {
+            "JSON has no comments; remove this one".into()
+        }
+        Some([b'`', b'`', b'`', ..]) => "remove the code fence around the JSON".into(),
+        _ => without_position(error),
+    }
+}
+
 /// Deserializes a typed value from a JSON tree.
 ///
 /// # Errors

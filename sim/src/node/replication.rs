@@ -182,7 +182,8 @@ impl Node {
         for (report, from) in effects.merged.iter().zip(from.into_iter().cycle()) {
             let last = &mut self.last;
             last.merge = Some(now);
-            last.fresh.retain(|&(at, _)| now.since(at) <= FRESH);
+            let stale = last.fresh.partition_point(|&(at, _)| now.since(at) > FRESH);
+            last.fresh.drain(..stale);
             let added = report.added.iter().map(|path| (now, path.clone()));
             last.fresh.extend(added);
             let kind = NoticeKind::Merged {

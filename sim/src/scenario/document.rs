@@ -37,7 +37,7 @@ impl Opened {
         }
         let document: Document = serde_json::from_str(json).map_err(|error| {
             let (line, column) = (error.line(), error.column());
-            let what = json::without_position(&error);
+            let what = json::syntax_error(json, &error);
             ScenarioError::Json { line, column, what }
         })?;
         let is_migrated = migrations::is_older(&document.0);
@@ -51,6 +51,9 @@ impl Opened {
 }
 
 impl Scenario {
+    /// The size limit of a scenario's JSON.
+    pub const MAX_BYTES: usize = MAX_BYTES;
+
     /// Parses a scenario from JSON and validates every setting.
     ///
     /// # Errors

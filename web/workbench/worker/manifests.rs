@@ -14,7 +14,7 @@ use web_sys::File;
 use crate::settings::{Entry, Origin};
 
 /// A larger file is always read as a recording.
-const MAX_BYTES: u64 = 16 << 20;
+const MAX_BYTES: u64 = quorate_manifests::MAX_BYTES as u64;
 
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 

@@ -111,6 +111,18 @@ test("a failed write is reported and retried", async (t) => {
   assert.deepEqual(await read(dir), { m: { after: 1, during: 1 } });
 });
 
+test("a lack of file descriptors is not blamed on free space", async (t) => {
+  const [dir, doc] = [await scratch(t), new Doc()];
+  const log = await storeInDirectory(doc, dir, { onError() {} });
+  const prototype = await fileHandlePrototype();
+  const fail = () => Promise.reject(new Error("EMFILE: too many open files"));
+  const mocks = ["write", "writeFile"].map((name) => t.mock.method(prototype, name, fail));
+  doc.map("m").set("during", 1);
+  await assert.rejects(log.saved, { message: /EMFILE.*ulimit -n/ });
+  for (const { mock } of mocks) mock.restore();
+  await log.close();
+});
+
 test("close() on a full disk rejects, and leaves neither a lock nor a temporary file", async (t) => {
   const [dir, doc] = [await scratch(t), new Doc()];
   await write(dir, ["before"]);

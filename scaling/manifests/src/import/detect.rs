@@ -1,6 +1,6 @@
 //! Detects the kind of a file, and explains what to do with the kinds that cannot be imported.
 
-use crate::yaml::{self, MAX_BYTES};
+use crate::yaml;
 use crate::{CloudError, CloudFault, Place, YamlFault};
 
 /// Top-level fields that identify a manifest.
@@ -34,7 +34,7 @@ const UNSUPPORTED: [(&str, &str, &str); 4] = [
 ///
 /// Only the first mebibyte is examined.
 pub(crate) fn is_policy(text: &str) -> bool {
-    let end = (0..=text.len().min(MAX_BYTES)).rfind(|&end| text.is_char_boundary(end));
+    let end = (0..=text.len().min(1 << 20)).rfind(|&end| text.is_char_boundary(end));
     let text = text[..end.unwrap_or(0)].trim_start();
     let Some(body) = json_body(text) else {
         let starts_manifest = |line: &str| {
@@ -61,9 +61,27 @@ pub fn is_manifest(text: &str) -> bool {
     })
 }
 
-/// The text after the opening brace of a JSON object.
+/// The text after the opening brace of a JSON object. In a policy, a comment or a code fence may come first.
 fn json_body(text: &str) -> Option<&str> {
-    text.strip_prefix('{').filter(|body| !body.starts_with('{'))
+    let start = if text.contains("\"strategy\"") {
+        after_comments(text)
+    } else {
+        text
+    };
+    start
+        .strip_prefix('{')
+        .filter(|body| !body.starts_with('{'))
+}
+
+fn after_comments(mut text: &str) -> &str {
+    let marks = [("//", "\n"), ("#", "\n"), ("```", "\n"), ("/*", "*/")];
+    while let Some((_, rest)) = marks
+        .iter()
+        .find_map(|(start, end)| text.strip_prefix(start)?.split_once(end))
+    {
+        text = rest.trim_start();
+    }
+    text
 }
 
 /// Whether an unindented line opens a block of Nomad or Terraform.
@@ -84,6 +102,8 @@ pub(super) fn no_autoscaler(text: &str) -> CloudError {
             "this is {name}, which cannot be imported; write its settings in a policy file that starts from \
              {{\"strategy\": {{\"kind\": \"{kind}\"}}, \"guards\": {{\"bounds\": {{\"min_nodes\": 1, \"max_nodes\": 10}}}}}}"
         )
+    } else if !is_manifest(text) && text.contains("\"strategy\"") {
+        "this is a Quorate policy file, which needs no import; use it as it is".to_owned()
     } else if text.contains("config-autoscaler") {
         "this is Knative's ConfigMap of defaults; add a Knative Service to the file".to_owned()
     } else if text.contains("autoscaling:") && !text.contains("apiVersion") {

@@ -7,11 +7,13 @@ mod detect;
 mod hcl;
 pub(super) mod knative;
 mod nomad;
+mod policy_file;
 mod watermarks;
 
 pub use detect::is_manifest;
 pub(super) use detect::is_policy;
 pub(super) use hcl::LABEL;
+pub use policy_file::read_policy;
 
 use quorate_autoscale::{Bounds, Guards, Policy, Strategy};
 use quorate_base::Micros;
@@ -21,6 +23,10 @@ use super::hpa::{self, Identity, MetricSource, NodeSize};
 use super::yaml::{Fields, Node, split_mark};
 use super::{CloudError, Note, Place, meaning};
 use crate::mapping::MetricMapping;
+
+/// The limit of [`recognize`] on the number of autoscalers times the size of their file. Each result repeats the
+/// file's notes, and the workbench keeps a copy of the file with each.
+const MAX_IMPORTED_BYTES: usize = 256 << 20;
 
 /// The note on a setting that a policy cannot express.
 const IGNORED: &str = "ignored: a policy has no equivalent";
@@ -115,7 +121,8 @@ pub fn names(text: &str) -> Result<Vec<String>, CloudError> {
 ///
 /// # Errors
 ///
-/// Returns `Some(Err(_))` if the text looks like a policy file or a manifest, but holds no valid autoscaler.
+/// Returns `Some(Err(_))` if the text looks like a policy file or a manifest, but holds no valid autoscaler, or if
+/// the number of autoscalers times the size of the text exceeds 256 MiB.
 pub fn recognize(text: &str, size: NodeSize) -> Option<Result<Vec<Found>, CloudError>> {
     is_policy(text).then(|| {
         if is_manifest(text) {
@@ -128,6 +135,14 @@ pub fn recognize(text: &str, size: NodeSize) -> Option<Result<Vec<Found>, CloudE
 
 fn read_all(text: &str, size: NodeSize) -> Result<Vec<Found>, CloudError> {
     let file = File::parse(text)?;
+    let count = file.candidates.len();
+    if count.saturating_mul(text.len()) > MAX_IMPORTED_BYTES {
+        let message = format!(
+            "the file is too large to import all of its {count} autoscalers; export only those that you need, \
+             or select one with `quorate import --name`"
+        );
+        return Err(CloudError::saying(Place::START, &message));
+    }
     let (mut found, mut errors) = (Vec::new(), Vec::new());
     for candidate in &file.candidates {
         match file.convert(candidate, size) {
@@ -147,17 +162,9 @@ fn read_all(text: &str, size: NodeSize) -> Result<Vec<Found>, CloudError> {
 }
 
 fn policy_file(text: &str) -> Result<Found, CloudError> {
-    let tree = serde_json::from_str(text).map_err(|error| {
-        let place = Place {
-            line: error.line(),
-            column: error.column(),
-        };
-        CloudError::saying(place, &quorate_json::without_position(&error))
-    })?;
     Ok(Found {
         format: "Quorate policy",
-        policy: quorate_json::policy(tree)
-            .map_err(|error| CloudError::saying(Place::START, &error))?,
+        policy: read_policy(text)?,
         identity: Identity::deployment(""),
         sources: Vec::new(),
         mappings: Vec::new(),

@@ -5,7 +5,7 @@
 //! word. Here the parser's events become a small tree; a reader takes field by field, and
 //! [`Fields::rest`] has what was not taken.
 //!
-//! Bounded: bytes, depth, and values after aliases are expanded, so that a short file cannot ask for
+//! Bounded: bytes, depth, and the values that aliases repeat, so that a short file cannot ask for
 //! gigabytes.
 
 mod fields;
@@ -18,7 +18,8 @@ mod writer;
 pub(super) use fields::{Fields, as_text};
 pub(super) use patch::{Change, Step, set};
 pub(super) use syntax::{Kind, Syntax};
-pub(super) use tree::{MAX_BYTES, MAX_DEPTH, documents, split_mark};
+pub use tree::MAX_BYTES;
+pub(super) use tree::{MAX_DEPTH, documents, split_mark};
 pub(super) use writer::Writer;
 
 use std::fmt;
@@ -208,14 +209,14 @@ pub enum YamlFault {
     /// A syntax error, with the parser's message.
     #[error("{0}")]
     Syntax(String),
-    /// The document is larger than one mebibyte.
-    #[error("the file is larger than 1 MiB")]
+    /// The document is larger than 16 MiB.
+    #[error("the file is larger than the limit of 16 MiB")]
     TooLong,
     /// Values are nested more than 64 levels deep.
     #[error("values are nested more than 64 levels deep")]
     TooDeep,
-    /// The document has more than 20,000 values, counting those that aliases repeat.
-    #[error("the file has more than 20000 values after expanding aliases")]
+    /// Anchors and aliases repeat more than a million values.
+    #[error("anchors and aliases repeat more than a million values")]
     TooMany,
     /// A mapping key is a list or a mapping.
     #[error("a field name must be a string")]

@@ -1,14 +1,18 @@
 //! From the parser's events to trees.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle};
 
 use super::{Node, Place, Value, YamlFault};
 
-pub(crate) const MAX_BYTES: usize = 1 << 20;
+/// The size limit of a manifest.
+pub const MAX_BYTES: usize = 16 << 20;
 pub(crate) const MAX_DEPTH: usize = 64;
-const MAX_NODES: usize = 20_000;
+/// The most values that anchors and aliases may copy. The size of the file limits all others.
+const MAX_COPIES: usize = 1_000_000;
+/// A text counts as one more value for each so many bytes, or aliases of a long one could exhaust memory.
+const VALUE_BYTES: usize = 64;
 
 /// The documents of a file, those that are empty left out.
 pub(crate) fn documents(text: &str) -> Result<Vec<Node>, (Place, YamlFault)> {
@@ -71,6 +75,8 @@ struct Open {
     anchor: usize,
     /// In a mapping: the name whose value comes next.
     name: Option<String>,
+    /// In a mapping: all names so far.
+    names: BTreeSet<String>,
 }
 
 #[derive(Default)]
@@ -79,7 +85,7 @@ struct Builder {
     open: Vec<Open>,
     /// Values that aliases may repeat, with how many values each is.
     anchors: BTreeMap<usize, (Node, usize)>,
-    nodes: usize,
+    copies: usize,
     documents: Vec<Node>,
 }
 
@@ -101,7 +107,6 @@ impl Builder {
                     let argument = std::mem::replace(&mut node, Node::mapping(place));
                     node.put(&tag.suffix, argument);
                 }
-                self.count(1)?;
                 self.close(node, anchor)
             }
             Event::SequenceStart(anchor, _) => {
@@ -109,7 +114,7 @@ impl Builder {
             }
             Event::MappingStart(anchor, _) => self.begin(Value::Mapping(Vec::new()), place, anchor),
             Event::SequenceEnd | Event::MappingEnd => match self.open.pop() {
-                Some(Open { node, anchor, .. }) => self.close(merged(node)?, anchor),
+                Some(open) => self.close(merged(open.node, open.names)?, open.anchor),
                 None => Ok(()),
             },
             Event::Alias(anchor) => self.repeat(anchor, place),
@@ -122,7 +127,6 @@ impl Builder {
     }
 
     fn begin(&mut self, value: Value, place: Place, anchor: usize) -> Result<(), YamlFault> {
-        self.count(1)?;
         if self.open.len() == MAX_DEPTH {
             return Err(YamlFault::TooDeep);
         }
@@ -130,6 +134,7 @@ impl Builder {
             node: Node { place, value },
             anchor,
             name: None,
+            names: BTreeSet::new(),
         });
         Ok(())
     }
@@ -167,11 +172,11 @@ impl Builder {
         match (&mut parent.node.value, parent.name.take()) {
             (Value::Sequence(items), _) => items.push(node),
             (Value::Mapping(fields), Some(name)) => fields.push((name, node)),
-            (Value::Mapping(fields), None) => {
+            (Value::Mapping(_), None) => {
                 let Value::Scalar(name) = node.value else {
                     return Err(YamlFault::NameNotText);
                 };
-                if fields.iter().any(|(known, _)| *known == name) {
+                if !parent.names.insert(name.clone()) {
                     return Err(YamlFault::Twice(name));
                 }
                 parent.name = Some(name);
@@ -181,9 +186,9 @@ impl Builder {
         Ok(())
     }
 
-    fn count(&mut self, nodes: usize) -> Result<(), YamlFault> {
-        self.nodes += nodes;
-        if self.nodes > MAX_NODES {
+    fn count(&mut self, copies: usize) -> Result<(), YamlFault> {
+        self.copies += copies;
+        if self.copies > MAX_COPIES {
             return Err(YamlFault::TooMany);
         }
         Ok(())
@@ -192,7 +197,7 @@ impl Builder {
 
 /// A mapping with the fields of those that its `<<` names, where it has none of that name itself (merge
 /// keys of YAML 1.1, as `kubectl` reads them). The first one that has a field wins.
-fn merged(mut node: Node) -> Result<Node, YamlFault> {
+fn merged(mut node: Node, mut names: BTreeSet<String>) -> Result<Node, YamlFault> {
     let Some(source) = node.take("<<") else {
         return Ok(node);
     };
@@ -206,7 +211,7 @@ fn merged(mut node: Node) -> Result<Node, YamlFault> {
             return Err(YamlFault::Syntax(words.into()));
         };
         for (name, value) in fields {
-            if node.field(&name).is_none() {
+            if names.insert(name.clone()) {
                 node.put(&name, value);
             }
         }
@@ -227,9 +232,13 @@ fn scalar(text: &str, style: ScalarStyle) -> Value {
 
 fn size(node: &Node) -> usize {
     1 + match &node.value {
-        Value::Null | Value::Scalar(_) => 0,
+        Value::Null => 0,
+        Value::Scalar(text) => text.len() / VALUE_BYTES,
         Value::Sequence(items) => items.iter().map(size).sum(),
-        Value::Mapping(fields) => fields.iter().map(|(_, node)| 1 + size(node)).sum(),
+        Value::Mapping(fields) => fields
+            .iter()
+            .map(|(name, node)| 1 + name.len() / VALUE_BYTES + size(node))
+            .sum(),
     }
 }
 

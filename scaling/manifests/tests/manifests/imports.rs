@@ -364,3 +364,19 @@ fn a_truncated_file_never_panics() {
         }
     }
 }
+
+#[test]
+fn importing_every_autoscaler_of_a_large_file_is_refused() {
+    let service = |number| {
+        format!(
+            "apiVersion: serving.knative.dev/v1\nkind: Service\nmetadata: {{name: s{number}}}\n---\n"
+        )
+    };
+    let all = |count| {
+        let text: String = (0..count).map(service).collect();
+        quorate_manifests::recognize(&text, NodeSize::default()).unwrap()
+    };
+    assert_eq!(all(300).unwrap().len(), 300);
+    let error = all(2_000).unwrap_err().to_string();
+    assert!(error.contains("all of its 2000 autoscalers"), "{error}");
+}

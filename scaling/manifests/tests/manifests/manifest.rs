@@ -299,11 +299,13 @@ fn hostile_files_are_refused_early() {
         let items = vec![format!("*{before}"); 9].join(", ");
         lines.push(format!("{name}: &{name} [{items}]"));
     }
-    assert!(refusal(&lines.join("\n")).contains("more than 20000 values"));
+    assert!(refusal(&lines.join("\n")).contains("more than a million values"));
+    let long = format!("a: &a {}\nb: [{}]", "x".repeat(1 << 20), "*a, ".repeat(100));
+    assert!(refusal(&long).contains("more than a million values"));
     let tower = |height| "[".repeat(height) + &"]".repeat(height);
     assert!(refusal(&tower(65)).contains("64 levels deep"));
     refusal(&tower(10_000));
-    assert!(refusal(&"# words\n".repeat(200_000)).contains("1 MiB"));
+    assert!(refusal(&"# words\n".repeat(2_100_000)).contains("16 MiB"));
     assert!(refusal("? [a]\n: b").contains("must be a string"));
     refusal("*unknown");
 }

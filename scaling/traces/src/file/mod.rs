@@ -301,7 +301,11 @@ fn table(
     if let Some(stamp) = log::detect(head, &sample, choices) {
         return log::read(source, stamp, choices, progress);
     }
-    let Some(layout) = Layout::of(&sample, choices)? else {
+    let layout = Layout::of(&sample, choices).map_err(|error| match error {
+        OpenError::Refused(error @ TraceError::Ragged { .. }) => source.located(error),
+        other => other,
+    })?;
+    let Some(layout) = layout else {
         return Err(source.located(without_rows(&sample)));
     };
     let writing = Writing::of(source, &sample, &layout, choices)?;
@@ -318,7 +322,7 @@ fn table(
         Load::Events(_) => None,
     };
     let name = column.and_then(|column| layout.name(column));
-    let mut notes = Vec::new();
+    let mut notes = layout.notes.clone();
     if layout.load == Load::Events(None) && choices.numbers.is_none() {
         notes.push(
             "each row was counted as one request. To replay a column instead, use --column".into(),
@@ -365,11 +369,20 @@ fn without_rows(sample: &Sample) -> TraceError {
         }
         [_, second, ..] => {
             let cells = sample.records[second].iter().map(|cell| &*cell.text);
+            let is_range = |text: &str| {
+                let start = text
+                    .split_once(" - ")
+                    .map(|(start, _)| cell::Cell::of(start));
+                start.is_some_and(|start| start.is_date || start.is_clock)
+            };
+            let advice = if cells.clone().any(is_range) {
+                "Replace each range of times with its start"
+            } else {
+                "To count the lines of a log, use --numbers events"
+            };
             let cells = super::trace::cut(&cells.collect::<Vec<_>>().join(", "));
-            let what = format!(
-                "no row has both a time and a number; this row is `{cells}`. \
-                 To count the lines of a log, use --numbers events"
-            );
+            let what =
+                format!("no row has both a time and a number; this row is `{cells}`. {advice}");
             TraceError::Json {
                 line: sample.places[second],
                 what,

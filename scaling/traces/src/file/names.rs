@@ -178,6 +178,32 @@ pub(super) fn unit_of_time(name: &str) -> Option<TimeUnit> {
         .find(|unit| has_word(name, unit.names()))
 }
 
+/// The power of ten in a name such as `requests (thousands)`, or 0.
+pub(super) fn power(name: &str) -> i32 {
+    let name = name
+        .to_ascii_lowercase()
+        .replace('[', "(")
+        .replace(']', ")");
+    let words = words(&name);
+    let is_named = |names: &[&str]| {
+        // `errors per million` is a share.
+        let at = words.iter().position(|word| names.contains(&word.as_str()));
+        at.is_some_and(|at| at == 0 || words[at - 1] != "per")
+    };
+    let signs = [
+        "(k)", "(000)", "(000s)", "('000)", "('000s)", "(1000s)", "(x1000)", "(x 1000)", "(×1000)",
+    ];
+    if is_named(&["thousand", "thousands"]) || signs.iter().any(|sign| name.contains(sign)) {
+        3
+    } else if is_named(&["million", "millions"]) {
+        6
+    } else if is_named(&["billion", "billions"]) {
+        9
+    } else {
+        0
+    }
+}
+
 pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
     words(name)
         .iter()

@@ -156,14 +156,28 @@ pub(super) fn whole(cell: &[u8]) -> Option<u64> {
 
 /// A cell in thousandths, and the unit behind it.
 pub(super) fn read(text: &str, decimal: DecimalSign) -> Result<(u64, &str), FieldFault> {
+    read_scaled(text, decimal, 0)
+}
+
+/// Like [`read`], for a column whose numbers are multiplied by ten to `scale`. A cell's own multiplier replaces that.
+pub(super) fn read_scaled(
+    text: &str,
+    decimal: DecimalSign,
+    scale: i32,
+) -> Result<(u64, &str), FieldFault> {
     let is_plain =
         |byte: u8| byte.is_ascii_digit() || byte == b'.' && decimal == DecimalSign::Point;
-    if text.bytes().all(is_plain) {
+    if scale == 0 && text.bytes().all(is_plain) {
         return count_milli(text).map(|milli| (milli, ""));
     }
     let (number, rest) = text.split_at(length(text));
     let not_a_number = || FieldFault::NotANumber(cut(text));
     let (power, factor, unit) = multiple(rest.trim());
+    let power = if (power, factor) == (0, 1) {
+        scale
+    } else {
+        power
+    };
     if unit.contains(|next: char| next.is_ascii_digit()) {
         return Err(not_a_number());
     }

@@ -36,7 +36,13 @@ impl Sample {
         let mut most = best.rows().count();
         for &separator in candidates[1..].iter().filter(|sign| head.contains(sign)) {
             let sample = Self::split(head, is_whole, separator);
-            let rows = sample.rows().count();
+            // Split at spaces, a dash in a text looks like a missing value.
+            let is_sure = |row: &[Cell]| separator != b' ' || row.iter().any(|cell| cell.is_number);
+            let rows = if sample.rows().any(is_sure) {
+                sample.rows().count()
+            } else {
+                0
+            };
             // Of equals the first is taken.
             if rows > most {
                 (best, most) = (sample, rows);
@@ -125,6 +131,8 @@ impl Sample {
     }
 
     /// How many records stand above the rows, and the names of the columns if one of these has them.
+    ///
+    /// There may be fewer names than `width`.
     pub(super) fn header(&self, width: usize) -> (usize, Option<Vec<String>>) {
         let mut best: Option<(_, usize, &[Cell])> = None;
         for (at, record) in self.records.iter().enumerate() {
@@ -157,7 +165,10 @@ impl Sample {
         }
         best.map_or((0, None), |(_, at, cells)| {
             let mut names: Vec<String> = cells.iter().map(|cell| cell.text.clone()).collect();
-            names.resize(width, String::new());
+            // Split at spaces, one name can stand for several cells, such as a date and a time.
+            if self.separator == b' ' {
+                names.resize(width, String::new());
+            }
             (at + 1, Some(names))
         })
     }

@@ -144,7 +144,11 @@ impl Rows<'_> {
 
     fn is_header(&self, record: &StringRecord) -> bool {
         let names = self.layout.header.iter().flatten();
-        record.iter().map(str::trim).eq(names.map(String::as_str))
+        // A joined file may also start with its own byte order mark.
+        let cells = record
+            .iter()
+            .map(|cell| cell.trim_start_matches('\u{feff}').trim().trim_matches('"'));
+        cells.eq(names.map(|name| name.trim_matches('"')))
     }
 
     fn row(&mut self, record: &StringRecord) -> Result<(), TraceError> {
@@ -288,15 +292,17 @@ impl Rows<'_> {
             && !self.layout.is_descending;
         let (mut sum, mut found) = (0_u64, 0);
         for &column in columns {
-            let milli = if let Some(milli) = number::whole(record[column].as_bytes()) {
+            let power = self.layout.powers[column];
+            let milli = if let (Some(milli), 0) = (number::whole(record[column].as_bytes()), power)
+            {
                 milli
             } else {
                 let cell = record[column].trim();
                 if is_absent(cell) {
                     continue;
                 }
-                let (milli, unit) =
-                    number::read(cell, self.writing.decimal).map_err(|fault| (column, fault))?;
+                let (milli, unit) = number::read_scaled(cell, self.writing.decimal, power)
+                    .map_err(|fault| (column, fault))?;
                 if !unit.is_empty() && unit != self.unit.get_or_insert_with(|| unit.to_owned()) {
                     return Err((column, FieldFault::NotANumber(cut(cell))));
                 }

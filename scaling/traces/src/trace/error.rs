@@ -4,6 +4,9 @@ use std::fmt;
 
 use jiff::civil::DateTime;
 
+const EXTRA_FIELD: &str =
+    "; put a number with a comma, such as 2,74 or 90,000, in quotes, or name every column";
+
 /// The reason why a file is not a valid load trace. Lines count from 1.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TraceError {
@@ -35,12 +38,15 @@ pub enum TraceError {
         /// The first line.
         line: u64,
     },
-    /// A row has more or fewer fields than the first line.
-    #[error("line {line}: expected {expected} fields as on the first line, found {found}")]
+    /// A row has more or fewer fields than the table has columns.
+    #[error(
+        "line {line}: expected {expected} fields, found {found}{}",
+        if *.found > *.expected { EXTRA_FIELD } else { "" }
+    )]
     Ragged {
         /// The line of the error.
         line: u64,
-        /// How many fields the first line has.
+        /// How many columns the table has.
         expected: usize,
         /// The number of fields in this row.
         found: usize,

@@ -123,7 +123,9 @@ impl Trace {
             ..
         } = content;
         let Some((_, start)) = start.filter(|_| rows.len() >= 2) else {
-            return Err(TraceError::TooFewRows { rows: rows.len() });
+            // The report is lost with the trace, so the error must tell why rows were skipped.
+            let cause = report.first_skipped.into_iter().next();
+            return Err(cause.unwrap_or(TraceError::TooFewRows { rows: rows.len() }));
         };
         let step = most_common_distance(&rows);
         if let Some(seconds) = seconds {

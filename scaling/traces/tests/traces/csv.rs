@@ -139,13 +139,11 @@ fn what_is_wrong_is_said_with_line_and_column() {
             "line 3, column 1 (period): `1998-07-07 00:01:00Z` uses a different time format than the \
              first row",
         ),
-        (
-            "1998-07-07 00:01:00",
-            "line 3: expected 2 fields as on the first line, found 1",
-        ),
+        ("1998-07-07 00:01:00", "line 3: expected 2 fields, found 1"),
         (
             "1998-07-07 00:01:00,1,2",
-            "line 3: expected 2 fields as on the first line, found 3",
+            "line 3: expected 2 fields, found 3; put a number with a comma, such as 2,74 or 90,000, in quotes, \
+             or name every column",
         ),
         (
             "\n\n1998-07-07 00:01:00,2\n\r\n\n1998-07-07 00:02:00,x",

@@ -10,6 +10,7 @@ mod csv;
 mod curves;
 mod encodings;
 mod files;
+mod headers;
 mod logs;
 mod plausibility;
 mod prometheus;

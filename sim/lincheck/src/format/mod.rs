@@ -7,6 +7,7 @@
 mod jepsen;
 mod jsonl;
 
+use std::borrow::Cow;
 use std::str::FromStr;
 
 use super::history::{History, HistoryError, Numbering};
@@ -100,6 +101,7 @@ impl Format {
     ///
     /// Fails if `text` is empty or matches no known format.
     pub fn guess(text: &str) -> Result<Self, ReadError> {
+        let text = &*normalized(text);
         let (line, first) = lines(text).next().ok_or(ReadError::Empty)?;
         if first.starts_with('{') && jepsen::is_json(text) && !starts_with_process(text) {
             return Ok(Self::JsonLines);
@@ -127,6 +129,7 @@ impl Recorded {
     ///
     /// Fails if `text` is empty, or if an event is malformed or conflicts with earlier events.
     pub fn read_numbered(text: &str, format: Format) -> Result<(Self, Numbering), ReadError> {
+        let text = &*normalized(text);
         match format {
             Format::JsonLines => Ok((jsonl::read(text)?, Numbering::Lines)),
             Format::Jepsen => jepsen::read(text, None),
@@ -147,6 +150,20 @@ impl Recorded {
 fn starts_with_process(text: &str) -> bool {
     let mut values = serde_json::Deserializer::from_str(text).into_iter::<serde_json::Value>();
     matches!(values.next(), Some(Ok(first)) if first.get("process").is_some())
+}
+
+/// The text with a line feed at every line end, and without the byte order marks that joined files have there.
+///
+/// Otherwise a comment or a log line would swallow the events after it.
+fn normalized(text: &str) -> Cow<'_, str> {
+    if !text.contains('\r') && !text.contains('\u{feff}') {
+        return text.into();
+    }
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let lines = text.split_inclusive('\n');
+    lines
+        .map(|line| line.trim_start_matches('\u{feff}'))
+        .collect()
 }
 
 /// The lines that are not empty, with their numbers.

@@ -156,6 +156,67 @@ fn a_log_may_end_with_jepsens_analysis() {
     assert_eq!(violation(&(events.concat() + analysis)).1, 6);
 }
 
+fn log(prefix: &str) -> [String; 6] {
+    STALE.map(|(process, kind, f, value)| format!("{prefix}{process}\t:{kind}\t:{f}\t{value}"))
+}
+
+#[test]
+fn a_logger_may_be_followed_by_a_dash_a_colon_or_a_space() {
+    for logger in [
+        "jepsen.util - ",
+        "jepsen.print: ",
+        "jepsen.util ",
+        "jepsen.util\t",
+    ] {
+        let events = log(&format!(
+            "INFO [2026-02-03 10:00:00,000] jepsen worker 0 - {logger}"
+        ));
+        assert_eq!(violation(&events.join("\n")).1, 6, "{logger}");
+    }
+    let text = log("").join(" see jepsen.util - retry\n");
+    assert_eq!(violation(&text).1, 6);
+}
+
+#[test]
+fn line_ends_and_joined_files_lose_no_event() {
+    for events in [log(""), edn("").map(|event| event + " ; a comment")] {
+        for end in ["\r", "\r\n", "\n\u{feff}"] {
+            assert_eq!(violation(&events.join(end)).1, 6, "{end:?}");
+        }
+    }
+}
+
+#[test]
+fn a_damaged_event_is_not_skipped() {
+    let start = log("")[..5].join("\n");
+    for last in [
+        "1 ok :read 1",
+        "1 :ok read 1",
+        "1 OK READ 1",
+        "1 :okay :read 1",
+        "1 :o",
+        ":ok :read 1",
+        "p1 :ok :read 1",
+        "1,:ok,:read,1",
+        "INFO other.logger - 1 :ok :read 1",
+        "2 :invoke :read nil 1 :ok :read 1",
+    ] {
+        let error = refusal(&format!("{start}\n{last}"));
+        assert!(error.starts_with("line 6: "), "{last}: {error}");
+    }
+    let maps = edn("")[..5].join("\n");
+    assert!(refusal(&format!("{maps}\n1 :ok :read 1")).starts_with("line 6: "));
+    assert!(refusal(&format!("op {maps}")).starts_with("line 1: "));
+    let others = ":nemesis :info :write nil\n17 INFO write failed\n3 nodes are up";
+    assert_eq!(violation(&format!("{start}\n{others}\n1 :ok :read 1")).1, 9);
+}
+
+#[test]
+fn jsonl_in_an_array_is_told_from_a_jepsen_history() {
+    let error = refusal(r#"[{"client":1,"type":"invoke","op":"read","key":"x"}]"#);
+    assert!(error.contains("one object on each line"), "{error}");
+}
+
 #[test]
 fn an_error_names_its_line() {
     let [write, written, ..] = edn("");

@@ -68,17 +68,6 @@ impl Facts {
         self.payloads.get(path)
     }
 
-    /// The payload events at and under a path that `context` has and nothing in it removes, by dot.
-    pub(super) fn live_under(&self, path: &Path, context: &VersionVector) -> BTreeSet<Dot> {
-        self.payloads
-            .range(path.clone()..)
-            .take_while(|(place, _)| place.is_under(path))
-            .flat_map(|(_, dots)| dots)
-            .copied()
-            .filter(|dot| context.contains(*dot) && self.remover(*dot, context).is_none())
-            .collect()
-    }
-
     /// An event in `context` that removes `dot`.
     pub(super) fn remover(&self, dot: Dot, context: &VersionVector) -> Option<Dot> {
         let mut removers = self.removers.get(&dot)?.iter().copied();

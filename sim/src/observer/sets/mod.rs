@@ -8,6 +8,7 @@
 //! that two vectors mean the same whatever tables they come from.
 
 mod epochs;
+mod expected;
 mod facts;
 mod metadata;
 mod oracle;
@@ -21,6 +22,7 @@ use std::sync::Arc;
 use quorate::crdt::{Dot, Epoch, Event, Path, ReplicaId, Store, SyncMessage, Table, VersionVector};
 use quorate::{Micros, NodeId};
 
+use self::expected::Expected;
 use self::facts::Facts;
 use super::{Finding, Invariant, Ledger};
 
@@ -48,6 +50,8 @@ pub(crate) struct Sets {
 struct Seen {
     /// The events it has seen.
     context: VersionVector,
+    /// What those events make of the sets.
+    expected: Expected,
     /// The events on its disk.
     disk: VersionVector,
     /// Up to where it has forgotten its records, in memory and on disk.
@@ -118,7 +122,7 @@ impl Sets {
         touched: Vec<Path>,
         removed: &[Dot],
     ) {
-        let before = self.seen.remove(&node).unwrap_or_default();
+        let mut before = self.seen.remove(&node).unwrap_or_default();
         let context = store.table().expand(store.context());
         let horizon = store.table().expand(store.horizon());
         let mut paths: BTreeSet<Path> = touched.into_iter().collect();
@@ -126,8 +130,11 @@ impl Sets {
             paths.extend(self.facts.path(*dot).cloned());
         }
         let new = self.check_new_events(ledger, node, &before, &context, &mut paths);
+        before
+            .expected
+            .advance(&self.facts, &before.context, &context);
         for path in &paths {
-            self.check_path(ledger, node, store, path, (&before.context, &context));
+            self.check_path(ledger, node, store, path, (&before, &context));
         }
         self.check_convergence(ledger, node, store, &context);
         self.check_vectors(ledger, node, store, &before, (&context, &horizon));
@@ -241,6 +248,7 @@ impl Sets {
         let tombstones = self.facts.removing_between(&horizon, &kept);
         let seen = Seen {
             context: kept.clone(),
+            expected: Expected::of(&self.facts, &kept),
             disk: kept,
             horizon: horizon.clone(),
             disk_horizon: horizon,

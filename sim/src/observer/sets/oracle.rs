@@ -16,9 +16,9 @@ impl Sets {
         if event.payload.is_some() && event.removes.is_empty() {
             return;
         }
-        let empty = VersionVector::new();
-        let context = self.seen.get(&node).map_or(&empty, |seen| &seen.context);
-        let expected = self.facts.live_under(&event.path, context);
+        let seen = self.seen.get(&node);
+        let expected =
+            seen.map_or_else(BTreeSet::new, |seen| seen.expected.live_under(&event.path));
         let broken = (!expected.iter().eq(event.removes.iter())).then(|| {
             let words = format!(
                 "{node}'s event {} at {} supersedes {}, but the live events there were {}",
@@ -38,12 +38,9 @@ impl Sets {
         let Some(stamp) = stamp_of(event) else {
             return;
         };
-        let empty = VersionVector::new();
-        let context = self.seen.get(&node).map_or(&empty, |seen| &seen.context);
-        let written = self.facts.payloads_at(&event.path).into_iter().flatten();
-        let seen = written.filter(|dot| context.contains(**dot));
-        let stamps = seen.filter_map(|dot| Some((self.facts.get(*dot)?.stamp?, *dot)));
-        let above = stamps.max().filter(|(newest, _)| *newest >= stamp);
+        let seen = self.seen.get(&node);
+        let newest = seen.and_then(|seen| seen.expected.newest(&event.path));
+        let above = newest.filter(|(newest, _)| *newest >= stamp);
         let broken = above.map(|(newest, dot)| {
             let words = format!(
                 "{node} stamped write {} with {} s, although it had seen {dot}, stamped {} s",
@@ -91,20 +88,20 @@ impl Sets {
         removing
     }
 
-    /// What is live at a path must be what the events seen make of it.
+    /// What is live at a path must be what the events seen make of it. `before.expected` is already that of `context`.
     pub(super) fn check_path(
         &self,
         ledger: &mut Ledger,
         node: NodeId,
         store: &Store,
         path: &Path,
-        (before, context): (&VersionVector, &VersionVector),
+        (before, context): (&Seen, &VersionVector),
     ) {
         let shown: BTreeSet<Dot> = store.live_at(path).map(|live| live.dot).collect();
         let made = self.facts.payloads_at(path);
         let is_lost =
             |dot: &Dot| !shown.contains(dot) && self.facts.remover(*dot, context).is_none();
-        let lost = made.and_then(|made| seen(made, context).find(is_lost));
+        let lost = before.expected.live_at(path).find(is_lost);
         let broken = lost.map(|dot| {
             let words = format!("{node} has seen {dot}, which adds {path}, but does not show it");
             Finding::of(node, words)
@@ -116,7 +113,7 @@ impl Sets {
         });
         // Who had seen the removal before has shown the add as gone.
         let (back, kept) = match dead {
-            Some((_, remover)) if before.contains(remover) => (dead, None),
+            Some((_, remover)) if before.context.contains(remover) => (dead, None),
             _ => (None, dead),
         };
         let broken = kept.map(|(dot, remover)| {
@@ -169,20 +166,6 @@ impl Sets {
         });
         ledger.check(Invariant::Convergence, broken);
     }
-}
-
-/// Those of the events that the context has. They are sorted by replica, so most have the same bound as
-/// the one before.
-fn seen<'a>(dots: &'a BTreeSet<Dot>, context: &'a VersionVector) -> impl Iterator<Item = Dot> + 'a {
-    let mut last = None;
-    dots.iter().copied().filter(move |dot| {
-        let upto = match last {
-            Some((replica, upto)) if replica == dot.replica => upto,
-            _ => context.get(dot.replica),
-        };
-        last = Some((dot.replica, upto));
-        dot.counter <= upto
-    })
 }
 
 fn list<'a>(dots: impl Iterator<Item = &'a Dot>) -> String {

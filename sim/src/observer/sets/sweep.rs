@@ -13,6 +13,7 @@ use std::collections::BTreeSet;
 use quorate::Micros;
 use quorate::crdt::{Dot, VersionVector};
 
+use super::expected::Expected;
 use super::facts::Fact;
 use super::{SWEEP, Sets};
 
@@ -29,6 +30,9 @@ impl Sets {
             self.facts.forget(*dot);
         }
         self.settled = done;
+        for seen in self.seen.values_mut() {
+            seen.expected = Expected::of(&self.facts, &seen.context);
+        }
     }
 
     fn is_done(&self, dot: Dot, fact: &Fact) -> bool {

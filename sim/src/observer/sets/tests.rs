@@ -9,6 +9,7 @@ use quorate::crdt::{
 };
 use quorate::{Micros, NodeId, Random};
 
+use super::expected::Expected;
 use super::{Invariant, Ledger, Sets};
 
 const A: NodeId = NodeId(1);
@@ -166,6 +167,24 @@ impl Story {
         self.sets
             .restarted(&mut self.ledger, Self::node(at), &self.stores[at]);
     }
+}
+
+#[test]
+fn a_check_visits_only_live_events_however_long_the_history_is() {
+    let mut story = Story::new();
+    let first = story.add(0).dot;
+    let early = story.stores[0].context().clone();
+    let last = (0..200).map(|_| story.add(0).dot).max().unwrap();
+    story.pull(1, 0);
+    let live = |expected: &Expected| expected.live_at(&milk()).collect::<Vec<_>>();
+    for node in [A, B] {
+        assert_eq!(live(&story.sets.seen[&node].expected), [last]);
+    }
+    // A version that falls brings back what its lost events had removed.
+    let mut seen = story.sets.seen[&B].clone();
+    seen.expected
+        .advance(&story.sets.facts, &seen.context, &early);
+    assert_eq!(live(&seen.expected), [first]);
 }
 
 #[test]

@@ -48,9 +48,11 @@ fn environment(files: &Array) -> Environment {
 }
 
 fn read(file: &JsValue) -> Result<Vec<u8>, &'static str> {
+    if file.unchecked_ref::<web_sys::Blob>().size() > f64::from(LARGEST_FILE) {
+        return Err("it is larger than 64 MiB; use the command `quorate inspect`");
+    }
     match FileReaderSync::new().read(file) {
-        Ok(buffer) if buffer.byte_length() <= LARGEST_FILE => Ok(Uint8Array::new(&buffer).to_vec()),
-        Ok(_) => Err("it is larger than 64 MiB; use the command `quorate inspect`"),
+        Ok(buffer) => Ok(Uint8Array::new(&buffer).to_vec()),
         Err(_) => Err(
             "the browser cannot read it; if it is a document's directory, drop the file `journal` in it",
         ),

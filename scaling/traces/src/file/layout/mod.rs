@@ -4,6 +4,7 @@
 //! is shows in its cells; its name decides only where the cells leave a choice. Where the name leaves one,
 //! too, the user is asked: a load from the wrong column looks like any other load.
 
+mod checks;
 mod requests;
 
 use super::cell::Cell;
@@ -47,6 +48,10 @@ pub(super) struct Layout {
     pub(super) is_descending: bool,
     /// For how many seconds the numbers are, if they are rates.
     pub(super) seconds: Option<u64>,
+    /// For each column, the power of ten that its name gives its numbers.
+    pub(super) powers: Vec<i32>,
+    /// What the user should know about the reading.
+    pub(super) notes: Vec<String>,
 }
 
 impl Layout {
@@ -56,6 +61,9 @@ impl Layout {
             return Ok(None);
         };
         let (skipped, header) = sample.header(width);
+        // A field beyond the header is usually the rest of a number with a comma, and must not be dropped.
+        let width = header.as_ref().map_or(width, Vec::len);
+        checks::of_width(sample, skipped, width)?;
         let rows: Vec<&[Cell]> = sample.records[skipped..]
             .iter()
             .filter(|record| record.len() >= width && sample.is_row(record))
@@ -80,6 +88,7 @@ impl Layout {
             Some(requests) => requests,
             None => draft.load(&numbers, choices)?,
         };
+        checks::of_load(&load)?;
         let units = sample
             .records
             .get(skipped)
@@ -89,6 +98,8 @@ impl Layout {
             width,
             is_descending: draft.is_descending(time, clock, form, &labels),
             seconds: draft.seconds(&load, units.map(Vec::as_slice)),
+            powers: draft.powers(units.map(Vec::as_slice)),
+            notes: draft.notes(&load, units.map(Vec::as_slice), sample.separator),
             is_first: load == draft.earlier(&numbers) || matches!(load, Load::Events(_)),
             numbers,
             labels,
@@ -343,6 +354,10 @@ impl Draft<'_> {
             .and_then(|unit| seconds_of_rate(&unit))
             .or_else(|| seconds_of_rate(&below?.text))
             .or_else(|| seconds_of_rate(self.name(column)))
+            .or_else(|| {
+                seconds_of_rate(self.name(column).rsplit_once('(')?.0)
+                    .filter(|_| names::power(self.name(column)) > 0)
+            })
     }
 
     fn load(&self, numbers: &[usize], choices: &Choices) -> Result<Load, Question> {

@@ -3,13 +3,12 @@
 use super::syntax::{Datum, Reader};
 use crate::format::{ReadError, bad, lines};
 
-/// What Jepsen's loggers put before an event.
-const LOGGERS: [&str; 4] = [
-    "jepsen.util - ",
-    "jepsen.print - ",
-    "jepsen.util: ",
-    "jepsen.print: ",
-];
+/// The loggers whose name Jepsen puts before an event.
+const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
+
+const DAMAGED: &str = "this looks like an event, but cannot be read; write each event on its own line as \
+                       PROCESS :TYPE :F VALUE, or remove the line";
+const AFTER_TEXT: &str = "expected an event at the start of the line; remove the text before it";
 
 /// The `type` of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,10 +101,14 @@ fn from_maps(mut reader: Reader<'_>) -> Result<Vec<Event<'_>>, ReadError> {
             reader.take(1);
         } else if open.is_empty() && next.is_alphanumeric() {
             // A test harness may print its own lines between events.
-            if reader.take_line().contains(['{', '}']) {
+            let skipped = reader.take_line();
+            if skipped.contains(['{', '}']) {
+                return Err(bad(line, AFTER_TEXT));
+            }
+            if resembles_event(skipped) {
                 return Err(bad(
                     line,
-                    "expected an event at the start of the line; remove the text before it",
+                    "this event is not a map like the others; use one notation throughout",
                 ));
             }
         } else {
@@ -121,18 +124,22 @@ fn from_map(map: Datum<'_>, line: u64, number: u64) -> Result<Option<Event<'_>>,
     let Datum::Map(items) = map else {
         return Err("expected an event: a map with `process`, `type`, `f` and `value`".into());
     };
-    let mut fields = [const { None }; 5];
+    let mut fields = [const { None }; 6];
     let mut items = items.into_iter();
     while let Some(name) = items.next() {
         let value = items
             .next()
             .ok_or("the event has a key without a value; add the value")?;
-        let names = ["process", "type", "f", "key", "value"];
+        let names = ["process", "type", "f", "key", "value", "client"];
         if let Some(at) = names.iter().position(|&known| name.name() == Some(known)) {
             fields[at] = Some(value);
         }
     }
-    let [process, kind, function, key, value] = fields;
+    let [process, kind, function, key, value, client] = fields;
+    if process.is_none() && client.is_some() {
+        return Err("an event with `client` belongs to the format jsonl, which has one object on each line; \
+                    convert an array with `jq -c '.[]'`".into());
+    }
     let missing =
         |name| format!("`{name}` is missing; every event needs `process`, `type` and `f`");
     let process = process.ok_or_else(|| missing("process"))?;
@@ -180,38 +187,49 @@ fn from_log(text: &str) -> Result<Vec<Event<'_>>, ReadError> {
         if start.starts_with("{:") || start.starts_with("#jepsen") {
             return from_maps(reader);
         }
-        reader.take_line();
+        let skipped = reader.take_line();
+        if skipped.contains(":process ") && skipped.contains(":type ") {
+            return Err(bad(reader.line(), AFTER_TEXT));
+        }
         reader.take(reader.rest().len() - reader.rest().trim_start().len());
     }
     Err(ReadError::Empty)
 }
 
-/// Parses `PROCESS :TYPE :F VALUE`. Returns `None` for any other line.
+/// Parses `PROCESS :TYPE :F VALUE`. Returns `None` for a line that is not meant as a client's event.
 fn from_line(content: &str, line: u64) -> Result<Option<Event<'_>>, ReadError> {
-    let logged = LOGGERS.iter().find_map(|logger| content.split_once(logger));
-    let (process, rest) = split_word(logged.map_or(content, |(_, rest)| rest).trim_start());
-    let Ok(process) = process.parse() else {
-        return Ok(None);
-    };
+    let logged = after_logger(content);
+    let (process, rest) = split_word(logged.unwrap_or(content));
     let (kind, rest) = split_word(rest);
     let (function, rest) = split_word(rest);
-    let kind = kind.strip_prefix(':').map(Kind::parse);
-    if logged.is_none() && !matches!(kind, Some(Ok(_))) {
-        return Ok(None);
-    }
-    let (Some(kind), Some(function), false) = (kind, function.strip_prefix(':'), rest.is_empty())
-    else {
+    let is_event = logged.is_some() || kind.starts_with(':') || function.starts_with(':');
+    let Some(process) = process.parse().ok().filter(|_| is_event) else {
+        // A skipped completion would leave its outcome unknown, and a stale read would pass.
+        return if resembles_event(content) {
+            Err(bad(line, DAMAGED))
+        } else {
+            Ok(None)
+        };
+    };
+    if rest.is_empty() {
         return Err(bad(
             line,
             "the line is cut off; expected PROCESS :TYPE :F VALUE",
         ));
+    }
+    let (Some(kind), Some(function)) = (kind.strip_prefix(':'), function.strip_prefix(':')) else {
+        return Err(bad(line, DAMAGED));
     };
-    let kind = kind.map_err(|what| bad(line, what))?;
+    let kind = Kind::parse(kind).map_err(|what| bad(line, what))?;
+    let mut reader = Reader::edn(rest, line);
     let value = match kind {
-        Kind::Invoke | Kind::Ok => Some(Reader::edn(rest, line).datum(0)?),
+        Kind::Invoke | Kind::Ok => Some(reader.datum(0)?),
         // An error message may stand in place of the value.
         Kind::Fail | Kind::Info => None,
     };
+    if resembles_event(reader.rest()) {
+        return Err(bad(line, DAMAGED));
+    }
     Ok(Some(Event {
         line,
         number: line,
@@ -221,6 +239,42 @@ fn from_line(content: &str, line: u64) -> Result<Option<Event<'_>>, ReadError> {
         key: None,
         value,
     }))
+}
+
+/// The text after the name of a logger, and after the dash or colon that may follow it.
+fn after_logger(line: &str) -> Option<&str> {
+    // The error message of an event without a prefix may name a logger too.
+    let (first, rest) = split_word(line);
+    if first.parse::<u64>().is_ok() && rest.starts_with(':') {
+        return None;
+    }
+    let (_, rest) = LOGGERS
+        .iter()
+        .filter_map(|logger| line.split_once(logger))
+        .max_by_key(|(_, rest)| rest.len())?;
+    match split_word(rest.trim_start()) {
+        ("-" | ":", event) => Some(event),
+        _ => rest
+            .starts_with(char::is_whitespace)
+            .then(|| rest.trim_start()),
+    }
+}
+
+/// Whether a text has a type and an operation in a row, however they are spelled, as a client's event has them.
+fn resembles_event(text: &str) -> bool {
+    let words = text.split(|c: char| c.is_whitespace() || ",;|\"".contains(c));
+    let name = |word: &str| word.trim_matches(':').to_ascii_lowercase();
+    let (mut process, mut kind) = ("", "");
+    words.filter(|word| !word.is_empty()).any(|function| {
+        let is_marked = kind.starts_with(':') || function.starts_with(':');
+        // `INFO` is the level of a log line.
+        let is_event = (is_marked || process.parse::<u64>().is_ok() && kind != "INFO")
+            && process != ":nemesis"
+            && Kind::parse(&name(kind)).is_ok()
+            && Function::parse(&name(function)).is_ok();
+        (process, kind) = (kind, function);
+        is_event
+    })
 }
 
 fn split_word(text: &str) -> (&str, &str) {
