@@ -1,7 +1,7 @@
 //! Erases the builder's home directory from a WebAssembly module, whose panic messages name source files.
 //!
-//! The compiler's option for that is not enough. A plain `trunk build` never gets it, `RUSTFLAGS` replaces it, and Cargo
-//! splits it at spaces.
+//! The compiler's option for that is not enough. A plain `trunk build` never gets it, `RUSTFLAGS` replaces it, and
+//! Cargo splits it at spaces.
 
 use std::path::Path;
 use std::{env, fs};

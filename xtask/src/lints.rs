@@ -19,7 +19,7 @@ impl Crates {
     pub(crate) fn lint(self, workspace: &Workspace) -> Result<(), Error> {
         let mut cargo = self.cargo(workspace, "check");
         rustc_wrapper::install_clippy(&mut cargo);
-        process::run(cargo.arg("--all-targets"))
+        process::run(cargo.args(["--all-targets", "--keep-going"]))
     }
 
     /// A Cargo command for these crates.

@@ -60,8 +60,8 @@ use crate::Micros;
 /// | Counters, registers and `EwFlag` | 256, plus four for each replica ID that has written |
 ///
 /// These limits count and prune only what was written under IDs from [`ReplicaId::fresh`]. An ID that you chose can be
-/// reused by mistake, and a sync needs that ID's tombstones to detect it. The type's `set_auto_prune` sets one limit for
-/// all IDs, or turns automatic pruning off. [`prune`](Self::prune) also prunes by age or by causal stability.
+/// reused by mistake, and a sync needs that ID's tombstones to detect it. The type's `set_auto_prune` sets one limit
+/// for all IDs, or turns automatic pruning off. [`prune`](Self::prune) also prunes by age or by causal stability.
 pub trait Replicated: Layout {
     /// Returns the underlying event store.
     fn store(&self) -> &Store;

@@ -12,7 +12,11 @@ import { startNodes, until } from "./processes.js";
 
 const { QUORATE_RELEASED_TAGS: RELEASED, QUORATE_CURRENT_TAGS: CURRENT } = process.env;
 
-const connect = (nodes) => new TagClient(nodes.map((node) => node.url), { copies: 2, timeoutMs: 60_000 });
+const connect = (nodes) =>
+  new TagClient(
+    nodes.map((node) => node.url),
+    { copies: 2, timeoutMs: 60_000 },
+  );
 
 /** Each writer adds objects, and overwrites and deletes earlier ones. The ledger has what was acknowledged. */
 function startWriters(nodes) {
@@ -33,9 +37,9 @@ function startWriters(nodes) {
   return state;
 }
 
-/** Reads to the end of the feed. Each page comes from the next node, so that the releases continue each other's cursors. */
+/** Reads to the end of the feed. The nodes take turns, so that the releases continue each other's cursors. */
 async function catchUp(reader, nodes) {
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const node = nodes[reader.pages++ % nodes.length];
     const { value: page } = await connect([node]).follow({ cursor: reader.cursor }).next();
     reader.resets += Number(page.reset);
@@ -84,7 +88,10 @@ test("an upgrade under load loses no write, and resets no reader", async (t) => 
   await catchUp(reader, nodes);
   assert.deepEqual([reader.resets, reader.copy], [1, writers.ledger]);
   for (const node of nodes) {
-    const objects = (await node.run(["export"])).output.trim().split("\n").map((line) => JSON.parse(line));
+    const objects = (await node.run(["export"])).output
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
     assert.deepEqual(new Map(objects.map((object) => [object.key, object])), writers.ledger);
   }
   t.diagnostic(`${writers.writes} batches were acknowledged, and the reader took ${reader.pages} pages`);

@@ -38,7 +38,9 @@ function scalarJson(value) {
   }
   const time = timeOf(value?.time);
   if (time) return JSON.stringify({ time });
-  throw invalid("expected a string, a number, a boolean, a time in the years 1970 to 9999, bytes, or a flat list of those");
+  throw invalid(
+    "expected a string, a number, a boolean, a time in the years 1970 to 9999, bytes, or a flat list of those",
+  );
 }
 
 /** @type {(text: string) => string | undefined} Returns a valid time in UTC, with six decimal places. */

@@ -216,7 +216,10 @@ class DocumentServer {
    * @returns {Promise<{ doc: import("../doc/doc.js").Doc, release: () => Promise<void>, signal: AbortSignal }>}
    */
   async open(name) {
-    const { doc, release, signal } = await this.#context.rooms.enter(checkName(name), { canWrite: true, request: NO_COPY });
+    const { doc, release, signal } = await this.#context.rooms.enter(checkName(name), {
+      canWrite: true,
+      request: NO_COPY,
+    });
     return { doc, release, signal };
   }
 
@@ -238,6 +241,7 @@ class DocumentServer {
    * @param {unknown[]} _ignored
    * @returns {Promise<boolean>}
    */
+  // eslint-disable-next-line no-unused-vars -- A program that passes `{ permanent: true }` must still compile.
   async delete(name, ..._ignored) {
     return this.#context.rooms.delete(checkName(name));
   }

@@ -8,7 +8,15 @@ import { QuorateError } from "../error.js";
 import { Backoff } from "./backoff.js";
 import { bindName } from "./bound-names.js";
 import { causedBy, handled, messageOf, notify, throwLater } from "./failures.js";
-import { addRecord, beginWrite, deleteRecords, mergeRecords, openDatabase, readDeletions, readRecords } from "./records.js";
+import {
+  addRecord,
+  beginWrite,
+  deleteRecords,
+  mergeRecords,
+  openDatabase,
+  readDeletions,
+  readRecords,
+} from "./records.js";
 import { Writer } from "./writer.js";
 
 /** @typedef {import("../doc/doc.js").Doc} Doc */

@@ -97,7 +97,10 @@ export class LastingFailures {
     this.#failures.set(url, error);
     this.#since = Math.min(this.#since, performance.now());
     if (this.#failures.size === this.#addresses && performance.now() - this.#since >= this.#limitMs) {
-      throw new TagError("unavailable", `no address has served the feed for ${this.#limitMs} ms:${listOf(this.#failures)}`);
+      throw new TagError(
+        "unavailable",
+        `no address has served the feed for ${this.#limitMs} ms:${listOf(this.#failures)}`,
+      );
     }
   }
 }

@@ -63,6 +63,7 @@ mod paths;
 mod place;
 mod rules;
 mod shape;
+pub(crate) mod template;
 
 #[doc(hidden)]
 pub use super::text::StoredCharacter;

@@ -33,13 +33,13 @@ impl Store {
             return None;
         }
         let since = self.delta_base(greeting);
-        Some(self.put_in_answer(self.update_since(since), since))
+        Some(self.put_in_answer(&self.update_since(since), since))
     }
 
     /// Wraps an update in a sync response. `since` is the version for which the update was made.
     pub(super) fn put_in_answer(
         &self,
-        update: UpdateBytes,
+        update: &UpdateBytes,
         since: Option<&VersionVector>,
     ) -> UpdateBytes {
         // A delta comes with the time of each author's last event before the delta. The receiver compares these times
@@ -52,7 +52,7 @@ impl Store {
         let base_times = dots.map(|dot| self.made_at(dot));
         UpdateBytes {
             bytes: put_answer(self.content_hash(), &update.bytes, base_times),
-            ..update
+            is_full: update.is_full,
         }
     }
 

@@ -53,7 +53,7 @@ impl Store {
         if !self.answers_with_bare_state(greeting) {
             return self.answer_bytes(greeting);
         }
-        Some(self.put_in_answer(self.encode_bare_state(), None))
+        Some(self.put_in_answer(&self.encode_bare_state(), None))
     }
 
     fn answers_with_bare_state(&self, greeting: &Greeting) -> bool {

@@ -143,8 +143,8 @@ impl Store {
         Ok(())
     }
 
-    /// Returns whether the merge itself rejects an update: for another epoch, or for events under this replica's ID that
-    /// this store did not create.
+    /// Returns whether the merge itself rejects an update: for another epoch, or for events under this replica's ID
+    /// that this store did not create.
     fn is_left_to_merge(&self, update: &Update) -> bool {
         let made = self.context.get(self.replica);
         update.epoch() != self.epoch() || update.context().get(self.replica) > made

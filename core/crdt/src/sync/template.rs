@@ -9,8 +9,9 @@ use super::message::{HELLO, PRESENCE};
 use super::{Origin, SyncError, SyncedDoc};
 use crate::codec::hash;
 use crate::doc::Doc;
+use crate::doc::template::{TEMPLATE_TIME, template_node};
 use crate::{Delta, Greeting, ReplicaId, Replicated, Update, VersionVector};
-use crate::{Micros, NodeId, Random};
+use crate::{Micros, Random};
 
 /// What a connecting client's copy holds of a document that the server does not have: nothing, its own edits, or
 /// initial contents from a template.
@@ -28,7 +29,7 @@ pub enum Arrival {
 impl SyncedDoc {
     /// The fixed, early timestamp for the edits that write a new document's initial contents in a
     /// [`template`](Self::template). They lose to every concurrent write.
-    pub const TEMPLATE_TIME: Micros = Micros(1);
+    pub const TEMPLATE_TIME: Micros = TEMPLATE_TIME;
 
     /// Creates an empty document for a new document's initial contents, which are not duplicated if several servers
     /// write them. `key` identifies the new document, and `seed` must be random.
@@ -51,7 +52,7 @@ impl SyncedDoc {
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn template(key: &[u8], seed: u64) -> Self {
-        let node = node_of(key);
+        let node = template_node(key);
         let mut synced = Self::with_doc(Doc::new(ReplicaId::first(node)), node.0);
         synced.doc.is_template = true;
         synced.template = Some((node, seed));
@@ -112,7 +113,7 @@ impl SyncedDoc {
             }
             _ => VersionVector::new(),
         };
-        let node = node_of(key);
+        let node = template_node(key);
         Ok(Some(if theirs.is_empty() {
             Arrival::Empty
         } else if theirs.iter().any(|(replica, _)| replica.node == node) {
@@ -121,14 +122,4 @@ impl SyncedDoc {
             Arrival::Edits
         }))
     }
-}
-
-/// Whether a node is one that [`node_of`] returns.
-pub(crate) fn is_template_node(node: NodeId) -> bool {
-    node.0 >> 34 == 1
-}
-
-/// The node of a template's events. It is above the nodes that are drawn at random.
-fn node_of(key: &[u8]) -> NodeId {
-    NodeId(hash(key) >> 30 | 1 << 34)
 }

@@ -22,7 +22,10 @@ function recording(column) {
 
 test("cores and a CPU request give a patched manifest, unless the replicas contradict them", async () => {
   await init();
-  const { headline, advice, fit } = advise(recording("cpu_cores"), MANIFEST, { cpu_request: "200m", cpu_limit: "200m" });
+  const { headline, advice, fit } = advise(recording("cpu_cores"), MANIFEST, {
+    cpu_request: "200m",
+    cpu_limit: "200m",
+  });
   const [, target] = headline[0].match(/^Raise the CPU target of shop\/web from 40% to (\d+)%\./);
   assert.equal(advice.cheapest.proposal.manifest, MANIFEST.replace("40", target));
   assert.ok(fit.error_percent < 15);

@@ -26,7 +26,10 @@ test("a Doc connects to one path of a server, in any spelling, and a copy to ano
 
   await enter(t, mirror, "/mirrored", { doc });
   await enter(t, server, "/copy", { doc: Doc.load(doc.encode()) });
-  assert.deepEqual([await contentsOf(mirror, "mirrored"), await contentsOf(server, "copy")], [doc.toJSON(), doc.toJSON()]);
+  assert.deepEqual(
+    [await contentsOf(mirror, "mirrored"), await contentsOf(server, "copy")],
+    [doc.toJSON(), doc.toJSON()],
+  );
 });
 
 test("a Doc has one name in the browser's database, and one among tabs", async (t) => {

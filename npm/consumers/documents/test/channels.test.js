@@ -115,7 +115,8 @@ test("no spelling of a path leaves the socket's prefix", async (t) => {
 
 test("a ticket works once, at its own path, and an invalid one does not leave the earlier headers", async (t) => {
   const server = await serveShared(t);
-  const ticketOf = async ({ socket }) => `${await socket.messages.find((it) => `${it}`.startsWith("handshake "))}`.split(" ")[2];
+  const ticketOf = async ({ socket }) =>
+    `${await socket.messages.find((it) => `${it}`.startsWith("handshake "))}`.split(" ")[2];
   const [carrier, fresh, foreign, used] = await Promise.all(
     ["team", "team", "other", "team"].map((path) => dialShared(t, server, `/sync/${path}/`)),
   );

@@ -78,7 +78,8 @@ test("short records that fill the link do not starve a download", () => {
 test("every record arrives once, in the order of its lane", () => {
   for (let seed = 1; seed <= 50; seed++) {
     let state = seed;
-    const below = (count) => Math.floor(((state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0) / 2 ** 32) * count);
+    const below = (count) =>
+      Math.floor(((state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0) / 2 ** 32) * count);
     const { post, run, arrivals } = simulate({ bytesPerMs: 1 + below(2_000), roundTripMs: below(500) });
     const lanes = Array.from({ length: 1 + below(8) }, () => new Lane());
     const posted = Array.from({ length: 300 }, () => {

@@ -10,7 +10,7 @@ import { Doc, init } from "quorate";
 import { connect } from "quorate/websocket";
 import { WebSocket } from "ws";
 
-import { Recorder, contentsOf, enter, save, serve, until, visit } from "../hosts.js";
+import { Recorder, contentsOf, enter, save, serve, visit } from "../hosts.js";
 import { proxy } from "../proxy.js";
 
 before(() => init());
@@ -156,8 +156,11 @@ function slowPage(t, server) {
   class Slow extends WebSocket {
     constructor(url) {
       super(url, { autoPong: false });
-      const receive = slow((data, type, isBinary) => (type === "ping" ? this.pong(data) : super.emit(type, data, isBinary)));
-      this.emit = (type, data, more) => (["message", "ping"].includes(type) ? receive(data, type, more) : super.emit(type, data, more));
+      const receive = slow((data, type, isBinary) =>
+        type === "ping" ? this.pong(data) : super.emit(type, data, isBinary),
+      );
+      this.emit = (type, data, more) =>
+        ["message", "ping"].includes(type) ? receive(data, type, more) : super.emit(type, data, more);
       this.send = slow((data) => super.send(data));
     }
   }

@@ -62,15 +62,23 @@ test("`autoPrune: true` also prunes a chosen incarnation, and then takes tombsto
   const pullAll = () => sets.map((set) => [pull(set, source, 24 * HOUR).recordsPruned, set.tombstoneCount]);
   assert.deepEqual(pullAll(), Array(3).fill([0, 10_000]));
   churn(source, 1, 24 * HOUR);
-  assert.deepEqual(pullAll(), [[4_000, 6_001], [0, 10_001], [0, 10_001]]);
+  assert.deepEqual(pullAll(), [
+    [4_000, 6_001],
+    [0, 10_001],
+    [0, 10_001],
+  ]);
 });
 
-test("`only: \"stable\"` keeps every tombstone that the frontier lacks", () => {
+test('`only: "stable"` keeps every tombstone that the frontier lacks', () => {
   const set = churn(new OrSet({ node: 1, autoPrune: false }), 5, 0);
   const frontier = set.version();
   churn(set, 10_100, 0);
   assert.deepEqual([set.prune({ frontier, only: "stable" }).tagsRemoved, set.tombstoneCount], [5, 10_100]);
-  for (const options of [{ only: "stable" }, { frontier, only: true }, { frontier, only: "stable", maxTombstones: 1 }]) {
+  for (const options of [
+    { only: "stable" },
+    { frontier, only: true },
+    { frontier, only: "stable", maxTombstones: 1 },
+  ]) {
     assert.throws(() => set.prune(options), { code: "bad-argument", message: /options\.only/ });
   }
 });

@@ -64,6 +64,9 @@ test("so is a group that grew from one founder with a version, which it then com
     await group.ask(id, "close");
     const dir = join(group.directory, `${id}`);
     const older = RaftNode.open({ id, peers: {}, port: 0, dir, secret: "another secret here", machine, version: 1 });
-    await assert.rejects(older.then((node) => node.close()), { code: "outdated" });
+    await assert.rejects(
+      older.then((node) => node.close()),
+      { code: "outdated" },
+    );
   }
 });

@@ -133,7 +133,11 @@ test("a refused request says why, and changes nothing", async (t) => {
     [/400 invalid.*`if-none-match`/, "PATCH /objects/a", LABEL, { headers: { "if-none-match": "*" } }],
     [/400 invalid.*`if-match`/, "DELETE /objects/kept", undefined, { headers: { "if-match": '"other"' } }],
     [/`if-unmodified-since`/, ...batch(), { headers: { "if-unmodified-since": new Date(0).toUTCString() } }],
-    ...["DELETE /objects/kept", "POST /erase", "GET /export"].map((line) => [/400 invalid.*no body/, line, ...unwanted]),
+    ...["DELETE /objects/kept", "POST /erase", "GET /export"].map((line) => [
+      /400 invalid.*no body/,
+      line,
+      ...unwanted,
+    ]),
   ]) {
     await refused(pattern, node, ...request);
   }

@@ -70,7 +70,12 @@ test("a feed reports what keeps it from every node, unless that can pass by itse
     await assert.rejects(client.changes().next(), { code: "unavailable" });
   }
   // In the last row, the refusals are shorter than the time limit.
-  for (const [statuses, timeoutMs] of [[[403, 408, 403], 0], [[429, 429], 0], [[502, 502], 0], [[403, 403, 403], 1e9]]) {
+  for (const [statuses, timeoutMs] of [
+    [[403, 408, 403], 0],
+    [[429, 429], 0],
+    [[502, 502], 0],
+    [[403, 403, 403], 1e9],
+  ]) {
     const fetch = async () => (statuses.length > 0 ? html(statuses.shift()) : Response.json(PAGE));
     assert.deepEqual((await new TagClient(URLS, { fetch, timeoutMs }).follow().next()).value, PAGE);
   }

@@ -77,7 +77,12 @@ test("a returning node serves a request when it has caught up, or at once with `
   assert.deepEqual([ready, caughtUp, await metric(two, "caught_up")], [true, false, 0]);
   await refused(/404 not_found/, two, "GET /objects/19?contact=0");
   assert.equal(await new TagClient(two.url, { contact: 0 }).get("19"), null);
-  for (const line of ["GET /ready", "GET /objects/19?timeout=0", "DELETE /objects/19?timeout=0", "GET /export?timeout=0"]) {
+  for (const line of [
+    "GET /ready",
+    "GET /objects/19?timeout=0",
+    "DELETE /objects/19?timeout=0",
+    "GET /export?timeout=0",
+  ]) {
     await refused(/503 not_ready.*catching up/, two, line);
   }
   assert.match((await two.run(["status"])).output, /is catching up/);

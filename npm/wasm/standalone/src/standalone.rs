@@ -38,7 +38,7 @@ pub struct Standalone<T> {
 }
 
 /// The `set_auto_prune` method of a type.
-pub type SetAutoPrune<T> = fn(&mut T, Option<usize>);
+pub(crate) type SetAutoPrune<T> = fn(&mut T, Option<usize>);
 
 /// What has happened since the value was created or loaded.
 #[derive(Debug)]

@@ -53,10 +53,15 @@ fn it_names_its_events_in_the_same_words_at_any_frame_rate() {
     }
 }
 
-/// The sentences of a transcript, without their times.
-fn untimed(transcript: &str) -> Vec<&str> {
-    let lines = transcript.lines().filter_map(|it| it.split_once(' '));
-    lines.map(|(_, sentence)| sentence).collect()
+/// The headlines of a transcript, without their times. A second line follows the cluster while its headline stands, so
+/// only the oracle judges it.
+fn headlines(transcript: &str) -> Vec<&str> {
+    let sentences = transcript.lines().filter_map(|it| it.split_once(' '));
+    let mut headlines: Vec<_> = sentences
+        .filter_map(|(_, sentence)| sentence.split(" / ").next())
+        .collect();
+    headlines.dedup();
+    headlines
 }
 
 #[test]
@@ -65,7 +70,7 @@ fn it_tells_the_same_true_story_with_any_seed() {
         let visit = finish(Visit::of(Dashboard::with_seed(seed)), STEP);
         let said = changes(&visit.views, sentence);
         assert!(
-            untimed(&said) == untimed(include_str!("tour.txt")),
+            headlines(&said) == headlines(include_str!("tour.txt")),
             "{said}"
         );
         oracle::check(&visit.address, &visit.views);

@@ -11,7 +11,7 @@ use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::paths::register::check_times;
 use crate::doc::{Doc, DocError, Held, Place};
 use crate::text::{Deletion, Fragments, Texts};
-use crate::{Delta, Layout as _, Live, LiveEvent, Path, Replicated as _, Tombstone, VersionVector};
+use crate::{Delta, Layout as _, Live, Path, Replicated as _, Tombstone, VersionVector};
 
 impl Doc {
     /// Makes the edits of updates again, as events of this replica, although they build on events that are missing.

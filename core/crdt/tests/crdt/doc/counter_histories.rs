@@ -101,7 +101,7 @@ impl Group {
         self.versions.push(doc.clone());
         let total = match self.votes.shape() {
             Shape::Counter => doc.count(&self.votes),
-            _ => doc.elements(&self.votes).map(amount_of).sum(),
+            _ => doc.elements(&self.votes).map(|it| amount_of(&it)).sum(),
         };
         outcome.map(|()| doc.exists(&self.votes).then_some(total))
     }

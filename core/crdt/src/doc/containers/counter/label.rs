@@ -7,7 +7,7 @@
 use super::sums::UNNAMED;
 use crate::doc::Shape;
 use crate::doc::paths::layout::{ROW, ROW_END};
-use crate::sync::{SyncedDoc, is_template_node};
+use crate::doc::template::{TEMPLATE_TIME, is_template_node};
 use crate::{Live, Micros, PathRef};
 
 /// The number of different names of sums.
@@ -240,9 +240,7 @@ pub(super) fn addition_name(number: u64) -> u64 {
 
 /// Whether an event is the unnamed sum of a template, which no later version replaces.
 pub(in crate::doc) fn is_template_amount(event: Live<'_>) -> bool {
-    event.at == SyncedDoc::TEMPLATE_TIME
-        && is_template_node(event.dot.replica.node)
-        && is_row(event.path)
+    event.at == TEMPLATE_TIME && is_template_node(event.dot.replica.node) && is_row(event.path)
 }
 
 /// Whether a valid path of a document is that of a row.

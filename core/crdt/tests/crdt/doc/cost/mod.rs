@@ -1,6 +1,7 @@
 //! The cost of merging an update at a server.
 //!
-//! No test reads a clock. [`growth`] counts the instructions of each merge at two sizes, and [`counters`] those of edits.
+//! No test reads a clock. [`growth`] counts the instructions of each merge at two sizes, and [`counters`] those
+//! of edits.
 
 mod counters;
 mod growth;
