@@ -7,7 +7,6 @@
 use super::limits::check_named_replicas;
 use super::message::{HELLO, PRESENCE};
 use super::{Origin, SyncError, SyncedDoc};
-use crate::codec::hash;
 use crate::doc::Doc;
 use crate::doc::template::{TEMPLATE_TIME, template_node};
 use crate::{Delta, Greeting, ReplicaId, Replicated, Update, VersionVector};

@@ -85,7 +85,7 @@ fn with_history(seed: u64, count: usize) -> Cluster {
 }
 
 fn label(object: usize, number: usize, is_added: bool) -> Mutation {
-    let name = TagName::new(format!("label:{number:05}")).unwrap();
+    let name = TagName::new(&format!("label:{number:05}")).unwrap();
     let operation = if is_added {
         Operation::Tag {
             name,
