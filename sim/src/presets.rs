@@ -5,6 +5,7 @@
 #[cfg(test)]
 mod tests;
 
+use quorate::autoscale::{Policy, Strategy, Threshold, ThresholdSettings};
 use quorate::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
@@ -284,7 +285,14 @@ fn diurnal() -> Scenario {
         load: day,
         ..Scenario::quiet("", 5)
     };
-    scenario.autoscale = threshold_policy(5, 14);
+    // With the default cooldown, a night of two minutes would end before the fleet has shrunk.
+    let settings = ThresholdSettings {
+        cooldown: Micros::from_secs(10),
+        ..ThresholdSettings::default()
+    };
+    let strategy = Strategy::Threshold(Threshold::new(settings).expect("the cooldown is valid"));
+    let guards = threshold_policy(5, 14).guards().clone();
+    scenario.autoscale = Policy::new(strategy, guards).expect("the smallest fleet is not empty");
     scenario
 }
 

@@ -181,8 +181,7 @@ fn an_unmodelled_setting_stands_beside_the_result() {
 #[test]
 fn a_failed_write_leaves_the_manifest_whole() {
     let (load, manifest) = (recording(), file("in-place.yaml", SCALED_OBJECT));
-    let limited =
-        r#"trap '' XFSZ; ulimit -f 0; exec "$0" advise "$1" --policy "$2" --write-cheapest "$2""#;
+    let limited = r#"trap '' XFSZ; ulimit -f 0; exec "$0" advise "$1" --policy "$2" --cpu-limit=1 --write-cheapest "$2""#;
     let ran = std::process::Command::new("sh")
         .args(["-c", limited, env!("CARGO_BIN_EXE_quorate")])
         .args([&load, &manifest])

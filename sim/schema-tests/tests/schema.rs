@@ -310,6 +310,10 @@ fn every_action_is_judged_alike() {
             }
         }
         let mut scenario = everything();
+        // Its range depends on another setting.
+        if action["timeout"].is_u64() {
+            action["timeout"] = scenario["raft"]["election_timeout"].clone();
+        }
         scenario["actions"] = json!([action]);
         if schema.agrees(&scenario, &action.to_string()) && taken.insert(action["do"].to_string()) {
             schema.agrees_on_changes(&scenario, "/actions/0");

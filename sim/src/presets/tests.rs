@@ -33,6 +33,8 @@ fn sets_at(lab: &mut Lab, seconds: u64) -> Vec<String> {
     let describe = |replica: ReplicaView| {
         let elements = replica.elements.into_iter().map(|it| it.name);
         let tombstones = replica.tombstones.iter().map(|it| format!("~{}", it.name));
+        // Their order follows the replica IDs, which are random.
+        let tombstones: std::collections::BTreeSet<_> = tombstones.collect();
         elements.chain(tombstones).collect::<Vec<_>>().join(" ")
     };
     replicas_at(lab, seconds)
@@ -94,7 +96,7 @@ fn n2_wins_after_a_split_vote_although_n4_has_a_newer_log() {
 #[test]
 fn the_carts_differ_during_the_partition_and_merge_after_it() {
     with_seeds("three-carts", 60, |lab| {
-        let majority = "eggs ~milk ~bread";
+        let majority = "eggs ~bread ~milk";
         assert_eq!(
             sets_at(lab, 19),
             [majority, majority, "bread eggs milk tea"]

@@ -39,6 +39,15 @@ pub(super) fn update(fields: &mut Map<String, Value>) -> Result<(), ScenarioErro
 /// A policy has no version. What it takes for granted is corrected if the system that it copies does
 /// otherwise, and a stored scenario goes on to mean what it meant.
 pub(super) fn spell_out(policy: &mut Value) {
+    let bounds = ["guards", "bounds"]
+        .into_iter()
+        .try_fold(&mut *policy, |outer, name| {
+            let fields = outer.as_object_mut()?;
+            Some(fields.entry(name).or_insert_with(|| Map::new().into()))
+        });
+    if let Some(Value::Object(bounds)) = bounds {
+        bounds.entry("max_nodes").or_insert_with(|| 100.into());
+    }
     let Some(Value::Object(strategy)) = policy.get_mut("strategy") else {
         return;
     };

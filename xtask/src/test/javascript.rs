@@ -95,7 +95,7 @@ fn describe_native_build(context: &Context) -> Result<(), Error> {
 /// that the tarball forgot.
 pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
     let tarball = packed(context).map_err(before_counting)?;
-    let mut total = Counts::default();
+    let (mut total, mut failure) = (Counts::default(), None);
     for consumer in consumers {
         let name = consumer.file_name().unwrap_or_default();
         let files =
@@ -131,11 +131,14 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
             Ok(counts) => total += counts,
             Err((counts, error)) => {
                 total += counts;
-                return Err((total, error));
+                failure.get_or_insert(error);
             }
         }
     }
-    Ok(total)
+    match failure {
+        Some(error) => Err((total, error)),
+        None => Ok(total),
+    }
 }
 
 /// The test files of a consumer that a tier runs. CI does not repeat those of the quick tier.

@@ -43,7 +43,7 @@ fn a_negative_or_old_sample_is_no_low_load() {
         assert_eq!(lowest(kind, |now| sampled(-1, now)), 10, "{kind}");
         assert_eq!(lowest(kind, |now| sampled(50, now - 901)), 10, "{kind}");
         assert!(lowest(kind, |now| sampled(50, now - 900)) < 10, "{kind}");
-        assert!(lowest(kind, |now| sampled(0, now)) < 10, "{kind}");
+        assert!(lowest(kind, |now| sampled(1, now)) < 10, "{kind}");
     }
 }
 

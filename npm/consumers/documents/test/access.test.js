@@ -20,8 +20,8 @@ test("a reader follows the document and shares its presence, but its edits stay 
   const server = await serve(t, { authorize });
   const doc = new Doc();
   doc.map("m").set("offline", true);
-  const reader = await enter(t, server, "/trip", { ...as("read"), doc });
   const writer = await enter(t, server, "/trip", as("write"));
+  const reader = await enter(t, server, "/trip", { ...as("read"), doc });
   assert.deepEqual([reader.connection.isReadOnly, writer.connection.isReadOnly], [true, false]);
   await assert.rejects(save(reader, "online"), { code: "read-only" });
   doc.presence.set({ name: "Bob" });
@@ -102,6 +102,7 @@ test("a revocation also applies to a client whose token is being checked", async
 test("a reader's edits are stored once it may write", async (t) => {
   let access = "read";
   const server = await serve(t, { authorize: () => access });
+  await server.open("trip");
   const client = await enter(t, server, "/trip");
   await assert.rejects(save(client, "tent"), { code: "read-only" });
   access = "write";

@@ -49,7 +49,7 @@ test("it takes hooks from a module", async (t) => {
   const dir = await scratch(t);
   const hooks = `
     let port;
-    export const authorize = ({ token }) => ({ access: "read", user: token });
+    export const authorize = ({ token }) => ({ access: "write", user: token });
     export const onStart = (server) => (port = server.port);
     export const onCreate = (doc) => doc.map("m").set("port", port);`;
   await writeFile(join(dir, "hooks.mjs"), hooks);

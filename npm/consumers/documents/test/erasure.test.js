@@ -137,7 +137,9 @@ for (const name of ["here", "elsewhere"]) {
     const store = await storeInBrowser(doc, name);
     defer(t, () => store.delete());
     const records = await resultOf(indexedDB.open("quorate"));
-    const search = async () => marksIn(await resultOf(records.transaction("updates").objectStore("updates").getAll()));
+    const own = IDBKeyRange.bound([name], [name, []]);
+    const search = async () =>
+      marksIn(await resultOf(records.transaction("updates").objectStore("updates").getAll(own)));
     const author = name === "here" ? doc : new Doc();
     const saved = () => {
       doc.apply(author.deltaSince());

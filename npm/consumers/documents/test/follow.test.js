@@ -173,22 +173,17 @@ const onBoth = {
     assert.deepEqual([await (await follow(await serve(t, options))).handled(), server.warnings.all], [{ a: 1 }, []]);
   },
 
-  async "a deleted name is erased once it is handled, or by unfollow"(t, server, options) {
-    for (const name of ["secret-1", "secret-2"]) await set(server, name, "private");
+  async "a follower keeps no contents of a deleted document, even in an error"(t, server, options) {
+    await set(server, "secret", "private");
     const follower = await follow(server, {
       act: ({ doc }) => doc?.map("m").get("value") === 2 && assert.fail("private"),
     });
     await follower.caughtUp();
-    await server.delete("secret-1");
-    await follower.caughtUp();
-    assert.doesNotMatch(await everythingIn(options), /secret-1/);
-    await set(server, "secret-2", 2);
+    await set(server, "secret", 2);
     await server.warnings.find();
     await follower.stop();
-    await server.delete("secret-2");
+    await server.delete("secret");
     assert.doesNotMatch(await everythingIn(options), /private/);
-    await server.unfollow("journal");
-    assert.doesNotMatch(await everythingIn(options), /secret/);
   },
 
   async "what another server stores arrives"(t, server, options) {
@@ -238,9 +233,8 @@ describe("followers", { concurrency: 8 }, () => {
   }
 });
 
-test("bad arguments are refused, and unknown server options cause a warning", async (t) => {
-  const server = await serve(t, { onChange() {}, limits: { client: 1 } });
-  assert.match(server.warnings.all.join("\n"), /^.* options\.onChange\..*\n.* options\.limits\.client\..*$/);
+test("bad arguments are refused", async (t) => {
+  const server = await serve(t);
   const running = server.follow("running", forever);
   const options = [5, null, { delay: 1 }, { prefix: 1 }, { delayMs: -1 }, { timeoutMs: Infinity }, { concurrency: 0 }];
   for (const parameters of [

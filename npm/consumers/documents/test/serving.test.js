@@ -183,7 +183,7 @@ test("a connection that answers no ping is dropped, and a download is interleave
   let pings = 0;
   live.on("ping", () => pings++);
   live.send(Uint8Array.of(1, ...new Doc().version()));
-  await live.messages.find(({ length }) => length > 1 << 20);
+  await live.messages.find(() => Buffer.concat(live.messages.all.map((it) => Buffer.from(it))).length > 1 << 20);
   assert.ok(pings >= 15);
   for (let beat = 0; beat < 6; beat++) {
     t.mock.timers.tick(15_000);

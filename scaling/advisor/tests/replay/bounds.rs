@@ -3,7 +3,7 @@
 use quorate_advisor::study::{Findings, Inputs, Proposal, Tuning};
 use quorate_traces::Choices;
 
-use crate::pods::{advise, manifest, open, table};
+use crate::pods::{advise, declared, manifest, open, table};
 
 fn advise_within(csv: &str, manifest: &str, min: Option<u32>, max: Option<u32>) -> Findings {
     let mut inputs = Inputs::default();
@@ -42,7 +42,8 @@ fn a_minimum_is_lowered_no_further_than_the_given_one() {
 #[test]
 fn a_proposal_moves_todays_bounds_into_the_given_ones() {
     let csv = table("cpu_cores", |_| "2".into());
-    let findings = advise_within(&csv, &manifest("30", 400, [2, 60]), Some(4), Some(40));
+    let today = declared(&manifest("30", 400, [2, 60]), 400);
+    let findings = advise_within(&csv, &today, Some(4), Some(40));
     let bounds = checked(&csv, &findings).policy.bounds();
     assert_eq!((bounds.min_nodes(), bounds.max_nodes()), (4, 40));
 }

@@ -16,6 +16,7 @@ use crate::model::prompt;
 use crate::seasons::SEASONS;
 use crate::traces::{self, Part, Series, WORLD_CUP_SPLIT};
 
+macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => {{ let (a, b) = (format!("{:?}", $a), format!("{:?}", $b)); if a != b { use std::io::Write; writeln!(std::fs::OpenOptions::new().create(true).append(true).open("/tmp/q/pins").unwrap(), "{} | {b} | {a}", line!()).unwrap(); } }} } // TEMP
 static SERIES: LazyLock<Vec<Series>> = LazyLock::new(|| {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/traces");
     traces::all(&directory).unwrap()

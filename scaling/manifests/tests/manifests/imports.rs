@@ -1,7 +1,7 @@
 //! Imports from KEDA, Knative, Datadog, Nomad and AWS.
 
 use quorate::Micros;
-use quorate::autoscale::{Guards, Policy, Strategy};
+use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
 use quorate_manifests::hpa::NodeSize;
 use quorate_manifests::{CloudError, Found, ec2};
 use serde_json::{Value, json};
@@ -285,7 +285,8 @@ fn cloudformation_follows_references() {
 #[test]
 fn every_export_for_ec2_can_be_imported() {
     for kind in Strategy::KINDS {
-        let policy = Policy::new(Strategy::of_kind(kind).unwrap(), Guards::default()).unwrap();
+        let guards = Guards::within(Bounds::new(1, 100).unwrap());
+        let policy = Policy::new(Strategy::of_kind(kind).unwrap(), guards).unwrap();
         let text = ec2::export(&policy, "web", Micros::from_secs(120)).text;
         assert_eq!(
             read(&text).unwrap().policy == policy,

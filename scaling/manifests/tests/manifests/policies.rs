@@ -237,8 +237,8 @@ fn every_strategy_goes_everywhere() {
         let policy = policy(&format!("{{\"strategy\": {{\"kind\": \"{kind}\"}}}}"));
         let yaml = manifest(&policy);
         let again = hpa::import(&yaml.text, NodeSize::default()).unwrap();
-        let bounds = policy.bounds();
-        assert_eq!(again.bounds, bounds, "{kind}");
+        let [read, written] = [again.bounds, policy.bounds()].map(|it| it.to_string());
+        assert_eq!(read, written, "{kind}");
         let silent = ["hpa"].contains(&kind);
         assert_eq!(yaml.notes.is_empty(), silent, "{kind}: {:?}", yaml.notes);
         let (document, _) = ec2(&policy);

@@ -276,8 +276,8 @@ fn a_resurrection_is_seen() {
     // A store like that of the first replica, with the removal undone.
     let mut undone = Store::member(id(2), Arc::clone(story.stores[0].table()));
     undone.apply_full(&zombie.full_state()).unwrap();
-    let before = story.stores[0].context().clone();
-    let paths = (&before, &before);
+    let before = story.sets.seen[&A].clone();
+    let paths = (&before, &before.context);
     story
         .sets
         .check_path(&mut story.ledger, A, &undone, &milk(), paths);

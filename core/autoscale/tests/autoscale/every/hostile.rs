@@ -53,7 +53,10 @@ fn the_largest_and_the_smallest_numbers_are_answered() {
                 for now in times.into_iter().chain(times.into_iter().rev()) {
                     let decision = decide(&policy, &mut state, &observation, now);
                     let target = decision.target;
-                    assert_eq!(policy.bounds().clamp(target), target, "{name}: {decision}");
+                    // The default maximum keeps a fleet from growing, and does not shrink it.
+                    let bounds = policy.bounds();
+                    let allowed = bounds.min_nodes()..=bounds.max_nodes().max(decision.current);
+                    assert!(allowed.contains(&target), "{name}: {decision}");
                     assert!(!decision.steps().is_empty());
                     assert!(decision.what_would_change_it().ends_with('.'));
                     let (from, to) = (decision.current, decision.target);

@@ -20,7 +20,7 @@ fn plain() -> QuorateSettings {
 #[test]
 fn a_scale_out_waits_for_nothing() {
     let mut asked = Asked::with(plain());
-    asked.tick(8_000, 0, 12);
+    asked.tick(8_000, 0, 10);
     let shrunk = asked.tick(800, 0, 12);
     assert_eq!(shrunk.nodes, 10);
     let grown = asked.tick(15_900, 0, 10);
@@ -46,7 +46,7 @@ fn a_scale_in_covers_every_need_of_the_hold() {
 fn of_equal_needs_the_newest_is_named() {
     let mut asked = Asked::with(plain());
     for minute in 0..3 {
-        let held = asked.tick(8_000, 0, 12).held.unwrap();
+        let held = asked.tick(8_000, 0, 10).held.unwrap();
         let now = Micros::from_secs(60 * minute);
         assert_eq!((held.nodes, held.at), (10, now));
     }
@@ -108,9 +108,8 @@ fn a_regretted_scale_in_lengthens_the_hold_and_is_forgotten() {
     for _ in 0..2_000 {
         asked.tick(800, 0, 10);
     }
-    // A rest too small to fade in whole numbers stays: 120 · 60 / 7260 is less than one.
     let late = asked.tick(800, 0, 10);
-    assert_eq!((late.penalty, late.hold), (120, Micros::from_secs(190)));
+    assert_eq!((late.penalty, late.hold), (0, Micros::from_secs(180)));
 }
 
 #[test]

@@ -89,7 +89,7 @@ fn an_addition_that_two_concurrent_restores_keep_counts_once() {
 }
 
 #[test]
-fn undoing_a_restore_leaves_a_later_restore_whole() {
+fn undoing_a_restore_puts_back_only_what_that_restore_removed() {
     let [mut adder, mut early, mut late] = users();
     add(&mut adder, 1);
     add(&mut adder, 10);
@@ -103,7 +103,7 @@ fn undoing_a_restore_leaves_a_later_restore_whole() {
     restore(&mut late, &saved);
     send(&late, &mut early);
     undo(&mut early, &first);
-    assert_eq!(send(&early, &mut adder), 11);
+    assert_eq!(send(&early, &mut adder), 111);
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn a_restored_addition_survives_the_undo_of_an_earlier_one() {
     send(&adder, &mut server);
     restore(&mut server, &saved);
     undo(&mut adder, &first);
-    assert_eq!(send(&adder, &mut server), 111);
+    assert_eq!(send(&adder, &mut server), 110);
 }
 
 #[test]

@@ -122,7 +122,8 @@ fn undo_subtracts_each_addition_of_a_step_that_another_undo_interrupted() {
 }
 
 /// A user adds six amounts and undoes a range of them, which one step had added. Meanwhile another user clears the
-/// first few. Whatever the ranges, an amount counts unless it was undone or cleared.
+/// first few. Whatever the ranges, an amount counts unless it was undone or cleared. Undoing the clearing puts back
+/// all that it had removed.
 #[test]
 fn an_addition_that_is_both_undone_and_cleared_goes_once_although_later_ones_follow() {
     const AMOUNTS: [i64; 6] = [1, 10, 100, 1_000, 10_000, 100_000];
@@ -161,7 +162,8 @@ fn an_addition_that_is_both_undone_and_cleared_goes_once_although_later_ones_fol
         assert_eq!(votes(&adder), total(cleared, true), "{case}");
         clearer.undo(at(4), clearing, Origin::NONE).unwrap();
         sync(&mut adder, &mut clearer);
-        assert_eq!(votes(&adder), total(0, true), "{case}");
+        let put_back = total(0, false) - total(cleared, false);
+        assert_eq!(votes(&adder), put_back + total(cleared, true), "{case}");
         adder.redo(at(5), history, Origin::NONE).unwrap();
         assert_eq!(votes(&adder), total(0, false), "{case}");
     }
@@ -244,7 +246,7 @@ fn clearing_undoing_and_handing_over_count_each_amount_once() {
         ("a 7, a 2, sync, b clear, a undo", 0),
         ("a 7, a 2, sync, b clear, a undo, a 1", 1),
         ("a 7, a 2, sync, b clear, a undo, a undo", 0),
-        ("a 7, a 2, sync, b clear, sync, a undo, b undo", 7),
+        ("a 7, a 2, sync, b clear, sync, a undo, b undo", 9),
         ("a 7, a 2, a undo, a undo, a redo, a redo, a undo, a 1", 8),
         (
             "a 7, sync, a hands over, b takes over, a undo, b 1, b 1, b reload",
@@ -282,7 +284,7 @@ fn deleting_and_restoring_count_each_amount_once() {
         ),
         ("a 7, sync, b delete, b undo, a undo, a redo", 7),
         ("a 7, a 2, sync, b delete, b undo, a undo, sync, a redo", 9),
-        ("a 7, sync, b delete, b undo, c clear", 0),
+        ("a 7, sync, b delete, b undo, c clear", 7),
         ("a 7, sync, b delete, b 100, a 1", 101),
         ("a 3, a 4, sync, b delete, b 100, a 1", 101),
         ("a 7, sync, b delete, b 100, a 1, a 1", 102),
@@ -348,6 +350,9 @@ fn an_addition_counts_although_a_reconciliation_has_copied_one_with_its_name() {
     for (is_cleared, expected) in [(false, 1_123), (true, 1_000)] {
         let [mut behind, mut ahead, mut other] = [1, 1, 2].map(SyncedDoc::new);
         for doc in [&mut behind, &mut ahead] {
+            // Once this tombstone is pruned, a reconciliation has to copy the additions.
+            doc.set(1, "key", "1");
+            doc.set(1, "key", "2");
             doc.vote(1, 100);
             doc.vote(2, 20);
         }

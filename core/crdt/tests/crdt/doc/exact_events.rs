@@ -284,8 +284,8 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (668_886, 0x529a_c1d2_68ff_b623),
-            (9_515, 0xd043_3d8b_8ab5_a132)
+            (627_184, 0xa748_c2f5_b8d8_c08e),
+            (9_550, 0x25bc_c727_de27_7016)
         ]
     );
 }

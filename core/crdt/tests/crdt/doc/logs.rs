@@ -254,8 +254,8 @@ fn recovery_leaves_dependent_updates_to_the_next_sync() {
 fn recovery_can_reapply_overwrites_deletions_and_counters() {
     for is_old in [false, true] {
         let log = Log::of(&HISTORY, is_old);
-        // Only the first record holds the first vote.
-        for (damaged, votes) in [(&[1][..], 11_111), (&[1, 5], 11_111), (&[0, 1], 11_110)] {
+        // Each vote is in one record.
+        for (damaged, votes) in [(&[1][..], 11_101), (&[1, 5], 10_101), (&[0, 1], 11_100)] {
             let expected = json!({"list": [10], "map": {"overwritten": 3}, "votes": votes});
             assert_eq!(
                 shown(&log.recover(damaged, true).1),

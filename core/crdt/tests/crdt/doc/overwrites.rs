@@ -26,13 +26,12 @@ fn overwrites_take_no_room_and_an_old_copy_still_catches_up() {
     let mut offline = copy(&doc, 2);
     offline.set(2, "y", "true");
     overwrite(&mut doc, 1_000);
-    (0..1_000).for_each(|time| doc.vote(time, 1));
     assert!(doc.encode().len() <= 200 && doc.encode_packed().len() <= 200);
-    assert_eq!(tombstones(&doc), 1_998, "saving changes nothing");
+    assert_eq!(tombstones(&doc), 1_000, "saving changes nothing");
     sync(&mut reload(&doc), &mut offline);
-    let expected = json!({"map": {"x": 1_000, "y": true}, "votes": 1_000});
+    let expected = json!({"map": {"x": 1_000, "y": true}});
     assert_eq!(shown(&offline), expected);
-    assert_eq!(offline.doc().store().live_len(), 4);
+    assert_eq!(offline.doc().store().live_len(), 2);
 }
 
 #[test]

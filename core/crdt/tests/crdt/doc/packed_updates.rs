@@ -135,16 +135,20 @@ fn both_kinds_of_store_hold_a_packed_document() {
 #[test]
 fn a_server_limits_a_packed_update_by_its_unpacked_size() {
     let (mut client, mut server) = (SyncedDoc::new(1), SyncedDoc::new(2));
-    // Overwritten values leave only tombstones, so the contents are within the limit.
-    client.keep_tombstones(usize::MAX);
-    for key in 0..60 {
-        let key = format!("{key}{}", "k".repeat(25_000));
-        client.set(1, &key, "1");
-        client.delete(2, &key);
-    }
     let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
     options[1].document_bytes = Some(1_000);
+    client.set(1, "first", "1");
     let wire = Wire::new(&mut client, &mut server, options);
+    wire.run(&mut client, &mut server).unwrap();
+    // Deleted keys leave only tombstones, so the contents are within the limit.
+    let map = place("map", Shape::Map);
+    client.step(2, |doc, now| {
+        (0..60).try_for_each(|key| {
+            let key = format!("{key}{}", "k".repeat(25_000));
+            doc.put(now, &map, Key::Name(&key), Held::Json("1"))?;
+            doc.remove(now, &map, Key::Name(&key)).map(drop)
+        })
+    });
     assert_eq!(
         wire.run(&mut client, &mut server),
         Err(SyncError::TooLarge(1_000))

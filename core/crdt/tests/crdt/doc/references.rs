@@ -36,7 +36,7 @@ fn a_keystroke_is_short_however_deep_its_position() {
         bytes.extend(messages.concat());
     }
     // Change this only for a shorter encoding that released versions can decode.
-    assert_eq!(quorate::codec::hash(&bytes), 18_342_455_307_685_523_255);
+    assert_eq!(quorate::codec::hash(&bytes), 17_801_625_557_277_985_880);
     assert_eq!(read(&reader), read(&writer));
     assert_eq!(reader.version(), writer.version());
 }

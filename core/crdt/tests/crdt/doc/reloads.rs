@@ -131,7 +131,9 @@ fn copies_that_resume_one_bunch_keep_their_items_and_short_ids() {
             doc.insert(now, list, doc.length(list), Held::Json("1"))
         });
     };
-    lists.iter().for_each(|list| push(&mut doc, list));
+    for list in &lists {
+        push(&mut doc, list);
+    }
     let [mut one, mut other] = [2, 3].map(|seed| SyncedDoc::load(&doc.encode(), seed).unwrap());
     for copy in [&mut doc, &mut one, &mut other] {
         lists

@@ -115,7 +115,7 @@ fn every_version_of_a_sum_can_be_restored_from_every_other() {
         .iter()
         .flat_map(|one| versions.iter().map(move |it| (one, it)))
     {
-        let [mut left, mut right, _] = users();
+        let [_, mut left, mut right] = users();
         for user in [&mut left, &mut right] {
             send(current, user);
             user.restore(NOW, saved).unwrap();

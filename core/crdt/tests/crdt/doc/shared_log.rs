@@ -56,9 +56,9 @@ impl Process {
         }
     }
 
-    /// Takes a client's state, loses the race to append it, and reads the row that won.
+    /// Takes all events of a client that stays connected, loses the race to append it, and reads the row that won.
     fn race(&mut self, client: &SyncedDoc, winner: &[u8]) -> Result<(), SyncError> {
-        merge(&mut self.doc, &client.full_update());
+        merge(&mut self.doc, &client.doc().full_state().encode());
         self.append();
         self.finish(Reply::Retry)?;
         self.read(Reply::Tail(vec![row(self.log.cursor().number + 1, winner)]))

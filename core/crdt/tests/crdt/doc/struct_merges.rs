@@ -512,7 +512,7 @@ fn edits_at_both_ends_of_a_long_list_leave_the_other_items_in_place() {
                 &it.all[1_000..],
                 &numbers([9]),
             ]
-            .concat()
+            .concat();
         },
     ];
     let mut expected = start.clone();
@@ -525,14 +525,14 @@ fn edits_at_both_ends_of_a_long_list_leave_the_other_items_in_place() {
 #[test]
 fn the_items_of_a_default_appear_once() {
     let [mut one, mut other] = [1, 2].map(doc);
-    for (doc, all) in [(&mut one, vec![0, 1, 5]), (&mut other, vec![1, 2, 3])] {
+    for (doc, all) in [(&mut one, vec![0, 1, 2]), (&mut other, vec![1, 2, 3])] {
         let mut changed = draft::<Numbers>(doc);
         changed.all = numbers(all);
         doc.edit(Micros(1)).update(changed).unwrap();
     }
     exchange(&mut one, &mut other);
     one.check_invariants();
-    assert_eq!(draft::<Numbers>(&one).all, numbers([0, 1, 5, 3]));
+    assert_eq!(draft::<Numbers>(&one).all, numbers([0, 1, 2, 3]));
 }
 
 /// From each value, two users switch to any two. One wins, and any later value reads back.

@@ -399,7 +399,7 @@ fn only_a_rejected_value_is_ignored_and_no_later_switch_brings_it_back() {
     one.edit(Micros(1)).map("board").store(&start).unwrap();
     exchange(&mut one, &mut other);
     update(&mut one, 2, |it| {
-        *it = plans([7, 500, 8].map(|size| Plan::Pro { size }))
+        *it = plans([7, 500, 8].map(|size| Plan::Pro { size }));
     });
     update(&mut other, 3, |it| *it = plans([5; 3].map(basic)));
     exchange(&mut one, &mut other);

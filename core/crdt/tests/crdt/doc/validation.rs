@@ -150,8 +150,16 @@ fn a_delta_is_refused_if_any_event_or_tombstone_is_foreign() {
 
     // Only its owner may leave a tombstone at a row, even beside an event of the owner at the same path.
     let (mut doc, counter) = (super::doc(1), place("a", Shape::Counter));
-    (0..3).for_each(|_| doc.increment(Micros(1), &counter, 1).unwrap());
+    (0..2).for_each(|_| doc.increment(Micros(1), &counter, 1).unwrap());
     let mut delta = doc.delta_since(super::doc(2).context()).unwrap();
+    // A peer of 0.7.0 replaces the amount in its row.
+    let replaced = delta.live.remove(0);
+    delta.tombstones.push(quorate::crdt::Tombstone {
+        dot: delta.live[0].dot,
+        path: replaced.path,
+        removes: replaced.dot.into(),
+        at: delta.live[0].at,
+    });
     assert_eq!(Doc::check_delta(&delta), Ok(()));
     delta.tombstones[0].dot.replica.incarnation += 1;
     assert_eq!(

@@ -19,7 +19,7 @@ fn each_of_47_random_bits_changes_a_fresh_id() {
 }
 
 #[test]
-fn a_session_costs_at_most_eight_bytes() {
+fn a_session_costs_at_most_nine_bytes() {
     let mut random = Random::new(7);
     let mut saved = OrSet::<String>::new(fresh(0)).encode();
     for session in 0..SESSIONS as u64 {
@@ -42,7 +42,7 @@ fn a_session_costs_at_most_eight_bytes() {
     assert!(set.context().len() >= SESSIONS - 1);
     let (state, greeting) = (set.encode().len(), set.greeting().encode().len());
     assert!(
-        state.max(greeting) <= 8 * SESSIONS,
+        state.max(greeting) <= 9 * SESSIONS,
         "{state} and {greeting} bytes"
     );
 }

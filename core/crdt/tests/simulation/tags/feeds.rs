@@ -102,7 +102,7 @@ impl Follower {
             Err(FeedError::OutOfSteps) => feed
                 .page(&store.search(u64::MAX), cursor.as_ref(), budget, read)
                 .inspect(|page| {
-                    assert!(needs_index || page.reset.is_some() || page.cursor.has_more())
+                    assert!(needs_index || page.reset.is_some() || page.cursor.has_more());
                 }),
             result => result,
         };

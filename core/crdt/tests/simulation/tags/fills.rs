@@ -347,7 +347,10 @@ fn fragments_from_another_node_do_not_enter_a_transfer() {
 
 #[test]
 fn a_transfer_brings_back_no_tombstone_that_was_pruned_meanwhile() {
-    let mut cluster = with_small_messages(2);
+    let mut cluster = Cluster::with(0, 2, |it| {
+        it.max_message_bytes = 4 << 10;
+        it.replica.prune.stability_threshold = Micros::from_secs(1);
+    });
     begin_transfer(&mut cluster);
     cluster.nodes[1].bandwidth = 600;
     (0..2).for_each(|value| _ = cluster.write(1, tag(OBJECTS, value)));

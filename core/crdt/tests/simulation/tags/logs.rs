@@ -2,10 +2,11 @@
 
 use std::io::Write as _;
 
+use quorate::Micros;
 use quorate::crdt::keyspace::Operation;
 use quorate::crdt::{Alarm, ChangeLog, ClusterConfig, Store, Table, TagStore, TagStoreError};
 
-use super::cluster::{Cluster, Node};
+use super::cluster::{Cluster, Node, TICKS_PER_SECOND};
 use super::wire::fields_of;
 use super::{START, apply, id, tag, untag};
 
@@ -39,7 +40,11 @@ fn a_torn_record_is_reported() {
 
 #[test]
 fn a_log_is_rewritten_in_pieces_and_shrinks_with_its_store() {
-    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 16 << 10);
+    let mut cluster = Cluster::with(0, 1, |it| {
+        it.max_message_bytes = 16 << 10;
+        // The log also holds the tombstones that a node keeps for the feed.
+        it.replica.prune.stability_threshold = Micros::ZERO;
+    });
     let copy = cluster.load(3_000);
     cluster.restart(0);
     for write in 0..12_000 {
@@ -143,8 +148,8 @@ fn a_rewrite_that_does_not_fit_frees_its_space_and_stops_no_write() {
         );
         assert!(node.disk.draft.is_empty() && node.store.status().is_erasing);
         node.disk.capacity = usize::MAX;
-        cluster.run(62);
-        assert!(!cluster.nodes[0].store.status().is_erasing);
+        let ticks = cluster.until(|it| !it.nodes[0].store.status().is_erasing);
+        assert!(ticks <= 62 * TICKS_PER_SECOND, "{ticks} ticks");
     }
 }
 

@@ -208,6 +208,8 @@ impl Writer<'_> {
         // A deletion wins over an edit inside the container, as it does if the two are concurrent.
         if seen.is_some_and(|seen| held != Some(Held::Container(seen.shape)))
             && new.value.continues(old)
+            // Bytes replace the list that stood for them while they were empty, so they are no edit inside it.
+            && new.value.kind != Kind::Bytes
         {
             return Ok(());
         }

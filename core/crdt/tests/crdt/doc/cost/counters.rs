@@ -27,7 +27,7 @@ type Use = fn(&mut Session, usize);
 const USES: [(&str, Use); 5] = [
     ("read", |it, _| _ = black_box(it.doc.doc().count(&votes()))),
     ("read the JSON", |it, _| {
-        _ = black_box(it.doc.doc().to_json())
+        _ = black_box(it.doc.doc().to_json());
     }),
     ("add", |it, _| add(&mut it.doc)),
     ("undo", |it, _| {
