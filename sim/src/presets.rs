@@ -285,8 +285,9 @@ fn diurnal() -> Scenario {
         load: day,
         ..Scenario::quiet("", 5)
     };
-    // With the default cooldown, a night of two minutes would end before the fleet has shrunk.
+    // With the default settings, a night of two minutes would end before the fleet has shrunk.
     let settings = ThresholdSettings {
+        cpu_down: 500,
         cooldown: Micros::from_secs(10),
         ..ThresholdSettings::default()
     };

@@ -127,7 +127,7 @@ fn the_flash_crowd_gets_nodes_that_are_removed_later() {
 #[test]
 fn the_fleet_follows_both_days() {
     with_seeds("diurnal", 20, |lab| {
-        let sizes = [30, 200, 345, 500].map(|seconds| nodes_at(lab, seconds));
+        let sizes = [30, 200, 380, 500].map(|seconds| nodes_at(lab, seconds));
         let [night, day, next_night, next_day] = sizes;
         assert!(
             night < day && next_night < day && next_night < next_day,

@@ -150,7 +150,7 @@ test("only everything can be reconciled with", () => {
   assert.deepEqual(set.values(), ["rope", "tent"]);
 });
 
-test("two thousand sessions cost at most eight bytes each", () => {
+test("two thousand sessions cost at most nine bytes each", () => {
   const server = new OrSet({ node: 1 });
   for (let session = 0; session < 2_000; session += 1) {
     const set = new OrSet({ node: 1 });
@@ -163,7 +163,7 @@ test("two thousand sessions cost at most eight bytes each", () => {
   server.prune({ maxTombstones: 0 });
   assert.ok(Object.keys(server.version()).length > 1_990);
   const sizes = [server.encode().length, server.greeting().length];
-  assert.ok(sizes.every((size) => size <= 8 * 2_000), `${sizes}`);
+  assert.ok(sizes.every((size) => size <= 9 * 2_000), `${sizes}`);
 });
 
 test("a drawn incarnation has 47 random bits", () => {

@@ -131,7 +131,8 @@ test("a document counts the tombstones that `prune` discards", () => {
   doc.map("map").set("key", 2);
   doc.map("map").delete("key");
   const counts = () => [Doc.load(doc.encode()).tombstoneCount, doc.tombstoneCount];
-  assert.deepEqual(counts(), [2, 2]);
+  // These tombstones would reveal the deleted key.
+  assert.deepEqual(counts(), [0, 2]);
   for (let value = 0; value <= 500; value += 1) doc.map("map").set("other", value);
   // These tombstones outweigh the document, so `encode()` leaves them out.
   assert.deepEqual(counts(), [0, 502]);

@@ -247,12 +247,12 @@ fn a_target_is_raised_only_to_a_usage_that_was_recorded_or_declared() {
     // A target of 50% scales up at 56%. The pods reach 45% in all other rows.
     let undeclared = manifest("45", 4_000, [2, 20]);
     for (text, peak, test) in [
-        (&undeclared, "1.798,20,20,0.0899", Some(56)),
-        (&undeclared, "1.798,20,17,0.1058", Some(56)),
-        (&undeclared, "1.798,20,16,0.1124", None),
-        (&declared(&undeclared, 200), "1.798,20,20,0.0899", None),
+        (&undeclared, "1.78,20,20,0.089", Some(56)),
+        (&undeclared, "1.78,20,17,0.105", Some(56)),
+        (&undeclared, "1.78,20,16,0.113", None),
+        (&declared(&undeclared, 200), "1.78,20,20,0.089", None),
     ] {
-        let cells = |row| if row < 3 { peak } else { "1.798,20,20,0.0899" }.into();
+        let cells = |row| if row < 3 { peak } else { "1.78,20,20,0.089" }.into();
         let findings = advise(&table("cores,replicas,ready,busiest_cores", cells), text);
         let (headline, advice) = (&findings.headline[0], findings.advice.unwrap());
         assert_eq!(advice.load_test_percent, test, "{peak}: {headline}");

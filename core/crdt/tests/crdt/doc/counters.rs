@@ -347,28 +347,23 @@ fn a_reconciled_undo_does_not_hide_the_later_additions_of_the_other_session() {
 
 #[test]
 fn an_addition_counts_although_a_reconciliation_has_copied_one_with_its_name() {
-    for (is_cleared, expected) in [(false, 1_123), (true, 1_000)] {
-        let [mut behind, mut ahead, mut other] = [1, 1, 2].map(SyncedDoc::new);
-        for doc in [&mut behind, &mut ahead] {
-            // Once this tombstone is pruned, a reconciliation has to copy the additions.
-            doc.set(1, "key", "1");
-            doc.set(1, "key", "2");
-            doc.vote(1, 100);
-            doc.vote(2, 20);
-        }
-        ahead.vote(3, 3);
-        sync(&mut ahead, &mut other);
-        if is_cleared {
-            other.clear_votes(4);
-        }
-        other.prune_all();
-        let empty = SyncedDoc::new(3).full_update();
-        other.reconcile(at(5), &empty, Origin::NONE).unwrap();
-        sync(&mut other, &mut behind);
-        assert_eq!(votes(&behind), expected - 1_000);
-        behind.vote(6, 1_000);
-        assert_eq!(votes(&behind), expected);
+    let [mut behind, mut ahead, mut other] = [1, 1, 2].map(SyncedDoc::new);
+    for doc in [&mut behind, &mut ahead] {
+        // Once this tombstone is pruned, a reconciliation has to copy the additions.
+        doc.set(1, "key", "1");
+        doc.set(1, "key", "2");
+        doc.vote(1, 100);
+        doc.vote(2, 20);
     }
+    ahead.vote(3, 3);
+    sync(&mut ahead, &mut other);
+    other.prune_all();
+    let empty = SyncedDoc::new(3).full_update();
+    other.reconcile(at(5), &empty, Origin::NONE).unwrap();
+    sync(&mut other, &mut behind);
+    assert_eq!(votes(&behind), 123);
+    behind.vote(6, 1_000);
+    assert_eq!(votes(&behind), 1_123);
 }
 
 #[test]

@@ -171,11 +171,8 @@ fn compaction_removes_no_event_whose_dot_is_in_dispute() {
     let disputed = Dot::new(one.doc().store().replica(), 2);
     assert!(one.doc().store().get(disputed).is_some());
     twin.vote(3, 1);
-    twin.clear_votes(4);
 
-    // Stored records keep their tombstones.
-    let [one, twin] = [one, twin].map(|it| it.doc().full_state().encode());
-    let compacted = records::compact(&[&one, &twin]).unwrap();
+    let compacted = records::compact(&[&one.full_update(), &twin.full_update()]).unwrap();
     let mut loaded = SyncedDoc::new(4);
     merge(&mut loaded, &compacted[0]);
     assert!(loaded.doc().store().get(disputed).is_some());

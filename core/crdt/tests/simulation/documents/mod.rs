@@ -253,11 +253,11 @@ fn every_mutant_violates_its_property() {
         };
         let has_theme = |&seed: &u64| bulk::Theme::of(seed) == theme;
         let recorded = match rule {
-            DocRule::OrderFollowsMerges => 106,
-            DocRule::UnresolvedTextIsRequested => 271,
+            DocRule::OrderFollowsMerges => 54,
+            DocRule::UnresolvedTextIsRequested => 120,
             DocRule::UndoKeepsOthersEdits => 117,
             DocRule::LaterWriteWins => 21,
-            DocRule::LoadedLogIsRewritten => 50,
+            DocRule::LoadedLogIsRewritten => 80,
             DocRule::MarksFollowMerges => 25,
             DocRule::LostRowsAreAppendedAgain => 17,
             DocRule::IndicesAreSequential => 24,

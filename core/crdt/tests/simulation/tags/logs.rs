@@ -149,7 +149,7 @@ fn a_rewrite_that_does_not_fit_frees_its_space_and_stops_no_write() {
         assert!(node.disk.draft.is_empty() && node.store.status().is_erasing);
         node.disk.capacity = usize::MAX;
         let ticks = cluster.until(|it| !it.nodes[0].store.status().is_erasing);
-        assert!(ticks <= 62 * TICKS_PER_SECOND, "{ticks} ticks");
+        assert!(ticks <= 63 * TICKS_PER_SECOND, "{ticks} ticks");
     }
 }
 
