@@ -33,8 +33,9 @@ function simplified(part) {
     // Without a default `null` says no more than leaving the field out, and readers need not expect it.
     return { ...about, tsType: types.includes("null") && usual !== undefined ? `${type} | null` : type };
   }
-  // With limits a list would become a tuple.
-  const kept = Object.entries(part).filter(([name]) => !["minItems", "maxItems", "default"].includes(name));
+  // With limits, a list would become a tuple, and a choice of types an object.
+  const dropped = ["minItems", "maxItems", "minimum", "maximum", "default"];
+  const kept = Object.entries(part).filter(([name]) => !dropped.includes(name));
   const simple = Object.fromEntries(kept.map(([name, value]) => [name, simplified(value)]));
   if (simple.properties) {
     simple.additionalProperties = false;

@@ -219,7 +219,7 @@ class BrowserStore {
 
   #end() {
     if (this.#deleted) return;
-    const message = `"${this.#name}" was deleted from IndexedDB, so its edits are no longer stored. Open it again.`;
+    const message = `"${this.#name}" was deleted from IndexedDB, so its edits are no longer stored. Close its view.`;
     this.#deleted = new QuorateError("deleted", message);
     this.#release();
     // Otherwise this copy would pass the deleted contents to the next document of that name, which would store them.

@@ -98,6 +98,20 @@ fn a_sum_that_two_users_remove_and_bring_back_counts_once() {
 }
 
 #[test]
+fn undoing_a_deletion_does_not_restore_what_only_another_deletion_has_seen_of_a_sum() {
+    let updates = old_updates(&[1, 10, 100]);
+    let [mut early, mut late, _] = users();
+    receive(&mut early, &updates[..1]);
+    receive(&mut late, &updates[..2]);
+    let [first, second] = [&mut early, &mut late].map(delete);
+    undo(&mut early, &first);
+    receive(&mut early, &updates[1..]);
+    assert_eq!(send(&late, &mut early), 101);
+    undo(&mut late, &second);
+    assert_eq!(send(&late, &mut early), 111);
+}
+
+#[test]
 fn every_version_of_a_sum_can_be_restored_from_every_other() {
     let [mut user, ..] = users();
     let mut versions = Vec::new();

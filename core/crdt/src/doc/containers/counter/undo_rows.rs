@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use super::label::Label;
+use super::sums::{find, sums};
 use crate::doc::notes::{Note, events};
 use crate::doc::paths::layout::parent;
 use crate::doc::{Doc, DocError, Place, Shape};
@@ -59,8 +60,35 @@ impl Doc {
                 is_complete = false;
             }
         }
+        self.limit_running_sums(&counter.path, &mut copies);
         self.copy_rows(&counter.path, &copies, bystanders)?;
         Ok(is_complete)
+    }
+
+    /// Labels the first addition of each running sum with the newest version among these removed events. Its copy would
+    /// otherwise also bring back later additions, which only another user's deletion has seen.
+    fn limit_running_sums(&self, counter: &Path, removed: &mut [Live<'_>]) {
+        let mut running = removed.to_vec();
+        running.retain(|event| Label::from_time(event.at).sum().is_some());
+        let seen = sums(&running);
+        for event in removed {
+            let Label::First { name, upto, .. } = Label::from_time(event.at) else {
+                continue;
+            };
+            let newest = find(&seen, name).rest.version;
+            // The user did not see the additions that such a cutoff had removed.
+            let is_between = |row: &Live<'_>| {
+                matches!(Label::from_time(row.at), Label::Cutoff { version, .. }
+                    if upto < version && version < newest)
+            };
+            let has_gap = upto < newest && self.group(counter, name).iter().any(is_between);
+            let label = Label::First {
+                name,
+                is_copy: true,
+                upto: if has_gap { upto } else { newest },
+            };
+            event.at = label.to_time();
+        }
     }
 
     /// Lists the copies that a step has left of the amounts that it removed from one counter.
