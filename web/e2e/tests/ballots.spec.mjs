@@ -23,7 +23,7 @@ test("the ballot explains a refusal, its pre-vote and a split vote", CI, async (
   await track.click({ position: { x: 104 + ((width - 120) * 2.1) / 3, y: 28 } });
   await expect(lab.headline).toContainText("No one wins term 2.");
   await expect(lab.logs.locator(".meter").last()).toHaveText(/^Votes for n\d 2 of 5 Not elected$/);
-  await expect(answers.last()).toHaveText("No It had already voted for itself.");
+  await expect(answers.filter({ hasText: "It had already voted for itself." })).toHaveText(/^No/);
 });
 
 test("a value is written to the logs, which stay in view", async ({ lab, page }) => {

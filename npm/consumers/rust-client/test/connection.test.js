@@ -80,7 +80,8 @@ test("an expired token is replaced, and one that expires soon is renewed on the 
 test("a reader's edits stay local until it may write", async (t) => {
   let access = "read";
   const { server, url } = await serve(t, { authorize: () => access });
-  const rust = await connectRust(t, url, TOKEN);
+  const rust = startRust(t);
+  await rust("connect", url, TOKEN);
   await rust("push", "a");
   // A reader creates no document, so the client retries until this one exists.
   await server.events.find(({ code }) => code === 4404);

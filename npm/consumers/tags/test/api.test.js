@@ -211,6 +211,7 @@ test("erasure reaches the disk, and a stream of changes ends with the server", a
   await ok(node, "PATCH /objects/someone", { tags: { "t:name": "someone" } });
   await ok(node, "DELETE /objects/someone");
   assert.deepEqual((await ok(node, "POST /changes", {})).objects, []);
+  assert.equal(await ok(node, "GET /export"), "");
   assert.match(await ok(node, "GET /backup"), /someone/);
   await ok(node, "POST /erase");
   assert.doesNotMatch(readFileSync(join(node.options.DIR, "tags.log"), "latin1"), /someone/);

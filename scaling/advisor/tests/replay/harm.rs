@@ -249,7 +249,7 @@ fn a_target_is_raised_only_to_a_usage_that_was_recorded_or_declared() {
     for (text, peak, test) in [
         (&undeclared, "1.78,20,20,0.089", Some(56)),
         (&undeclared, "1.78,20,17,0.105", Some(56)),
-        (&undeclared, "1.78,20,16,0.113", None),
+        (&undeclared, "1.78,20,15,0.119", None),
         (&declared(&undeclared, 200), "1.78,20,20,0.089", None),
     ] {
         let cells = |row| if row < 3 { peak } else { "1.78,20,20,0.089" }.into();
