@@ -3,8 +3,10 @@
 //! In each round, one replica makes such a call while the other edits, and then they merge. The call has a result of
 //! its own to check, and must leave the concurrent edits alone wherever it has changed nothing.
 
+use std::collections::BTreeSet;
+
 use quorate::crdt::Replicated;
-use quorate::crdt::doc::{Doc, Expand, Held, Item, Key, List, Map, Shape};
+use quorate::crdt::doc::{Doc, Expand, Held, Key, Place, Shape};
 use quorate::crdt::sync::{Origin, SyncedDoc};
 use quorate::{Micros, Random};
 use quorate_testing::op;
@@ -12,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::marks::model::{Model, attribute};
-use super::users::top;
+use super::users::{path_of, top};
 use super::{handles, mirror};
 
 const ROUNDS: u64 = 40;
@@ -178,39 +180,55 @@ fn shown(doc: &Doc) -> Value {
     mirror::normalized(&mirror::parse(&doc.to_json()))
 }
 
-/// The contents, with the ID of each list item. A restore can replace an item by another one with the same value.
+/// The contents, with the ID of each list item and the additions of each counter. A restore can replace those by others
+/// with the same value.
 fn with_ids(doc: &Doc) -> Value {
     let mut contents = shown(doc);
-    if let Some(value) = contents.get_mut("map") {
-        identify_in_map(value, &doc.map("map"));
-    }
-    if let Some(value) = contents.get_mut("list") {
-        identify_in_list(value, &doc.list("list"));
+    for (name, shape) in [
+        ("map", Shape::Map),
+        ("list", Shape::List),
+        ("counter", Shape::Counter),
+    ] {
+        if let Some(value) = contents.get_mut(name) {
+            identify(value, doc, &top(name, shape));
+        }
     }
     contents
 }
 
-fn identify(value: &mut Value, item: &Item<'_>) {
-    if let Some(map) = item.as_map() {
-        identify_in_map(value, &map);
-    } else if let Some(list) = item.as_list() {
-        identify_in_list(value, &list);
-    } else if let Some(bytes) = item.as_bytes() {
+fn identify(value: &mut Value, doc: &Doc, place: &Place) {
+    match (place.shape(), &mut *value) {
+        (Shape::Map, Value::Object(entries)) => {
+            for (key, inner) in entries {
+                identify_entry(inner, doc, place, Key::Name(key));
+            }
+        }
+        (Shape::List, Value::Array(items)) => {
+            for (index, item) in items.iter_mut().enumerate() {
+                let id = doc.item(place, index).unwrap();
+                identify_entry(item, doc, place, Key::Item(id));
+                *item = json!([format!("{id:?}"), item]);
+            }
+        }
+        (Shape::Counter, _) => {
+            // An event in a counter has the name of its addition in place of a time, unless a template wrote it.
+            let path = path_of(place);
+            let times = doc.store().live_under(&path).map(|it| it.at);
+            let names: BTreeSet<_> = times
+                .filter(|&at| at.0 >> 62 == 1 || at == SyncedDoc::TEMPLATE_TIME)
+                .collect();
+            *value = json!([value, format!("{names:?}")]);
+        }
+        _ => {}
+    }
+}
+
+fn identify_entry(value: &mut Value, doc: &Doc, outer: &Place, key: Key<'_>) {
+    match doc.get(outer, key) {
+        Some(Held::Container(shape)) => identify(value, doc, &outer.within(key, shape).unwrap()),
         // The JSON text has `null` in place of any bytes.
-        *value = json!(bytes);
-    }
-}
-
-fn identify_in_map(value: &mut Value, map: &Map<'_>) {
-    for (key, item) in map.iter() {
-        identify(&mut value[key], &item);
-    }
-}
-
-fn identify_in_list(value: &mut Value, list: &List<'_>) {
-    for (index, (id, item)) in list.iter().enumerate() {
-        identify(&mut value[index], &item);
-        value[index] = json!([format!("{id:?}"), value[index]]);
+        Some(Held::Bytes(bytes)) => *value = json!(bytes),
+        _ => {}
     }
 }
 
