@@ -79,12 +79,14 @@ test("an expired token is replaced, and one that expires soon is renewed on the 
 
 test("a reader's edits stay local until it may write", async (t) => {
   let access = "read";
-  const { server, url } = await serve(t, { authorize: () => access });
+  let onEvent;
+  const wasRefused = new Promise((resolve) => (onEvent = ({ code }) => code === 4404 && resolve()));
+  const { server, url } = await serve(t, { authorize: () => access, onEvent });
   const rust = startRust(t);
   await rust("connect", url, TOKEN);
   await rust("push", "a");
   // A reader creates no document, so the client retries until this one exists.
-  await server.events.find(({ code }) => code === 4404);
+  await wasRefused;
   await (await server.open("list")).release();
   await assert.rejects(rust("saved"), { kind: "ReadOnly" });
   assert.deepEqual(await rust("state"), { status: "Open", error: null, access, edits: "unsaved" });
