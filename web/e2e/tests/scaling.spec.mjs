@@ -66,7 +66,13 @@ test("the load slider overloads the fleet, and all policies are scored on that l
 });
 
 test("a decision that was not carried out says so in the headline, the card and the timeline", async ({ lab, page }) => {
-  await lab.visit("diurnal", /Two days/, 280);
+  const load = { kind: "diurnal", low: 120, high: 800, period_s: 300 };
+  const autoscale = { strategy: { kind: "threshold" }, guards: { bounds: { min_nodes: 5, max_nodes: 14 } } };
+  await lab.give("scenario.json", scenario(5, 5, { seed: 42, load, autoscale }));
+  await expect(page).toHaveTitle(/^5 nodes/);
+  await lab.pause();
+  await lab.tab("Scaling");
+  await page.evaluate(() => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=280`));
   await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
   await expect(lab.headline).toContainText("Threshold's fleet did not shrink from 11 to 10 nodes.");
   await expect(lab.decision.locator(".settled")).toContainText("another was still in progress");

@@ -161,6 +161,7 @@ fn outcome(change: &ScalingDecision, end: Micros) -> (Status, String) {
 
 #[cfg(test)]
 mod tests {
+    use quorate::autoscale::{Policy, Strategy};
     use quorate_sim::{Action, Focus, History, HistoryCursor, presets};
 
     use super::*;
@@ -201,7 +202,12 @@ mod tests {
 
     #[test]
     fn a_decision_during_an_open_order_is_not_carried_out() {
-        let lab = lab("diurnal", 400);
+        let mut scenario = presets::find("diurnal").unwrap().scenario;
+        // With the default settings, a drain outlasts the time until the next decision.
+        let strategy = Strategy::of_kind("threshold").unwrap();
+        scenario.autoscale = Policy::new(strategy, scenario.autoscale.guards().clone()).unwrap();
+        let mut lab = Lab::new(scenario, None).unwrap();
+        lab.advance(Micros::from_secs(400), u64::MAX);
         let failed = lab.history().failed_decisions().iter();
         assert!(failed.map(|it| it.decided_at.as_secs()).eq([270]));
         for seconds in [255, 345] {
