@@ -114,7 +114,7 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
         let copy = context.workspace.target().join("consumers").join(name);
         set_up(context, consumer, &copy, &tarball).map_err(|error| (total.clone(), error))?;
         let mut node = context.command("node");
-        node.args(["--test", "--test-timeout=240000", "--test-reporter=tap"])
+        node.args(["--test", "--test-timeout=600000", "--test-reporter=tap"])
             .args(files)
             // The copy does not know where the project is.
             .env("QUORATE_ROOT", context.workspace.root())

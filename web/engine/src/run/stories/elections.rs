@@ -57,14 +57,14 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 focus: "n1 entry.B",
             }),
             ("Wait for a candidate", Task::Watch, Pause {
-                at_ms: 1_840,
+                at_ms: 1_790,
                 headline: "n3's timer ran out first.\nIt asks the others for their votes.",
                 text: "n3 has checked that it could win, in a trial called a *pre-vote*. Now it is a *candidate* for \
                        term 2, and has voted for itself. Its requests are in flight. It needs 3 of the 5 votes.",
                 focus: "n3 ballot votes",
             }),
             ("Let the others vote", Task::Watch, Pause {
-                at_ms: 1_859,
+                at_ms: 1_809,
                 headline: "n3 wins term 2 with 3 of 5 votes.\nNone of its voters has B.",
                 text: "n4 and n5 said yes, which with n3's own vote is a majority. Each node has one vote in a \
                        term, so a term never has two leaders.\n\
@@ -72,7 +72,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 focus: "votes n3 ballot",
             }),
             ("Heal the network", Task::Heal, Pause {
-                at_ms: 2_037,
+                at_ms: 1_987,
                 headline: "B is overwritten, and A survives.\nOnly A had reached a majority.",
                 text: "n3 has sent its log to n1 and n2. Where their logs differed from it, they took n3's entry 4.\n\
                        You were never told that B was committed, so no promise was broken.",
@@ -189,7 +189,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
 /// n3 is the first of the majority to time out, and does so after n1 has stepped down.
 fn leader_cut_off() -> Scenario {
     let timeouts = vec![
-        (1_000, election_timeout(N3, 460)),
+        // n3 wins early enough for the chapter to end before it logs its first scaling evaluation, at two seconds.
+        (1_000, election_timeout(N3, 410)),
         (1_000, election_timeout(N4, LAST)),
         (1_000, election_timeout(N5, LAST)),
     ];
