@@ -6,7 +6,6 @@ use std::process::ExitCode;
 
 use clap::Subcommand;
 use quorate_bench::plot;
-use quorate_bench::subject::Name;
 use quorate_bench::workload::{Plan, add, begin, churn, growth, memory, merge, prune};
 use quorate_bench_measure::cli;
 use quorate_bench_measure::report::Report;

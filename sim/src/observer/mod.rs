@@ -141,6 +141,7 @@ impl Observer {
     }
 
     /// Returns the first violation of every invariant that broke.
+    #[cfg(feature = "mutants")]
     pub(crate) fn violations(&self) -> impl Iterator<Item = &Violation> {
         self.ledger.violations()
     }

@@ -68,7 +68,7 @@ impl SyncedDoc {
         copies::full_update(&self.doc)
     }
 
-    /// The whole document with every tombstone, for its own stores. Whoever loads those must be able to send deltas.
+    /// The whole document with every tombstone, for its own stores. A session that loads those has to send deltas.
     pub(super) fn snapshot(&self) -> Vec<u8> {
         self.doc.store().update_since(None).bytes
     }

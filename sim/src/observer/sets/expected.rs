@@ -1,4 +1,4 @@
-//! What one replica must show, kept up to date as it sees events.
+//! The contents that one replica must show, kept up to date as it sees events.
 //!
 //! It follows from the recorded events and the replica's version alone. Computing it again for each check would walk
 //! the whole history of a path, so that a run's time would grow with the square of its edits.

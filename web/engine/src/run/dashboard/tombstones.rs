@@ -55,7 +55,7 @@ fn awaited(
     nodes: &[Node],
 ) -> Vec<NodeId> {
     // Each replica prunes by the confirmations that it has received itself. One that gets the removal later will
-    // need them too, unless it has not been admitted: nobody keeps the tombstone for it.
+    // need them too, unless it has not been admitted: no replica keeps the tombstone for it.
     let is_admitted = |node: NodeId| {
         let mut holding = replicas.iter().filter(|(id, _)| holders.contains(id));
         holding.any(|(_, it)| it.table().is_active(ReplicaId::first(node)))

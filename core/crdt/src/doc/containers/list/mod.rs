@@ -268,7 +268,7 @@ impl Doc {
     fn has_written(&self, list: &Place, position: &[u8]) -> bool {
         let register = register_path(list.entry(Key::Item(position)).as_ref());
         let mut writes = self.store.live_in(register.as_ref());
-        // Every replica writes the items of a struct's default, at the time zero, so they are nobody's own.
+        // Every replica writes the items of a struct's default, at the time zero, so no node owns them.
         writes.any(|it| it.dot.replica.node == self.store.replica().node && it.at != Micros::ZERO)
     }
 
