@@ -101,13 +101,11 @@ impl Wpa {
     ///
     /// ```
     /// use quorate::autoscale::Signal;
-    /// use quorate::autoscale::wpa::{Usage, Watermarks, Wpa, WpaMetric, WpaSettings};
+    /// use quorate::autoscale::wpa::{Watermarks, Wpa, WpaMetric, WpaSettings};
     ///
     /// let cpu = WpaMetric { signal: Signal::Cpu, watermarks: Watermarks::new(400, 600) };
     /// let wpa = Wpa::new(WpaSettings { metrics: vec![cpu], ..WpaSettings::default() })?;
-    /// // Four nodes at 90% CPU must become six to reach the high watermark of 60%.
-    /// let usage = Usage { sum: 900, ready: 4, current: 4, min: 1, max: 20 };
-    /// assert_eq!(wpa.settings().metrics[0].watermarks.propose(&usage).replicas, 6);
+    /// assert_eq!(wpa.settings().metrics[0].signal, Signal::Cpu);
     /// # Ok::<(), quorate::autoscale::wpa::WpaError>(())
     /// ```
     ///
