@@ -1,4 +1,4 @@
-//! What follows from an order that did not complete: the size of the fleet, and the nodes that return to service.
+//! The effects of an order that did not complete: the size of the fleet, and the nodes that return to service.
 //!
 //! A cancellation takes time, so the next observations can still show its nodes as draining.
 

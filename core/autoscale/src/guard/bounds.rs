@@ -62,7 +62,7 @@ impl Bounds {
 
     /// Returns the bounds that apply to a fleet of `current` nodes.
     ///
-    /// The default maximum only stops growth. Nobody chose it, so it must not remove nodes from a larger fleet.
+    /// The default maximum only stops growth. The user did not set it, so it must not shrink a larger fleet.
     #[inline]
     pub(crate) fn for_size(self, current: u32) -> Self {
         Self {
