@@ -51,7 +51,8 @@ pub struct Config {
     /// The maximum uncommitted payload bytes on a leader, including proposals that the leader defers during a
     /// leadership transfer. If nothing is uncommitted, a proposal of any size is accepted.
     pub max_uncommitted_bytes: u64,
-    /// Whether a node checks that it could win before it starts an election (dissertation, 9.6).
+    /// Whether a node checks that it could win before it starts an election (dissertation, 9.6). If two nodes check at
+    /// the same time, one of them yields, which avoids most split votes.
     pub pre_vote: bool,
     /// Whether check-quorum is on (dissertation, 6.2). It has two effects:
     ///

@@ -337,6 +337,11 @@ pub enum RoleChangeReason {
     ElectionWon,
     /// Too many voters refused for the node to reach a quorum.
     ElectionLost,
+    /// The node ended its pre-vote to avoid a split vote, because another node asked for pre-votes at the same time.
+    Yielded {
+        /// The other node. It has a higher term, or else a newer log, or else a higher ID.
+        rival: NodeId,
+    },
     /// Another node is in a higher term.
     HigherTermSeen,
     /// The node received a message from the leader of the current term.

@@ -3,7 +3,7 @@
 //! **Pre-vote.** A partitioned node that keeps starting elections would return with a high term and depose a healthy
 //! leader. So a node first asks whether it *would* win ([`Body::PreVote`]), which changes no term and no vote. Granting
 //! a pre-vote does not reset the election timer. Otherwise a node that can never win could keep resetting the others'
-//! timers, and they would never campaign.
+//! timers, and they would never campaign. If two pre-votes cross, one node [yields](super::yielding).
 //!
 //! **Check-quorum.** A node ignores vote requests while it hears from a leader. This rule cannot block elections for
 //! long, because a leader that loses contact with its quorum steps down.
@@ -27,8 +27,9 @@ use super::error::StepError;
 use super::membership::Standing;
 use super::message::{Body, Cause, Message, Verdict};
 use super::quorum::Tally;
-use super::role::{RoleState, Votes};
+use super::role::RoleState;
 use super::rules::Rule;
+use super::yielding::Rank;
 use crate::{Micros, NodeId, Random};
 
 /// The timer that starts an election when a node has not heard from a leader.
@@ -114,16 +115,15 @@ impl Raft {
             self.become_candidate(Cause::Election, reason);
             return;
         }
-        let mut votes = Votes::default();
-        votes.record(self.config.id, Verdict::Granted);
-        self.clear_leader();
-        self.change_role(RoleState::PreCandidate(votes), reason);
-        self.election_timer = self.new_election_timer();
-        let (last_index, last_term) = (self.log.last_index(), self.log.last_term());
-        self.ask_voters(&Body::PreVote {
-            last_index,
-            last_term,
+        let mut campaign = self.new_campaign(Body::PreVote {
+            last_index: self.log.last_index(),
+            last_term: self.log.last_term(),
         });
+        campaign.votes.record(self.config.id, Verdict::Granted);
+        self.clear_leader();
+        self.change_role(RoleState::PreCandidate(campaign), reason);
+        self.election_timer = self.new_election_timer();
+        self.ask_voters();
         self.conclude_election();
     }
 
@@ -150,14 +150,14 @@ impl Raft {
         self.enter_term(self.term + 1);
         self.vote = Some(self.config.id);
         self.storage.ballot_changed();
-        self.change_role(RoleState::Candidate(Votes::default()), reason);
-        self.election_timer = self.new_election_timer();
-        let (last_index, last_term) = (self.log.last_index(), self.log.last_term());
-        self.ask_voters(&Body::Vote {
-            last_index,
-            last_term,
+        let campaign = self.new_campaign(Body::Vote {
+            last_index: self.log.last_index(),
+            last_term: self.log.last_term(),
             cause,
         });
+        self.change_role(RoleState::Candidate(campaign), reason);
+        self.election_timer = self.new_election_timer();
+        self.ask_voters();
         if !self.enforces(Rule::VoteIsDurable) {
             self.count_own_vote();
         }
@@ -166,21 +166,20 @@ impl Raft {
     /// Counts a candidate's own vote if that vote is durable.
     pub(super) fn count_own_vote(&mut self) {
         let counts = self.may_count_own_vote();
-        if let RoleState::Candidate(votes) = &mut self.role_state
+        if let RoleState::Candidate(campaign) = &mut self.role_state
             && counts
         {
-            votes.record(self.config.id, Verdict::Granted);
+            campaign.votes.record(self.config.id, Verdict::Granted);
             self.conclude_election();
         }
     }
 
     /// Tallies the replies so far, and changes the role if they decide the election or the pre-vote.
     fn conclude_election(&mut self) {
-        let (RoleState::PreCandidate(votes) | RoleState::Candidate(votes)) = &self.role_state
-        else {
+        let Some(campaign) = self.role_state.campaign() else {
             return;
         };
-        match (votes.tally(self.counted_membership()), self.role()) {
+        match (campaign.votes.tally(self.counted_membership()), self.role()) {
             (Tally::Open, _) => {}
             (Tally::Won, Role::PreCandidate) => {
                 self.become_candidate(Cause::Election, RoleChangeReason::PreVoteWon);
@@ -192,13 +191,27 @@ impl Raft {
 
     /// Answers a vote or pre-vote request with the verdict of [`Raft::vote_decision`].
     pub(super) fn answer_candidate(&mut self, request: &Message, verdict: Verdict) {
-        let reply = if let Body::PreVote { .. } = request.body {
+        let reply = if let Body::PreVote {
+            last_index,
+            last_term,
+        } = request.body
+        {
+            if verdict == Verdict::Granted {
+                self.yield_if_outranked(Rank {
+                    term: request.term,
+                    last_term,
+                    last_index,
+                    id: request.from,
+                });
+            }
             Body::PreVoteReply {
                 verdict,
                 proposed_term: request.term + 1,
             }
         } else {
-            if verdict == Verdict::Granted {
+            // A repeated request does not restart the timer, or a candidate that cannot hear the replies would keep
+            // this node from campaigning.
+            if verdict == Verdict::Granted && self.vote.is_none() {
                 self.vote = Some(request.from);
                 self.storage.ballot_changed();
                 self.election_timer.started = self.now;
@@ -216,18 +229,18 @@ impl Raft {
         verdict: Verdict,
         proposed_term: u64,
     ) {
-        if let RoleState::PreCandidate(votes) = &mut self.role_state
+        if let RoleState::PreCandidate(campaign) = &mut self.role_state
             && proposed_term == self.term + 1
         {
-            votes.record(from, verdict);
+            campaign.votes.record(from, verdict);
             self.conclude_election();
         }
     }
 
     /// Counts a vote reply of the current term.
     pub(super) fn receive_vote_reply(&mut self, from: NodeId, verdict: Verdict) {
-        if let RoleState::Candidate(votes) = &mut self.role_state {
-            votes.record(from, verdict);
+        if let RoleState::Candidate(campaign) = &mut self.role_state {
+            campaign.votes.record(from, verdict);
             self.conclude_election();
         }
     }
@@ -254,6 +267,7 @@ impl Raft {
         self.storage.ballot_changed();
         self.clear_leader();
         self.term_leader = None;
+        self.yielded_to.clear();
         // Drop the messages that still wait for a disk write, because they belong to the old term.
         self.storage.drop_held();
     }
@@ -291,6 +305,10 @@ impl Raft {
         if self.leader != Some(leader) {
             self.leader = Some(leader);
             self.term_leader = Some(leader);
+            self.yielded_to.clear();
+            // The winner had the shortest timeout, so the others are left with long ones. Keeping those would slow down
+            // the next failover.
+            self.election_timer = self.new_election_timer();
             self.forward_deferred_proposals();
         }
     }
@@ -312,14 +330,5 @@ impl Raft {
 
     pub(super) fn new_election_timer(&mut self) -> ElectionTimer {
         ElectionTimer::with_random_timeout(self.now, self.config.election_timeout, &mut self.random)
-    }
-
-    /// Sends a vote or pre-vote request to every other voter.
-    fn ask_voters(&mut self, body: &Body) {
-        for voter in self.counted_membership().voters() {
-            if voter != self.config.id {
-                self.send_when_durable(voter, body.clone());
-            }
-        }
     }
 }

@@ -138,7 +138,7 @@ extern crate alloc;
 //
 // - Data structures: `quorum`, `membership`, `progress`, `entry` and `log`.
 // - The protocol: `validation` (checks each input before any state changes), `receive`, `role`, `election`, `voting`,
-//   `follower`, `applied`, `storage`, `compaction`, `reads`, `quiesce` and `leader`.
+//   `requests`, `yielding`, `follower`, `applied`, `storage`, `compaction`, `reads`, `quiesce` and `leader`.
 // - Inputs and outputs: `config`, `limits`, `effects`, `message`, `snapshot`, `error` and `encoding`.
 //
 // In a group of three, each entry takes about a dozen very short steps, so call overhead matters. The common path of
@@ -166,6 +166,7 @@ mod quiesce;
 pub mod quorum;
 mod reads;
 mod receive;
+mod requests;
 mod role;
 pub mod roster;
 mod rules;
@@ -174,6 +175,7 @@ mod snapshot;
 mod storage;
 mod validation;
 mod voting;
+mod yielding;
 
 use quorate_base::{Micros, NodeId, Random, codec};
 
@@ -248,6 +250,8 @@ pub struct Raft {
     term_leader: Option<NodeId>,
     /// The election timer. A leader does not use it.
     election_timer: ElectionTimer,
+    /// The rivals that this node has yielded to, since the term began or since the node last had a leader.
+    yielded_to: Vec<NodeId>,
     /// With lease reads, a restarted node ignores vote requests until this time. The node may have acknowledged a
     /// heartbeat just before the restart, and the leader's lease relies on the node not voting yet.
     no_votes_until: Micros,
@@ -340,6 +344,7 @@ impl Raft {
             role_state: RoleState::Follower,
             leader: None,
             term_leader: None,
+            yielded_to: Vec::new(),
             no_votes_until,
             is_quiesced: false,
             storage: Storage::restored(&hard_state, log.last_index()),
@@ -505,12 +510,8 @@ impl Raft {
 
     /// Returns the number of votes or pre-votes received, or `None` if this node is not campaigning.
     pub fn votes_granted(&self) -> Option<usize> {
-        match &self.role_state {
-            RoleState::PreCandidate(votes) | RoleState::Candidate(votes) => {
-                Some(votes.granted_count(self.counted_membership()))
-            }
-            RoleState::Follower | RoleState::Leader(_) => None,
-        }
+        let campaign = self.role_state.campaign()?;
+        Some(campaign.votes.granted_count(self.counted_membership()))
     }
 
     /// Returns the highest index that this node knows to be committed.
@@ -594,7 +595,10 @@ impl Raft {
         }
         match &self.role_state {
             RoleState::Leader(leadership) => Some(leadership.next_deadline(&self.config)),
-            _ if self.is_electable() => Some(self.election_timer.deadline()),
+            // The repeats end before the election timer can expire.
+            _ if self.is_electable() => {
+                (self.repeat_deadline()).or(Some(self.election_timer.deadline()))
+            }
             _ => None,
         }
     }
@@ -607,6 +611,8 @@ impl Raft {
             self.tick_as_leader();
         } else if self.now >= self.election_timer.deadline() && self.is_electable() {
             self.campaign(RoleChangeReason::ElectionTimeout);
+        } else {
+            self.repeat_request_if_due();
         }
     }
 

@@ -4,9 +4,9 @@ use alloc::vec::Vec;
 
 use super::leader::Leadership;
 use super::membership::Membership;
-use super::message::Verdict;
+use super::message::{Body, Verdict};
 use super::quorum::Tally;
-use crate::NodeId;
+use crate::{Micros, NodeId};
 
 /// The current role with its state.
 ///
@@ -15,9 +15,36 @@ use crate::NodeId;
 #[repr(u8)]
 pub(super) enum RoleState {
     Follower,
-    PreCandidate(Votes),
-    Candidate(Votes),
+    PreCandidate(Campaign),
+    Candidate(Campaign),
     Leader(Leadership),
+}
+
+impl RoleState {
+    /// Returns the campaign of a pre-candidate or a candidate.
+    pub(super) fn campaign(&self) -> Option<&Campaign> {
+        match self {
+            Self::PreCandidate(campaign) | Self::Candidate(campaign) => Some(campaign),
+            Self::Follower | Self::Leader(_) => None,
+        }
+    }
+
+    pub(super) fn campaign_mut(&mut self) -> Option<&mut Campaign> {
+        match self {
+            Self::PreCandidate(campaign) | Self::Candidate(campaign) => Some(campaign),
+            Self::Follower | Self::Leader(_) => None,
+        }
+    }
+}
+
+/// One round of asking for votes or pre-votes.
+#[derive(Clone, Debug)]
+pub(super) struct Campaign {
+    /// The request. A repeat is an exact copy, because voters would ignore a leadership transfer without its cause.
+    pub(super) request: Body,
+    /// The earliest time of the next repeat.
+    pub(super) repeat_at: Micros,
+    pub(super) votes: Votes,
 }
 
 /// The replies to a vote or pre-vote request.
@@ -36,6 +63,11 @@ impl Votes {
             Some((_, Verdict::Granted)) => {}
             Some((_, known)) => *known = verdict,
         }
+    }
+
+    /// Returns whether a reply from `voter` has arrived.
+    pub(super) fn has_replied(&self, voter: NodeId) -> bool {
+        self.has_granted(voter).is_some()
     }
 
     /// Returns whether `voter` granted the request, or `None` if it has not replied.

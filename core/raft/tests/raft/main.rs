@@ -20,6 +20,7 @@ mod operating;
 pub mod platforms;
 mod random;
 mod replication;
+mod rivals;
 mod script;
 mod scripts;
 mod sessions;

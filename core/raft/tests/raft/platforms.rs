@@ -3,7 +3,7 @@
 use super::{changing, test};
 
 /// What the first histories of `changing` come to.
-const DIGEST: u64 = 0x1dcb_e465_fc95_9a8e;
+const DIGEST: u64 = 0x3c98_c339_e1d2_90a8;
 
 /// Twenty histories of groups that change.
 #[test]

@@ -72,7 +72,7 @@ fn what_a_snapshot_has_overtaken_need_not_be_there() {
     for command in 0..20 {
         cluster.propose(LEADER, &command.to_string()).unwrap();
     }
-    cluster.run(Micros::from_secs(2));
+    cluster.settle();
     let accepted = cluster.raft(FOLLOWER).last_index();
     cluster.elect(n(3));
     cluster.propose(n(3), "a").unwrap();
