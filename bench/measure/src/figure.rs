@@ -19,6 +19,8 @@ pub enum Unit {
     Elements,
     /// How often in a second: more is better.
     PerSecond,
+    /// A share in hundredths.
+    Percent,
 }
 
 /// A measured value of one subject.

@@ -126,6 +126,7 @@ fn shown(value: f64, unit: Unit) -> String {
         Unit::Bytes => format!("{value:.1} B"),
         Unit::Elements => format!("{value:.0}"),
         Unit::PerSecond => rate(value),
+        Unit::Percent => format!("{value:.2}%"),
     }
 }
 

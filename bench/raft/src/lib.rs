@@ -4,8 +4,11 @@
 //! memory: messages arrive immediately and in order, and writes are durable immediately.
 //!
 //! [`command`] is the state machine, [`subject`] adapts each library, and [`workload`] measures.
+//! [`failover`] has its own network, with delays in simulated time.
 
 pub mod command;
+#[cfg(feature = "peers")]
+pub mod failover;
 pub mod subject;
 #[cfg(feature = "peers")]
 pub mod workload;

@@ -1,10 +1,10 @@
-//! `quorate-bench-raft`: runs the Raft workload under the system allocator and prints the results.
+//! `quorate-bench-raft`: runs a Raft workload under the system allocator and prints the results.
 
 use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
 use quorate_bench_measure::cli;
-use quorate_bench_raft::workload;
+use quorate_bench_raft::{failover, workload};
 
 #[derive(Debug, Args)]
 struct Throughput {
@@ -23,11 +23,23 @@ struct Throughput {
 enum Workload {
     /// Throughput from proposal to the state machine of every node, with messages encoded, verified and decoded
     Encoded(Throughput),
+    /// Simulated time from the leader's crash until the next commit
+    Failover {
+        /// Failovers for each setting
+        #[arg(long, default_value_t = 4_000)]
+        seeds: u64,
+    },
 }
 
 fn main() -> ExitCode {
-    cli::main(&["encoded"], |Workload::Encoded(it), plan, report| {
-        workload::run(plan, &it.nodes, &it.batch, it.entries, &mut report.figures);
+    cli::main(&["encoded", "failover"], |chosen, plan, report| {
+        let figures = &mut report.figures;
+        match chosen {
+            Workload::Encoded(sizes) => {
+                workload::run(plan, &sizes.nodes, &sizes.batch, sizes.entries, figures);
+            }
+            Workload::Failover { seeds } => failover::run(&plan.subjects, *seeds, figures),
+        }
         Ok(())
     })
 }

@@ -5,6 +5,8 @@ mod group;
 mod name;
 #[cfg(feature = "peers")]
 mod openraft;
+#[cfg(feature = "peers")]
+pub(crate) mod openraft_store;
 mod quorate;
 #[cfg(feature = "peers")]
 mod raft_rs;

@@ -3,63 +3,32 @@
 //! Unlike the other two libraries, it includes its own host: tasks and channels for the core, the
 //! state machine and each follower. Their cost is part of the measurement.
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::fmt::{self, Debug, Display};
-use std::io;
-use std::ops::{Bound, Range, RangeBounds};
+use std::fmt::{self, Debug};
+use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use futures_util::{Stream, TryStreamExt};
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError};
 use openraft::network::RPCOption;
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse,
 };
-use openraft::storage::{EntryResponder, IOFlushed, RaftLogStorage, RaftStateMachine};
-use openraft::type_config::alias::{
-    EntryOf, LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf, VoteOf,
-};
+use openraft::type_config::alias::{EntryOf, SnapshotOf, VoteOf};
 use openraft::{
-    Config, EmptyNode, EntryPayload, LogState, Raft, RaftLogReader, RaftNetworkFactory,
-    RaftNetworkV2, RaftSnapshotBuilder, SnapshotPolicy,
+    Config, EmptyNode, EntryPayload, Raft, RaftNetworkFactory, RaftNetworkV2, SnapshotPolicy,
 };
-use serde::de::{self, DeserializeOwned};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::Notify;
 use tokio::task::LocalSet;
 
 use super::group::Group;
+use super::openraft_store::{Command, Contents, Store, Types, place};
 use super::wire::{Wire, seal, verified};
 use crate::command::{COMMAND_BYTES, Machine, command};
-
-openraft::declare_raft_types!(Types: D = Command, R = (), Node = EmptyNode);
-
-/// A command. Unless it is encoded, the nodes share its bytes, as they do in the other libraries.
-#[derive(Clone, Debug)]
-struct Command(Rc<[u8; COMMAND_BYTES]>);
-
-impl Display for Command {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("command")
-    }
-}
-
-/// One byte string, which is much faster than a sequence of bytes.
-impl Serialize for Command {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_bytes(&*self.0)
-    }
-}
-
-impl<'de> Deserialize<'de> for Command {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let bytes = <&[u8]>::deserialize(deserializer)?;
-        Ok(Self(Rc::new(bytes.try_into().map_err(de::Error::custom)?)))
-    }
-}
 
 /// The call that proposes a batch.
 #[derive(Clone, Copy, Debug)]
@@ -85,20 +54,17 @@ struct Cluster {
     /// The buffer for an encoded message.
     frame: RefCell<Vec<u8>>,
     /// Wakes the driver, which then checks its condition again.
-    progress: Notify,
+    progress: Rc<Notify>,
 }
 
-#[derive(Default)]
 struct Node {
-    raft: RefCell<Option<Raft<Types, Host>>>,
-    log: RefCell<Vec<EntryOf<Types>>>,
-    vote: Cell<Option<VoteOf<Types>>>,
-    machine: Cell<Machine>,
+    raft: RefCell<Option<Raft<Types, Store>>>,
+    store: Store,
 }
 
-/// The log and the state machine of one node, or the connection to it.
+/// The connection to a node.
 #[derive(Clone)]
-struct Host {
+struct Connection {
     cluster: Rc<Cluster>,
     index: usize,
 }
@@ -107,12 +73,13 @@ impl Openraft {
     /// Starts a group and elects its first node.
     pub(super) fn elected(nodes: u64, wire: Wire, writes: Writes) -> Self {
         let runtime = Builder::new_current_thread().enable_time().build();
+        let progress = Rc::default();
         let group = Self {
             cluster: Rc::new(Cluster {
-                nodes: (0..nodes).map(|_| Node::default()).collect(),
+                nodes: (0..nodes).map(|_| Node::new(&progress)).collect(),
                 wire,
                 frame: RefCell::default(),
-                progress: Notify::new(),
+                progress,
             }),
             writes,
             tasks: LocalSet::new(),
@@ -122,8 +89,15 @@ impl Openraft {
         group.tasks.block_on(&group.runtime, async {
             for (id, (index, node)) in (0..).zip(cluster.nodes.iter().enumerate()) {
                 let cluster = Rc::clone(cluster);
-                let host = Host { cluster, index };
-                let raft = Raft::new(id, config(), host.clone(), host.clone(), host).await;
+                let network = Connection { cluster, index };
+                let raft = Raft::new(
+                    id,
+                    config(),
+                    network,
+                    node.store.clone(),
+                    node.store.clone(),
+                )
+                .await;
                 node.raft.replace(Some(raft.expect("the log is empty")));
             }
             let voters: BTreeSet<u64> = (0..nodes).collect();
@@ -177,12 +151,23 @@ impl Cluster {
 }
 
 impl Node {
-    fn raft(&self) -> Raft<Types, Host> {
+    fn new(progress: &Rc<Notify>) -> Self {
+        let contents = Contents {
+            progress: Rc::clone(progress),
+            ..Contents::default()
+        };
+        Self {
+            raft: RefCell::default(),
+            store: Store(Rc::new(contents)),
+        }
+    }
+
+    fn raft(&self) -> Raft<Types, Store> {
         self.raft.borrow().clone().expect("the node is running")
     }
 }
 
-impl Host {
+impl Connection {
     fn node(&self) -> &Node {
         &self.cluster.nodes[self.index]
     }
@@ -207,14 +192,18 @@ impl Group for Openraft {
                     drop(responses.expect("the leader is running"));
                 }
             }
-            let is_applied = || nodes.iter().all(|node| node.machine.get().applied == end);
+            let is_applied = || {
+                nodes
+                    .iter()
+                    .all(|node| node.store.0.machine.get().applied == end)
+            };
             self.cluster.until(is_applied).await;
         });
     }
 
     fn machines(&self) -> Vec<Machine> {
         let nodes = self.cluster.nodes.iter();
-        nodes.map(|node| node.machine.get()).collect()
+        nodes.map(|node| node.store.0.machine.get()).collect()
     }
 
     fn logs(&self) -> Vec<Vec<Vec<u8>>> {
@@ -222,7 +211,7 @@ impl Group for Openraft {
             EntryPayload::Normal(command) => Some(command.0.to_vec()),
             _ => None,
         };
-        let commands = |node: &Node| node.log.borrow().iter().filter_map(bytes).collect();
+        let commands = |node: &Node| node.store.0.log.borrow().iter().filter_map(bytes).collect();
         self.cluster.nodes.iter().map(commands).collect()
     }
 }
@@ -245,121 +234,7 @@ impl Debug for Openraft {
     }
 }
 
-impl RaftLogReader<Types> for Host {
-    async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug>(
-        &mut self,
-        range: R,
-    ) -> io::Result<Vec<EntryOf<Types>>> {
-        let log = self.node().log.borrow();
-        let start = match range.start_bound() {
-            Bound::Included(&index) => place(index),
-            Bound::Excluded(&index) => place(index) + 1,
-            Bound::Unbounded => 0,
-        };
-        let end = match range.end_bound() {
-            Bound::Included(&index) => place(index) + 1,
-            Bound::Excluded(&index) => place(index),
-            Bound::Unbounded => log.len(),
-        };
-        let entries = log.get(start..end.min(log.len()));
-        Ok(entries.unwrap_or_default().to_vec())
-    }
-
-    async fn read_vote(&mut self) -> io::Result<Option<VoteOf<Types>>> {
-        Ok(self.node().vote.get())
-    }
-}
-
-impl RaftLogStorage<Types> for Host {
-    type LogReader = Self;
-
-    async fn get_log_state(&mut self) -> io::Result<LogState<Types>> {
-        Ok(LogState {
-            last_purged_log_id: None,
-            last_log_id: self.node().log.borrow().last().map(|entry| entry.log_id),
-        })
-    }
-
-    async fn get_log_reader(&mut self) -> Self {
-        self.clone()
-    }
-
-    async fn save_vote(&mut self, vote: &VoteOf<Types>) -> io::Result<()> {
-        self.node().vote.set(Some(*vote));
-        Ok(())
-    }
-
-    async fn append<I>(&mut self, entries: I, flushed: IOFlushed<Types>) -> io::Result<()>
-    where
-        I: IntoIterator<Item = EntryOf<Types>>,
-    {
-        self.node().log.borrow_mut().extend(entries);
-        flushed.io_completed(Ok(()));
-        Ok(())
-    }
-
-    async fn truncate_after(&mut self, last: Option<LogIdOf<Types>>) -> io::Result<()> {
-        let length = last.map_or(0, |last| place(last.index) + 1);
-        self.node().log.borrow_mut().truncate(length);
-        Ok(())
-    }
-
-    async fn purge(&mut self, _: LogIdOf<Types>) -> io::Result<()> {
-        unreachable!("snapshots are off")
-    }
-}
-
-impl RaftStateMachine<Types> for Host {
-    type SnapshotData = ();
-    type SnapshotBuilder = Self;
-
-    /// Called only at startup, when nothing has been applied.
-    async fn applied_state(
-        &mut self,
-    ) -> io::Result<(Option<LogIdOf<Types>>, StoredMembershipOf<Types>)> {
-        Ok(Default::default())
-    }
-
-    async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>
-    where
-        S: Stream<Item = io::Result<EntryResponder<Types>>> + Unpin,
-    {
-        let mut machine = self.node().machine.get();
-        while let Some((entry, responder)) = entries.try_next().await? {
-            if let EntryPayload::Normal(command) = &entry.payload {
-                machine.apply(&*command.0);
-            }
-            if let Some(responder) = responder {
-                responder.send(());
-            }
-        }
-        self.node().machine.set(machine);
-        self.cluster.progress.notify_one();
-        Ok(())
-    }
-
-    async fn get_snapshot_builder(&mut self) -> Self {
-        self.clone()
-    }
-
-    async fn install_snapshot(&mut self, _: &SnapshotMetaOf<Types>, (): ()) -> io::Result<()> {
-        unreachable!("snapshots are off")
-    }
-
-    async fn get_current_snapshot(&mut self) -> io::Result<Option<SnapshotOf<Types, ()>>> {
-        Ok(None)
-    }
-}
-
-impl RaftSnapshotBuilder<Types> for Host {
-    type SnapshotData = ();
-
-    async fn build_snapshot(&mut self) -> io::Result<SnapshotOf<Types, ()>> {
-        unreachable!("snapshots are off")
-    }
-}
-
-impl RaftNetworkFactory<Types> for Host {
+impl RaftNetworkFactory<Types> for Connection {
     type Network = Self;
 
     async fn new_client(&mut self, target: u64, _: &EmptyNode) -> Self {
@@ -370,7 +245,7 @@ impl RaftNetworkFactory<Types> for Host {
     }
 }
 
-impl RaftNetworkV2<Types> for Host {
+impl RaftNetworkV2<Types> for Connection {
     type SnapshotData = ();
 
     async fn append_entries(
@@ -407,8 +282,4 @@ impl RaftNetworkV2<Types> for Host {
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
         unreachable!("snapshots are off")
     }
-}
-
-fn place(index: u64) -> usize {
-    usize::try_from(index).expect("the log is in memory")
 }
