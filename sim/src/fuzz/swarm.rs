@@ -192,6 +192,7 @@ fn consensus(random: &mut Random, network: &NetworkSpec) -> RaftSpec {
     RaftSpec {
         election_timeout,
         heartbeat_interval: Micros(election_timeout.0 / (4 + random.below(7))),
+        pre_vote: true,
         max_entries_per_append: [1, 3, 64][random.index(3)],
         max_inflight_appends: [1, 4, 16][random.index(3)],
         max_voters: 3 + draw_below(random, 7),

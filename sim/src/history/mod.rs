@@ -575,8 +575,11 @@ fn lane_role(role: Role) -> LaneRole {
     }
 }
 
-fn why(reason: RoleChangeReason) -> &'static str {
-    match reason {
+fn why(reason: RoleChangeReason) -> String {
+    let text = match reason {
+        RoleChangeReason::Yielded { rival } => {
+            return format!("it yielded to {rival}, which asked for pre-votes at the same time");
+        }
         RoleChangeReason::ElectionTimeout => "its election timeout expired",
         RoleChangeReason::CampaignRequested => "an election was requested",
         RoleChangeReason::PreVoteWon => "it won the pre-vote",
@@ -587,5 +590,6 @@ fn why(reason: RoleChangeReason) -> &'static str {
         RoleChangeReason::QuorumLost => "it lost contact with a quorum",
         RoleChangeReason::LeadershipOffered => "it was offered the leadership",
         RoleChangeReason::Removed => "it is no longer a voter",
-    }
+    };
+    text.into()
 }

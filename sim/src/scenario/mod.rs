@@ -152,6 +152,7 @@ impl Scenario {
             reads,
             election_timeout: self.raft.election_timeout,
             heartbeat_interval: self.raft.heartbeat_interval,
+            pre_vote: self.raft.pre_vote,
             max_append_entries: self.raft.max_entries_per_append as usize,
             max_inflight_appends: self.raft.max_inflight_appends as usize,
             seed,

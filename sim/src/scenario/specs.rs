@@ -41,6 +41,8 @@ settings! {
         /// The time between heartbeats, in microseconds.
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         pub heartbeat_interval: Micros = Micros::from_millis(50),
+        /// Whether a node asks for pre-votes before an election. Switch it off to see the election of the Raft paper.
+        pub pre_vote: bool = true,
         /// The maximum number of entries in one append.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::ENTRIES)))]
         pub max_entries_per_append: u32 = 64,

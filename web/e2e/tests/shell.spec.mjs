@@ -59,7 +59,7 @@ test("the course starts at its first chapter, whichever run Merges last had", as
 
 test("the lists of chapters and of injected bugs have addresses", async ({ lab, page }) => {
   await lab.goto("#lessons");
-  await expect(lab.story.getByRole("option")).toHaveCount(10);
+  await expect(lab.story.getByRole("option")).toHaveCount(11);
   await page.goto("about:blank");
   await lab.open("#bugs");
   await expect(lab.disclosure("Bugs")).toHaveAttribute("aria-expanded", "true");

@@ -82,6 +82,7 @@ macro_rules! choice {
 
 const READ_MODES: [(&str, ReadSpec); 2] =
     [("Quorum", ReadSpec::Quorum), ("Lease", ReadSpec::Lease)];
+const ON_OR_OFF: [(&str, bool); 2] = [("On", true), ("Off", false)];
 const KEEP_OR_REMOVE: [(&str, bool); 2] = [("Keep", true), ("Remove", false)];
 const LOADS: [(&str, LoadKind); 4] = [
     ("Constant", LoadKind::Constant),
@@ -106,6 +107,7 @@ static GROUPS: [(&str, &[Setting]); 7] = [
         number!(VOTERS, COUNT, Range(3, 9), scenario.voters),
         number!(ELECTION_TIMEOUT, MS, Range(10 * MILLI, 600 * SECOND), scenario.raft.election_timeout),
         number!(HEARTBEAT, MS, Range(MILLI, 60 * SECOND), scenario.raft.heartbeat_interval),
+        choice!("Pre-vote", ON_OR_OFF, scenario.raft.pre_vote),
         choice!("Read mode", READ_MODES, scenario.raft.reads),
         number!(RUN_LENGTH, SECONDS, Range(SECOND, 168 * HOUR), scenario.until),
         choice!("Scripted actions", KEEP_OR_REMOVE, keeps_actions).when(|draft| !draft.scenario.actions.is_empty()),

@@ -266,7 +266,7 @@ pub struct Tombstones {
 pub struct Elections {
     /// The summary.
     pub text: String,
-    /// Each voter, and whether it has said yes.
+    /// Each voter, and whether it has said yes to a candidate.
     pub chips: Vec<(NodeId, bool)>,
 }
 

@@ -221,6 +221,10 @@ impl Truth {
             _ if text.contains("not report") || text.contains("confirmed it") => {
                 named.iter().all(|it| self.is_away(*it))
             }
+            _ if text.contains("yielded to") => {
+                let rival = self.raft(named[named.len() - 1]);
+                rival.is_some_and(|(role, _)| role != Role::Follower)
+            }
             _ if text.contains("It leads term") => {
                 self.raft(it) == Some((Role::Leader, numbers[0]))
             }
@@ -251,19 +255,23 @@ impl Truth {
         let text = &view.elections.text;
         let (named, numbers) = (nodes_in(text), numbers_in(text));
         let ticks = view.elections.chips.iter().filter(|it| it.1).count();
-        match (self.0.leader, named.first()) {
-            (Some(leader), _) => {
-                named == [leader]
-                    && self.raft(leader) == Some((Role::Leader, numbers[0]))
-                    && numbers[1] == ticks
-                    && ticks >= 3
-            }
-            (None, Some(&candidate)) => {
-                let votes = self.node(candidate).and_then(|it| it.raft.as_ref()?.votes);
-                votes.map(|it| it as usize) == Some(ticks) && numbers[0] == ticks
-            }
-            (None, None) => text.starts_with("No leader") && ticks == 0,
+        if let Some(leader) = self.0.leader {
+            return named == [leader]
+                && self.raft(leader) == Some((Role::Leader, numbers[0]))
+                && numbers[1] == ticks
+                && ticks >= 3;
         }
+        let connected = self.0.nodes.iter().filter(|it| !self.is_away(it.id));
+        let (candidates, votes): (Vec<_>, Vec<_>) = connected
+            .filter_map(|node| Some((node.id, node.raft.as_ref()?.votes? as usize)))
+            .unzip();
+        let most = votes.iter().copied().max().unwrap_or(0);
+        let is_counted = match candidates.len() {
+            0 => text.starts_with("No leader") && named.is_empty(),
+            1 | 2 => named == candidates && numbers.starts_with(&votes),
+            many => numbers.starts_with(&[many, most]),
+        };
+        is_counted && (most..=votes.iter().sum()).contains(&ticks)
     }
 
     fn supports_scaling(&self, view: &View) -> bool {

@@ -1,5 +1,7 @@
 //! The record of one election or pre-vote: what each voter decided, and what became of the messages.
 
+use std::sync::Arc;
+
 use quorate::raft::{Membership, Raft, Verdict, VoteDecision};
 use quorate::{Micros, NodeId};
 use quorate_sim::watch::Obstacle;
@@ -21,6 +23,7 @@ pub(super) struct Ballot {
     pub(super) membership: Membership,
     /// One for each voter, including the candidate if it is one.
     pub(super) votes: Vec<Vote>,
+    pub(super) began: Micros,
     pub(super) end: Option<(Micros, Ending)>,
 }
 
@@ -38,6 +41,8 @@ pub(super) enum Ending {
     Won,
     /// Too many voters refused.
     Refused,
+    /// It left the election to this node, whose pre-vote crossed its own.
+    Yielded(NodeId),
     /// It started another campaign.
     Retried,
     /// It learned of a leader or of a later term.
@@ -105,6 +110,14 @@ impl Ballot {
         matches!(self.end, Some((_, Ending::Won)))
     }
 
+    /// The node that the candidate yielded to, if it did.
+    pub(super) fn rival(&self) -> Option<NodeId> {
+        match self.end {
+            Some((_, Ending::Yielded(rival))) => Some(rival),
+            _ => None,
+        }
+    }
+
     /// Whether the candidate still counts, and a reply may still come.
     pub(super) fn is_pending(&self) -> bool {
         self.end.is_none() && self.count(Answer::Waiting) > 0
@@ -113,6 +126,14 @@ impl Ballot {
     pub(super) fn count(&self, answer: Answer) -> usize {
         self.votes.iter().filter(|it| it.answer() == answer).count()
     }
+}
+
+/// The elections of a term, without its pre-votes.
+pub(super) fn elections_of(all: &[Arc<Ballot>], term: u64) -> Vec<&Ballot> {
+    let ballots = all.iter().map(|it| &**it);
+    ballots
+        .filter(|it| !it.is_pre_vote && it.term == term)
+        .collect()
 }
 
 impl LogEnd {

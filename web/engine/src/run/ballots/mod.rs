@@ -19,7 +19,7 @@ use quorate_sim::{Action, Lab};
 pub(super) use recorder::Recorder;
 
 use self::appends::Append;
-use self::ballot::{Ballot, Fate, Trigger, Vote};
+use self::ballot::{Ballot, Fate, Trigger, Vote, elections_of};
 use crate::protocol::ballots::{Answer, BallotView, VoteRow};
 use crate::protocol::logs::{Arrow, Meter, Verdict};
 
@@ -64,9 +64,26 @@ pub(super) fn won_in(lab: &Lab, term: u64) -> Option<Tally> {
 }
 
 /// The ballots whose candidates are still counting, oldest first.
-pub(super) fn open(lab: &Lab) -> impl DoubleEndedIterator<Item = Tally> {
+pub(super) fn open(lab: &Lab) -> impl Iterator<Item = Tally> {
     let open = recorded(lab).iter().filter(|it| it.end.is_none());
     open.map(|it| Tally::of(it))
+}
+
+/// The nodes that have yielded to `rival` since it last began a pre-vote, in ascending order.
+pub(super) fn yielded_to(lab: &Lab, rival: NodeId) -> Vec<NodeId> {
+    let all = recorded(lab);
+    let Some(own) = all
+        .iter()
+        .rfind(|it| it.is_pre_vote && it.candidate == rival)
+    else {
+        return Vec::new();
+    };
+    let crossed = |ballot: &&Arc<Ballot>| {
+        ballot.rival() == Some(rival) && ballot.end.is_some_and(|(at, _)| at >= own.began)
+    };
+    let mut nodes: Vec<_> = all.iter().filter(crossed).map(|it| it.candidate).collect();
+    nodes.sort_unstable();
+    nodes
 }
 
 /// The latest term with an election, if it had several candidates and none of them can win it any more.
@@ -83,7 +100,7 @@ pub(super) fn split_term(lab: &Lab) -> Option<u64> {
 pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
     let (all, ballot) = shown(lab, chosen)?;
     Some(Headline {
-        text: text::headline(ballot, &elections_of(all, ballot.term)),
+        text: text::headline(ballot, all),
         ended: ballot.end.map(|(at, _)| at),
     })
 }
@@ -221,11 +238,4 @@ fn featured(all: &[Arc<Ballot>], leader: Option<NodeId>) -> Option<&Ballot> {
         _ => later().max_by_key(|it| !it.is_pending()),
     };
     pre_vote.or(election)
-}
-
-fn elections_of(all: &[Arc<Ballot>], term: u64) -> Vec<&Ballot> {
-    let ballots = all.iter().map(|it| &**it);
-    ballots
-        .filter(|it| !it.is_pre_vote && it.term == term)
-        .collect()
 }

@@ -1,6 +1,6 @@
 //! Follows the Raft nodes of a run and their messages, and keeps the recent ballots.
 //!
-//! A message does not name its ballot, and a repeated pre-vote sends the same messages again. So a message is
+//! A message does not name its ballot, and each new pre-vote and each repeat sends the same messages again. So a message is
 //! attributed to the oldest ballot that expects it. As in Raft itself, a reply to an earlier request counts for the
 //! ballot that is open when it arrives.
 
@@ -85,7 +85,10 @@ impl Recorder {
         if let Some((ballot, row)) = self.find(message, |leg| leg.fate == Fate::Unsent) {
             let leg = leg_of(&mut ballot.votes[row], message);
             leg.copies += u32::from(obstacle.is_none());
-            leg.update(obstacle.map_or(Fate::InFlight, Fate::Blocked));
+            // A repeated request to a node that was down gives no new hope, unless it arrives.
+            if leg.fate != Fate::Blocked(Obstacle::Down) {
+                leg.update(obstacle.map_or(Fate::InFlight, Fate::Blocked));
+            }
             // A candidate's requests leave when its own vote is durable.
             count_own_vote(ballot);
         }
@@ -192,6 +195,7 @@ impl Recorder {
         let ending = match reason {
             Some(RoleChangeReason::PreVoteWon | RoleChangeReason::ElectionWon) => Ending::Won,
             Some(RoleChangeReason::ElectionLost) => Ending::Refused,
+            Some(RoleChangeReason::Yielded { rival }) => Ending::Yielded(rival),
             _ if is_campaigning => Ending::Retried,
             _ => Ending::Superseded,
         };
@@ -203,11 +207,11 @@ impl Recorder {
             _ => Trigger::Timeout,
         };
         if is_campaigning {
-            self.open(raft, trigger);
+            self.open(now, raft, trigger);
         }
     }
 
-    fn open(&mut self, raft: &Raft, trigger: Trigger) {
+    fn open(&mut self, now: Micros, raft: &Raft, trigger: Trigger) {
         let (candidate, log) = (raft.id(), LogEnd::of(raft));
         let is_pre_vote = raft.role() == Role::PreCandidate;
         let membership = raft.counted_membership().clone();
@@ -230,6 +234,7 @@ impl Recorder {
             log,
             votes: membership.voters().into_iter().map(vote).collect(),
             membership,
+            began: now,
             end: None,
         };
         if raft.votes_granted() > Some(0) {

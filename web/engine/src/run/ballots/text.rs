@@ -1,6 +1,7 @@
 //! The sentences that explain a ballot.
 
 use std::cmp::Ordering;
+use std::sync::Arc;
 
 use quorate::NodeId;
 use quorate::raft::VoteDecision;
@@ -8,13 +9,19 @@ use quorate::raft::quorum::majority as majority_of;
 use quorate_sim::watch::Obstacle;
 use quorate_sim::writes::letter;
 
-use super::ballot::{Ballot, Choice, Ending, Fate, Trigger, Vote};
+use super::ballot::{Ballot, Choice, Ending, Fate, Trigger, Vote, elections_of};
 use crate::format;
 use crate::protocol::ballots::Answer;
 
-/// What came of a ballot and why, on a line each. `elections` are those of its term.
-pub(super) fn headline(ballot: &Ballot, elections: &[&Ballot]) -> String {
+/// What came of a ballot and why, on a line each. `all` are the ballots of the run.
+pub(super) fn headline(ballot: &Ballot, all: &[Arc<Ballot>]) -> String {
     let (candidate, term) = (ballot.candidate, ballot.term);
+    if let Some(rival) = ballot.rival() {
+        return format!(
+            "{candidate} yields to {rival}, and ends its pre-vote.\nBoth asked at once, which could have split the vote."
+        );
+    }
+    let elections = &elections_of(all, term);
     let votes = format!(
         "{} of {} votes",
         ballot.count(Answer::Yes),
@@ -24,7 +31,7 @@ pub(super) fn headline(ballot: &Ballot, elections: &[&Ballot]) -> String {
     let is_split = elections.len() > 1 && !elections.iter().any(|it| it.is_pending());
     let what = match (ballot.is_pre_vote, winner) {
         (true, _) if ballot.is_won() => format!("{candidate} wins its pre-vote with {votes}"),
-        (true, _) if ballot.is_pending() => format!("{candidate} holds a pre-vote for term {term}"),
+        (true, _) if ballot.is_pending() => pending_pre_votes(term, all),
         (true, _) => format!("{candidate} fails its pre-vote with {votes}"),
         _ if ballot.is_won() => format!("{candidate} wins term {term} with {votes}"),
         (_, Some(winner)) => format!("{candidate} loses term {term} to {}", winner.candidate),
@@ -33,6 +40,19 @@ pub(super) fn headline(ballot: &Ballot, elections: &[&Ballot]) -> String {
         _ => format!("{candidate} fails to win term {term} with {votes}"),
     };
     format!("{what}.\n{}.", why(ballot))
+}
+
+/// Names every node that is waiting for pre-votes for `term`.
+fn pending_pre_votes(term: u64, all: &[Arc<Ballot>]) -> String {
+    let pending = all
+        .iter()
+        .filter(|ballot| ballot.is_pre_vote && ballot.term == term && ballot.is_pending());
+    let mut candidates: Vec<_> = pending.map(|ballot| ballot.candidate).collect();
+    candidates.sort_unstable();
+    match candidates[..] {
+        [only] => format!("{only} holds a pre-vote for term {term}"),
+        _ => format!("{} hold pre-votes for term {term}", names(&candidates)),
+    }
 }
 
 fn split_vote(term: u64, elections: &[&Ballot]) -> String {
@@ -177,6 +197,9 @@ pub(super) fn title(ballot: &Ballot) -> String {
 pub(super) fn reason(ballot: &Ballot, vote: &Vote, written: &[(u64, u64)]) -> String {
     let candidate = ballot.candidate;
     if vote.voter == candidate {
+        if let Some(rival) = ballot.rival() {
+            return format!("It was the candidate, and yielded to {rival}.");
+        }
         return match vote.reply.fate {
             Fate::Unsent => "It is the candidate, and is saving its own vote.",
             Fate::Withdrawn => "It gave up before it had saved its own vote.",

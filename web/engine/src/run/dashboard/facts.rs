@@ -23,8 +23,10 @@ pub(super) struct Facts {
     pub(super) conflict: Option<Conflict>,
     /// The leader of the highest term, and that term.
     pub(super) leader: Option<(NodeId, u64)>,
-    /// The ballot that the leader won, or else the newest open one of a connected node.
-    pub(super) ballot: Option<Tally>,
+    /// The ballot that the leader won, or else the open ones of all connected nodes, ordered by candidate.
+    pub(super) ballots: Vec<Tally>,
+    /// The nodes that have yielded to the candidate of one of those ballots, with that candidate.
+    pub(super) yields: Option<(Vec<NodeId>, NodeId)>,
     pub(super) split_term: Option<u64>,
     /// The load of the latest second in requests per second, or the one that the visitor has set since.
     pub(super) demand: u32,
@@ -65,10 +67,15 @@ impl Facts {
         let read_node = |view: &NodeView| Node::read(lab, view, cut_off.contains(&view.id));
         let nodes: Vec<_> = snapshot.nodes.iter().map(read_node).collect();
         let leader = leader(&snapshot);
-        let ballot = match leader {
-            Some((_, term)) => ballots::won_in(lab, term),
-            None => ballots::open(lab).rfind(|it| !cut_off.contains(&it.candidate)),
+        let mut ballots: Vec<_> = match leader {
+            Some((_, term)) => ballots::won_in(lab, term).into_iter().collect(),
+            None => ballots::open(lab).collect(),
         };
+        ballots.retain(|ballot| leader.is_some() || !cut_off.contains(&ballot.candidate));
+        ballots.sort_unstable_by_key(|ballot| ballot.candidate);
+        let yields = (ballots.iter())
+            .map(|ballot| (ballots::yielded_to(lab, ballot.candidate), ballot.candidate))
+            .find(|(nodes, _)| !nodes.is_empty());
         let mut scaling = snapshot.scaling;
         let mut past = lab.world().past_actions().iter();
         let is_load_set = past.any(|(_, action)| action.changes_load());
@@ -96,7 +103,8 @@ impl Facts {
             latest_edit: lab.world().set_activity().and_then(|it| it.edit.clone()),
             conflict: conflict(lab),
             leader,
-            ballot,
+            ballots,
+            yields,
             split_term: ballots::split_term(lab),
             demand: per_second(rate_milli),
             latest_check: scaling.decisions.pop(),

@@ -184,7 +184,15 @@ fn stood(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
     let headline = format!("{} for election.", with_verb(&remaining, "stands", "stand"));
     let who = if remaining.len() == 1 { "It" } else { "Each" };
     let share = format!("{} of {}", facts.majority(), facts.voters());
-    let detail = format!("{who} needs {share} pre-votes, and then {share} votes.");
+    let detail = match &facts.yields {
+        Some((nodes, rival)) if remaining.contains(rival) => {
+            format!(
+                "{} to {rival}, to avoid a split vote.",
+                with_verb(nodes, "has yielded", "have yielded")
+            )
+        }
+        _ => format!("{who} needs {share} pre-votes, and then {share} votes."),
+    };
     (!remaining.is_empty()).then(|| say(&headline, &detail))
 }
 

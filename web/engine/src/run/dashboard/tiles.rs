@@ -5,6 +5,7 @@ use super::node::Node;
 use super::tombstones::Tombstone;
 use crate::format::count;
 use crate::protocol::dashboard::{Elections, Merges, Tombstones, Version};
+use crate::run::ballots::Tally;
 use crate::tombstone::names;
 
 /// The rows of the tile Merges.
@@ -99,30 +100,57 @@ fn stage(facts: &Facts, tombstones: &[Tombstone]) -> &'static str {
 }
 
 pub(super) fn elections(facts: &Facts) -> Elections {
-    let yes = facts.ballot.as_ref().map_or(&[][..], |it| &it.yes);
-    let share = format!("{} of {}", yes.len(), facts.voters());
-    let text = match (facts.leader, &facts.ballot) {
-        (Some((leader, term)), Some(_)) => {
-            format!("{leader} leads term {term}, elected with {share} votes")
+    let kind = |ballot: &Tally| {
+        if ballot.is_pre_vote {
+            "pre-vote"
+        } else {
+            "vote"
         }
-        (Some((leader, term)), None) => format!("{leader} leads term {term}"),
-        (None, Some(ballot)) => {
-            let kind = if ballot.is_pre_vote {
-                "pre-votes"
-            } else {
-                "votes"
-            };
-            let (candidate, majority) = (ballot.candidate, facts.majority());
-            format!("No leader: {candidate} has {share} {kind}, and needs {majority}")
+    };
+    let share = |ballot: &Tally| format!("{} of {}", ballot.yes.len(), facts.voters());
+    let text = match (facts.leader, &facts.ballots[..]) {
+        (Some((leader, term)), [won]) => {
+            format!(
+                "{leader} leads term {term}, elected with {} votes",
+                share(won)
+            )
         }
-        (None, None) if facts.nodes.iter().any(Node::is_candidate) => {
+        (Some((leader, term)), _) => format!("{leader} leads term {term}"),
+        (None, []) if facts.nodes.iter().any(Node::is_candidate) => {
             "No leader, and no connected candidate yet".into()
         }
-        (None, None) => "No leader, and no candidate yet".into(),
+        (None, []) => "No leader, and no candidate yet".into(),
+        (None, [only]) => format!(
+            "No leader: {} has {} {}s, and needs {}",
+            only.candidate,
+            share(only),
+            kind(only),
+            facts.majority()
+        ),
+        (None, [first, second]) => {
+            let tally = |ballot: &Tally| {
+                let votes = count(
+                    ballot.yes.len(),
+                    kind(ballot),
+                    &format!("{}s", kind(ballot)),
+                );
+                format!("{} has {votes}", ballot.candidate)
+            };
+            format!("{}, and {}", tally(first), tally(second))
+        }
+        (None, all) => {
+            let most = all.iter().map(|ballot| ballot.yes.len()).max().unwrap_or(0);
+            format!(
+                "No leader: {} candidates, the best with {most} of {}",
+                all.len(),
+                facts.voters()
+            )
+        }
     };
+    let has_said_yes = |id| facts.ballots.iter().any(|ballot| ballot.yes.contains(&id));
     let voters = facts.ids(|it| it.is_voter).into_iter();
     Elections {
         text,
-        chips: voters.map(|id| (id, yes.contains(&id))).collect(),
+        chips: voters.map(|id| (id, has_said_yes(id))).collect(),
     }
 }

@@ -13,7 +13,7 @@ use super::turns;
 const LAST: u64 = 599;
 
 #[rustfmt::skip]
-pub(super) const CHAPTERS: [Chapter; 3] = [
+pub(super) const CHAPTERS: [Chapter; 4] = [
     Chapter {
         slug: "elections",
         title: "A leader is cut off",
@@ -94,23 +94,24 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
         opening: Pause {
             at_ms: 100,
             headline: "Four nodes have just started.\nNone leads yet.",
-            text: "When a node's timer runs out, it becomes a *candidate* and asks for votes. Each node has one vote \
-                   in a term.",
+            text: "This is the election of the Raft paper, without pre-votes. When a node's timer runs out, it becomes \
+                   a *candidate* and asks for votes. Each node has one vote in a term.",
             focus: "n1 n2 n3 n4",
         },
         steps: &[
             ("Let the timers run out", Task::Watch, Pause {
-                at_ms: 540,
+                at_ms: 440,
                 headline: "What happens after a tie?\nTwo candidates have 2 votes each.",
                 text: "In a cluster of 4 nodes, two candidates have 2 votes each in term 1: n1 and n2. Each \
                        reached a different voter first. The table shows the votes for n1.",
                 focus: "votes n1 n2 ballot",
             }),
             ("Let the run continue", Task::Watch, Pause {
-                at_ms: 1_120,
+                at_ms: 900,
                 headline: "The nodes voted again.\nRandom timers broke the tie.",
                 text: "A leader needs a majority, so term 1 had none. Election timeouts are random, so one node \
-                       timed out first, asked again and won term 2.",
+                       timed out first, asked again and won term 2.\n\
+                       That cost a whole timeout. The next chapter repeats this start with pre-vote on.",
                 focus: "n2 ballot votes",
             }),
         ],
@@ -118,6 +119,48 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
         answered_after: 2,
         answers: &["The lower node ID wins", "Both become leaders", "The nodes vote again"],
         right: 2,
+        turn: None,
+    },
+    Chapter {
+        slug: "pre-vote",
+        title: "The same start with pre-vote",
+        script: crossed_pre_votes,
+        speed_stop: 1,
+        compares_policies: false,
+        opening: Pause {
+            at_ms: 100,
+            headline: "The same four nodes have just started.\nThis time, pre-vote is on.",
+            text: "The timers and the links are those that split the vote. But now a node first asks whether it could \
+                   win. That trial is a *pre-vote*, and a node may say yes to several.",
+            focus: "n1 n2 n3 n4",
+        },
+        steps: &[
+            ("Let the timers run out", Task::Watch, Pause {
+                at_ms: 370,
+                headline: "Will the vote split again?\nn1 and n2 ask for pre-votes at once.",
+                text: "Both requests are in flight, and every node will say yes to both. If n1 and n2 both went on, \
+                       each would vote for itself, as before.",
+                focus: "n1 n2",
+            }),
+            ("Let the requests arrive", Task::Watch, Pause {
+                at_ms: 395,
+                headline: "n1 yields to n2.\nIt is a follower again.",
+                text: "Each has received the other's request, so both know of the clash. The node with the older log \
+                       *yields*. Here the logs are equal, so the lower ID does.",
+                focus: "n1 ballot votes",
+            }),
+            ("Let n2 go on", Task::Watch, Pause {
+                at_ms: 520,
+                headline: "n2 wins term 1.\nThe vote was not split.",
+                text: "n2 was the only candidate, so n1 voted for it. The pre-vote took one more round trip, and saved \
+                       a whole timeout.",
+                focus: "n2 ballot votes",
+            }),
+        ],
+        asked_after: 1,
+        answered_after: 2,
+        answers: &["Yes, two votes each", "No, one of them yields", "No, both give up"],
+        right: 1,
         turn: None,
     },
     Chapter {
@@ -158,7 +201,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Heal the network", Task::Heal, Pause {
                 at_ms: 1_727,
                 headline: "Four nodes can reach each other.\nNone of them leads.",
-                text: "n4 and n5 are diamonds, because they have already asked for votes, unheard. Now let n5 ask \
+                text: "n5 is a diamond, because it has already asked for votes. Only n4 heard it. Now let n5 ask \
                        again. It begins with a *pre-vote*, a trial with the rules of a real vote.",
                 focus: "n5",
             }),
@@ -201,28 +244,35 @@ fn leader_cut_off() -> Scenario {
     scenario
 }
 
-/// n1 and n2 time out together, and each reaches another voter first. In the next term, n2 times out first.
+/// The start of [`crossed_pre_votes`], without pre-vote.
 fn split_vote() -> Scenario {
+    let mut scenario = crossed_pre_votes();
+    scenario.raft.pre_vote = false;
+    scenario
+}
+
+/// n1 and n2 time out together, and each reaches another voter first. If they need a second term, n2 times out first.
+fn crossed_pre_votes() -> Scenario {
     let actions = vec![
         (0, election_timeout(N1, 350)),
         (0, election_timeout(N2, 349)),
         (0, election_timeout(N3, LAST)),
         (0, election_timeout(N4, LAST)),
-        // Both are candidates before either hears of the other.
-        (340, slow_link(N1, N2, 150)),
-        (340, slow_link(N2, N1, 150)),
-        (340, slow_link(N1, N3, 60)),
-        (340, slow_link(N2, N4, 60)),
+        (340, slow_link(N1, N3, 100)),
+        (340, slow_link(N2, N4, 100)),
         (460, Action::Heal),
         (700, election_timeout(N1, LAST)),
         (700, election_timeout(N2, 300)),
         (700, election_timeout(N3, LAST)),
         (700, election_timeout(N4, LAST)),
     ];
-    with_latency(leaderless(4, actions), 40)
+    let mut scenario = with_latency(leaderless(4, actions), 40);
+    // No request is repeated at this interval, so the stage has one message for each voter.
+    scenario.raft.heartbeat_interval = Micros::from_millis(200);
+    scenario
 }
 
-/// n4 and n5 time out once while they are cut off. n3 times out after n5 has failed.
+/// n4 and n5 time out once while they are cut off, and n4 yields. n3 times out after n5 has failed.
 fn stale_node() -> Scenario {
     let timeouts = vec![
         (1_000, election_timeout(N2, LAST)),

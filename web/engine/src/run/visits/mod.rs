@@ -318,7 +318,7 @@ fn each_headline_of_an_election_stays_for_a_second() {
     let mut visit = Visit::of(Subject::Elections);
     visit.ask(act(Action::Crash { node: NodeId(1) }));
     let pictures: Vec<_> = (0..600).filter_map(|_| visit.frame().picture).collect();
-    for phrase in ["crashes", "holds a pre-vote", "asks for votes", "wins term"] {
+    for phrase in ["crashes", "pre-vote", "asks for votes", "wins term"] {
         let frames = pictures
             .iter()
             .filter(|it| it.snapshot.status.contains(phrase))

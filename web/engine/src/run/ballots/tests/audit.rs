@@ -179,7 +179,17 @@ impl Spy {
         };
         let (what, why) = headline.split_once('\n').unwrap();
         let is_true = if ballot.is_pre_vote {
-            what.starts_with(&format!("{candidate} ")) && what.contains("pre-vote")
+            let is_named = what
+                .split([' ', ','])
+                .any(|word| word == candidate.to_string());
+            let has_asked = |rival| {
+                self.delivered
+                    .iter()
+                    .any(|it| (it.from, it.to) == (rival, candidate))
+            };
+            (is_named || what.contains(" nodes hold"))
+                && what.contains("pre-vote")
+                && ballot.rival().is_none_or(has_asked)
         } else if winner == Some(candidate) {
             let (count, voters) = (votes_for(ballot), ballot.membership.voters().len());
             what == format!("{candidate} wins term {term} with {count} of {voters} votes.")
@@ -212,7 +222,8 @@ impl Spy {
     }
 
     /// Every candidacy, leader and round of pre-vote requests has its ballot, and there are no others.
-    fn check_complete(&self, ballots: &BTreeMap<u64, Arc<Ballot>>, history: &History) {
+    fn check_complete(&self, ballots: &BTreeMap<u64, Arc<Ballot>>, lab: &Lab) {
+        let (history, election_timeout) = (lab.history(), lab.scenario().raft.election_timeout);
         let elections = || ballots.values().filter(|it| !it.is_pre_vote);
         let key = |it: &Arc<Ballot>| (it.term, it.candidate);
         let candidacies = history.lanes().flat_map(|node| {
@@ -239,7 +250,9 @@ impl Spy {
                 .sent
                 .iter()
                 .filter(|(_, it)| it.from == node && kind(it) == Some((true, None)));
-            let rounds: BTreeSet<_> = requests.clone().map(|(at, _)| at).collect();
+            let mut rounds: Vec<_> = requests.clone().map(|(at, _)| *at).collect();
+            // Requests that follow the first within an election timeout may be repeats.
+            rounds.dedup_by(|later, first| later.since(*first) < election_timeout);
             let is_sent =
                 |vote: &Vote| !matches!(vote.request.fate, Fate::Unsent | Fate::Withdrawn);
             let own = ballots
@@ -274,12 +287,12 @@ pub(super) fn run(scenario: Scenario, until: Micros) -> BTreeSet<String> {
                 spy.check_vote(ballot, vote, lab.history());
                 sentences.insert(text::reason(ballot, vote, &[]));
             }
-            let headline = text::headline(ballot, &elections_of(all, ballot.term));
+            let headline = text::headline(ballot, all);
             spy.check_headline(ballot, &headline, lab.history());
             sentences.insert(headline);
         }
     }
     let spy: &Spy = Cluster(lab.world()).election_watcher().unwrap();
-    spy.check_complete(&seen, lab.history());
+    spy.check_complete(&seen, &lab);
     sentences
 }

@@ -27,7 +27,7 @@ fn every_ballot_agrees_with_the_messages_and_every_reason_occurs() {
     }
 }
 
-const REASONS: [&str; 23] = [
+const REASONS: [&str; 25] = [
     "Its log matches",
     "Its log is behind",
     " lacks.",
@@ -51,6 +51,8 @@ const REASONS: [&str; 23] = [
     "fails to win",
     "wins its pre-vote",
     "fails its pre-vote",
+    "yields to",
+    "hold pre-votes",
 ];
 
 #[test]

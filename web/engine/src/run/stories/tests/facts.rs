@@ -26,6 +26,7 @@ pub(super) fn of(slug: &str, lab: &Lab) -> Facts {
         "late-delta" => late_delta(run),
         "pile-up" => pile_up(run),
         "split-vote" => split_vote(run),
+        "pre-vote" => pre_vote(run),
         "stale-node" => stale_node(run),
         "order-survives" => order_survives(run),
         _ => panic!("the chapter {slug} has no checks"),
@@ -95,12 +96,25 @@ fn split_vote(run: &Run<'_>) -> Facts {
         .collect();
     facts! {
         given {
+            "without pre-votes" => !run.lab.scenario().raft.pre_vote,
             "a cluster of 4 nodes" => run.snapshot.log.voters.len() == 4,
             "two candidates have 2 votes each in term 1" => rafts.filter(is_tied).count() == 2,
         }
         shown {
             "term 1 had none" => run.marks(MarkKind::SplitVote).count() == 1,
             "won term 2" => terms == [2],
+        }
+    }
+}
+
+fn pre_vote(run: &Run<'_>) -> Facts {
+    let roles = [N1, N2].map(|node| run.raft(node).role);
+    facts! {
+        given {
+            "n1 and n2 ask for pre-votes at once" => roles == [Role::PreCandidate; 2],
+        }
+        shown {
+            "It is a follower again" => roles == [Role::Follower, Role::PreCandidate],
         }
     }
 }
