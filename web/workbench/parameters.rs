@@ -9,7 +9,7 @@ pub const MIN_NODES: &str = "/guards/bounds/min_nodes";
 pub const MAX_NODES: &str = "/guards/bounds/max_nodes";
 
 /// The end of each parameter's JSON pointer, its label and its scale. The most influential come first.
-const KNOWN: [(&str, &str, Scale); 30] = [
+const KNOWN: [(&str, &str, Scale); 29] = [
     (
         "/cover",
         "Headroom factor",
@@ -79,11 +79,6 @@ const KNOWN: [(&str, &str, Scale); 30] = [
         SECONDS,
     ),
     ("/instance_warmup_micros", "Instance warm-up", SECONDS),
-    (
-        "/hysteresis",
-        "Hysteresis",
-        Scale::new("%", 10.0, 0.0, 50.0, 1.0),
-    ),
     (
         "/queue_up",
         "Queue limit",

@@ -316,6 +316,8 @@ pub struct Line {
     pub name: String,
     /// `None` if the policy is not drawn.
     pub fleet: Option<String>,
+    /// The area of the strategy's band, for the fill rule `evenodd`, if it has one and is drawn.
+    pub band: Option<String>,
     pub overload: String,
     pub overloaded: Micros,
 }

@@ -240,7 +240,7 @@ fn settings_are_searched_for_a_front() {
         "--sweep",
         "/strategy/cover=500..1500/500",
         "--sweep",
-        "/strategy/hysteresis=0,100",
+        "/strategy/error_headroom=0,100",
         "--csv",
         &csv,
     ];
@@ -256,7 +256,7 @@ fn settings_are_searched_for_a_front() {
     let lines = fs::read_to_string(&csv).unwrap();
     assert_eq!(lines.lines().count(), 7);
     assert!(
-        lines.starts_with("point,front,front_with_flips,/strategy/cover,/strategy/hysteresis,")
+        lines.starts_with("point,front,front_with_flips,/strategy/cover,/strategy/error_headroom,")
     );
     let words = quorate(&[&sweep[..], &["--sweep-points", "3", "--sweep-train", "50"]].concat());
     assert_eq!(words.code, Some(0), "{}", words.stderr);

@@ -11,8 +11,6 @@ use crate::Micros;
 
 /// Micro-nodes in one milli-node.
 pub(crate) const MICRO_PER_MILLI: i64 = 1_000;
-/// Microseconds in one minute, which is the time unit for rates of change in demand.
-pub(crate) const MICROS_PER_MINUTE: i64 = 60_000_000;
 
 /// Returns `value · numerator / denominator`, truncated toward zero. The intermediate product cannot overflow.
 pub(crate) const fn scaled(value: i64, numerator: i64, denominator: i64) -> i64 {

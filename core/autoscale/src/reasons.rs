@@ -50,11 +50,7 @@ impl StrategyRule {
     pub(super) fn restrains(self, action: Action) -> bool {
         match (self, action) {
             (_, Action::None) => false,
-            (
-                Self::Hpa(HpaRule::IncompleteMetric | HpaRule::ScaleUpWindow)
-                | Self::Quorate(QuorateRule::Hysteresis),
-                _,
-            ) => true,
+            (Self::Hpa(HpaRule::IncompleteMetric | HpaRule::ScaleUpWindow), _) => true,
             (_, Action::Out) => matches!(self.clause(), Some(MAXIMUM | UP_RATE)),
             (_, Action::In) => matches!(self.clause(), Some(MINIMUM | DOWN_RATE | RECENT_NEED)),
         }
@@ -100,11 +96,10 @@ impl StrategyRule {
             Self::Quorate(QuorateRule::Hold)
             | Self::Hpa(HpaRule::ScaleDownWindow)
             | Self::Kpa(KpaRule::ScaleDownDelay) => RECENT_NEED,
-            Self::Quorate(QuorateRule::Season) => "the load was higher at this time yesterday",
-            Self::Quorate(QuorateRule::Panic) => "the service level was missed recently",
-            Self::Quorate(QuorateRule::Backlog) => "queued work must be cleared",
-            Self::Quorate(QuorateRule::OneNode) => "one node always stays",
-            Self::Quorate(QuorateRule::Hysteresis) => "fewer nodes would leave too little margin",
+            Self::Quorate(QuorateRule::TooEarly) => {
+                "the load has not been measured for long enough"
+            }
+            Self::Quorate(QuorateRule::Wait) => "the load may rise again",
             Self::Hpa(HpaRule::IncompleteMetric) => "nodes without a sample are counted cautiously",
             Self::Hpa(HpaRule::Tolerance) => "the difference is within the tolerance",
             Self::Hpa(HpaRule::ScaleUpWindow) => "fewer nodes were enough recently",

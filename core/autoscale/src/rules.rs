@@ -101,11 +101,9 @@ pub enum Rule {
     QuorateSilenceRemovesNothing,
     /// Quorate strategy: queued work counts as demand, because CPU usage stops at 100% and hides an overload.
     QuorateQueueIsDemand,
-    /// Quorate strategy: a scale-in that proves premature lengthens the delay before later scale-ins, but only if it
-    /// was actually executed.
+    /// Quorate strategy: a scale-out makes the next scale-in wait longer, but only if it was actually executed.
     QuorateRegretsWhatWasDone,
-    /// Quorate strategy: the forecast from yesterday's load is used only while its recent predictions have been
-    /// accurate.
+    /// Quorate strategy: each forecast, such as that by the daily pattern, counts only as far as it has been accurate.
     QuorateSeasonEarnsTrust,
 }
 

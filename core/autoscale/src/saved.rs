@@ -28,6 +28,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use super::quorate::is_retired_state;
+
 /// Autoscaler state loaded from JSON, which preserves unknown fields written by other versions.
 ///
 /// `S` is a [`State`](super::State) or a [`ControllerState`](super::controller::ControllerState). Older and newer
@@ -153,6 +155,7 @@ impl<S: Serialize + DeserializeOwned> Saved<S> {
                         }
                         // Skip a null, because it may be a recognized optional field that serialization omits.
                         None if value.is_null() => {}
+                        None if is_retired_state(&path) => {}
                         None => self.unknown.push(UnknownField {
                             path,
                             parent: parent.clone(),

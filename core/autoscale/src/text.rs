@@ -53,10 +53,8 @@ pub enum StepName {
     Demand,
     /// The step that forecasts future load.
     Forecast,
-    /// The step that predicts load from the same time yesterday.
-    Season,
-    /// The step that adds spare capacity.
-    Headroom,
+    /// The step that computes the range of sizes that suit the load.
+    Band,
     /// The step that computes a proposed size for each metric separately.
     Proposals,
     /// The step that derives a single size from the proposals.
@@ -83,8 +81,7 @@ impl_display!(StepName {
     Ordered => "Ordered",
     Demand => "Demand",
     Forecast => "Forecast",
-    Season => "Season",
-    Headroom => "Headroom",
+    Band => "Band",
     Proposals => "Proposals",
     Winner => "Winner",
     Mode => "Mode",

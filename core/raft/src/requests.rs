@@ -3,11 +3,8 @@
 //! One lost request or reply would cost a whole election timeout. So a node repeats its request at each heartbeat
 //! interval, to the voters that have not replied.
 //!
-//! The repeats end after half an election timeout, for two reasons:
-//!
-//! - An isolated or removed node campaigns again and again. It still sends fewer messages than a leader does.
-//! - A voter of version 0.7.0 restarts its election timer for every copy of a vote request that it grants. If the copies
-//!   went on, a candidate that cannot hear the replies would always time out before such voters, and block them.
+//! The repeats end after half an election timeout. An isolated or removed node campaigns again and again, and should
+//! still send fewer messages than a leader does.
 
 use super::Raft;
 use super::message::Body;
@@ -39,6 +36,11 @@ impl Raft {
 
     /// Returns the time at which this node repeats its request, or `None` if it will not.
     pub(super) fn repeat_deadline(&self) -> Option<Micros> {
+        // Without pre-vote, a candidate that cannot hear the replies asks for real votes in term after term. A voter of
+        // version 0.7.0 restarts its election timer for every copy that it grants, and might never campaign itself.
+        if !self.config.pre_vote {
+            return None;
+        }
         let repeat_at = self.role_state.campaign()?.repeat_at;
         let last = self.election_timer.started + Micros(self.config.election_timeout.0 / 2);
         (repeat_at <= last).then_some(repeat_at)

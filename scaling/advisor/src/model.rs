@@ -1,6 +1,7 @@
 //! The fleet and the service that a recorded load is played against.
 
-use quorate_autoscale::Bounds;
+use quorate_autoscale::quorate::{Quorate, QuorateSettings};
+use quorate_autoscale::{Bounds, Policy, Strategy};
 use quorate_base::Micros;
 use quorate_traces::arithmetic::{product, scaled_up};
 use serde::{Deserialize, Serialize};
@@ -64,6 +65,32 @@ impl Default for Model {
 }
 
 impl Model {
+    /// Returns a built-in `policy` as you would configure it for this fleet.
+    ///
+    /// The strategy `quorate` is told the start-up time and the service level, unless it already has others than its
+    /// defaults. No other strategy has such settings.
+    #[doc(hidden)]
+    pub fn configured(&self, policy: &Policy) -> Policy {
+        let Strategy::Quorate(strategy) = policy.strategy() else {
+            return policy.clone();
+        };
+        let (mut settings, defaults) = (*strategy.settings(), QuorateSettings::default());
+        if settings.start_up == defaults.start_up {
+            settings.start_up = self.start_up;
+        }
+        if settings.slo_utilization == defaults.slo_utilization {
+            settings.slo_utilization = self.slo_utilization;
+        }
+        // The replay reports an invalid model itself.
+        let strategy = Strategy::Quorate(Quorate::new(settings).unwrap_or(*strategy));
+        Policy::with_interval(
+            strategy,
+            policy.guards().clone(),
+            policy.evaluation_interval(),
+        )
+        .expect("the guards and the interval are unchanged")
+    }
+
     /// Refuses a model that could not be played.
     pub(super) fn check(&self) -> Result<(), ModelError> {
         if self.peak_nodes == 0 || self.peak_nodes > MAX_NODES {

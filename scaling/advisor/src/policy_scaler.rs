@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use quorate_autoscale::quorate::{BACKLOG, SERVED};
+use quorate_autoscale::quorate::{BACKLOG, Band, SERVED};
 use quorate_autoscale::{
     Decision, Executed, Metric, MetricName, NodeSample, NodeState, Observation, Policy,
-    PolicyError, Signal, State, decide, target,
+    PolicyError, Signal, State, Strategy, StrategyRecord, decide, evaluate, target,
 };
 use quorate_base::{Micros, NodeId};
 use quorate_manifests::unmeasured::{RPS, reads_metric, signals};
@@ -132,6 +132,34 @@ impl PolicyScaler {
         decide(&self.policy, &mut before, &self.observation, self.now(tick))
     }
 
+    /// Decides as [`Scaler::decide`] does. Also returns the strategy's band, if it has one.
+    pub(crate) fn decide_with_band(&mut self, tick: &Tick) -> (u32, Option<Band>) {
+        // Building the record of a decision would slow down the other strategies for nothing.
+        if !matches!(self.policy.strategy(), Strategy::Quorate(_)) {
+            return (self.decide(tick), None);
+        }
+        self.observe(tick);
+        let now = self.now(tick);
+        let evaluation = evaluate(&self.policy, &mut self.state, &self.observation, now);
+        self.execute(tick, evaluation.target, now);
+        let band = match evaluation.chain.strategy {
+            StrategyRecord::Quorate(record) => record.measured_band(),
+            _ => None,
+        };
+        (evaluation.target, band)
+    }
+
+    fn execute(&mut self, tick: &Tick, target: u32, now: Micros) {
+        if target != tick.nodes {
+            let change = Executed {
+                from: tick.nodes,
+                to: target,
+                at: now,
+            };
+            self.state.executed(&self.policy, change);
+        }
+    }
+
     /// The time of a decision on the policy's clock. Only a schedule needs the calendar.
     fn now(&self, tick: &Tick) -> Micros {
         match &self.rows {
@@ -181,14 +209,7 @@ impl Scaler for PolicyScaler {
         self.observe(tick);
         let now = self.now(tick);
         let target = target(&self.policy, &mut self.state, &self.observation, now);
-        if target != tick.nodes {
-            let change = Executed {
-                from: tick.nodes,
-                to: target,
-                at: now,
-            };
-            self.state.executed(&self.policy, change);
-        }
+        self.execute(tick, target, now);
         target
     }
 }

@@ -18,7 +18,7 @@ use quorate_testing::sampled;
 use serde_json::{Map, Value, json};
 
 /// What a schema cannot say: how one field relates to another, in the words of the program.
-const RELATIONS: [&str; 27] = [
+const RELATIONS: [&str; 26] = [
     "bands must be contiguous",
     "a band needs a lower or an upper bound",
     "a freeze window from",
@@ -38,7 +38,6 @@ const RELATIONS: [&str; 27] = [
     "must be at least the number of voters",
     "_down (",
     "must be at most 1000 minus reads_permille",
-    "must not exceed hold_limit_micros",
     "must name at least one metric",
     "needs five fields",
     "not a fleet-wide metric in metrics",

@@ -287,7 +287,7 @@ fn is_holding(view: &DecisionView) -> bool {
         BindingRule::Strategy(
             Hpa(HpaRule::ScaleDownWindow)
                 | Kpa(KpaRule::ScaleDownDelay | KpaRule::Panic)
-                | Quorate(QuorateRule::Hold)
+                | Quorate(QuorateRule::Hold | QuorateRule::TooEarly | QuorateRule::Wait)
         )
     ) && view.decision.target <= view.decision.current
 }

@@ -63,6 +63,7 @@ pub fn overview(state: State) -> impl IntoView {
                 <span hidden=proposal.is_none()><i class="key saved"></i>"Saved"</span>
                 <span hidden=proposal.is_none()><i class="key added"></i>"Added"</span>
                 <span><i class="key demand"></i>"Needed to stay within "{state.sizes().overload_percent}"% CPU"</span>
+                <span hidden=chart.lines.iter().all(|line| line.band.is_none())><i class="key band"></i>"Band"</span>
                 <span hidden=is_unknown><i class="key overload"></i>"Overload"</span>
             </p>
         };
@@ -82,6 +83,14 @@ pub fn card(state: State) -> impl IntoView {
     let zoom_at_selection = move |factor| zoom(state, factor, selection(state).unwrap_or(0.5));
     let toggle_all = move |event| state.draws_all.set(event_target_checked(&event));
     let lacks_record = move || state.chart.read().recorded.is_empty();
+    let lacks_band = move || {
+        state
+            .chart
+            .read()
+            .lines
+            .iter()
+            .all(|line| line.band.is_none())
+    };
     let limit = move || state.sizes().overload_percent;
     let rates = move || {
         let chart = state.chart.read();
@@ -123,6 +132,7 @@ pub fn card(state: State) -> impl IntoView {
             <p class="legend">
                 <span><i class="key demand"></i>"Replicas needed"</span>
                 <span>"Lines: replicas ready"</span>
+                <span hidden=lacks_band><i class="key band"></i>"Quorate’s band"</span>
                 <span hidden=lacks_record><i class="key recorded"></i>"Recorded"</span>
                 <span><i class="key overload"></i>"Overload: above "{limit}"% CPU"</span>
                 <span class="end">"Click a moment to see each decision. Drag to zoom."</span>
@@ -152,11 +162,13 @@ fn drawing(state: State, chart: &Chart) -> AnyView {
     let lines = chart.lines.iter().rev().filter_map(|line| {
         Some(view! { <path class=state.style(&line.name) d=line.fleet.clone()? /> })
     });
+    let bands = chart.lines.iter().filter_map(|line| line.band.clone());
     view! {
         <div class="axis y" aria-hidden="true"><b>"replicas"</b>{nodes}</div>
         <svg class="plot" viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
             <path class="grid" d=grid />
             <path class="demand" d=chart.demand.clone() />
+            {bands.map(|band| view! { <path class="band" d=band /> }).collect_view()}
             <path class="saved" d=saved /><path class="added" d=added />
             {lines.collect_view()}
             <path class="recorded" d=chart.recorded.clone() />

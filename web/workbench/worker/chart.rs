@@ -59,18 +59,23 @@ fn draw_runs(
     };
     let rows =
         buckets.first().map_or(0, |it| it.ticks.start)..buckets.last().map_or(0, |it| it.ticks.end);
-    let line = |name: &str, timeline: &Timeline, is_drawn: bool| Line {
-        name: name.to_owned(),
-        fleet: is_drawn.then(|| path(&fleet(timeline, &buckets))),
-        overload: overload(timeline, &buckets),
-        overloaded: timeline.overload(rows.clone()),
-    };
-    let lines = runs.iter();
     let area = |values: &[u32]| -> String {
         staircases(&buckets, values, top)
             .map(|(left, path)| path + &format!("V{EXTENT}H{left}Z"))
             .collect()
     };
+    let line = |name: &str, timeline: &Timeline, is_drawn: bool| Line {
+        name: name.to_owned(),
+        fleet: is_drawn.then(|| path(&fleet(timeline, &buckets))),
+        band: (timeline.band(0).filter(|_| is_drawn)).map(|_| {
+            [0, 1]
+                .map(|edge| area(&band_edge(timeline, &buckets, edge, top)))
+                .concat()
+        }),
+        overload: overload(timeline, &buckets),
+        overloaded: timeline.overload(rows.clone()),
+    };
+    let lines = runs.iter();
     let difference = proposed.as_ref().zip(runs.first()).map(|(new, own)| {
         let [new, old] = [new, &own.timeline].map(|it| fleet(it, &buckets));
         let larger: Vec<_> = new.iter().zip(&old).map(|(a, b)| *a.max(b)).collect();
@@ -187,6 +192,18 @@ fn fleet(timeline: &Timeline, buckets: &[Bucket]) -> Vec<u32> {
             .max()
     };
     buckets.iter().filter_map(largest).collect()
+}
+
+/// The highest value of the band's lower (0) or upper (1) edge in each column. It ends at the `top` of the chart.
+fn band_edge(timeline: &Timeline, buckets: &[Bucket], edge: usize, top: f64) -> Vec<u32> {
+    let largest = |bucket: &Bucket| {
+        let bands = bucket.ticks.clone().filter_map(|row| timeline.band(row));
+        bands
+            .map(|band| band[edge].min(top as u32))
+            .max()
+            .unwrap_or(0)
+    };
+    buckets.iter().map(largest).collect()
 }
 
 /// A bar for each column with overload. A bar's height grows with their share.

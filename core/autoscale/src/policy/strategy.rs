@@ -54,8 +54,7 @@ macro_rules! strategies {
 }
 
 strategies! {
-    /// The default strategy. It forecasts demand, adds spare capacity according to its past forecast errors, and delays
-    /// scale-in.
+    /// The default strategy. It forecasts the demand, and keeps the fleet within a band around that forecast.
     Quorate is "quorate",
     /// A strategy with an upper and a lower threshold per resource, and one cooldown.
     Threshold is "threshold",
@@ -98,9 +97,9 @@ impl Strategy {
     /// Returns `true` if the strategy measures load only on nodes, so that it cannot scale up from zero.
     pub fn needs_a_node(&self) -> bool {
         match self {
-            Self::Quorate(_) | Self::Threshold(_) | Self::Wpa(_) => true,
+            Self::Threshold(_) | Self::Wpa(_) => true,
             Self::Hpa(hpa) => hpa.needs_a_node(),
-            Self::Kpa(_) => false,
+            Self::Quorate(_) | Self::Kpa(_) => false,
             Self::Nomad(nomad) => nomad.needs_a_node(),
             Self::StepScaling(scaling) => scaling.needs_a_node(),
             Self::Keda(keda) => keda.needs_a_node(),

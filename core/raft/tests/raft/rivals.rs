@@ -200,6 +200,14 @@ fn a_transfer_repeats_its_request_with_its_cause_to_the_voters_that_have_not_rep
 }
 
 #[test]
+fn without_pre_vote_no_request_is_repeated() {
+    let mut cluster = Cluster::with(3, 0, |config| config.pre_vote = false);
+    cluster.input(n(1), Input::Campaign).unwrap();
+    let candidate = cluster.raft(n(1));
+    assert_eq!(candidate.next_deadline(), candidate.election_deadline());
+}
+
+#[test]
 fn an_isolated_node_sends_fewer_messages_than_a_leader() {
     for heartbeat_ms in [1, 10, 50, 75, 149] {
         let mut cluster = Cluster::of(group(3));

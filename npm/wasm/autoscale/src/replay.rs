@@ -35,7 +35,6 @@ pub fn replay(
     #[wasm_bindgen(unchecked_param_type = "(Policy | StrategyName)[]")] policies: &JsValue,
     #[wasm_bindgen(unchecked_optional_param_type = "Fleet")] fleet: &JsValue,
 ) -> Result<JsValue, QuorateError> {
-    let contenders = contenders(policies)?;
     let mut model = Model::default();
     if !fleet.is_undefined() {
         Fields::of(fleet, "fleet", &FLEET)?;
@@ -44,6 +43,7 @@ pub fn replay(
             .and_then(|tree| json::read(&tree))
             .map_err(|error| QuorateError::bad_argument(error.within("fleet").to_string()))?;
     }
+    let contenders = contenders(policies, model)?;
     let trace = trace::trace_without_json(&Fields::of(file, "trace", &trace::FIELDS)?)?;
     let recording = Recording::new(&trace, Refinement::default())
         .map_err(|error| QuorateError::new(Code::BadTrace, error.to_string()))?;
@@ -57,14 +57,17 @@ pub fn replay(
 }
 
 /// The policies, named after their strategies: `hpa`, and `hpa 2` for a second one.
-fn contenders(policies: &JsValue) -> Result<Vec<(String, Policy)>, QuorateError> {
+fn contenders(policies: &JsValue, model: Model) -> Result<Vec<(String, Policy)>, QuorateError> {
     if !Array::is_array(policies) {
         let what = format!("policies must be an array, not {}", shown(policies));
         return Err(QuorateError::bad_argument(what));
     }
     let mut contenders: Vec<(String, Policy)> = Vec::new();
     for (at, value) in Array::from(policies).iter().enumerate() {
-        let policy = policy(&value, &format!("policies[{at}]"))?;
+        let mut policy = policy(&value, &format!("policies[{at}]"))?;
+        if value.is_string() {
+            policy = model.configured(&policy);
+        }
         // Without its metric, a policy keeps its first size, and that would look like a score.
         if let Some(metric) = unmeasured(&policy).first() {
             let what = format!(

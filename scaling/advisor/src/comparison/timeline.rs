@@ -4,7 +4,7 @@ use quorate_autoscale::Decision;
 use quorate_base::Micros;
 use quorate_traces::{Refinement, Row, Trace};
 
-use super::super::{Model, PolicyScaler, Replay, Scaler, Tick};
+use super::super::{Model, PolicyScaler, Replay, Tick};
 use super::contender::{Contender, scaler};
 use super::{ComparisonError, OracleRow, Recording, ScoreRow};
 use crate::scaler::FromFn;
@@ -28,6 +28,8 @@ pub struct Timeline {
     scaler: PolicyScaler,
     checkpoints: Vec<(Replay, PolicyScaler)>,
     supply: Vec<Supply>,
+    /// The edges of the strategy's band at the end of each row. It is empty if the strategy has no band.
+    bands: Vec<[u16; 2]>,
     /// The total overload after each row in which it grew.
     overloads: Vec<(usize, Micros)>,
     /// One of these two is 1.
@@ -107,6 +109,7 @@ impl Timeline {
             scaler: scaler(contender, recording)?,
             checkpoints: Vec::new(),
             supply: Vec::with_capacity(trace.rows().len()),
+            bands: Vec::new(),
             overloads: Vec::new(),
             ticks_per_row,
             rows_per_tick: usize::try_from(rows_per_tick)
@@ -133,11 +136,14 @@ impl Timeline {
         for group in rows.chunks(self.rows_per_tick) {
             let before = self.replay.overload();
             let mut ready = self.replay.ready_at_start();
+            let mut band = None;
             for count in self.counts(group) {
                 let mut recorder = FromFn(|tick: &Tick| {
                     ready.get_or_insert(tick.ready);
                     self.largest_fleet = self.largest_fleet.max(tick.ready);
-                    self.scaler.decide(tick)
+                    let (target, latest) = self.scaler.decide_with_band(tick);
+                    band = latest.or(band);
+                    target
                 });
                 self.replay.step(count, &mut recorder);
             }
@@ -148,6 +154,11 @@ impl Timeline {
             }
             let supply = Supply::new(ready.unwrap_or(0), is_overloaded);
             self.supply.extend(group.iter().map(|_| supply));
+            if let Some(band) = band {
+                let edges =
+                    [band.lower, band.upper].map(|edge| edge.try_into().unwrap_or(u16::MAX));
+                self.bands.resize(self.supply.len(), edges);
+            }
         }
         true
     }
@@ -183,6 +194,11 @@ impl Timeline {
     /// Returns the number of ready nodes in each time step of the load that has been replayed so far.
     pub fn supply(&self) -> &[Supply] {
         &self.supply
+    }
+
+    /// Returns the fewest and the most nodes that the strategy found suitable in this row, if it has such a band.
+    pub fn band(&self, row: usize) -> Option<[u32; 2]> {
+        self.bands.get(row).map(|edges| edges.map(u32::from))
     }
 
     /// Returns the fewest nodes that can serve one row of a recorded load, `count_milli` thousandths of a request,

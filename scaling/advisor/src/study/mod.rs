@@ -142,6 +142,9 @@ impl Study {
         let max_nodes = own.map_or(room, |own| own.subject.policy.bounds().max_nodes());
         for mut it in resolved {
             it.subject.limit_to(max_nodes);
+            if it.subject.is_built_in {
+                it.subject.policy = model.configured(&it.subject.policy);
+            }
             let warnings = warnings::of_policy(&it, &model, levels, needed, columns.has_zone());
             findings.warnings.extend(warnings);
             findings.assumptions.extend(it.assumptions);

@@ -28,12 +28,17 @@ pub(crate) struct Service {
 /// Every column, from left to right.
 pub(crate) const CONTENDERS: [Contender; 9] = [
     Contender {
-        name: "Quorate thrifty",
-        fresh: |_| Box::new(quorate(QuorateSettings::thrifty())),
+        name: "Quorate, half the cover",
+        fresh: |_| {
+            Box::new(quorate(QuorateSettings {
+                cover: 500,
+                ..QuorateSettings::default()
+            }))
+        },
     },
     Contender {
         name: "Quorate default",
-        fresh: |_| Box::new(quorate(QuorateSettings::balanced())),
+        fresh: |_| Box::new(quorate(QuorateSettings::default())),
     },
     Contender {
         name: "threshold",

@@ -7,6 +7,7 @@
 mod advice;
 mod bounds;
 mod contenders;
+mod events;
 mod flash_day;
 mod harm;
 mod model;
@@ -16,7 +17,6 @@ mod published;
 #[cfg(feature = "traces")]
 mod quorate_scaler;
 mod rounds;
-mod seasons;
 mod study;
 mod timing;
 #[cfg(feature = "traces")]

@@ -1,9 +1,9 @@
-//! The recordings of the evaluation, made ready: cut, thinned, clipped, interpolated.
+//! The recordings of the evaluation, made ready: cut, clipped, interpolated.
 
 use std::error::Error;
 use std::path::Path;
 
-use quorate::{Micros, Random};
+use quorate::Micros;
 use quorate_traces::Trace;
 
 use crate::contenders::Service;
@@ -12,7 +12,6 @@ use crate::contenders::Service;
 #[derive(Clone, Debug)]
 pub(crate) struct Series {
     pub(crate) name: &'static str,
-    pub(crate) part: Part,
     pub(crate) interval: Micros,
     /// What one node can do is a share of this, in thousandths of a request per tick.
     pub(crate) peak_milli: u64,
@@ -20,19 +19,8 @@ pub(crate) struct Series {
     pub(crate) counts: Vec<u64>,
 }
 
-/// What a series may be used for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Part {
-    /// Settings may be chosen on it.
-    Training,
-    /// Nothing may be chosen on it.
-    Test,
-    /// Holds both.
-    Whole,
-}
-
-/// The row of the WorldCup98 recording that is the first of the test.
-pub(crate) const WORLD_CUP_SPLIT: usize = 62_650;
+/// The row of the WorldCup98 recording that begins its second half.
+const WORLD_CUP_SPLIT: usize = 62_650;
 
 /// Every series that can be made from the files in `directory`.
 pub(crate) fn all(directory: &Path) -> Result<Vec<Series>, Box<dyn Error>> {
@@ -47,7 +35,7 @@ pub(crate) fn all(directory: &Path) -> Result<Vec<Series>, Box<dyn Error>> {
         series.push(taxi(&trace));
     }
     if let Some(trace) = read(directory, "nab_elb_request_count_8c0756.csv")? {
-        series.push(Series::whole("elb", Part::Test, &trace));
+        series.push(Series::whole("elb", &trace));
     }
     Ok(series)
 }
@@ -62,10 +50,9 @@ impl Series {
     }
 
     /// A recording as it is.
-    pub(crate) fn whole(name: &'static str, part: Part, trace: &Trace) -> Self {
+    pub(crate) fn whole(name: &'static str, trace: &Trace) -> Self {
         Self {
             name,
-            part,
             interval: trace.step(),
             peak_milli: trace.peak_milli(),
             counts: counts(trace),
@@ -75,42 +62,23 @@ impl Series {
 
 /// The whole and its two halves, with the peak of the whole.
 fn world_cup(trace: &Trace) -> Vec<Series> {
-    let whole = Series::whole("WC whole", Part::Whole, trace);
+    let whole = Series::whole("WC whole", trace);
     let (first, second) = whole
         .counts
         .split_at(WORLD_CUP_SPLIT.min(whole.counts.len()));
-    let cut = |name, part, counts: &[u64]| Series {
+    let cut = |name, counts: &[u64]| Series {
         name,
-        part,
         counts: counts.to_vec(),
         ..whole.clone()
     };
-    let training = cut("WC-A", Part::Training, first);
-    let test = cut("WC-B", Part::Test, second);
-    let thin = thinned(&training, 500);
-    vec![whole, training, test, thin]
-}
-
-/// One request in `one_in`, drawn with a fixed seed: the same shape, with the noise of a small
-/// service.
-fn thinned(series: &Series, one_in: u64) -> Series {
-    let mut random = Random::new(0x7468_696e);
-    let mut draw = |milli: u64| {
-        let kept = (0..milli / 1_000).filter(|_| random.below(one_in) == 0);
-        kept.count() as u64 * 1_000
-    };
-    Series {
-        name: "WC-thin",
-        peak_milli: series.peak_milli / (1_000 * one_in) * 1_000,
-        counts: series.counts.iter().map(|&milli| draw(milli)).collect(),
-        ..series.clone()
-    }
+    let halves = [cut("WC-A", first), cut("WC-B", second)];
+    [whole].into_iter().chain(halves).collect()
 }
 
 /// The recording, and one whose bursts fill more than half of the time: nodes do an eighth, and
 /// what is above the double of the new peak is cut off.
 fn apple(trace: &Trace) -> [Series; 2] {
-    let whole = Series::whole("AAPL", Part::Training, trace);
+    let whole = Series::whole("AAPL", trace);
     let peak_milli = whole.peak_milli / 8_000 * 1_000;
     let clipped = Series {
         name: "AAPL8",
@@ -136,7 +104,6 @@ fn taxi(trace: &Trace) -> Series {
     };
     Series {
         name: "taxi",
-        part: Part::Training,
         interval: Micros(trace.step().0 / PARTS),
         peak_milli: trace.peak_milli(),
         counts: rows.windows(2).flat_map(between).collect(),
@@ -147,7 +114,7 @@ fn counts(trace: &Trace) -> Vec<u64> {
     trace.rows().iter().map(|row| row.count_milli).collect()
 }
 
-fn read(directory: &Path, name: &str) -> Result<Option<Trace>, Box<dyn Error>> {
+pub(crate) fn read(directory: &Path, name: &str) -> Result<Option<Trace>, Box<dyn Error>> {
     let path = directory.join(name);
     if !path.exists() {
         return Ok(None);

@@ -35,7 +35,7 @@ fn refused(texts: &[&str]) -> String {
 fn a_grid_is_played_in_its_order_after_the_policy_as_it_was() {
     let texts = [
         "/strategy/cover=500..1500/500",
-        "/strategy/hysteresis=100,200",
+        "/strategy/error_headroom=500,600",
     ];
     let found = search(&texts, SweepOptions::default()).unwrap();
     let values: Vec<_> = found
@@ -44,12 +44,12 @@ fn a_grid_is_played_in_its_order_after_the_policy_as_it_was() {
         .map(|point| point.values.clone())
         .collect();
     let expected = [
-        json!([1000, 100]),
-        json!([500, 100]),
-        json!([500, 200]),
-        json!([1000, 200]),
-        json!([1500, 100]),
-        json!([1500, 200]),
+        json!([1000, 500]),
+        json!([500, 500]),
+        json!([500, 600]),
+        json!([1000, 600]),
+        json!([1500, 500]),
+        json!([1500, 600]),
     ];
     assert_eq!(serde_json::to_value(values).unwrap(), json!(expected));
     assert_eq!(found.grid_points, 6);
@@ -84,7 +84,10 @@ fn a_point_has_the_axes_of_its_policy() {
 
 #[test]
 fn a_random_search_follows_from_its_seed() {
-    let texts = ["/strategy/cover=1..1001", "/strategy/hysteresis=0..400/4"];
+    let texts = [
+        "/strategy/cover=1..1001",
+        "/strategy/error_headroom=0..400/4",
+    ];
     let drawn = |seed| {
         let search_of = Search::Random { points: 9, seed };
         let options = SweepOptions {
@@ -152,7 +155,9 @@ fn the_test_part_is_played_for_what_was_chosen_alone() {
     let whole = search(&texts, SweepOptions::default()).unwrap();
     let hours = |axes: quorate_advisor::sweep::Axes| axes.node_seconds;
     let parts = hours(found.points[0].axes) + hours(found.points[0].test.unwrap());
-    assert!(parts.abs_diff(hours(whole.points[0].axes)) < 3_600 * 8);
+    // The second part starts without the forecast error that the first has learned.
+    let total = hours(whole.points[0].axes);
+    assert!(parts.abs_diff(total) < total / 10, "{parts} and {total}");
     assert!(whole.points.iter().all(|point| point.test.is_none()));
 }
 
@@ -204,7 +209,10 @@ fn a_search_that_makes_no_sense_is_refused() {
     );
     let backwards = refused(&["/strategy/cover=5..1"]);
     assert!(backwards.contains("has 0 values"), "{backwards}");
-    let huge = refused(&["/strategy/cover=1..9000", "/strategy/hysteresis=0..9000"]);
+    let huge = refused(&[
+        "/strategy/cover=1..9000",
+        "/strategy/error_headroom=0..9000",
+    ]);
     assert!(
         huge.starts_with("81009000 combinations exceed the limit of 1000"),
         "{huge}"

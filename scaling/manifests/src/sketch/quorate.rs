@@ -5,17 +5,15 @@ use quorate_autoscale::quorate::QuorateSettings;
 use super::{MINUTE, Signal, Sketch, Source, proportional_down, proportional_up};
 use crate::Note;
 
+/// The width of the strategy's band on load with a little noise, per mille.
+const BAND_WIDTH: i64 = 100;
+
 pub(super) fn sketch(settings: &QuorateSettings) -> Sketch {
     let target = utilization(settings);
     let source = Source::Cpu;
     let lost = [
         (
-            "base_headroom",
-            "fixed headroom has no equivalent; the target includes only relative_headroom \
-             times cover",
-        ),
-        (
-            "trend_time_micros",
+            "start_up_micros",
             "the forecast has no equivalent: nodes are requested when needed, not a start-up \
              time earlier",
         ),
@@ -25,27 +23,21 @@ pub(super) fn sketch(settings: &QuorateSettings) -> Sketch {
              level more often",
         ),
         (
-            "damping",
-            "the scale-in delay stays at hold_micros; it does not grow after premature \
-             scale-ins",
-        ),
-        (
-            "panic_headroom",
-            "no extra nodes are added after a missed service level",
-        ),
-        (
             "drain_time_micros",
             "queued work is not measured, and CPU utilization stops at 100%",
         ),
     ];
-    let notes = lost
-        .into_iter()
+    let fixed = (settings.base_headroom > 0).then_some((
+        "base_headroom",
+        "fixed headroom has no equivalent; the target includes only relative_headroom times cover",
+    ));
+    let notes = (fixed.into_iter().chain(lost))
         .map(|(setting, words)| Note::new(format!("strategy.{setting}"), words))
         .collect();
     Sketch {
         signals: vec![Signal {
             up: Some(proportional_up(&source, target, 0)),
-            down: Some(proportional_down(target, i64::from(settings.hysteresis))),
+            down: Some(proportional_down(target, BAND_WIDTH)),
             target,
             source,
         }],

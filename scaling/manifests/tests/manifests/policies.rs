@@ -125,7 +125,7 @@ fn the_quorate_policy_leaves_a_utilization_behind() {
         panic!("{text}");
     };
     assert_eq!(target_percent, 72);
-    assert!(text.starts_with("# strategy.base_headroom: "), "{text}");
+    assert!(text.starts_with("# strategy.start_up_micros: "), "{text}");
     let up = &again.hpa.settings().behavior.as_ref().unwrap().scale_up;
     assert_eq!(up.policies, None, "in proportion Kubernetes acts by itself");
     let window = again

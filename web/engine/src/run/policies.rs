@@ -4,7 +4,8 @@
 //! score describes.
 
 use quorate::Micros;
-use quorate::autoscale::{Policy, Strategy};
+use quorate::autoscale::quorate::{Quorate, QuorateSettings};
+use quorate::autoscale::{Policy, Strategy, StrategyRecord};
 use quorate_sim::{DecisionView, FleetSample, Recording, Scenario, Totals, World, load_at};
 use quorate_traces::LoadCurve;
 
@@ -63,13 +64,28 @@ impl Rival {
     }
 }
 
-/// The default policy of this kind, within the scenario's limits.
+/// The default policy of this kind, within the scenario's limits. `quorate` is told the scenario's start-up time.
 pub(super) fn default_of(kind: &str, scenario: &Scenario) -> Option<Policy> {
-    Policy::new(
-        Strategy::of_kind(kind)?,
-        scenario.autoscale.guards().clone(),
-    )
-    .ok()
+    let mut strategy = Strategy::of_kind(kind)?;
+    if let Strategy::Quorate(quorate) = &mut strategy {
+        let settings = QuorateSettings {
+            start_up: scenario.service.startup,
+            ..*quorate.settings()
+        };
+        *quorate = Quorate::new(settings).ok()?;
+    }
+    Policy::new(strategy, scenario.autoscale.guards().clone()).ok()
+}
+
+/// The lower and the upper edge of the band at each of these evaluations, if their strategy has a band.
+fn band(evaluations: &[DecisionView]) -> Vec<(Micros, (u32, u32))> {
+    let edges = |view: &DecisionView| match &view.decision.chain.strategy {
+        StrategyRecord::Quorate(record) => {
+            (record.measured_band()).map(|band| (view.at, (band.lower, band.upper)))
+        }
+        _ => None,
+    };
+    evaluations.iter().filter_map(edges).collect()
 }
 
 fn kind_of(world: &World) -> &'static str {
@@ -228,6 +244,7 @@ impl Engine {
             span: Micros::from_secs(story.unwrap_or(span)),
             waits: sample(now, stride, &wait_at),
             load: sample(now, stride, &rate_at),
+            band: band(evaluations),
             scores,
             tuning: tuning_of(lab.scenario()),
             before: self.tuner.before(lab),

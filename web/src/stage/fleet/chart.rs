@@ -65,9 +65,9 @@ fn comparison(plot: &Plot) -> AnyView {
 
 fn lines(plot: &Plot) -> AnyView {
     let own = plot.own();
-    let name = |part: &'static str, label: &str, rate: u64| {
-        view! { <b data-part=part>{format!("{label} {}", format::exact_rate(rate))}</b> }
-    };
+    let entry = |part: &'static str, text: String| view! { <b data-part=part>{text}</b> };
+    let name =
+        |part, label: &str, rate| entry(part, format!("{label} {}", format::exact_rate(rate)));
     let mut names = vec![
         name("load", "Load", value_at(&plot.note.load, plot.now)),
         name(
@@ -78,6 +78,12 @@ fn lines(plot: &Plot) -> AnyView {
     ];
     let coming = plot.coming.last();
     names.extend(coming.map(|it| name("coming", "After boot", it.1 * plot.per_node)));
+    names.extend(
+        plot.note
+            .band
+            .last()
+            .map(|(_, (lower, upper))| entry("band", format!("Band {lower} to {upper} nodes"))),
+    );
     let tick = |quarter: u64| {
         let rate = format::exact_rate(plot.top / 4 * quarter);
         view! { <i class="tick" style=format!("bottom:{}%", 25 * quarter)>{rate}</i> }
@@ -88,6 +94,7 @@ fn lines(plot: &Plot) -> AnyView {
     view! {
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label=plot.description(own)>
             <path class="grid" d="M0 0H100M0 25H100M0 50H100M0 75H100M0 100H100" />
+            <path class="band" d=plot.band() />
             <path class="overload earlier" d=earlier(|plot, it| plot.gaps(it).0) />
             <path class="overload" d=plot.gaps(own).0 />
             <path class="demand" d=plot.load() />

@@ -117,6 +117,22 @@ impl Plot {
         )
     }
 
+    /// The area of the strategy's band, as capacity. It ends at the top of the chart.
+    pub(super) fn band(&self) -> String {
+        let band = &self.note.band;
+        let ends = band.iter().skip(1).map(|(at, _)| *at).chain([self.now]);
+        let y = |nodes: u32| self.y(u64::from(nodes) * self.per_node).max(0.0);
+        let area = |(&(from, (lower, upper)), to): (&(Micros, (u32, u32)), Micros)| {
+            let (left, right) = (self.x(from), self.x(to.max(from)));
+            format!(
+                "M{left:.1} {:.1}H{right:.1}V{:.1}H{left:.1}z",
+                y(lower),
+                y(upper)
+            )
+        };
+        band.iter().zip(ends).map(area).collect()
+    }
+
     /// The areas where the load is above the capacity, and where it is below.
     pub(super) fn gaps(&self, score: &Score) -> (String, String) {
         let end = score.behind.unwrap_or(self.now);

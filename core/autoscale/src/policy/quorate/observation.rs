@@ -12,7 +12,7 @@
 //!
 //! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
-use super::{Quorate, QuorateRecord, QuorateState, Tick};
+use super::{Context, Quorate, QuorateRecord, QuorateState, Tick};
 use crate::Micros;
 use crate::fixed::{scaled, signed};
 use crate::policy::Input;
@@ -46,7 +46,16 @@ impl Quorate {
             current: input.current,
             interval: input.interval,
         };
-        let mut record = self.evaluate_with_rules(input.rules, state, &tick, input.now);
+        let context = Context {
+            // Such an evaluation removes no node, because the nodes that did not report may be overloaded.
+            is_partial: !served.is_complete
+                && input.rules.enforces(Rule::QuorateSilenceRemovesNothing),
+            // An empty fleet has no CPU usage and no queues of its own, so nothing else could wake it.
+            may_be_empty: input.bounds.min_nodes() == 0
+                && input.observation.metric(BACKLOG).fresh().is_some(),
+            rules: input.rules,
+        };
+        let record = self.run_stages(state, &tick, context, input.now);
         // An injected bug for mutation tests: the proposal is recorded as if it had been executed.
         if !input.rules.enforces(Rule::QuorateRegretsWhatWasDone) {
             let change = Executed {
@@ -55,10 +64,6 @@ impl Quorate {
                 at: input.now,
             };
             self.executed(state, change);
-        }
-        // Cancel any scale-in, because the nodes that did not report may be overloaded.
-        if !served.is_complete && input.rules.enforces(Rule::QuorateSilenceRemovesNothing) {
-            record.mark_partial();
         }
         record
     }
@@ -111,6 +116,11 @@ fn served(observation: &Observation, fleet: &Fleet) -> Option<Served> {
         Level::Partial(_) => Some(Served {
             milli: fleet.cpu.value()?.saturating_mul(i64::from(fleet.ready)),
             is_complete: false,
+        }),
+        // Without ready nodes nothing is served, and the backlog shows all the work that arrives.
+        Level::Unknown if fleet.ready == 0 => observation.metric(BACKLOG).fresh().map(|_| Served {
+            milli: 0,
+            is_complete: true,
         }),
         Level::Unknown => None,
     }

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use quorate::Micros;
 use quorate::autoscale::hpa::{Hpa, HpaMetric, HpaSettings};
 use quorate::autoscale::kpa::{Kpa, KpaSettings};
 use quorate::autoscale::nomad::{
     Check as NomadStrategy, Nomad, NomadCheck, NomadSettings, OnError, TargetValue,
 };
-use quorate::autoscale::quorate::{Quorate, QuorateSettings, SeasonSettings};
+use quorate::autoscale::quorate::{Quorate, QuorateSettings};
 use quorate::autoscale::step_scaling::{StepScaling, StepScalingSettings};
 use quorate::autoscale::wpa::{Watermarks, Wpa, WpaMetric, WpaSettings};
 use quorate::autoscale::{
@@ -35,7 +34,7 @@ pub(crate) const CHECKS: &[Check] = checks! {
     quorate_keeps_silent_nodes: QuorateSilenceRemovesNothing;
     quorate_sees_queues: QuorateQueueIsDemand;
     quorate_regrets_what_was_done: QuorateRegretsWhatWasDone;
-    quorate_distrusts_a_wrong_day: QuorateSeasonEarnsTrust;
+    quorate_distrusts_a_wrong_forecast: QuorateSeasonEarnsTrust;
 };
 
 const INTERVAL: u64 = 15;
@@ -252,42 +251,30 @@ fn quorate_sees_queues(subject: Subject) -> Finding {
 fn quorate_regrets_what_was_done(subject: Subject) -> Finding {
     let policy = quorate(subject);
     let mut state = State::new();
-    for time in 0..120_u64 {
-        let cpu = if (60..100).contains(&time) { 200 } else { 700 };
-        let now = Micros(secs(time * INTERVAL).0);
-        let evaluation = evaluate(&policy, &mut state, &busy(10, cpu), now);
-        let StrategyRecord::Quorate(record) = evaluation.chain.strategy else {
-            return Err(String::from("another strategy has decided"));
-        };
-        ensure(record.penalty == 0, || {
-            format!("a penalty of {} for what nobody did", record.penalty)
-        })?;
-    }
-    Ok(())
+    // A burst asks for more nodes, but nobody adds them. Afterwards two of the ten are spare.
+    let mut target = |time: u64| {
+        let cpu = if time == 20 { 900 } else { 520 };
+        evaluate(&policy, &mut state, &busy(10, cpu), secs(time * INTERVAL)).target
+    };
+    let targets: Vec<_> = (0..50).map(&mut target).collect();
+    ensure(targets[20] > 10 && targets[49] < 10, || {
+        format!("the targets were {targets:?}")
+    })
 }
 
-fn quorate_distrusts_a_wrong_day(subject: Subject) -> Finding {
+fn quorate_distrusts_a_wrong_forecast(subject: Subject) -> Finding {
     const HOUR: u64 = 3_600;
-    let quorate = Quorate::new(QuorateSettings {
-        season: Some(SeasonSettings::default()),
-        ..QuorateSettings::default()
-    });
-    let policy = policy(subject, Strategy::Quorate(quorate.unwrap()));
+    let policy = quorate(subject);
     let mut state = State::new();
-    // One day two and eight nodes of work by turns, half an hour each; then four, without a day.
-    for second in (0..36 * HOUR).step_by(300) {
-        let cpu = match second {
-            0..86_400 if second % HOUR < HOUR / 2 => 200,
-            0..86_400 => 800,
-            _ => 400,
-        };
+    // The work of eight nodes falls to that of four. A slow average lags behind for hours.
+    for second in (0..2 * HOUR).step_by(15) {
+        let cpu = if second < HOUR { 800 } else { 400 };
         let evaluation = evaluate(&policy, &mut state, &busy(10, cpu), secs(second));
         let StrategyRecord::Quorate(record) = evaluation.chain.strategy else {
             return Err(String::from("another strategy has decided"));
         };
-        // Four and a tenth and 0.1 at 80 %; the error of the other forecast fades within hours.
-        ensure(second < 30 * HOUR || record.need <= 7, || {
-            format!("{} nodes for the work of four", record.need)
+        ensure(second < HOUR + 1_800 || record.band.lower <= 6, || {
+            format!("{} nodes for the work of four", record.band.lower)
         })?;
     }
     Ok(())

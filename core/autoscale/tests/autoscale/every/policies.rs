@@ -53,8 +53,8 @@ const POLICIES: [(&str, &str); 13] = [
         r#"{ "strategy": { "kind": "nomad", "cooldown_micros": 0 } }"#,
     ),
     (
-        "quorate with a season",
-        r#"{ "strategy": { "kind": "quorate", "season": { "error_limit": 1000000 } },
+        "quorate every five minutes",
+        r#"{ "strategy": { "kind": "quorate", "hold_micros": 0 },
              "evaluation_interval_micros": 300000000 }"#,
     ),
     (

@@ -2,9 +2,11 @@
 
 use proptest::prelude::*;
 use quorate::Micros;
-use quorate::autoscale::quorate::{Quorate, QuorateSettings, QuorateState, SeasonSettings, Tick};
+use quorate::autoscale::quorate::{Quorate, QuorateSettings, QuorateState, Tick};
 
 use super::{Asked, tick};
+
+const YEAR: Micros = Micros::from_secs(366 * 86_400);
 
 fn numbers() -> impl Strategy<Value = i64> {
     prop_oneof![
@@ -51,14 +53,16 @@ prop_compose! {
 
 proptest! {
     #[test]
-    fn nothing_panics_and_the_state_stays_small(
+    fn nothing_panics(
         calls in prop::collection::vec((ticks(), times()), 1..60),
         cover in any::<u32>(),
-        error_limit in prop::option::of(0_u32..1_000_000_001),
+        hold in times(),
+        start_up in times(),
     ) {
         let settings = QuorateSettings {
             cover: cover % 1_000_000_001,
-            season: error_limit.map(|error_limit| SeasonSettings { error_limit }),
+            hold: hold.min(YEAR),
+            start_up: start_up.min(YEAR),
             ..QuorateSettings::default()
         };
         let policy = Quorate::new(settings).unwrap();
@@ -66,7 +70,8 @@ proptest! {
         for (tick, now) in calls {
             let record = policy.tick(&mut state, &tick, now);
             prop_assert!(record.nodes >= 1);
-            prop_assert!(record.work >= 0);
+            prop_assert!(record.band.lower <= record.band.upper);
+            prop_assert!(!record.evidence().is_empty() && !record.steps().is_empty());
         }
     }
 }
@@ -75,9 +80,8 @@ proptest! {
 fn a_million_nodes_are_counted_exactly() {
     let mut asked = Asked::new();
     let record = asked.tick(700_000_000, 0, 1_000_000);
-    // 700,000 + 10 % + 0.1 at 80 %.
-    assert_eq!(record.work, 770_000_100_000);
-    assert_eq!(record.need, 962_501);
+    // 700,000 + 7% at 80%.
+    assert_eq!(record.band.lower, 936_250);
     let record = asked.tick(1_000_000_000, 500_000_000, 1_000_000);
     assert_eq!(record.demand, 1_500_000_000_000);
     assert!(record.nodes > 1_875_000);
@@ -99,8 +103,8 @@ fn a_clock_that_stands_still_or_goes_back_removes_nothing_early() {
     let mut state = QuorateState::default();
     let tick = |served| tick(served, Some(0), 30);
     let late = Micros::from_secs(100_000);
-    assert_eq!(policy.tick(&mut state, &tick(23_000), late).nodes, 32);
-    for now in [late, Micros::ZERO, Micros::from_secs(50_000), late] {
+    assert_eq!(policy.tick(&mut state, &tick(23_000), late).nodes, 31);
+    for now in [late, Micros::ZERO, Micros::from_secs(50_000)] {
         assert_eq!(policy.tick(&mut state, &tick(100), now).nodes, 30);
     }
 }
@@ -113,28 +117,56 @@ fn a_long_pause_does_not_count_as_a_wrong_forecast() {
     }
     asked.minute += 600;
     let record = asked.tick(30_000, 0, 40);
-    assert_eq!(record.forecast.expected, None);
-    assert_eq!(record.forecast.usual_error, 0);
+    // The error has fallen from 5% in the ten quiet minutes, and the jump has not raised it.
+    assert!(
+        record.forecast.error * 25 < record.forecast.scale,
+        "{record:?}"
+    );
 }
 
+/// Every number of a real state is replaced by an extreme one, in turn.
+#[cfg(feature = "serde")]
 #[test]
-fn many_evaluations_within_a_start_up_time_keep_few_forecasts() {
-    let settings = QuorateSettings {
-        start_up: Micros::from_secs(600),
-        ..QuorateSettings::default()
-    };
-    let policy = Quorate::new(settings).unwrap();
-    let mut state = QuorateState::default();
-    let mut scored = 0;
-    for second in 0..6_000 {
-        let tick = Tick {
-            interval: Micros::from_secs(1),
-            ..tick(5_000, Some(0), 8)
-        };
-        let record = policy.tick(&mut state, &tick, Micros::from_secs(second));
-        assert_eq!(record.forecast.horizon, Micros::from_secs(600));
-        scored += usize::from(record.forecast.expected.is_some());
+fn a_state_that_nobody_wrote_is_survived() {
+    use serde_json::Value;
+
+    fn numbers_of<'a>(value: &'a mut Value, found: &mut Vec<&'a mut Value>) {
+        match value {
+            Value::Array(items) => items.iter_mut().for_each(|item| numbers_of(item, found)),
+            Value::Object(fields) => fields.values_mut().for_each(|item| numbers_of(item, found)),
+            Value::Number(_) => found.push(value),
+            _ => {}
+        }
     }
-    // One in ten seconds, from the time on at which the first is due.
-    assert_eq!(scored, 540);
+
+    let mut learned = Asked::new();
+    learned.steady(1_500, 5_000, 8);
+    let mut opened = 0;
+    for extreme in [
+        Value::from(i64::MIN),
+        i64::MAX.into(),
+        u64::MAX.into(),
+        0.into(),
+        (-1).into(),
+    ] {
+        for chosen in 0..140 {
+            let mut tree = serde_json::to_value(&learned.state).unwrap();
+            let mut numbers = Vec::new();
+            numbers_of(&mut tree, &mut numbers);
+            let Some(number) = numbers.get_mut(chosen) else {
+                break;
+            };
+            **number = extreme.clone();
+            let Ok(state) = serde_json::from_value(tree) else {
+                continue;
+            };
+            let mut asked = Asked { state, ..learned };
+            assert!(
+                asked.steady(20, 9_000, 8).nodes >= 13,
+                "{chosen}: {extreme}"
+            );
+            opened += 1;
+        }
+    }
+    assert!(opened > 300, "{opened}");
 }

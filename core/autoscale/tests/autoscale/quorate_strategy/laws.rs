@@ -60,10 +60,9 @@ proptest! {
         for (minute, load) in (0..).zip(loads) {
             let now = Micros::from_secs(60 * minute);
             let record = Quorate::default().tick(&mut state, &tick(load, Some(0), nodes), now);
-            prop_assert!(record.nodes >= record.need.max(1));
+            prop_assert!(record.nodes >= record.band.lower.max(1));
             prop_assert!(i64::from(record.nodes) * 800 >= load);
-            prop_assert!(record.nodes <= record.need.max(nodes));
-            prop_assert!(record.penalty >= 0);
+            prop_assert!(record.nodes <= record.band.lower.max(nodes));
         }
     }
 

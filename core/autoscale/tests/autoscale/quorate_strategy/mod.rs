@@ -1,12 +1,14 @@
-//! The policy of this project: its steps by hand, a second plain implementation, laws, extremes.
+//! The policy of this project: its stages by hand, laws, extremes, and the upgrade from version 0.7.0.
+mod band;
 mod demand;
+mod empty_fleet;
 mod hostile;
 mod laws;
-mod reference;
+mod patterns;
 mod scale_in;
-mod season;
 mod settings;
-mod steps;
+#[cfg(feature = "serde")]
+mod upgrade;
 mod words;
 
 use quorate::Micros;
@@ -51,5 +53,13 @@ impl Asked {
         let now = Micros::from_secs(60 * self.minute);
         self.minute += 1;
         self.policy.tick(&mut self.state, &tick, now)
+    }
+
+    /// The last of `minutes` equal minutes without a queue.
+    fn steady(&mut self, minutes: u64, served: i64, nodes: u32) -> QuorateRecord {
+        (0..minutes)
+            .map(|_| self.tick(served, 0, nodes))
+            .last()
+            .unwrap()
     }
 }

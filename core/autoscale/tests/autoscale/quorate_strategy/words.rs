@@ -1,68 +1,57 @@
-//! The record in words.
+//! The sentences and the steps that explain a decision.
 
+use quorate::autoscale::Strategy;
+
+use crate::fleet::busy;
 use crate::quorate_strategy::Asked;
 
-fn details(record: &quorate::autoscale::quorate::QuorateRecord) -> Vec<String> {
-    let mark = |binding| if binding { "* " } else { "" };
-    record
-        .steps()
-        .iter()
-        .map(|step| {
-            format!(
-                "{}{}: {} = {}",
-                mark(step.binding),
-                step.name,
-                step.detail,
-                step.value
-            )
-        })
-        .collect()
-}
-
 #[test]
-fn every_number_of_the_chain_can_be_read() {
+fn every_stage_has_a_step() {
     let mut asked = Asked::new();
     asked.tick(6_000, 0, 10);
-    asked.tick(6_400, 0, 10);
-    asked.tick(6_000, 1_412, 6);
-    let record = asked.tick(6_000, 1_000, 12);
+    let steps = asked.tick(6_000, 1_400, 6).steps();
+    let lines = steps.iter().map(|step| {
+        let mark = if step.binding { "* " } else { "" };
+        format!("{mark}{}: {} = {}", step.name, step.detail, step.value)
+    });
     assert_eq!(
-        details(&record),
+        lines.collect::<Vec<_>>(),
         [
-            "Demand: 6.00 nodes of work served, queue growth -0.41 = 5.58",
-            "Forecast: forecast 6.17, actual 5.58; typical error 0.01; level 6.27, \
-             trend +0.01 per minute, looking 120 s ahead = 6.30",
-            "Headroom: the base headroom of 0.73 covers the 0.01 needed for forecast error = +0.73",
-            "Mode: the service level was missed: +0.31 for another 540 s; \
-             +0.10 to drain the queue = +0.41",
-            "Winner: 7.44 nodes of work at 80% utilization = 10",
-            "* Stabilized: scale-in looks back 180 s: no recent need was larger; \
-             11 needed with the scale-in margin = 11",
+            "Demand: the served work needs 7.5 nodes at 80% utilization; queue growth +1.7 = 9.2",
+            "Forecast: the peak within 180 s, mainly by its recent level; usually off by 0.4 = 9.2",
+            "* Band: the lower edge follows the backlog = 11 to 12",
+            "Stabilized: the fleet is below the band; the recent peak needs 10 nodes = 11",
         ]
-    );
-    assert_eq!(
-        record.evidence(),
-        "demand is 5.58 nodes, or 7.44 with forecast and headroom, which needs 10 nodes \
-         at 80% utilization"
     );
 }
 
 #[test]
-fn the_hold_says_what_it_waits_for() {
-    let mut asked = Asked::new();
-    asked.tick(8_000, 0, 10);
-    asked.tick(1_000, 0, 12);
-    let record = asked.tick(1_000, 0, 12);
-    let held = details(&record).pop().unwrap();
+fn each_kind_of_decision_has_its_sentence() {
+    let mut asked = crate::fleet::Asked::new(Strategy::of_kind("quorate").unwrap(), 1, 100);
+    let mut sentences = Vec::new();
+    let (mut second, mut size) = (0, 10);
+    for (count, cpu, times) in [
+        (10, 900, 1),
+        (13, 692, 40),
+        (15, 600, 1),
+        (30, 300, 1),
+        (10, 1_000, 1),
+    ] {
+        asked.executed(std::mem::replace(&mut size, count), count, second);
+        let decisions = (0..times).map(|_| {
+            second += 15;
+            asked.decide(&busy(count, cpu), second)
+        });
+        sentences.push(decisions.last().unwrap().to_string());
+    }
     assert_eq!(
-        held,
-        "* Stabilized: scale-in looks back 180 s: 12 nodes were needed 120 s ago; \
-         6 needed with the scale-in margin = 12"
+        sentences,
+        [
+            "The load needs 11.2 nodes, or 13 with headroom: adding 3 nodes (10 to 13).",
+            "13 to 14 nodes suit the forecast: keeping 13 nodes.",
+            "",
+            "13 nodes cover the forecast and its error: removing 17 nodes (30 to 13).",
+            "The nodes are full, so the load is estimated at 25.0 nodes, above the forecast of 18.4: adding 17 nodes (10 to 27).",
+        ]
     );
-    assert!(
-        record
-            .evidence()
-            .ends_with("; 12 nodes were needed 120 s ago")
-    );
-    assert_eq!(record.rule.to_string(), "the scale-in delay");
 }

@@ -207,16 +207,16 @@ fn knative(record: &KpaRecord, settings: &KpaSettings, scenario: &Scenario) -> O
 
 fn forecast(record: &QuorateRecord, decision: &Decision) -> Option<Columns> {
     let cpu = decision.chain.fleet.cpu.value()?;
+    let band = record.measured_band()?;
     let work =
         |micro_nodes: i64| format!("{}.{}", micro_nodes / 1_000_000, micro_nodes / 100_000 % 10);
     Some(Columns {
         gauge: Some(usage_gauge("CPU", cpu, record.slo_utilization.into())),
         measured: format!("Taken as work for {} nodes", work(record.demand)),
-        wanted: record.need,
+        wanted: record.current.clamp(band.lower, band.upper),
         rule: format!(
-            "{} with forecast and reserves, at {}",
-            work(record.work),
-            format::percent(record.slo_utilization)
+            "Its band is {} to {}, by {}",
+            band.lower, band.upper, band.cause
         ),
         ..Columns::default()
     })

@@ -3,7 +3,6 @@
 mod columns;
 mod reading;
 
-use quorate::autoscale::quorate::QuorateRule;
 use quorate::autoscale::{Action, Change, Counterfactual, Decision, StrategyRecord};
 use quorate::{Micros, NodeId};
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision};
@@ -60,10 +59,10 @@ pub(super) fn cause(view: &DecisionView, end: Micros) -> String {
             Reading::of_threshold(record).map(|it| it.sentence(&at))
         }
         StrategyRecord::Hpa(record) => Reading::of_hpa(record).map(|it| it.sentence(&at)),
-        StrategyRecord::Quorate(record) if record.rule != QuorateRule::NoData => Some(format!(
-            "At {at}, the forecast needed {}.",
-            nodes(record.need)
-        )),
+        StrategyRecord::Quorate(record) => record.measured_band().map(|band| {
+            let size = record.current.clamp(band.lower, band.upper);
+            format!("At {at}, the forecast needed {}.", nodes(size))
+        }),
         StrategyRecord::Kpa(record) => record.reading.map(|it| {
             format!(
                 "At {at}, the load needed {}.",

@@ -199,7 +199,7 @@ fn restraint(rule: BindingRule, (least, most): (u32, u32)) -> Option<String> {
         Strategy(
             Hpa(HpaRule::ScaleDownWindow)
             | Kpa(KpaRule::ScaleDownDelay | KpaRule::Panic)
-            | Quorate(QuorateRule::Hold),
+            | Quorate(QuorateRule::Hold | QuorateRule::TooEarly | QuorateRule::Wait),
         ) => "It still keeps spare nodes".into(),
         _ => return None,
     })

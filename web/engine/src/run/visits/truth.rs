@@ -94,7 +94,10 @@ fn a_split_vote_has_arrows_to_both_candidates() {
         .unwrap()
         .arrows;
     let votes = arrows.iter().map(|it| (it.from.0, it.to.0, &*it.label));
-    assert_eq!(votes.collect::<Vec<_>>(), [(1, 2, "No"), (3, 2, "Yes"), (2, 1, "No"), (4, 1, "Yes")]);
+    assert_eq!(
+        votes.collect::<Vec<_>>(),
+        [(1, 2, "No"), (3, 2, "Yes"), (2, 1, "No"), (4, 1, "Yes")]
+    );
 }
 
 #[test]

@@ -1,0 +1,127 @@
+//! Stage 1: measures the demand, which is the work that arrived in an interval.
+//!
+//! The stage also keeps the *age*: the time for which the load has been measured. A gap in the measurements adds only
+//! the usual time between two evaluations to it. Every wait of the strategy is counted in that time, so a gap is never
+//! mistaken for low load.
+
+use super::{QuorateSettings, Tick};
+use crate::Micros;
+use crate::fixed::{micro, scaled, signed};
+
+/// The utilization, per mille, above which a fleet without a queue metric may be hiding demand.
+const NEARLY_SATURATED: u32 = 950;
+/// The largest demand, in micro-nodes. It is more than any fleet can serve, and leaves room for sums.
+const MAX_DEMAND: i64 = 1 << 52;
+
+/// What the stage remembers of the previous measurement.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", serde(default))]
+pub(super) struct Meter {
+    at: Option<Micros>,
+    /// The queued work in milli-nodes, if it was known.
+    queue: Option<i64>,
+    /// The time between the last two measurements.
+    spacing: Option<Micros>,
+    age: Micros,
+    idle: Micros,
+}
+
+/// One measurement, as the later stages see it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Sample {
+    pub(super) now: Micros,
+    /// The evaluation interval. It is never zero.
+    pub(super) interval: Micros,
+    /// How far forecasts look ahead: the start-up time plus the wait for the next evaluation.
+    pub(super) horizon: Micros,
+    /// The work that arrived, in micro-nodes.
+    pub(super) demand: i64,
+    /// The queued work in micro-nodes, or zero if it is unknown.
+    pub(super) queue: i64,
+    /// Whether `demand` is an estimate for a saturated fleet.
+    pub(super) is_estimate: bool,
+    pub(super) is_first: bool,
+    /// Whether at least one evaluation was missed before this one.
+    pub(super) follows_gap: bool,
+    /// The time for which the load has been measured.
+    pub(super) age: Micros,
+    /// The part of `age` that this measurement added.
+    pub(super) step: Micros,
+    /// The measured time since there was last any work.
+    pub(super) idle: Micros,
+}
+
+impl Sample {
+    /// Returns the time that this measurement stands for in an average. It is never zero.
+    pub(super) fn weight(&self) -> i64 {
+        signed(self.step.max(self.interval))
+    }
+}
+
+impl Meter {
+    /// Measures the interval that ends at `now`.
+    pub(super) fn measure(
+        &mut self,
+        settings: &QuorateSettings,
+        tick: &Tick,
+        now: Micros,
+    ) -> Sample {
+        let interval = tick.interval.max(Micros(1));
+        let elapsed = self.at.map_or(Micros::ZERO, |at| now.since(at));
+        let served = micro(tick.served_milli.max(0));
+        let queue = tick.queue_milli.map(|queue| queue.max(0));
+        let unserved = match (queue, self.queue) {
+            // After a gap, the growth is that of several intervals.
+            (Some(queue), Some(previous)) => scaled(
+                micro(queue.saturating_sub(previous)),
+                signed(interval),
+                signed(elapsed.max(interval)),
+            ),
+            // A queue that is seen for the first time did not arrive in this interval.
+            (Some(_), None) => 0,
+            (None, _) => hidden_demand(settings, served, tick.ready),
+        };
+        let demand = served.saturating_add(unserved).clamp(0, MAX_DEMAND);
+        // A host may always evaluate less often than its policy says. Only an unusually long wait is a gap.
+        let usual = self.spacing.unwrap_or(elapsed).max(interval);
+        let (step, is_first) = (elapsed.min(usual), self.at.is_none());
+        let is_idle = demand == 0 && queue == Some(0);
+        *self = Self {
+            at: Some(now),
+            queue,
+            spacing: (!is_first).then_some(elapsed),
+            age: self.age + step,
+            idle: if is_idle {
+                self.idle + step
+            } else {
+                Micros::ZERO
+            },
+        };
+        Sample {
+            now,
+            interval,
+            horizon: settings.start_up + interval,
+            demand,
+            queue: micro(queue.unwrap_or(0)),
+            is_estimate: queue.is_none() && unserved > 0,
+            is_first,
+            follows_gap: elapsed > usual.times(2),
+            age: self.age,
+            step,
+            idle: self.idle,
+        }
+    }
+}
+
+/// Estimates the work that a fleet without a queue metric received and did not serve.
+///
+/// Real CPU usage stays a little below 100% under any overload. So the estimate grows from nothing at 95% to the served
+/// work at 100%. It starts no lower than the service level, at which a healthy fleet may run.
+fn hidden_demand(settings: &QuorateSettings, served: i64, ready: u32) -> i64 {
+    let threshold = i64::from(settings.slo_utilization.clamp(NEARLY_SATURATED, 999));
+    let ready = i64::from(ready);
+    let range = micro((1_000 - threshold) * ready);
+    let excess = (served - micro(threshold * ready)).clamp(0, range);
+    scaled(served, excess, range)
+}

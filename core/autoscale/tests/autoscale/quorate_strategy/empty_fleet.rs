@@ -1,0 +1,54 @@
+//! Scaling to zero nodes, and back.
+
+use std::collections::BTreeMap;
+
+use quorate::autoscale::{Metric, MetricName, NodeState, Observation, Strategy};
+
+use crate::fleet::{Asked, nodes};
+
+/// A fleet that does nothing, with this value of the metric `backlog`.
+fn idle(count: u32, backlog: Metric) -> Observation {
+    let samples = (count > 0).then(|| nodes(1, count, NodeState::Ready, Metric::Fresh(0)));
+    let metrics = BTreeMap::from([(MetricName::new("backlog").unwrap(), backlog)]);
+    Observation::with_metrics(samples.into_iter().collect(), metrics).unwrap()
+}
+
+/// Starts with one idle node, and returns the sizes of an hour.
+fn sizes(asked: &mut Asked, backlog: Metric) -> Vec<u32> {
+    let mut size = 1;
+    let mut decide = |second| {
+        let target = asked.decide(&idle(size, backlog), second).target;
+        if target != size {
+            asked.executed(size, target, second);
+        }
+        size = target;
+        size
+    };
+    (0..3_600).step_by(15).map(&mut decide).collect()
+}
+
+fn with_minimum(min_nodes: u32) -> Asked {
+    Asked::new(Strategy::of_kind("quorate").unwrap(), min_nodes, 100)
+}
+
+#[test]
+fn a_fleet_is_empty_after_15_idle_minutes_and_work_wakes_it() {
+    let mut asked = with_minimum(0);
+    let sizes = sizes(&mut asked, Metric::Fresh(0));
+    assert_eq!((&sizes[..60], &sizes[60..]), (&[1; 60][..], &[0; 180][..]));
+    assert_eq!(asked.decide(&idle(0, Metric::Fresh(1)), 3_600).target, 1);
+    assert!(asked.decide(&idle(0, Metric::Fresh(4_001)), 3_615).target >= 5);
+}
+
+#[test]
+fn a_node_stays_unless_the_bounds_allow_none_and_a_backlog_could_wake_the_fleet() {
+    assert_eq!(sizes(&mut with_minimum(1), Metric::Fresh(0)), [1; 240]);
+    assert_eq!(sizes(&mut with_minimum(0), Metric::Absent), [1; 240]);
+}
+
+#[test]
+fn an_empty_fleet_gets_a_node_when_its_metric_fails() {
+    let mut asked = with_minimum(0);
+    sizes(&mut asked, Metric::Fresh(0));
+    assert_eq!(asked.decide(&idle(0, Metric::Absent), 3_600).target, 1);
+}
