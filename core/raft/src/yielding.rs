@@ -11,8 +11,8 @@
 //!
 //! - No answer changes. Both nodes grant each other's pre-vote, so a lost message or a rival that never yields leaves
 //!   the election as it would be without this rule.
-//! - A node yields to each rival only once, until the term changes or the node hears from a leader. A rival that can send
-//!   but not receive asks for ever and never wins. It delays each other node by one election timeout at most.
+//! - A node yields to each rival only once, until the term changes or the node hears from a leader. A rival that can
+//!   send but not receive asks for ever and never wins. It delays each other node by one election timeout at most.
 
 use super::Raft;
 use super::effects::{Role, RoleChangeReason};

@@ -17,6 +17,10 @@ use super::wpa::WpaState;
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "an autoscaler has one state, and the largest is the default's"
+)]
 pub(crate) enum StrategyState {
     /// The strategy has not been evaluated yet, or keeps no state.
     #[default]

@@ -1,5 +1,5 @@
-//! Unusual events after 22 days of a regular load. The default strategy must be about as safe in them as that of version
-//! 0.7.0, which had more headroom, and must cost about as little.
+//! Unusual events after 22 days of a regular load. The default strategy must be about as safe in them as that of
+//! version 0.7.0, which had more headroom, and must cost about as little.
 
 use std::f64::consts::TAU;
 

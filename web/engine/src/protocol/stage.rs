@@ -120,7 +120,8 @@ pub struct FleetNote {
     pub load: Vec<(Micros, u64)>,
     /// What the fleet waits for, from each sample at which that changed: the key of one of [`WAITS`], or nothing.
     pub waits: Vec<(Micros, &'static str)>,
-    /// The fewest and the most nodes that suited the load at each recent check. It is empty if the strategy has no band.
+    /// The fewest and the most nodes that suited the load at each recent check. It is empty if the strategy has no
+    /// band.
     pub band: Vec<(Micros, (u32, u32))>,
     /// How each policy is doing under that load. The selected one comes first.
     pub scores: Vec<Score>,

@@ -6,8 +6,8 @@
 //! - the forecast with headroom for its error
 //! - during a ramp, the demand that the ramp will reach
 //!
-//! The band is wider for noisier load. A fleet that has grown for one burst then stays inside the band, and is ready for
-//! the next.
+//! The band is wider for noisier load. A fleet that has grown for one burst then stays inside the band, and is ready
+//! for the next.
 
 use super::demand::Sample;
 use super::{Forecast, QuorateRule, QuorateSettings};

@@ -43,14 +43,14 @@ impl QuorateRecord {
             | QuorateRule::Backlog => self.cause(),
             _ if upper == 0 => self.cause(),
             QuorateRule::Wait => match self.current.saturating_sub(upper.max(self.held)) {
-                1 => String::from("1 node is spare"),
-                spare => format!("{spare} nodes are spare"),
+                1 => String::from("the fleet has 1 spare node"),
+                spare => format!("the fleet has {spare} spare nodes"),
             },
             QuorateRule::Band if lower < upper => {
-                format!("{lower} to {upper} nodes suit the forecast")
+                format!("the forecast calls for {lower} to {upper} nodes")
             }
-            _ if upper == 1 => String::from("1 node covers the forecast and its error"),
-            _ => format!("{upper} nodes cover the forecast and its error"),
+            _ if upper == 1 => String::from("the forecast and its error need 1 node"),
+            _ => format!("the forecast and its error need {upper} nodes"),
         }
     }
 

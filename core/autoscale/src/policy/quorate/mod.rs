@@ -5,10 +5,11 @@
 //! Each has a file of its own.
 //!
 //! 1. `demand` measures the work that arrived: the work that was served plus the growth of the queue.
-//! 2. `forecasts` predicts the demand in twelve ways, for the time when a node requested now will be ready. Eight of them
-//!    use a daily or a weekly `profile`.
+//! 2. `forecasts` predicts the demand in twelve ways, for the time when a node requested now will be ready. Eight of
+//!    them use a daily or a weekly `profile`.
 //! 3. `scores` compares those forecasts with what then happened, and blends them by their accuracy.
-//! 4. `band` computes the smallest and the largest suitable fleet, from the blend, its error and any `ramp` in the load.
+//! 4. `band` computes the smallest and the largest suitable fleet, from the blend, its error and any `ramp` in the
+//!    load.
 //! 5. `resize` scales out at once below the band. Above it, the fleet shrinks once the spare nodes have cost enough.
 //!
 //! [`QuorateRecord`] holds the numbers of each stage. Work is measured in nodes: one node of work is what one node can
@@ -151,7 +152,7 @@ impl Quorate {
             let error = state
                 .earlier
                 .take()
-                .and_then(|earlier| earlier.relative_error());
+                .and_then(migration::EarlierForecaster::relative_error);
             state.scores.start(sample.demand, error);
         }
         let forecasts = state.forecasts.predict(&sample, state.scores.mean_peak());

@@ -33,7 +33,7 @@ impl Peaks {
         let length = Micros(window.0.div_ceil(BUCKETS_PER_WINDOW));
         match self.0.back_mut() {
             Some(open) if sample.age < open.from + length => {
-                open.peak = open.peak.max(sample.demand)
+                open.peak = open.peak.max(sample.demand);
             }
             _ => self.0.push_back(Bucket {
                 from: sample.age,

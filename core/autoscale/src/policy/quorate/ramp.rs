@@ -1,8 +1,8 @@
 //! Detects a *ramp*: load that keeps rising.
 //!
 //! The forecasts learn over hours and days, so they lag behind a rise that has never happened before. A smoothed trend
-//! would follow it, but would also overshoot after every single step in the load. So the load must have risen in each of
-//! two successive windows, and the smaller of the two rises counts. A step raises only one of them.
+//! would follow it, but would also overshoot after every single step in the load. So the load must have risen in each
+//! of two successive windows, and the smaller of the two rises counts. A step raises only one of them.
 
 use super::demand::Sample;
 use super::peaks::Peaks;

@@ -1,8 +1,8 @@
 //! Stage 5: compares the fleet with the band, and decides.
 //!
-//! A scale-out never waits. A scale-in has a price, because it may have to be reversed. The strategy adds up the time of
-//! the spare nodes, and removes them once that has reached the price. So many spare nodes go quickly, and a single one
-//! slowly. This is the rule for renting or buying skis (Lin et al., "Dynamic right-sizing", 2011).
+//! A scale-out never waits. A scale-in has a price, because it may have to be reversed. The strategy adds up the time
+//! of the spare nodes, and removes them once that has reached the price. So many spare nodes go quickly, and a single
+//! one slowly. This is the rule for renting or buying skis (Lin et al., "Dynamic right-sizing", 2011).
 
 use super::demand::Sample;
 use super::{Band, QuorateRule};

@@ -38,8 +38,8 @@ pub struct QuorateSettings {
     /// to save cost, and 2,000 doubles it for safety.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub cover: u32,
-    /// A scale-in keeps enough nodes for the peak demand of this period. Until the load has been measured for this long, no
-    /// node is removed.
+    /// A scale-in keeps enough nodes for the peak demand of this period. Until the load has been measured for this
+    /// long, no node is removed.
     #[cfg_attr(feature = "serde", serde(rename = "hold_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub hold: Micros,

@@ -35,9 +35,12 @@ fn each_kind_of_decision_has_its_sentence() {
         (13, 692, 40),
         (15, 600, 1),
         (30, 300, 1),
+        (30, 300, 13),
         (10, 1_000, 1),
     ] {
-        asked.executed(std::mem::replace(&mut size, count), count, second);
+        if size != count {
+            asked.executed(std::mem::replace(&mut size, count), count, second);
+        }
         let decisions = (0..times).map(|_| {
             second += 15;
             asked.decide(&busy(count, cpu), second)
@@ -48,10 +51,12 @@ fn each_kind_of_decision_has_its_sentence() {
         sentences,
         [
             "The load needs 11.2 nodes, or 13 with headroom: adding 3 nodes (10 to 13).",
-            "13 to 14 nodes suit the forecast: keeping 13 nodes.",
-            "",
-            "13 nodes cover the forecast and its error: removing 17 nodes (30 to 13).",
-            "The nodes are full, so the load is estimated at 25.0 nodes, above the forecast of 18.4: adding 17 nodes (10 to 27).",
+            "The forecast calls for 13 to 14 nodes: keeping 13 nodes.",
+            "The fleet has 1 spare node: keeping 15 nodes, because the load may rise again (900 s left).",
+            "The fleet has 16 spare nodes: keeping 30 nodes, because the load may rise again (195 s left).",
+            "The forecast and its error need 14 nodes: removing 16 nodes (30 to 14).",
+            "The nodes are full, so the load is estimated at 25.0 nodes, or 27 with headroom: \
+             adding 17 nodes (10 to 27).",
         ]
     );
 }

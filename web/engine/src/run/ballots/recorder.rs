@@ -1,8 +1,8 @@
 //! Follows the Raft nodes of a run and their messages, and keeps the recent ballots.
 //!
-//! A message does not name its ballot, and each new pre-vote and each repeat sends the same messages again. So a message is
-//! attributed to the oldest ballot that expects it. As in Raft itself, a reply to an earlier request counts for the
-//! ballot that is open when it arrives.
+//! A message does not name its ballot, and each new pre-vote and each repeat sends the same messages again. So a
+//! message is attributed to the oldest ballot that expects it. As in Raft itself, a reply to an earlier request counts
+//! for the ballot that is open when it arrives.
 
 use std::sync::Arc;
 
