@@ -10,12 +10,14 @@ import { importQuorate } from "./package-under-test.js";
  * @property {(set: any, key: string) => boolean} has
  * @property {(set: any) => string[]} values
  * @property {Sync} [sync] A plain `Set` has none.
+ * @property {(increments: number) => Uint8Array} [count] Increments a new counter one at a time, and saves it.
  */
 
 /**
  * @typedef {object} Sync
  * @property {(from: any, to: any) => Uint8Array} update Encodes what `to` lacks, according to its version vector.
- * @property {(from: any, to: any) => void} [connect] Sends each later edit by itself, in place of `update`.
+ * @property {(set: any) => () => Uint8Array} follow Returns a function that encodes the edits since its last call.
+ * @property {(from: any, to: any) => void} compare Runs one exchange of a sync request and its response.
  * @property {(set: any, update: Uint8Array) => unknown} apply
  * @property {(set: any) => Uint8Array} save
  * @property {(bytes: Uint8Array) => any} load
@@ -24,8 +26,8 @@ import { importQuorate } from "./package-under-test.js";
 /** @type {Record<string, () => Promise<SetLibrary>>} */
 export const setLibraries = {
   async OrSet() {
-    // The main entry point has the same class, and earlier releases have it too.
-    const { init, OrSet } = await importQuorate();
+    // The main entry point has the same class.
+    const { GCounter, init, OrSet } = await importQuorate();
     await init();
     return {
       create: (node) => new OrSet({ node }),
@@ -35,9 +37,22 @@ export const setLibraries = {
       values: (set) => set.values(),
       sync: {
         update: (from, to) => from.deltaSince(to.version()).bytes,
+        follow(set) {
+          set.takeUpdate();
+          return () => set.takeUpdate().bytes;
+        },
+        compare(from, to) {
+          const update = from.answer(to.greeting());
+          if (update.events > 0) to.apply(update.bytes);
+        },
         apply: (set, update) => set.apply(update),
         save: (set) => set.encode(),
         load: (bytes) => OrSet.decode(bytes),
+      },
+      count(increments) {
+        const counter = new GCounter({ node: 1 });
+        for (let made = 0; made < increments; made++) counter.increment();
+        return counter.encode();
       },
     };
   },
@@ -55,7 +70,13 @@ export const setLibraries = {
       sync: {
         update: (from, to) => Y.encodeStateAsUpdate(from.doc, Y.encodeStateVector(to.doc)),
         // An update from a state vector repeats all deletions, so applications send these events.
-        connect: (from, to) => from.doc.on("update", (/** @type {Uint8Array} */ update) => apply(to, update)),
+        follow({ doc }) {
+          /** @type {Uint8Array} */
+          let last;
+          doc.on("update", (/** @type {Uint8Array} */ update) => (last = update));
+          return () => last;
+        },
+        compare: (from, to) => apply(to, Y.encodeStateAsUpdate(from.doc, Y.encodeStateVector(to.doc))),
         apply,
         save: (map) => Y.encodeStateAsUpdate(map.doc),
         load(bytes) {
@@ -68,7 +89,7 @@ export const setLibraries = {
   },
 
   async LoroMap() {
-    const { LoroDoc } = await import("loro-crdt");
+    const { LoroDoc, VersionVector } = await import("loro-crdt");
     const open = (/** @type {any} */ doc) => ({ doc, map: doc.getMap("set"), free: () => doc.free() });
     return {
       create: () => open(new LoroDoc()),
@@ -78,9 +99,29 @@ export const setLibraries = {
       values: ({ map }) => map.keys(),
       sync: {
         update: (from, to) => from.doc.export({ mode: "update", from: to.doc.oplogVersion() }),
+        follow({ doc }) {
+          /** @type {Uint8Array} */
+          let last;
+          // The subscription ends when its function is collected.
+          const subscription = doc.subscribeLocalUpdates((/** @type {Uint8Array} */ update) => (last = update));
+          return () => (doc.commit(), subscription && last);
+        },
+        compare(from, to) {
+          const version = VersionVector.decode(to.doc.oplogVersion().encode());
+          to.doc.import(from.doc.export({ mode: "update", from: version }));
+        },
         apply: ({ doc }, update) => doc.import(update),
         save: ({ doc }) => doc.export({ mode: "snapshot" }),
         load: (bytes) => open(LoroDoc.fromSnapshot(bytes)),
+      },
+      count(increments) {
+        const doc = new LoroDoc();
+        const counter = doc.getCounter("counter");
+        for (let made = 0; made < increments; made++) {
+          counter.increment(1);
+          doc.commit();
+        }
+        return doc.export({ mode: "snapshot" });
       },
     };
   },

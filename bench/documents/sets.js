@@ -5,21 +5,21 @@
 // Build the npm package and run `npm ci` here first.
 
 import assert from "node:assert/strict";
-import { fork } from "node:child_process";
-import { once } from "node:events";
-import { cpus } from "node:os";
 import { parseArgs } from "node:util";
 
-import { cpuTime, generator, median } from "./measure.js";
+import { Figures, compare } from "./comparison.js";
+import { generator } from "./measure.js";
 import { setLibraries } from "./set-libraries.js";
 
 /** @typedef {import("./set-libraries.js").SetLibrary} SetLibrary */
 
-const PROCESSES = 3;
 /** Each process also runs a round before these, which warms up the compiler. */
 const ROUNDS = 3;
 /** The number of elements that are sent one at a time. */
 const MESSAGES = 10_000;
+/** The number of replica IDs that have written to an old set. */
+const SESSIONS = 400;
+const INCREMENTS = 100_000;
 
 const { values: options, positionals: chosen } = parseArgs({
   options: { elements: { type: "string", default: "100000" }, length: { type: "string", default: "20" } },
@@ -31,32 +31,9 @@ if (!(count >= 2 && length >= 10) || !chosen.every((name) => name in setLibrarie
   process.exit(2);
 }
 if (process.send) process.send(measure(await setLibraries[chosen[0]]()));
-else await compare(chosen.length > 0 ? chosen : Object.keys(setLibraries));
-
-/** @param {string[]} libraries */
-async function compare(libraries) {
-  /** @type {Record<string, number>[][]} */
-  const samples = libraries.map(() => []);
-  // The libraries take turns, so that other work on the machine affects all of them.
-  for (let turn = 1; turn <= PROCESSES; turn++) {
-    for (const [index, library] of libraries.entries()) {
-      console.error(`${library}, process ${turn} of ${PROCESSES}`);
-      const child = fork(process.argv[1], [`--elements=${count}`, `--length=${length}`, library]);
-      child.on("message", (/** @type {any} */ rounds) => samples[index].push(...rounds));
-      assert.deepEqual(await once(child, "close"), [0, null]);
-    }
-  }
-  console.log(`${count} strings of ${length} characters, Node ${process.versions.node}, ${cpus()[0].model}\n`);
-  console.log(`| | ${libraries.join(" | ")} |\n|---|${"---:|".repeat(libraries.length)}`);
-  for (const row of new Set(samples.flat().flatMap(Object.keys))) {
-    const cells = samples.map((rounds) => (row in rounds[0] ? shown(median(rounds.map((it) => it[row]))) : ""));
-    console.log(`| ${row} | ${cells.join(" | ")} |`);
-  }
-}
-
-/** @param {number} figure */
-function shown(figure) {
-  return figure.toLocaleString("en", { maximumSignificantDigits: figure < 100 ? 2 : 3 });
+else {
+  const libraries = chosen.length > 0 ? chosen : Object.keys(setLibraries);
+  await compare(`${count} strings of ${length} characters`, libraries, [`--elements=${count}`, `--length=${length}`]);
 }
 
 /** @param {SetLibrary} library */
@@ -72,24 +49,15 @@ function measure(library) {
  * @param {SetLibrary} library
  * @param {string[]} keys
  */
-function round({ create, add, remove, has, values, sync }, keys) {
-  /** @type {Record<string, number>} */
-  const figures = {};
-  /** @type {<T>(row: string, run: () => T) => T} */
-  const whole = (row, run) => {
-    let result;
-    figures[`${row}, ms`] = cpuTime(() => (result = run()));
-    return /** @type {any} */ (result);
-  };
-  /** @type {(row: string, items: string[], run: (key: string) => unknown) => void} */
-  const each = (row, items, run) => {
-    figures[`${row}, µs`] = (cpuTime(() => items.forEach(run)) * 1_000) / items.length;
-  };
-
+function round(library, keys) {
+  const { create, add, remove, has, values, sync } = library;
+  const { figures, whole, each } = new Figures();
   const [ours, theirs] = [create(1), create(2)];
   const removed = keys.filter((_, index) => index % 2 === 0);
   each("Add", keys, (key) => add(ours, key));
   each("Has", keys, (key) => assert.ok(has(ours, key)));
+  for (const key of keys) has(ours, key);
+  each("Has, after many lookups", keys, (key) => assert.ok(has(ours, key)));
   assert.equal(whole("List all elements", () => values(ours)).length, keys.length);
   if (sync) {
     const everything = whole("Encode an update with all elements", () => sync.update(ours, theirs));
@@ -101,15 +69,46 @@ function round({ create, add, remove, has, values, sync }, keys) {
 
   const removals = whole("Encode an update that removes half", () => sync.update(ours, theirs));
   whole("Merge those removals", () => sync.apply(theirs, removals));
-  sync.connect?.(ours, theirs);
+  const takeUpdate = sync.follow(ours);
   each("Add one, send and merge it", removed.slice(0, MESSAGES), (key) => {
     add(ours, key);
-    if (!sync.connect) sync.apply(theirs, sync.update(ours, theirs));
+    sync.apply(theirs, takeUpdate());
   });
   const saved = whole("Save", () => sync.save(ours));
   const loaded = whole("Load and list all elements", () => values(sync.load(saved)));
   assert.equal(loaded.length, keys.length - Math.max(0, removed.length - MESSAGES));
   assert.deepEqual(values(theirs).sort(), loaded.sort());
+  for (const set of [ours, theirs]) set.free?.();
+  if (library.count) figures[`A counter after ${INCREMENTS} increments, saved bytes`] = library.count(INCREMENTS).length;
+  return { ...figures, ...afterManySessions(library, sync, keys) };
+}
+
+/**
+ * @param {SetLibrary} library
+ * @param {import("./set-libraries.js").Sync} sync
+ * @param {string[]} keys
+ */
+function afterManySessions({ create, add, has }, sync, keys) {
+  const { figures, each } = new Figures();
+  const [ours, theirs] = [create(1), create(2)];
+  for (let session = 0; session < SESSIONS; session++) {
+    const set = create(3);
+    add(set, `session ${session}`);
+    sync.apply(ours, sync.update(set, ours));
+    set.free?.();
+  }
+  sync.apply(theirs, sync.update(ours, theirs));
+  const [takeUpdate, sent] = [sync.follow(ours), keys.slice(0, MESSAGES)];
+  let bytes = 0;
+  each(`Add one, send and merge it, after ${SESSIONS} sessions`, sent, (key) => {
+    add(ours, key);
+    const update = takeUpdate();
+    bytes += update.length;
+    sync.apply(theirs, update);
+  });
+  figures["Its size, bytes"] = bytes / sent.length;
+  assert.ok(sent.every((key) => has(theirs, key)));
+  each("Sync those two equal sets", keys.slice(0, 1_000), () => sync.compare(ours, theirs));
   for (const set of [ours, theirs]) set.free?.();
   return figures;
 }

@@ -47,7 +47,7 @@ struct Module {
 }
 
 /// The slowest to build comes first: `wasm-opt` works on it while the others are compiled.
-const MODULES: [Module; 9] = [
+const MODULES: [Module; 10] = [
     // Whole campaigns may run in it. Higher levels make it a fifth faster, but double its build time.
     Module {
         name: "quorate_simulation",
@@ -86,7 +86,7 @@ const MODULES: [Module; 9] = [
         linked: &[],
         optimised: &["-Oz"],
     },
-    // Only Node loads it, so its speed matters more than its size.
+    // Mostly servers load it, so its speed matters more than its size.
     Module {
         name: "quorate_host",
         directory: "host",
@@ -98,6 +98,13 @@ const MODULES: [Module; 9] = [
     Module {
         name: "quorate_crdt",
         directory: "crdt",
+        compiled: "'z'",
+        linked: &["-inline-threshold=15", FEW_LOCALS, SMALL_FRAMES],
+        optimised: &["-O3", "-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
+    },
+    Module {
+        name: "quorate_replica",
+        directory: "replica",
         compiled: "'z'",
         linked: &["-inline-threshold=15", FEW_LOCALS, SMALL_FRAMES],
         optimised: &["-O3", "-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],

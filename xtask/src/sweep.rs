@@ -11,7 +11,7 @@ use crate::{cargo, process};
 /// A seeded simulation. Its tests call `quorate_testing::sweep`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Simulation {
-    /// `TagStore` under crashes, restores and wrong clocks
+    /// `TagStore` and `TagReplica` under crashes, restores and wrong clocks
     Tags,
     /// `Replica` with members that come and go
     Members,
@@ -29,7 +29,11 @@ impl Simulation {
     /// Its package, its test program and the filters for its tests.
     pub(crate) const fn tests(self) -> [&'static str; 3] {
         match self {
-            Self::Tags => ["quorate-crdt", "simulation", "tags::no_seed"],
+            Self::Tags => [
+                "quorate-crdt",
+                "simulation",
+                "tags::no_seed tag_replicas::no_seed",
+            ],
             Self::Members => ["quorate-crdt", "crdt", "hosts::histories::no_seed"],
             Self::Documents => ["quorate-crdt", "simulation", "documents::no_seed"],
             Self::Histories => [

@@ -60,7 +60,7 @@ function blocksOf(markdown) {
 }
 
 function add(steps, { language, flags, text, line }) {
-  if (language === "rust" && flags.includes("example")) return;
+  if (flags.includes("example")) return;
   const name = flags.find((flag) => flag.startsWith("file="))?.slice("file=".length);
   if (name) {
     steps.push({ kind: "file", name, text, line });

@@ -7,7 +7,7 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 14] = [
+const LAYERS: [(&str, &str); 15] = [
     ("cli/src", "decide inspect prometheus scale fuzz mutants"),
     ("client/src", "shared.rs disk net document.rs"),
     ("core/autoscale/src", "guard policy controller"),
@@ -26,8 +26,9 @@ const LAYERS: [(&str, &str); 14] = [
     ("web/engine/src", "protocol builder run"),
     (
         "npm/src",
-        "tags crdt autoscale manifests advise legacy doc editors disk sync react server raft",
+        "tags crdt replica autoscale manifests advise legacy doc editors disk sync react server raft",
     ),
+    ("npm/src/raft", "host node browser"),
     ("scaling/advisor/src", "comparison sweep study report"),
     (
         "sim/src",

@@ -114,7 +114,7 @@ impl Replica {
     }
 
     /// The events that every replica has stored. Without a member list, a session takes its contacts for the members.
-    fn frontier(&self) -> VersionVector {
+    pub(super) fn frontier(&self) -> VersionVector {
         let table = self.store.table();
         if table.is_managed() || !self.store.is_in_session() {
             return self.acks.frontier(table);

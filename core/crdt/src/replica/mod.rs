@@ -40,6 +40,7 @@ mod proposals;
 mod readmission;
 mod send;
 mod sync;
+mod tag_replica;
 mod tag_store;
 
 use alloc::collections::VecDeque;
@@ -50,6 +51,8 @@ pub use change_log::{ChangeLog, ChangeLogError};
 pub use config::ReplicaConfig;
 pub use effects::{Change, Effects, Persist, ReplicaError};
 pub use message::{Digest, Envelope, Signal, SyncMessage};
+#[doc(hidden)]
+pub use tag_replica::{Stability, TagChange, TagEffects, TagReplica, TagReplicaError, TagWrite};
 pub use tag_store::{
     ChangedKeys, ClusterConfig, Feed, FeedCursor, FeedError, FeedPage, FeedReset, LogFiles,
     LogWrite, PeerStatus, TagSearch, TagSnapshot, TagStatus, TagStore, TagStoreError, WriteReceipt,

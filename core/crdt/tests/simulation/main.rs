@@ -10,4 +10,5 @@
 pub use std::prelude::v1::test;
 
 pub mod documents;
+pub mod tag_replicas;
 pub mod tags;

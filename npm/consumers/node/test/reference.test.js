@@ -34,6 +34,8 @@ const PAGES = {
   "./textarea": ["editors"],
   "./react": ["editors"],
   "./raft": ["raft"],
+  "./replica": ["replica"],
+  "./raft/browser": ["raft"],
   "./raft/node": ["raft"],
   "./autoscale": ["autoscaling", "controller"],
   "./manifests": ["autoscaling"],

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { readFile } from "node:fs/promises";
+import { copyFile, readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
@@ -13,7 +13,7 @@ import ts from "typescript-5.9";
 import { complaints } from "../compile.js";
 
 const PACKAGE = resolve("node_modules/quorate");
-const KERNELS = ["./crdt", "./raft", "./autoscale"];
+const KERNELS = ["./crdt", "./replica", "./raft", "./autoscale"];
 
 const { exports } = JSON.parse(await readFile(join(PACKAGE, "package.json"), "utf8"));
 const declarations = Object.entries(exports)
@@ -107,4 +107,14 @@ test("the examples and samples compile as strict TypeScript", async () => {
   assert.ok(readmeSamples.length >= 4);
   const programs = [...examples, ...readmeSamples, ...pageSamples.map(({ code }) => code)];
   assert.equal(await complaints("typescript", programs, { lib: ["es2022", "dom"] }), "");
+});
+
+test("the example with five workers compiles as strict TypeScript", async () => {
+  const files = ["member.js", "page.js"].map((name) => resolve(`cluster-${name}`));
+  const from = join(process.env.QUORATE_ROOT, "npm/examples/cluster");
+  await Promise.all(["member.js", "page.js"].map((name, at) => copyFile(join(from, name), files[at])));
+  const options = { checkJs: true, allowJs: true, strict: true, noEmit: true, types: [] };
+  const example = ts.createProgram(files, { ...options, module: ts.ModuleKind.NodeNext });
+  const messages = ts.getPreEmitDiagnostics(example).map((it) => ts.flattenDiagnosticMessageText(it.messageText, " "));
+  assert.deepEqual(messages, []);
 });

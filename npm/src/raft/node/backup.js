@@ -6,8 +6,9 @@ import { join, resolve } from "node:path";
 import { JOURNAL } from "../../disk/directory.js";
 import { lock } from "../../disk/lock.js";
 import { QuorateError } from "../../error.js";
-import { refuse } from "./options.js";
-import { SnapshotFiles, readSnapshot, snapshotName } from "./snapshot-files.js";
+import { refuse } from "../host/options.js";
+import { snapshotName } from "../host/snapshots.js";
+import { SnapshotFiles, readSnapshot } from "./snapshot-files.js";
 import { ROSTER, Storage } from "./storage.js";
 
 /** The name of a backup's journal. */

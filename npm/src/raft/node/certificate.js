@@ -5,7 +5,8 @@ import { isIP } from "node:net";
 import { Duplex } from "node:stream";
 import { checkServerIdentity, connect, createServer } from "node:tls";
 
-import { ANY_HOST, refuse } from "./options.js";
+import { refuse } from "../host/options.js";
+import { ANY_HOST } from "./options.js";
 
 const HOUR = 3_600_000;
 const WARNING_HOURS = 14 * 24;

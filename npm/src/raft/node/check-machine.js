@@ -4,9 +4,9 @@ import { Readable } from "node:stream";
 
 import { QuorateError } from "../../error.js";
 import { checkSeed } from "../../quorate_host.js";
-import { execute, isError, requireChunk, requireMachine, stringifyCommand } from "./commands.js";
+import { execute, isError, requireChunk, requireMachine, stringifyCommand } from "../host/commands.js";
+import { refuse } from "../host/options.js";
 import { loadHost } from "./module.js";
-import { refuse } from "./options.js";
 
 /**
  * @typedef {import("../../simulation-types.js").CheckMachineOptions<any>} Options

@@ -11,8 +11,8 @@ const CODE_BYTES = 16;
 
 /**
  * @typedef {import("node:crypto").KeyObject} Key
- * @typedef {{ id: number, disk: string }} Identity
- * @typedef {{ frame(type: number, contents: Buffer): void, closed(): void }} Receiver
+ * @typedef {import("../host/links.js").Identity} Identity
+ * @typedef {import("../host/links.js").Receiver} Receiver
  * @typedef {object} LinkEvents
  * @property {(peer: Identity) => Receiver | undefined} open The peer has authenticated. Without a receiver, its frames
  *   are dropped.

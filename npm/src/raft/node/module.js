@@ -1,13 +1,12 @@
-// Loads the WebAssembly module that holds the logic of a node.
+// Loads the WebAssembly module of a node from the package's files.
 
-import { Module } from "../../module.js";
 import { readPackaged } from "../../packaged.js";
-import load from "../../quorate_host.js";
+import { module } from "../host/module.js";
 
-const module = new Module(load);
 const file = () => new URL("../../quorate_host_bg.wasm", import.meta.url);
 const script = () => import("../../quorate_host_bg.embedded.js");
 
-export function loadHost() {
-  return module.loadOnce(() => readPackaged(file, script));
+/** @type {import("../../module.js").Init} */
+export function loadHost(source) {
+  return module.loadOnce(() => source ?? readPackaged(file, script));
 }

@@ -1,7 +1,6 @@
 // What a node is told when it starts.
 
-import { QuorateError } from "../../error.js";
-import { requireMachine } from "./commands.js";
+import { isWhole, refuse, withDefaults } from "../host/options.js";
 
 /**
  * @template Command, Result
@@ -10,7 +9,8 @@ import { requireMachine } from "./commands.js";
  * @property {Record<number, string>} peers The addresses of the others, such as `{ 2: "ws://b:7000" }`.
  * @property {string} dir The directory of this node's log. A first start creates it if there is none.
  * @property {string} secret The secret that the nodes share, of at least 16 characters.
- * @property {import("./commands.js").StateMachine<Command, Result>} machine The state machine, in its initial state.
+ * @property {import("../host/commands.js").StateMachine<Command, Result>} machine The state machine, in its initial
+ *   state.
  * @property {boolean} [join] Lets `open` start on a directory that holds no node. The node then waits to be added to a
  *   group by `changeMembers`.
  * @property {string} [host] Where to listen: `127.0.0.1` by default, which other machines cannot reach.
@@ -37,8 +37,13 @@ import { requireMachine } from "./commands.js";
 /**
  * @template Command, Result
  * @typedef {Omit<RaftNodeOptions<Command, Result>, "machine"> & {
- *   machine: import("./commands.js").StreamingStateMachine<Command, Result>
+ *   machine: StreamingStateMachine<Command, Result>
  * }} StreamingRaftNodeOptions
+ */
+/**
+ * @template Command, Result
+ * @typedef {import("../host/commands.js").ChunkedStateMachine<Command, Result, import("node:stream").Readable>}
+ *   StreamingStateMachine
  */
 /** @typedef {ReturnType<typeof checked<any, any>>} Options */
 /**
@@ -51,18 +56,12 @@ import { requireMachine } from "./commands.js";
 export const ANY_HOST = ["0.0.0.0", "::", "", undefined];
 
 const DEFAULTS = {
-  join: false,
   host: "127.0.0.1",
   port: 7000,
   tls: undefined,
   advertise: undefined,
   acceptSecrets: undefined,
-  version: 0,
   fileMode: undefined,
-  timeout: 10_000_000,
-  electionTimeout: 500_000,
-  snapshotBytes: 16 << 20,
-  divergence: "stop-on-results",
   /** @param {string} text */
   warn: (text) => process.emitWarning(text, "QuorateWarning"),
 };
@@ -76,13 +75,8 @@ const SHORTEST_SECRET = 16;
  * @param {RaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
  */
 export function checked(options) {
-  refuse(typeof options !== "object" || options === null, "options must be an object");
-  const known = [...REQUIRED, ...Object.keys(DEFAULTS)];
-  const unknown = Object.keys(options).find((key) => !known.includes(key));
-  refuse(unknown, `options has no field \`${unknown}\`; expected one of ${known.join(", ")}`);
-  const all = { ...DEFAULTS, ...options };
-  const { id, peers, dir, secret, machine } = all;
-  refuse(!isWhole(id), `options.id must be a whole number, not ${id}`);
+  const all = withDefaults(options, REQUIRED, DEFAULTS);
+  const { id, peers, dir, secret } = all;
   refuse(typeof dir !== "string" || dir === "", "options.dir must name a directory");
   refuse(!isSecret(secret), "options.secret must have at least 16 characters");
   const isList = typeof peers !== "object" || peers === null || Array.isArray(peers);
@@ -92,26 +86,14 @@ export function checked(options) {
     refuse(!isWhole(Number(peer)) || Number(peer) === id, `options.peers: \`${peer}\` is not the ID of another node`);
     refuse(!isPeerUrl(url, all), `options.peers[${peer}] must begin with ${schemes}, not ${url}`);
   }
-  const { advertise, acceptSecrets = [], version, fileMode = 0o600 } = all;
+  const { advertise, acceptSecrets = [], fileMode = 0o600 } = all;
   refuse(advertise && !isPeerUrl(advertise, all), `options.advertise must be a URL that begins with ${schemes}`);
   refuse(!Array.isArray(acceptSecrets), "options.acceptSecrets must be an array");
   refuse(!acceptSecrets.every(isSecret), "each of options.acceptSecrets must have at least 16 characters");
-  requireVersion(version, "options.version");
   const isMode = isWhole(fileMode) && fileMode >= 0o600 && fileMode <= 0o777;
   refuse(!isMode, "options.fileMode must let the owner read and write, as 0o640 does");
-  requireMachine(machine, "options.machine");
-  for (const key of /** @type {const} */ (["port", "timeout", "electionTimeout", "snapshotBytes"])) {
-    if (key === "timeout" && all.timeout === Infinity) continue;
-    refuse(!isWhole(all[key]), `options.${key} must be a whole number, not ${all[key]}`);
-  }
-  const isKnown = ["stop-on-results", "stop", "warn", "ignore"].includes(all.divergence);
-  refuse(!isKnown, "options.divergence must be stop-on-results, stop, warn or ignore");
+  refuse(!isWhole(all.port), `options.port must be a whole number, not ${all.port}`);
   return all;
-}
-
-/** @param {number} version @param {string} name */
-export function requireVersion(version, name) {
-  refuse(!isWhole(version) || version >= 2 ** 32, `${name} must be a whole number below 2^32, not ${version}`);
 }
 
 /** @param {string} directory @param {RestoreOptions} options */
@@ -131,14 +113,4 @@ export function isPeerUrl(url, { tls }) {
 /** @param {unknown} secret */
 function isSecret(secret) {
   return typeof secret === "string" && secret.length >= SHORTEST_SECRET;
-}
-
-/** @param {unknown} number */
-function isWhole(number) {
-  return Number.isSafeInteger(number) && Number(number) >= 0;
-}
-
-/** @param {unknown} isWrong @param {string} message */
-export function refuse(isWrong, message) {
-  if (isWrong) throw new QuorateError("bad-argument", message);
 }

@@ -3,18 +3,19 @@
 import { createHash } from "node:crypto";
 import { statfsSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
+import { Readable } from "node:stream";
 
 import { QuorateError } from "../../error.js";
-import { Host } from "../../quorate_host.js";
-import { PRIVATE, REPLACE } from "./storage.js";
+import { REPLACE } from "../host/storage.js";
+import { PRIVATE } from "./storage.js";
 
 const HASH_BYTES = 32;
 const READ_BYTES = 1 << 20;
+const STREAM_BYTES = 64 << 10;
 
 export class SnapshotFiles {
   #storage;
   #reserve;
-  #lastIncoming = 0;
 
   /**
    * @param {import("./storage.js").Storage} storage
@@ -62,22 +63,15 @@ export class SnapshotFiles {
     throw Object.assign(new Error(message), { code: "ENOSPC" });
   }
 
-  /** Writes a peer's snapshot, and resolves with the number of its file. @param {AsyncIterable<Uint8Array>} pieces */
-  async receive(pieces) {
-    const number = ++this.#lastIncoming;
-    const written = this.write(Host.incomingFile(number), pieces);
-    this.#storage.keepOpenFor(written);
-    await written;
-    return number;
+  /** @param {string} name @param {(snapshot: SnapshotReader) => Promise<void>} use */
+  read(name, use) {
+    return readSnapshot(this.#storage.path(name), use);
   }
 
-  /**
-   * Opens a snapshot for the duration of `use`. It stays readable even if it is removed meanwhile.
-   *
-   * @param {number} index @param {(snapshot: SnapshotReader) => Promise<void>} use
-   */
-  read(index, use) {
-    return readSnapshot(this.#storage.path(snapshotName(index)), use);
+  /** @returns {import("../host/snapshots.js").Hash} */
+  hash() {
+    const hash = createHash("sha256");
+    return { update: (piece) => void hash.update(piece), hex: () => hash.digest("hex") };
   }
 }
 
@@ -89,11 +83,6 @@ function freeBytes(path) {
   } catch {
     return Infinity;
   }
-}
-
-/** @param {number} index */
-export function snapshotName(index) {
-  return `snapshot-${index}`;
 }
 
 /** @param {string} path @param {(snapshot: SnapshotReader) => Promise<void>} use */
@@ -120,7 +109,7 @@ export class SnapshotReader {
 
   /** Throws `bad-bytes` if the file is damaged. */
   async verify() {
-    const expected = await this.fill(Buffer.alloc(HASH_BYTES), -HASH_BYTES);
+    const expected = await this.read(-HASH_BYTES, HASH_BYTES);
     const hash = createHash("sha256");
     for await (const piece of this.pieces(0, READ_BYTES)) hash.update(piece);
     if (!hash.digest().equals(expected)) throw this.#damaged();
@@ -134,7 +123,17 @@ export class SnapshotReader {
    */
   async *pieces(start, length) {
     const buffer = Buffer.alloc(Math.min(length, this.size));
-    for (let at = start; at < this.size; at += length) yield this.fill(buffer.subarray(0, this.size - at), at);
+    for (let at = start; at < this.size; at += length) yield this.#fill(buffer.subarray(0, this.size - at), at);
+  }
+
+  /** @param {number} start @param {number} length */
+  read(start, length) {
+    return this.#fill(Buffer.alloc(length), start);
+  }
+
+  /** @param {number} start */
+  stream(start) {
+    return Readable.from(copies(this.pieces(start, STREAM_BYTES)), { objectMode: false });
   }
 
   /**
@@ -143,7 +142,7 @@ export class SnapshotReader {
    * @param {Buffer} buffer @param {number} start
    * @returns {Promise<Buffer>}
    */
-  async fill(buffer, start) {
+  async #fill(buffer, start) {
     for (let at = 0; at < buffer.length; ) {
       const length = Math.min(buffer.length - at, READ_BYTES);
       const { bytesRead } = await this.#file.read(buffer, at, length, HASH_BYTES + start + at);
@@ -156,4 +155,9 @@ export class SnapshotReader {
   #damaged() {
     return new QuorateError("bad-bytes", `${this.#path} is damaged: ${REPLACE}`);
   }
+}
+
+/** @param {AsyncIterable<Uint8Array>} pieces */
+async function* copies(pieces) {
+  for await (const piece of pieces) yield Buffer.from(piece);
 }

@@ -11,11 +11,10 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 
 import { Directory } from "../../disk/directory.js";
+import { REPLACE } from "../host/storage.js";
 
 export const ROSTER = "node.json";
 
-/** What the operator does about a node that cannot run again. */
-export const REPLACE = "remove this node from its group, and add one with a new ID";
 /** The default mode of a file: only this user can read it. */
 export const PRIVATE = 0o600;
 
@@ -23,14 +22,12 @@ const closeDescriptor = promisify(close);
 const syncData = promisify(fdatasync);
 const syncAll = promisify(fsync);
 
-/** @typedef {import("../../quorate_host.js").Operation} Operation */
+/** @typedef {import("../host/storage.js").StorageOperation} Operation */
 
 export class Storage {
   #directory;
   /** The descriptors of the files that are appended to, by name. @type {Map<string, number>} */
   #appending = new Map();
-  /** @type {Set<Promise<void>>} */
-  #work = new Set();
 
   /** @param {Directory} directory @param {number} [mode] */
   constructor(directory, mode) {
@@ -118,21 +115,8 @@ export class Storage {
     if (descriptor !== undefined) await closeDescriptor(descriptor);
   }
 
-  /** Keeps the directory locked until some work has ended. @param {Promise<unknown>} work */
-  keepOpenFor(work) {
-    const forget = () => void this.#work.delete(ended);
-    const ended = work.then(forget, forget);
-    this.#work.add(ended);
-  }
-
-  /** Waits until no work is in flight. @param {() => void} [proceed] May start more work. */
-  async drain(proceed) {
-    for (proceed?.(); this.#work.size > 0; proceed?.()) await Promise.all(this.#work);
-  }
-
-  /** Waits for the work in flight, and releases the directory. */
+  /** Releases the directory. */
   async close() {
-    await this.drain();
     // On a full disk, an unfinished file holds the space that the next start needs.
     const descriptors = [...this.#appending.values()].map((descriptor) => closeDescriptor(descriptor));
     await Promise.allSettled([...descriptors, this.#directory.removeUnfinished()]);

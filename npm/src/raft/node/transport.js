@@ -6,12 +6,11 @@ import { createServer as createSecureServer } from "node:https";
 import { isIPv6 } from "node:net";
 import { WebSocket, WebSocketServer } from "ws";
 
+import { MOST_BYTES } from "../host/links.js";
 import { Certificate } from "./certificate.js";
 import { Link } from "./link.js";
 import { ANY_HOST, isPeerUrl } from "./options.js";
 
-/** The largest frame: an append with one large command. */
-export const MOST_BYTES = 8 << 20;
 /** The time between two probes of a connection, in milliseconds. */
 const PROBE_INTERVAL = 1_000;
 /** A connection is closed after this many silent probes, or after two election timeouts if that is longer. */
@@ -23,9 +22,9 @@ const LONGEST_PAUSE = 5_000;
 const DOWN = ["ECONNREFUSED", "ECONNRESET"];
 
 /**
- * @typedef {import("./link.js").Identity} Identity
+ * @typedef {import("../host/links.js").Identity} Identity
  * @typedef {object} Owner
- * @property {(peer: Identity, link: Link) => import("./link.js").Receiver | undefined} accept
+ * @property {(peer: Identity, link: Link) => import("../host/links.js").Receiver | undefined} accept
  * @property {(peer: number) => boolean} isConnected
  * @property {(url: string) => void} advertise
  */

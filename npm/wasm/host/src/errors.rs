@@ -6,24 +6,37 @@ use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::raft::damaged_journal;
 use wasm_bindgen::JsValue;
 
+use crate::open::Settings;
+
 #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
 pub(crate) fn bad_bytes(error: impl ToString) -> QuorateError {
     QuorateError::new(Code::BadBytes, error.to_string())
 }
 
-pub(crate) fn of_open(error: OpenError) -> JsValue {
-    match error {
+pub(crate) fn of_open(error: OpenError, settings: &Settings) -> JsValue {
+    let (class, storage) = (settings.class_name(), settings.storage_option());
+    let message = match error {
         OpenError::Journal(error) => return damaged_journal(error),
-        OpenError::Config(error) => error.into(),
-        OpenError::NotCreated => QuorateError::bad_argument(NOT_CREATED),
-        OpenError::AlreadyCreated => QuorateError::bad_argument(ALREADY_CREATED),
-        OpenError::OtherNode { .. } => QuorateError::bad_argument(format!("options.dir: {error}")),
-        OpenError::Membership(_) => QuorateError::bad_argument(format!("options.peers: {error}")),
-        OpenError::IndexOutOfRange { .. } => QuorateError::bad_argument(error.to_string()),
-        OpenError::Outdated(_) => QuorateError::new(Code::Outdated, error.to_string()),
-        _ => bad_bytes(error),
-    }
-    .into()
+        OpenError::Config(error) => return QuorateError::from(error).into(),
+        OpenError::Outdated(_) => {
+            return QuorateError::new(Code::Outdated, error.to_string()).into();
+        }
+        OpenError::NotCreated => format!(
+            "options.{storage} holds no node: check the path. For the first start of a new group, call \
+             {class}.create. To add this node to a running group, set `join: true`. If this node has lost its disk, \
+             do not create it again: remove it from its group, and add one with a new ID; or restore a backup if no \
+             majority is left"
+        ),
+        OpenError::AlreadyCreated => format!(
+            "options.{storage} already holds a node: call {class}.create only for the first start, and {class}.open \
+             for every later one"
+        ),
+        OpenError::OtherNode { .. } => format!("options.{storage}: {error}"),
+        OpenError::Membership(_) => format!("options.{}: {error}", settings.members_option()),
+        OpenError::IndexOutOfRange { .. } => error.to_string(),
+        _ => return bad_bytes(error).into(),
+    };
+    QuorateError::bad_argument(message).into()
 }
 
 /// Returns the code and the message for a failed request.
@@ -56,10 +69,5 @@ pub(crate) fn of_request(error: &RequestError) -> (&'static str, String) {
     (code, error.to_string())
 }
 
-const NOT_CREATED: &str = "options.dir holds no node: check the path. For the first start of a new group, call \
-    RaftNode.create. To add this node to a running group, set `join: true`. If this node has lost its disk, do not \
-    create it again: remove it from its group, and add one with a new ID; or restore a backup if no majority is left";
-const ALREADY_CREATED: &str = "options.dir already holds a node: call RaftNode.create only for the first start, \
-    and RaftNode.open for every later one";
 const TIMED_OUT: &str =
     "the request timed out: the command may have been executed, or may be executed later";

@@ -29,6 +29,10 @@ export interface Settings {
   restores: boolean;
   upTo?: number;
   resetTime: boolean;
+  /** The names that an error gives the class, and its options for the storage and for the founders. */
+  className: string;
+  storageOption: string;
+  membersOption: string;
 }
 export interface Contents {
   names: string[];
@@ -64,6 +68,12 @@ extern "C" {
     fn up_to(this: &Settings) -> Option<f64>;
     #[wasm_bindgen(method, getter, js_name = resetTime)]
     fn reset_time(this: &Settings) -> bool;
+    #[wasm_bindgen(method, getter, js_name = className)]
+    pub(crate) fn class_name(this: &Settings) -> String;
+    #[wasm_bindgen(method, getter, js_name = storageOption)]
+    pub(crate) fn storage_option(this: &Settings) -> String;
+    #[wasm_bindgen(method, getter, js_name = membersOption)]
+    pub(crate) fn members_option(this: &Settings) -> String;
 
     #[wasm_bindgen(typescript_type = "Contents")]
     pub type Contents;
@@ -96,7 +106,7 @@ impl Host {
             Node::open(options, stored, now())
         };
         Ok(Self {
-            node: RefCell::new(node.map_err(errors::of_open)?),
+            node: RefCell::new(node.map_err(|error| errors::of_open(error, settings))?),
             tasks: Tasks::default(),
             frame: RefCell::default(),
             torn_bytes,
@@ -139,7 +149,7 @@ fn read(settings: &Settings, contents: &Contents) -> Result<Stored, JsValue> {
     } else {
         Stored::read(journal.as_deref(), roster.as_deref(), snapshots)
     }
-    .map_err(errors::of_open)?;
+    .map_err(|error| errors::of_open(error, settings))?;
     exact::check_restored(stored.raft())?;
     Ok(stored)
 }

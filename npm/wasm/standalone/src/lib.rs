@@ -10,7 +10,6 @@ mod payload;
 pub mod prune;
 pub mod replica;
 mod standalone;
-mod strings;
 mod update;
 
 pub use g_counter::GCounter;

@@ -6,11 +6,11 @@ use quorate_crdt::{self as crdt, Dot, MergeReport, Path};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::strings::Strings;
 use crate::{Standalone, shared_methods};
 use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
+use quorate_wasm::strings::{Strings, array_of};
 
 type Set = crdt::OrSet<String>;
 
@@ -112,7 +112,7 @@ impl OrSet {
             .collect())
     }
 
-    /// Merges the `bytes` of an update from `answer` or `deltaSince`.
+    /// Merges the `bytes` of an update from `takeUpdate`, `answer` or `deltaSince`.
     ///
     /// Throws `gap` if the update depends on events that this replica lacks: send a new `greeting`. Throws
     /// `replica-reused` if two programs used one replica ID: see `reconcile`.
@@ -174,10 +174,4 @@ fn dots<'a>(dots: impl IntoIterator<Item = &'a Dot>) -> JsValue {
 fn elements(paths: &[Path]) -> JsValue {
     let element = |path: &Path| String::from_utf8(path.last()?).ok();
     array_of(Path::in_order(paths).filter_map(element))
-}
-
-fn array_of(elements: impl Iterator<Item = String>) -> JsValue {
-    let mut array = Strings::default();
-    elements.for_each(|element| array.push(&element));
-    array.finish()
 }

@@ -1,13 +1,12 @@
 //! Replica IDs: those that a program chooses, and random ones.
 
-use js_sys::Uint8Array;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::ReplicaId;
 use wasm_bindgen::JsValue;
-use wasm_bindgen::prelude::wasm_bindgen;
 
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::QuorateError;
+use quorate_wasm::random::random_bytes;
 
 /// A random number, from which a session derives its ID and its clock offset.
 #[derive(Debug)]
@@ -17,11 +16,7 @@ impl Draw {
     /// Draws from `crypto.getRandomValues`.
     #[expect(clippy::new_without_default, reason = "a random value is no default")]
     pub fn new() -> Self {
-        let bytes = Uint8Array::new_with_length(8);
-        fill_with_random(&bytes);
-        let mut random = [0; 8];
-        bytes.copy_to(&mut random);
-        Self(u64::from_le_bytes(random))
+        Self(u64::from_le_bytes(random_bytes()))
     }
 
     /// Returns the whole number.
@@ -58,10 +53,4 @@ pub fn chosen(
     let incarnation =
         argument::optional_whole(&options.get("incarnation")?, "options.incarnation")?;
     Ok((NodeId(node), incarnation))
-}
-
-#[wasm_bindgen]
-extern "C" {
-    #[wasm_bindgen(js_namespace = crypto, js_name = getRandomValues)]
-    fn fill_with_random(bytes: &Uint8Array);
 }

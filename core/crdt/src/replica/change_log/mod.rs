@@ -172,6 +172,14 @@ impl ChangeLog {
         let store = store.ok_or(ChangeLogError::Unbegun)?;
         Ok(Self { store, whole })
     }
+
+    /// Returns the length of the first record, which holds the state.
+    pub(super) fn state_length(bytes: &[u8]) -> usize {
+        match first(bytes) {
+            First::Whole(_, length) => length,
+            First::CutOff | First::Damaged { .. } => 0,
+        }
+    }
 }
 
 /// Passes the content and the offset of each complete record to `read`, and returns the length of those records.

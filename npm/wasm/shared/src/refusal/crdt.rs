@@ -3,8 +3,8 @@
 use quorate_crdt::doc::DocError;
 use quorate_crdt::sync::SyncError;
 use quorate_crdt::{
-    AnswerError, ApplyError, CounterError, EncodingError, LoadError, ReconcileError, StoreError,
-    WriteError,
+    AnswerError, ApplyError, CounterError, EncodingError, LoadError, ReconcileError, ReplicaError,
+    StoreError, TagReplicaError, WriteError,
 };
 
 use crate::error::{Code, QuorateError};
@@ -113,5 +113,24 @@ impl From<SyncError> for QuorateError {
             _ => Code::BadBytes,
         };
         Self::new(code, error.to_string())
+    }
+}
+
+impl From<TagReplicaError> for QuorateError {
+    fn from(error: TagReplicaError) -> Self {
+        let code = match error {
+            TagReplicaError::Replica(ReplicaError::Apply(error)) => return error.into(),
+            TagReplicaError::NotMember(_)
+            | TagReplicaError::TooManyMembers
+            | TagReplicaError::TooLong
+            | TagReplicaError::OtherNode(_)
+            | TagReplicaError::UnknownWrite(_)
+            | TagReplicaError::Replica(ReplicaError::Keyspace(_)) => Code::BadArgument,
+            TagReplicaError::Diverged(_) => Code::ReplicaReused,
+            TagReplicaError::Log(_) | TagReplicaError::Message(_) | TagReplicaError::Replica(_) => {
+                Code::BadBytes
+            }
+        };
+        QuorateError::new(code, error.to_string())
     }
 }

@@ -1,40 +1,48 @@
 // Drives the host, which makes all decisions of a node. Its source is the Rust crate `quorate-host`.
 //
 // Events go to the host as they occur. Once per turn of the event loop, its outputs go to the parts that carry them
-// out: `Storage`, `Peers`, `Machine` and `Requests`.
-
-import { randomBytes } from "node:crypto";
+// out: the storage, `Peers`, `Machine` and `Requests`.
 
 import { QuorateError } from "../../error.js";
-import { Host } from "../../quorate_host.js";
-import { BACKUP, copySnapshot, lockSource, readSource, requireUnused, writeBackup } from "./backup.js";
-import { Certificate } from "./certificate.js";
 import { Conditions, LONGEST_TIMER } from "./conditions.js";
 import { Divergences } from "./divergences.js";
 import { Machine } from "./machine.js";
-import { refuse } from "./options.js";
 import { Peers } from "./peers.js";
 import { Requests } from "./requests.js";
-import { SnapshotFiles } from "./snapshot-files.js";
-import { Storage } from "./storage.js";
-import { Transport } from "./transport.js";
+import { Snapshots } from "./snapshots.js";
+import { soon } from "./soon.js";
+import { Work } from "./work.js";
 
+/** @typedef {import("../../quorate_host.js").Host} Host */
 /** @typedef {import("./options.js").Options} Options */
-/** @typedef {ReturnType<typeof import("./options.js").checkedSource>} Source */
+/**
+ * What differs between Node and a browser.
+ *
+ * @typedef {object} Platform
+ * @property {Pick<import("./storage.js").RaftStorage, "run" | "close">} storage
+ * @property {import("./snapshots.js").SnapshotStore} snapshots
+ * @property {(own: import("./links.js").Identity, peers: Peers) => Network} connect
+ */
+/**
+ * @typedef {object} Network
+ * @property {() => Promise<void> | void} open
+ * @property {(peer: number, address: string) => void} [learn] Receives an address that the group has passed on.
+ * @property {() => Promise<void> | void} close
+ */
 
 /** For how many milliseconds a write may keep a node from closing. */
 const DISK_PATIENCE = 10_000;
 
 export class Driver {
   #storage;
-  #version;
+  #work = new Work();
   #peers;
   #transport;
   #outputs;
   #isScheduled = false;
   /** The number of storage jobs in flight. */
   #jobs = 0;
-  /** @type {NodeJS.Timeout | undefined} */
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   /** When the timer fires, in microseconds. */
   #dueAt = Infinity;
@@ -42,52 +50,31 @@ export class Driver {
   #ready = deferred();
   #stopped = deferred();
 
-  /**
-   * Restarts a node, or starts one that joins.
-   *
-   * @param {Options} options
-   * @param {{ founds?: boolean, source?: Source }} [newGroup] Founds a group instead, or restores one from `source`.
-   */
-  static async open(options, { founds = false, source } = {}) {
-    const certificate = new Certificate(options);
-    if (options.tls) await certificate.set(options.tls);
-    const storage = await Storage.open(options.dir, options.fileMode);
-    let driver;
-    try {
-      const host = await (source ? restoreHost(options, storage, source) : openHost(options, storage, founds));
-      const torn = host.tornBytes;
-      if (torn > 0) options.warn(`discarded ${torn} bytes in ${options.dir}: a crash interrupted the last write`);
-      const isRestart = !source && host.status().term > 0;
-      driver = new Driver(options, storage, host, certificate);
-      driver.#turn();
-      await Promise.race([driver.#ready.promise, driver.#stopped.promise]);
-      await driver.#transport.open(isRestart);
-      // This turn applies the entries that were committed before the restart.
-      driver.#takeOutputs();
-      return driver;
-    } catch (error) {
-      await (driver ? driver.stop() : storage.close());
-      throw error;
-    }
-  }
-
-  /** @param {Options} options @param {Storage} storage @param {Host} host @param {Certificate} certificate */
-  constructor(options, storage, host, certificate) {
+  /** @param {Options} options @param {Host} host @param {Platform} platform */
+  constructor(options, host, { storage, snapshots, connect }) {
     const { signal } = this.#stopping;
     const schedule = () => this.#schedule();
     const fail = (/** @type {unknown} */ error) => void this.stop(error);
-    const files = new SnapshotFiles(storage, () => host.diskReserve);
+    const files = new Snapshots(snapshots, this.#work);
     this.host = host;
     this.requests = new Requests(schedule);
     this.divergences = new Divergences(options, fail);
     this.#storage = storage;
-    this.#version = options.version;
     this.#peers = new Peers(options, { host, files, signal, schedule, fail });
     const disk = host.disk.toString(16).padStart(16, "0");
-    this.#transport = new Transport({ id: options.id, disk }, options, this.#peers, certificate);
+    this.#transport = connect({ id: options.id, disk }, this.#peers);
     const machine = new Machine(options.machine, { host, files, signal });
     this.conditions = new Conditions(host, signal);
     this.#outputs = this.#routeOutputs(options, machine);
+  }
+
+  /** Loads the state, and then connects to the peers. If that fails, call `stop`. */
+  async start() {
+    this.#turn();
+    await Promise.race([this.#ready.promise, this.#stopped.promise]);
+    await this.#transport.open();
+    // This turn applies the entries that were committed before the restart.
+    this.#takeOutputs();
   }
 
   /** @param {Options} options @param {Machine} machine @returns {import("../../quorate_host.js").Driver} */
@@ -99,7 +86,7 @@ export class Driver {
       send: (link, type, contents) => peers.send(link, type, contents),
       sendSnapshot: (link, index, message) => void peers.sendSnapshot(link, index, message),
       disconnect: (link) => peers.disconnect(link),
-      learn: (peer, url) => this.#transport.learn(peer, url),
+      learn: (peer, url) => this.#transport.learn?.(peer, url),
       execute: (commands, index, time) => machine.execute(commands, index, time),
       writeSnapshot: (file, sessions) => this.#start(machine.writeSnapshot(file, sessions)),
       restore: (index) => this.#start(machine.restore(index)),
@@ -118,25 +105,11 @@ export class Driver {
     await this.#stopped.promise;
   }
 
-  get port() {
-    return this.#transport.port;
-  }
-
   get isStopped() {
     return this.#stopping.signal.aborted;
   }
 
-  /** @param {string} directory @param {() => Promise<void>} checkpoint */
-  backup(directory, checkpoint) {
-    return writeBackup(this.host, this.#storage, directory, checkpoint, this.#version);
-  }
-
-  /** @param {import("./certificate.js").Tls} tls */
-  setTls(tls) {
-    return this.#transport.setTls(tls);
-  }
-
-  /** @param {number} job @param {import("./storage.js").Operation[]} operations */
+  /** @param {number} job @param {import("./storage.js").StorageOperation[]} operations */
   async #store(job, operations) {
     this.#jobs += 1;
     try {
@@ -155,15 +128,15 @@ export class Driver {
       () => this.#schedule(),
       (error) => void this.stop(error),
     );
-    this.#storage.keepOpenFor(done);
+    this.#work.add(done);
   }
 
   #schedule() {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    setImmediate(() => {
+    soon(() => {
       // Waiting messages come before an overdue timer: a busy process must not take its delay for others' silence.
-      if (performance.now() * 1000 >= this.#dueAt) setImmediate(() => this.#turn());
+      if (performance.now() * 1000 >= this.#dueAt) soon(() => this.#turn());
       else this.#turn();
     });
   }
@@ -211,52 +184,19 @@ export class Driver {
     const timer = setTimeout(giveUp, Math.max(0, DISK_PATIENCE - this.host.diskStall / 1000));
     try {
       // A clean stop completes the journal, so that the next start finds the latest snapshot and commit index.
-      if (!error) await Promise.race([this.#storage.drain(() => this.#takeOutputs()), hung.promise]);
+      if (!error) await Promise.race([this.#work.drain(() => this.#takeOutputs()), hung.promise]);
       this.host.stop();
       this.#takeOutputs();
     } catch (failure) {
       error ??= failure;
     }
     await this.#transport.close();
-    await Promise.race([this.#storage.close(), hung.promise]);
+    const released = this.#work.drain().then(() => this.#storage.close());
+    await Promise.race([released, hung.promise]);
     clearTimeout(timer);
     if (error) this.#stopped.reject(error);
     else this.#stopped.resolve();
   }
-}
-
-/** @param {Options} options @param {Storage} storage @param {boolean} founds */
-async function openHost(options, storage, founds) {
-  const contents = await storage.read();
-  const isBackup = !contents.journal && contents.names.includes(BACKUP);
-  refuse(isBackup, `${options.dir} holds a backup: pass it to RaftNode.restore`);
-  const founders = founds ? [options.id, ...Object.keys(options.peers).map(Number)] : [];
-  const host = new Host({ ...settings(options), founders }, contents);
-  for (const name of contents.names.filter((it) => /^(journal|node\.json|snapshot-\d+)$/.test(it))) {
-    storage.setMode(name);
-  }
-  return host;
-}
-
-/** @param {Options} options @param {Storage} storage @param {Source} source */
-async function restoreHost(options, storage, { directory, ...restoring }) {
-  await requireUnused(storage);
-  const held = await lockSource(directory);
-  try {
-    const host = new Host({ ...settings(options), ...restoring, restores: true }, await readSource(directory));
-    await copySnapshot(directory, storage, host.status().snapshotIndex, new SnapshotFiles(storage, () => 0));
-    return host;
-  } finally {
-    await held?.release();
-  }
-}
-
-/** @param {Options} options @returns {import("../../quorate_host.js").Settings} */
-function settings({ id, join, electionTimeout, snapshotBytes, divergence, version }) {
-  const seed = randomBytes(8).readBigUInt64BE();
-  const audits = divergence !== "ignore";
-  const restart = { founders: [], joins: Boolean(join), restores: false, resetTime: false };
-  return { id, seed, electionTimeout, snapshotBytes, audits, version, ...restart };
 }
 
 /** Like `Promise.withResolvers`, which Node 20 lacks. */

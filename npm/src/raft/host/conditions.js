@@ -2,7 +2,7 @@
 
 import { QuorateError } from "../../error.js";
 
-/** Node fires a longer timer at once. In milliseconds. */
+/** A longer timer fires at once. In milliseconds. */
 export const LONGEST_TIMER = 2 ** 31 - 1;
 const UNMET = "the state did not meet the condition in time";
 const LOADING = "the node has not loaded its state: wait, and check that it was added to the group";

@@ -1,4 +1,4 @@
-// What `RaftNode` and `checkMachine` ask of a state machine, and how both encode and execute a command.
+// What a node and `checkMachine` ask of a state machine, and how both encode and execute a command.
 
 import { QuorateError } from "../../error.js";
 import { hasDefaultParameter } from "./default-parameter.js";
@@ -28,14 +28,14 @@ import { hasDefaultParameter } from "./default-parameter.js";
 /**
  * A state machine that writes and reads its snapshots in chunks. The node does not call `apply` meanwhile.
  *
- * @template Command, Result
- * @typedef {object} StreamingStateMachine
+ * @template Command, Result, Stream
+ * @typedef {object} ChunkedStateMachine
  * @property {Apply<Command, Result>} apply As in `StateMachine`.
  * @property {boolean} [usesContext] As in `StateMachine`.
  * @property {() => Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>} snapshotStream Yields the
  *   whole state. Strings are encoded as UTF-8.
- * @property {(stream: import("node:stream").Readable) => Promise<unknown>} restoreStream Replaces the state with a
- *   snapshot. The stream has the same bytes, in chunks of other sizes.
+ * @property {(stream: Stream) => Promise<unknown>} restoreStream Replaces the state with a snapshot. The stream has
+ *   the same bytes, in chunks of other sizes.
  */
 /**
  * A node passes the context. It is optional so that your own code can call `apply` without one.

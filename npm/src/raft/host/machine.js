@@ -1,14 +1,12 @@
 // Runs the program's state machine: executes commands, and writes and loads snapshots.
 
-import { createHash } from "node:crypto";
-import { Readable } from "node:stream";
-import { isAsyncFunction } from "node:util/types";
-
 import { ASYNCHRONOUS, execute, isError, requireChunk } from "./commands.js";
 
 const LENGTH_BYTES = 4;
 const WRITE_BYTES = 256 << 10;
-const READ_BYTES = 64 << 10;
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
 
 export class Machine {
   #machine;
@@ -22,7 +20,7 @@ export class Machine {
   constructor(machine, parts) {
     this.#machine = machine;
     this.#parts = parts;
-    this.#isAsync = isAsyncFunction(machine.apply);
+    this.#isAsync = Object.prototype.toString.call(machine.apply).startsWith("[object Async");
   }
 
   /**
@@ -46,10 +44,12 @@ export class Machine {
 
   /** @param {string} file @param {Uint8Array} sessions The session table, after its length. */
   async writeSnapshot(file, sessions) {
-    const [{ host, files, signal }, hash] = [this.#parts, createHash("sha256")];
+    const { host, files, signal } = this.#parts;
+    const hash = files.store.hash();
     try {
-      const size = await files.write(file, this.#serialize(sessions, hash));
-      if (!signal.aborted) host.snapshotWritten(size, hash.digest("hex"));
+      const size = await files.store.write(file, this.#serialize(sessions, hash));
+      const digest = await hash.hex();
+      if (!signal.aborted) host.snapshotWritten(size, digest);
     } catch (error) {
       if (!signal.aborted) host.abandonSnapshot(String(error));
     }
@@ -58,7 +58,8 @@ export class Machine {
   /**
    * Yields the sessions and the state. Each piece overwrites the last.
    *
-   * @param {Uint8Array} sessions @param {import("node:crypto").Hash} hash Receives the state without the sessions.
+   * @param {Uint8Array} sessions
+   * @param {import("./snapshots.js").Hash} hash Receives the state without the sessions.
    */
   async *#serialize(sessions, hash) {
     const machine = this.#machine;
@@ -75,30 +76,31 @@ export class Machine {
     const { host, files, signal } = this.#parts;
     return files.read(index, async (snapshot) => {
       await snapshot.verify();
-      const length = (await snapshot.fill(Buffer.alloc(LENGTH_BYTES), 0)).readUInt32BE();
-      const sessions = await snapshot.fill(Buffer.alloc(length), LENGTH_BYTES);
+      const { buffer, byteOffset } = await snapshot.read(0, LENGTH_BYTES);
+      const length = new DataView(buffer, byteOffset).getUint32(0);
+      const sessions = await snapshot.read(LENGTH_BYTES, length);
       await this.#restoreState(snapshot, LENGTH_BYTES + length);
       if (!signal.aborted) host.restored(index, snapshot.size, sessions);
     });
   }
 
-  /** @param {import("./snapshot-files.js").SnapshotReader} snapshot @param {number} start */
+  /** @param {import("./snapshots.js").SnapshotReader} snapshot @param {number} start */
   async #restoreState(snapshot, start) {
     const machine = this.#machine;
     if ("snapshotStream" in machine) {
-      const stream = Readable.from(copies(snapshot.pieces(start, READ_BYTES)), { objectMode: false });
+      const stream = snapshot.stream?.(start);
       try {
         await machine.restoreStream(stream);
       } finally {
-        stream.destroy();
+        stream?.destroy();
       }
-    } else machine.restore(await snapshot.fill(Buffer.alloc(snapshot.size - start), start));
+    } else machine.restore(await snapshot.read(start, snapshot.size - start));
   }
 }
 
 /** Decodes UTF-8. @param {Uint8Array} bytes */
 export function text(bytes) {
-  return view(bytes).toString();
+  return decoder.decode(bytes);
 }
 
 /**
@@ -107,32 +109,28 @@ export function text(bytes) {
  * @param {Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>} chunks
  */
 async function* pack(chunks) {
-  const buffer = Buffer.allocUnsafe(WRITE_BYTES);
+  const buffer = new Uint8Array(WRITE_BYTES);
   let used = 0;
   for await (const chunk of chunks) {
     requireChunk(chunk);
     // A UTF-16 code unit takes at most three bytes. If the string is sure to fit, it needs no buffer of its own.
     if (typeof chunk === "string" && used + 3 * chunk.length < buffer.length) {
-      used += buffer.write(chunk, used);
+      used += encoder.encodeInto(chunk, buffer.subarray(used)).written;
       continue;
     }
-    const bytes = typeof chunk === "string" ? Buffer.from(chunk) : view(chunk);
+    const bytes = typeof chunk === "string" ? encoder.encode(chunk) : view(chunk);
     for (let at = 0; at < bytes.length; ) {
-      const copied = bytes.copy(buffer, used, at);
-      at += copied;
-      used = (used + copied) % buffer.length;
+      const part = bytes.subarray(at, at + buffer.length - used);
+      buffer.set(part, used);
+      at += part.length;
+      used = (used + part.length) % buffer.length;
       if (used === 0) yield buffer;
     }
   }
   yield buffer.subarray(0, used);
 }
 
-/** @param {AsyncIterable<Uint8Array>} pieces */
-async function* copies(pieces) {
-  for await (const piece of pieces) yield Buffer.from(piece);
-}
-
-/** @param {Uint8Array} bytes */
+/** @param {ArrayBufferView} bytes */
 function view({ buffer, byteOffset, byteLength }) {
-  return Buffer.from(buffer, byteOffset, byteLength);
+  return new Uint8Array(buffer, byteOffset, byteLength);
 }

@@ -15,15 +15,16 @@ extern "C" {
 }
 
 /// Builds an array of strings.
-#[derive(Default)]
-pub(crate) struct Strings {
+#[derive(Debug, Default)]
+pub struct Strings {
     array: Array,
     /// The strings that are not in the array yet, as a JSON array without its closing bracket.
     batch: Json,
 }
 
 impl Strings {
-    pub(crate) fn push(&mut self, string: &str) {
+    /// Appends a string.
+    pub fn push(&mut self, string: &str) {
         if self.batch.text.len() + string.len() > BATCH_BYTES {
             // Escaping a huge string could exceed the limit too, so the string that fills a batch is passed by itself.
             self.flush();
@@ -35,7 +36,8 @@ impl Strings {
         self.batch.push_text(string);
     }
 
-    pub(crate) fn finish(mut self) -> JsValue {
+    /// Returns the array.
+    pub fn finish(mut self) -> JsValue {
         self.flush();
         self.array.into()
     }
@@ -49,4 +51,11 @@ impl Strings {
         push_all(&self.array, &items.expect("the batch is valid JSON"));
         self.batch.text.clear();
     }
+}
+
+/// Returns the strings as an array.
+pub fn array_of(elements: impl Iterator<Item = String>) -> JsValue {
+    let mut array = Strings::default();
+    elements.for_each(|element| array.push(&element));
+    array.finish()
 }

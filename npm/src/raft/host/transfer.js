@@ -1,7 +1,5 @@
 // Streams snapshots over one link, from the sender's disk to the receiver's.
 
-import { Readable } from "node:stream";
-
 /** The types of the frames of a transfer. The host handles all other types. */
 export const SNAPSHOT = 1;
 export const PIECE = 2;
@@ -10,8 +8,9 @@ const HEADER_BYTES = 16;
 const PIECE_BYTES = 32 << 10;
 /** The most bytes that are unacknowledged, and the most that wait for the receiver's disk. */
 const WINDOW_BYTES = 4 << 20;
+const CANCELLED = new Error("the snapshot was cancelled");
 
-/** @typedef {{ message: Buffer, file?: number }} Received A Raft message, and the number of its incoming file. */
+/** @typedef {{ message: Uint8Array, file?: number }} Received A Raft message, and the number of its incoming file. */
 
 export class Transfer {
   #link;
@@ -19,11 +18,11 @@ export class Transfer {
   #delay;
   /** Counts the snapshots sent. Each cancels the one before it. */
   #sent = 0;
-  /** @type {{ stream: Readable, missing: number } | undefined} */
+  /** @type {{ queue: ReadableStreamDefaultController<Uint8Array>, missing: number } | undefined} */
   #incoming;
 
   /**
-   * @param {import("./link.js").Link} link @param {import("./snapshot-files.js").SnapshotFiles} files
+   * @param {import("./links.js").Link} link @param {import("./snapshots.js").Snapshots} files
    * @param {number} delay How long a heartbeat may wait behind the pieces, in milliseconds.
    */
   constructor(link, files, delay) {
@@ -55,7 +54,7 @@ export class Transfer {
    * The operating system would queue megabytes ahead of the next heartbeat. So the number of unacknowledged pieces
    * grows only while they add less than the allowed delay to the round trip.
    *
-   * @param {import("./snapshot-files.js").SnapshotReader} snapshot @param {number} number
+   * @param {import("./snapshots.js").SnapshotReader} snapshot @param {number} number
    */
   async #sendPieces(snapshot, number) {
     const inFlight = [];
@@ -79,44 +78,58 @@ export class Transfer {
    * Starts to receive a snapshot. Resolves once it is written, or with nothing if it is cancelled. Rejects if the disk
    * fails.
    *
-   * @param {Buffer} frame @returns {Promise<Received | undefined>}
+   * @param {Uint8Array} frame @returns {Promise<Received | undefined>}
    */
   receive(frame) {
     this.cancel();
-    const [index, size, message] = [frame.readDoubleBE(0), frame.readDoubleBE(8), frame.subarray(HEADER_BYTES)];
+    const numbers = new DataView(frame.buffer, frame.byteOffset, frame.length);
+    const [index, size, message] = [numbers.getFloat64(0), numbers.getFloat64(8), frame.subarray(HEADER_BYTES)];
     if (index === 0) return Promise.resolve({ message });
-    const stream = new Readable({ highWaterMark: WINDOW_BYTES, read: () => this.#link.resume() });
-    this.#incoming = { stream, missing: size };
-    return this.#files.receive(stream).then(
+    /** @type {UnderlyingDefaultSource<Uint8Array>} */
+    const source = {
+      start: (queue) => void (this.#incoming = { queue, missing: size }),
+      pull: () => this.#link.resume?.(),
+    };
+    const stream = new ReadableStream(source, { highWaterMark: WINDOW_BYTES, size: (piece) => piece.length });
+    return this.#files.receive(piecesOf(stream)).then(
       (file) => ({ message, file }),
-      (error) => (error.code === "ERR_STREAM_PREMATURE_CLOSE" ? undefined : Promise.reject(error)),
+      (error) => (error === CANCELLED ? undefined : Promise.reject(error)),
     );
   }
 
-  /** @param {Buffer} piece */
+  /** @param {Uint8Array} piece */
   receivePiece(piece) {
     const incoming = this.#incoming;
     if (!incoming || piece.length > incoming.missing) throw new Error("the peer sent an unexpected snapshot piece");
     incoming.missing -= piece.length;
-    if (!incoming.stream.push(piece)) this.#link.pause();
+    incoming.queue.enqueue(piece);
+    if (Number(incoming.queue.desiredSize) <= 0) this.#link.pause?.();
     if (incoming.missing > 0) return;
-    incoming.stream.push(null);
+    incoming.queue.close();
     this.#incoming = undefined;
-    this.#link.resume();
+    this.#link.resume?.();
   }
 
   /** Discards a snapshot that has not arrived completely. */
   cancel() {
-    this.#incoming?.stream.destroy();
+    this.#incoming?.queue.error(CANCELLED);
     this.#incoming = undefined;
-    this.#link.resume();
+    this.#link.resume?.();
   }
 }
 
 /** @param {number} index @param {number} size @param {Uint8Array} message */
 function header(index, size, message) {
-  const numbers = Buffer.alloc(HEADER_BYTES);
-  numbers.writeDoubleBE(index, 0);
-  numbers.writeDoubleBE(size, 8);
-  return Buffer.concat([numbers, message]);
+  const frame = new Uint8Array(HEADER_BYTES + message.length);
+  const numbers = new DataView(frame.buffer);
+  numbers.setFloat64(0, index);
+  numbers.setFloat64(8, size);
+  frame.set(message, HEADER_BYTES);
+  return frame;
+}
+
+/** Not every browser can iterate over a stream. @param {ReadableStream<Uint8Array>} stream */
+async function* piecesOf(stream) {
+  const reader = stream.getReader();
+  for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
 }

@@ -1,4 +1,4 @@
-// Moves frames and snapshots between the host and the authenticated links.
+// Moves frames and snapshots between the host and its links.
 
 import { QuorateError } from "../../error.js";
 import { PIECE, SNAPSHOT, Transfer } from "./transfer.js";
@@ -7,11 +7,11 @@ import { PIECE, SNAPSHOT, Transfer } from "./transfer.js";
 const MOST_QUEUED = 32 << 20;
 
 /**
- * @typedef {import("./link.js").Link} Link
+ * @typedef {import("./links.js").Link} Link
  * @typedef {{ peer: number, link: Link, transfer: Transfer, isCongested: boolean }} Connection
  * @typedef {object} Parts
  * @property {import("../../quorate_host.js").Host} host
- * @property {import("./snapshot-files.js").SnapshotFiles} files
+ * @property {import("./snapshots.js").Snapshots} files
  * @property {AbortSignal} signal Aborted when the node stops.
  * @property {() => void} schedule Requests a turn.
  * @property {(error: unknown) => void} fail Stops the node.
@@ -41,7 +41,10 @@ export class Peers {
     return [...this.#connections.values()].some((connection) => connection.peer === peer);
   }
 
-  /** @param {import("./link.js").Identity} identity @param {Link} link @returns {import("./link.js").Receiver} */
+  /**
+   * @param {import("./links.js").Identity} identity @param {Link} link
+   * @returns {import("./links.js").Receiver}
+   */
   accept({ id: peer, disk }, link) {
     if (peer < 0 || !/^[0-9a-f]{16}$/.test(disk)) throw new Error("the peer's handshake is invalid");
     const { host, files, schedule } = this.#parts;
@@ -63,7 +66,7 @@ export class Peers {
   /** Tells the host which send queues have become too long, or short again. Call it before each turn. */
   checkQueues() {
     for (const [id, connection] of this.#connections) {
-      const isCongested = connection.link.queued > MOST_QUEUED;
+      const isCongested = (connection.link.queued ?? 0) > MOST_QUEUED;
       if (isCongested !== connection.isCongested) this.#parts.host.congested(id, isCongested);
       connection.isCongested = isCongested;
     }
@@ -95,7 +98,7 @@ export class Peers {
     this.#connections.delete(id);
   }
 
-  /** @param {number} id @param {Transfer} transfer @param {number} type @param {Buffer} contents */
+  /** @param {number} id @param {Transfer} transfer @param {number} type @param {Uint8Array} contents */
   #receive(id, transfer, type, contents) {
     const { host, signal, schedule, fail } = this.#parts;
     if (signal.aborted) return;
@@ -127,6 +130,7 @@ export class Peers {
     const connection = this.#connections.get(id);
     this.#options.warn(`rejected a snapshot from node ${connection?.peer}: ${error.message}`);
     // The leader would wait for an answer. On a new link, it sends the snapshot again.
-    connection?.link.terminate();
+    if (connection?.link.terminate) connection.link.terminate();
+    else connection?.link.close();
   }
 }

@@ -1,0 +1,27 @@
+// A member that appends words to a list as fast as it can, with frequent snapshots. It reports each acknowledgement.
+
+import { IndexedDbStorage, PortTransport, RaftHost, init } from "quorate/raft/browser";
+
+let list = [];
+const machine = {
+  apply: (word) => list.push(word) - 1,
+  snapshot: () => new TextEncoder().encode(JSON.stringify(list)),
+  restore: (bytes) => void (list = JSON.parse(new TextDecoder().decode(bytes))),
+};
+const transport = new PortTransport();
+
+self.onmessage = ({ data: { port, ...start } }) => (port ? transport.add(port) : run(start).catch(reportError));
+
+async function run({ id, name, proposes }) {
+  await init();
+  const storage = await IndexedDbStorage.open(`member-${id}`);
+  const options = { id, members: [1, 2, 3], machine, storage, transport, snapshotBytes: 500, timeout: Infinity };
+  const start = (await RaftHost.exists(storage)) ? RaftHost.open : RaftHost.create;
+  const host = await start({ ...options, electionTimeout: 150_000 });
+  host.closed.catch(reportError);
+  for (let number = 0; proposes; number++) {
+    const word = `${name}.${number}`;
+    postMessage({ word, position: await host.propose(word) });
+  }
+  postMessage({ list: await host.read(() => list), snapshotIndex: host.status().snapshotIndex });
+}

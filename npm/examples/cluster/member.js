@@ -1,0 +1,97 @@
+// One of five workers. It holds a replica of the jobs, takes part in elections, and scales the pool while it leads.
+
+import { Controller, init as initAutoscale } from "quorate/autoscale";
+import { IndexedDbStorage, PortTransport, RaftHost, init as initRaft } from "quorate/raft/browser";
+import { TagReplica, init as initReplica } from "quorate/replica";
+
+/** The first message from the page. @type {number} */
+const id = await new Promise((resolve) => addEventListener("message", ({ data }) => resolve(data), { once: true }));
+const members = [1, 2, 3, 4, 5];
+const channel = new BroadcastChannel("cluster");
+await Promise.all([initReplica(), initRaft(), initAutoscale()]);
+
+// Tags. Every member accepts edits, with or without a leader.
+const files = await IndexedDbStorage.open(`tags-${id}`);
+const tags = new TagReplica({ node: id, members, saved: await files.read("tags") });
+
+/** @param {import("quorate/replica").TagInput} input */
+function step(input) {
+  const { send, persist, alarm } = tags.step(input);
+  if (alarm) console.warn(alarm);
+  for (const { to, bytes } of send) channel.postMessage({ from: id, to, bytes });
+  if (!persist) return;
+  const stored = files.run([{ do: persist.replaces ? "write" : "append", file: "tags", bytes: persist.bytes }]);
+  stored.then(() => step({ do: "persisted", io: persist.io }), reportError);
+}
+
+channel.addEventListener("message", ({ data }) => {
+  if (data.to === id) step({ do: "receive", from: data.from, bytes: data.bytes });
+});
+setInterval(() => step({ do: "tick" }), 50);
+
+self.onmessage = async ({ data: { job, isRunning } }) => {
+  if (isRunning) tags.add(job, "running");
+  else tags.remove(job, "running");
+  step({ do: "tick" });
+  await tags.whenDurable();
+  postMessage({ saved: { job, isRunning } });
+};
+
+// Raft. The log holds the controller's state, and the size of the simulated pool.
+/** @type {{ term: number, size: number, controller?: string }} */
+let pool = { term: 0, size: 2 };
+const machine = {
+  /** @param {{ term: number, size?: number, controller?: string }} change */
+  apply(change) {
+    // A deposed leader may still propose, and its proposal would reach the log through the new leader.
+    if (change.term < pool.term) throw new Error(`the leader of term ${pool.term} has taken over`);
+    pool = { ...pool, ...change };
+  },
+  snapshot: () => new TextEncoder().encode(JSON.stringify(pool)),
+  /** @param {Uint8Array} bytes */
+  restore: (bytes) => void (pool = JSON.parse(new TextDecoder().decode(bytes))),
+};
+const storage = await IndexedDbStorage.open(`raft-${id}`);
+const options = { id, members, machine, storage, transport: new PortTransport(channel), timeout: Infinity };
+const raft = (await RaftHost.exists(storage)) ? await RaftHost.open(options) : await RaftHost.create(options);
+raft.closed.catch(reportError);
+
+// Scaling. Each job takes half of a node.
+/** @type {import("quorate/autoscale").Policy} */
+const policy = { strategy: { kind: "threshold", cooldown_micros: 15_000_000 }, evaluation_interval_micros: 1_000_000 };
+let decision = "";
+
+/** @param {number} term */
+async function lead(term) {
+  // Once this is applied, `pool` has all that earlier leaders stored, and they can store nothing more.
+  await raft.propose({ term });
+  const cpu = () => Math.min(1000, Math.round((500 * tags.objects().length) / pool.size));
+  const controller = new Controller(policy, {
+    term,
+    saved: pool.controller,
+    persist: (state) => raft.propose({ term, controller: state }),
+    provider: { observe: () => ({ nodes: [{ count: pool.size, cpu: cpu() }], ordered: pool.size }) },
+    executor: { scaleTo: ({ to }) => raft.propose({ term, size: to }) },
+    onEvent: (event) => void (event.event === "evaluated" && (decision = event.explanation[0] ?? "")),
+  });
+  controller.start();
+  const watch = setInterval(() => leadingTerm() !== term && controller.abort(), 100);
+  await controller.stopped.finally(() => clearInterval(watch));
+}
+
+function leadingTerm() {
+  const { role, term } = raft.status();
+  return role === "leader" ? term : undefined;
+}
+
+setInterval(() => {
+  const { role, term } = raft.status();
+  postMessage({ status: { role, term, size: pool.size, decision, jobs: tags.objects(), ...tags.stability() } });
+}, 100);
+
+for (;;) {
+  const term = leadingTerm();
+  if (term !== undefined) await lead(term).catch((error) => console.info(`no longer scaling: ${error.message}`));
+  decision = "";
+  await new Promise((resolve) => setTimeout(resolve, 100));
+}

@@ -1,0 +1,74 @@
+// Answers `has` of a set from a copy of its elements, because passing a string to WebAssembly costs more than the
+// lookup itself.
+//
+// The copy decides nothing: it follows the local edits and the reports of merges. It is made only once a set has had
+// more lookups than it has elements, so making it never costs much more than those lookups did.
+
+/** @typedef {{ lookups: number, elements?: Set<string> | undefined }} Cache */
+
+/** Reading the size of a set takes a call too, so it is read once in this many lookups. */
+const LOOKUPS_PER_CHECK = 64;
+
+/** Older engines lack it. @type {((this: string) => boolean) | undefined} */
+const isWellFormed = Object(String.prototype).isWellFormed;
+
+/** @type {WeakMap<object, Cache>} */
+const caches = new WeakMap();
+
+/**
+ * How each method that changes a set changes the copy. Returning `false` discards the copy.
+ *
+ * @type {Record<PropertyKey, (elements: Set<string>, argument: any, result: any) => false | void>}
+ */
+const UPDATES = {
+  add: (elements, element) => void elements.add(element),
+  remove: (elements, element) => void elements.delete(element),
+  clear: (elements) => elements.clear(),
+  apply(elements, _, { added, removed }) {
+    for (const element of removed) elements.delete(element);
+    for (const element of added) elements.add(element);
+  },
+  reconcile: () => false,
+  free: () => false,
+};
+
+/**
+ * Returns the methods that replace those of a set.
+ *
+ * @param {any} prototype
+ * @returns {[PropertyKey, Function][]}
+ */
+export function cachingMethods(prototype) {
+  /** @type {[PropertyKey, Function][]} */
+  const methods = Object.entries(UPDATES).map(([name, update]) => [name, updating(prototype[name], update)]);
+  if (Symbol.dispose) methods.push([Symbol.dispose, updating(prototype.free, () => false)]);
+  return [...methods, ["has", caching(prototype.has)]];
+}
+
+/** @param {(element: string) => boolean} lookUp */
+function caching(lookUp) {
+  /** @this {{ size: number, values(): string[] }} @param {string} element */
+  return function has(element) {
+    let cache = caches.get(this);
+    if (cache?.elements?.has(element)) return true;
+    // Anything but a well-formed string is an error, which the module reports.
+    if (cache?.elements && typeof element === "string" && isWellFormed?.call(element)) return false;
+    const isFound = lookUp.call(this, element);
+    if (!cache) caches.set(this, (cache = { lookups: 0 }));
+    cache.lookups += 1;
+    const isWorthIt = !cache.elements && cache.lookups % LOOKUPS_PER_CHECK === 0 && cache.lookups > this.size;
+    if (isWorthIt) cache.elements = new Set(this.values());
+    return isFound;
+  };
+}
+
+/** @param {Function} method @param {(typeof UPDATES)[string]} update */
+function updating(method, update) {
+  /** @this {object} @param {unknown} argument @param {unknown} now */
+  return function (argument, now) {
+    const result = method.call(this, argument, now);
+    const elements = caches.get(this)?.elements;
+    if (elements && update(elements, argument, result) === false) caches.delete(this);
+    return result;
+  };
+}

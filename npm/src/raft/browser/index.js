@@ -1,0 +1,37 @@
+// `quorate/raft/browser`: a member of a group in a page or a worker.
+
+import { module } from "../host/module.js";
+
+export * from "../../error.js";
+export { RaftHost } from "./host.js";
+export { IndexedDbStorage } from "./indexeddb.js";
+export { PortTransport } from "./ports.js";
+
+/**
+ * @template Command, Result
+ * @typedef {import("./host.js").RaftHostOptions<Command, Result>} RaftHostOptions
+ */
+/**
+ * @template Command, Result
+ * @typedef {import("../host/commands.js").StateMachine<Command, Result>} StateMachine
+ */
+/** @typedef {import("../host/commands.js").ApplyContext} ApplyContext */
+/** @typedef {import("../host/storage.js").RaftStorage} RaftStorage */
+/** @typedef {import("../host/storage.js").StorageOperation} StorageOperation */
+/** @typedef {import("../host/links.js").RaftTransport} RaftTransport */
+/** @typedef {import("../host/links.js").Link} Link */
+/** @typedef {import("../host/links.js").Identity} Identity */
+/** @typedef {import("../host/links.js").Receiver} Receiver */
+/** @typedef {import("./ports.js").Port} Port */
+
+/**
+ * Loads the WebAssembly module of `quorate/raft/browser`. Await it before you start a `RaftHost`.
+ * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
+ *
+ * @param {import("../../types.js").ModuleSource | Promise<import("../../types.js").ModuleSource>} [source]
+ *   By default, the package's own file.
+ * @returns {Promise<void>}
+ */
+export function init(source) {
+  return module.loadOnce(() => source);
+}

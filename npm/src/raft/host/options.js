@@ -1,0 +1,76 @@
+// The options that a node has on every platform.
+
+import { QuorateError } from "../../error.js";
+import { requireMachine } from "./commands.js";
+
+/**
+ * @typedef {import("./commands.js").StateMachine<any, any>
+ *   | import("./commands.js").ChunkedStateMachine<any, any, any>} AnyMachine
+ * @typedef {typeof DEFAULTS & { id: number, machine: AnyMachine, warn: (text: string) => void }} Options
+ */
+
+const DEFAULTS = {
+  join: false,
+  version: 0,
+  timeout: 10_000_000,
+  electionTimeout: 500_000,
+  snapshotBytes: 16 << 20,
+  divergence: "stop-on-results",
+};
+
+/**
+ * Returns the options with defaults for what is left out. It checks those that all platforms share.
+ *
+ * @template {{ id: number, machine: AnyMachine }} Given
+ * @template {object} Defaults
+ * @param {Given} options
+ * @param {string[]} required The names of the options that have no default.
+ * @param {Defaults} defaults The platform's own.
+ */
+export function withDefaults(options, required, defaults) {
+  refuse(typeof options !== "object" || options === null, "options must be an object");
+  const known = [...required, ...Object.keys({ ...DEFAULTS, ...defaults })];
+  const unknown = Object.keys(options).find((key) => !known.includes(key));
+  refuse(unknown, `options has no field \`${unknown}\`; expected one of ${known.join(", ")}`);
+  const all = /** @type {Filled<Given, typeof DEFAULTS & Defaults>} */ ({ ...DEFAULTS, ...defaults, ...options });
+  const shared = /** @type {Options} */ (/** @type {unknown} */ (all));
+  requireVersion(shared.version, "options.version");
+  requireMachine(shared.machine, "options.machine");
+  for (const key of /** @type {const} */ (["id", "timeout", "electionTimeout", "snapshotBytes"])) {
+    if (key === "timeout" && shared.timeout === Infinity) continue;
+    refuse(!isWhole(shared[key]), `options.${key} must be a whole number, not ${shared[key]}`);
+  }
+  const isKnown = ["stop-on-results", "stop", "warn", "ignore"].includes(shared.divergence);
+  refuse(!isKnown, "options.divergence must be stop-on-results, stop, warn or ignore");
+  return all;
+}
+
+/**
+ * `Given`, in which each option is present if it has a default.
+ *
+ * @template Given, Defaults
+ * @typedef {Given & { [Key in keyof Defaults]: Defaults[Key] | NonNullable<Given[Key & keyof Given]> }} Filled
+ */
+
+/** Returns the settings of a restart. @param {Options} options */
+export function settings({ id, join, electionTimeout, snapshotBytes, divergence, version }) {
+  const seed = new DataView(crypto.getRandomValues(new Uint8Array(8)).buffer).getBigUint64(0);
+  const audits = divergence !== "ignore";
+  const restart = { founders: [], joins: Boolean(join), restores: false, resetTime: false };
+  return { id, seed, electionTimeout, snapshotBytes, audits, version, ...restart };
+}
+
+/** @param {number} version @param {string} name */
+export function requireVersion(version, name) {
+  refuse(!isWhole(version) || version >= 2 ** 32, `${name} must be a whole number below 2^32, not ${version}`);
+}
+
+/** @param {unknown} number */
+export function isWhole(number) {
+  return Number.isSafeInteger(number) && Number(number) >= 0;
+}
+
+/** @param {unknown} isWrong @param {string} message */
+export function refuse(isWrong, message) {
+  if (isWrong) throw new QuorateError("bad-argument", message);
+}

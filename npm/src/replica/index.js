@@ -1,0 +1,19 @@
+// `quorate/replica` in browsers, workers and bundlers.
+
+import { module } from "./replica.js";
+
+export * from "../error.js";
+export { TagReplica } from "./replica.js";
+export * from "./types.js";
+
+/**
+ * Loads the WebAssembly module of `quorate/replica`. Await it before you use anything else from this entry point.
+ * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
+ *
+ * @param {import("../types.js").ModuleSource | Promise<import("../types.js").ModuleSource>} [source]
+ *   By default, the package's own file.
+ * @returns {Promise<void>}
+ */
+export function init(source) {
+  return module.loadOnce(() => source);
+}

@@ -1,0 +1,3 @@
+// Nothing but types, which `types.d.ts` has. The file lets scripts pass them on.
+
+export {};
