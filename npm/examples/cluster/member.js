@@ -66,11 +66,12 @@ async function lead(term) {
   // Once this is applied, `pool` has all that earlier leaders stored, and they can store nothing more.
   await raft.propose({ term });
   const cpu = () => Math.min(1000, Math.round((500 * tags.objects().length) / pool.size));
+  const observe = () => ({ nodes: [{ count: pool.size, cpu: cpu(), memory: 0, queue: 0 }], ordered: pool.size });
   const controller = new Controller(policy, {
     term,
     saved: pool.controller,
     persist: (state) => raft.propose({ term, controller: state }),
-    provider: { observe: () => ({ nodes: [{ count: pool.size, cpu: cpu() }], ordered: pool.size }) },
+    provider: { observe },
     executor: { scaleTo: ({ to }) => raft.propose({ term, size: to }) },
     onEvent: (event) => void (event.event === "evaluated" && (decision = event.explanation[0] ?? "")),
   });

@@ -9,8 +9,14 @@ const machine = {
   restore: (bytes) => void (list = JSON.parse(new TextDecoder().decode(bytes))),
 };
 const transport = new PortTransport();
+const ports = new Map();
 
-self.onmessage = ({ data: { port, ...start } }) => (port ? transport.add(port) : run(start).catch(reportError));
+self.onmessage = ({ data: { port, peer, ...start } }) => {
+  if (!port) return void run(start).catch(reportError);
+  transport.remove(ports.get(peer));
+  transport.add(port);
+  ports.set(peer, port);
+};
 
 async function run({ id, name, proposes }) {
   await init();

@@ -41,10 +41,10 @@ test("workers that are terminated at random moments lose no acknowledged command
       const worker = globalThis.newWorker();
       worker.onerror = ({ message }) => errors.push(message);
       worker.onmessage = ({ data }) => (data.list ? reports : acknowledged).push(data);
-      for (const other of workers.values()) {
+      for (const [peer, other] of workers) {
         const { port1, port2 } = new MessageChannel();
-        worker.postMessage({ port: port1 }, [port1]);
-        other.postMessage({ port: port2 }, [port2]);
+        worker.postMessage({ port: port1, peer }, [port1]);
+        other.postMessage({ port: port2, peer: id }, [port2]);
       }
       worker.postMessage({ id, name: ++starts, proposes });
       workers.set(id, worker);

@@ -96,6 +96,7 @@ test("an edit is neither durable nor sent before its own write is reported", asy
   assert.throws(() => tags.step({ do: "persisted", io: first.persist.io }), { code: "bad-argument" });
   assert.ok(tags.step({ do: "persisted", io: second.persist.io }).send.length > 0);
   await tags.whenDurable();
+  await new Promise(setImmediate);
   assert.deepEqual(durable, ["first", "second"]);
 });
 

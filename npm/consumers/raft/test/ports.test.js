@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { PortTransport, RaftHost, init } from "quorate/raft/browser";
 
-import { LIMIT } from "../nodes.js";
+import { LIMIT, signal } from "../nodes.js";
 
 await init();
 const members = [1, 2, 3];
@@ -98,12 +98,21 @@ test("a member that has lost its files is excluded, and a damaged snapshot is re
   await assert.rejects(start(2, "open"), { code: "bad-bytes" });
 });
 
+test("founders with different lists of members refuse each other", LIMIT, async (t) => {
+  const { start } = group(t);
+  const warned = signal();
+  const hosts = [await start(1, "create", { members: [1, 2], warn: warned.resolve }), await start(2, "create")];
+  assert.match(await warned, /node 2 belongs to another group/);
+  assert.deepEqual(hosts.map((host) => host.status().commitIndex), [0, 0]);
+});
+
 test("wrong options are named", async (t) => {
   const { start } = group(t);
   const mistakes = [
     [{ members: [2, 3] }, /options.members/],
     [{ storage: Promise.resolve() }, /options.storage must have a method `names`/],
     [{ transport: {} }, /options.transport/],
+    [{ electionTimeout: 500 }, /microseconds/],
     [{ dir: "data" }, /no field `dir`/],
     [{ machine: { apply() {}, snapshotStream() {}, restoreStream() {} } }, /only RaftNode streams/],
   ];

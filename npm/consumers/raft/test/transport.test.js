@@ -94,7 +94,7 @@ test("a later snapshot cancels one that is in flight", LIMIT, async () => {
   const send = (type, data) => (type === PIECE ? receiver.receivePiece(data) : messages.push(receiver.receive(data)));
   const sender = new Transfer({ isOpen: true, send, ping: () => (started.resolve(), turn(true)) }, files(50), 100);
   await Promise.all([sender.send(7, Buffer.of(7)), started.then(() => sender.send(8, Buffer.of(8)))]);
-  assert.deepEqual(await Promise.all(messages), [undefined, { message: Buffer.of(8), file: 1 }]);
+  assert.deepEqual(await Promise.all(messages), [undefined, { message: Uint8Array.of(8), file: 1 }]);
   assert.deepEqual(stored, [[8, true]]);
 });
 

@@ -14,6 +14,9 @@ const UNFINISHED = /^new-(incoming-)?\d+$/;
 const NAMES = { className: "RaftHost", storageOption: "storage", membersOption: "members" };
 const REQUIRED = ["id", "machine", "storage", "transport"];
 const DEFAULTS = { members: undefined, warn: (/** @type {string} */ text) => console.warn(text) };
+/** A shorter timeout was probably meant as milliseconds. */
+const SHORTEST_TIMEOUT = 10_000;
+const HINTS = { storage: "did you await it?", transport: "pass a port to `new PortTransport`" };
 const METHODS = { storage: ["names", "read", "run", "close"], transport: ["open", "close"] };
 
 /** @typedef {import("../../types.js").Micros} Micros */
@@ -103,9 +106,13 @@ function checked(options, call) {
   const all = withDefaults(options, REQUIRED, DEFAULTS);
   const streams = "snapshotStream" in all.machine;
   refuse(streams, "options.machine must have `snapshot` and `restore`: only RaftNode streams snapshots");
-  for (const [option, methods] of Object.entries(METHODS)) {
-    const missing = methods.find((method) => typeof Object(all)[option]?.[method] !== "function");
-    refuse(missing, `options.${option} must have a method \`${missing}\`; did you await it?`);
+  for (const option of /** @type {const} */ (["storage", "transport"])) {
+    const missing = METHODS[option].find((method) => typeof Object(all[option])[method] !== "function");
+    refuse(missing, `options.${option} must have a method \`${missing}\`; ${HINTS[option]}`);
+  }
+  for (const option of /** @type {const} */ (["timeout", "electionTimeout"])) {
+    const message = `options.${option} is in microseconds, and must be at least ${SHORTEST_TIMEOUT}`;
+    refuse(all[option] < SHORTEST_TIMEOUT, message);
   }
   return all;
 }

@@ -62,6 +62,7 @@ export class IndexedDbStorage {
 
   /** @private @param {IDBDatabase} database @param {Map<string, File>} files @param {() => Promise<void>} release */
   constructor(database, files, release) {
+    refuse(!(files instanceof Map), "open a storage with `await IndexedDbStorage.open(name)`");
     this.#database = database;
     this.#files = files;
     this.#release = release;
@@ -92,7 +93,8 @@ export class IndexedDbStorage {
    * @param {StorageOperation[]} operations
    * @returns {Promise<void>}
    */
-  run(operations) {
+  async run(operations) {
+    refuse(!Array.isArray(operations), "`run` takes an array of operations");
     // IndexedDB would store the whole buffer of a view, and the caller may reuse it.
     const copies = operations.map((it) => ("bytes" in it ? { ...it, bytes: new Uint8Array(it.bytes) } : it));
     return this.#inOrder(async () => {

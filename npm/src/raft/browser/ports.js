@@ -50,10 +50,17 @@ export class PortTransport {
   /** Adds a port at any time, for example to a worker that replaces a terminated one. @param {Port} port */
   add(port) {
     const isPort = typeof port?.postMessage === "function" && typeof port.addEventListener === "function";
-    refuse(!isPort, "a PortTransport needs a MessagePort, a BroadcastChannel or a Worker");
+    refuse(!isPort, "each argument of a PortTransport must be a MessagePort, a BroadcastChannel or a Worker");
     if (this.#ports.has(port)) return;
     this.#ports.set(port, ({ data }) => data?.protocol === PROTOCOL && this.#receive(port, data));
     if (this.#host) this.#listen(port);
+  }
+
+  /** Forgets a port whose other end is gone. It does not close the port. @param {Port} port */
+  remove(port) {
+    const listener = this.#ports.get(port);
+    if (listener) port.removeEventListener("message", listener);
+    this.#ports.delete(port);
   }
 
   /** The host calls this. @type {import("../host/links.js").RaftTransport["open"]} */
@@ -79,7 +86,8 @@ export class PortTransport {
 
   /** @param {Port} port @param {Body} body @param {number} [recipient] @param {number} [token] */
   #post(port, body, recipient, token) {
-    if (this.#host) port.postMessage({ protocol: PROTOCOL, from: this.#host.own, recipient, token, ...body });
+    if (!this.#host || !this.#ports.has(port)) return;
+    port.postMessage({ protocol: PROTOCOL, from: this.#host.own, recipient, token, ...body });
   }
 
   /** @param {Port} port @param {Message} message */

@@ -62,7 +62,7 @@ export class Driver {
     this.#storage = storage;
     this.#peers = new Peers(options, { host, files, signal, schedule, fail });
     const disk = host.disk.toString(16).padStart(16, "0");
-    this.#transport = connect({ id: options.id, disk }, this.#peers);
+    this.#transport = connect({ id: options.id, disk, founders: host.founders?.toString(16) }, this.#peers);
     const machine = new Machine(options.machine, { host, files, signal });
     this.conditions = new Conditions(host, signal);
     this.#outputs = this.#routeOutputs(options, machine);

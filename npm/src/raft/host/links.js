@@ -9,6 +9,7 @@ export const MOST_BYTES = 8 << 20;
  * @typedef {object} Identity
  * @property {number} id The ID of the member.
  * @property {string} disk The random ID of its storage, by which its peers notice that it has lost its files.
+ * @property {string} [founders] A hash of the first voters, by which they notice that they were given different lists.
  */
 /**
  * A connection to a peer. It delivers frames in order, and loses none until it closes.

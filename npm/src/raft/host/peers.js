@@ -45,12 +45,12 @@ export class Peers {
    * @param {import("./links.js").Identity} identity @param {Link} link
    * @returns {import("./links.js").Receiver}
    */
-  accept({ id: peer, disk }, link) {
+  accept({ id: peer, disk, founders }, link) {
     if (peer < 0 || !/^[0-9a-f]{16}$/.test(disk)) throw new Error("the peer's handshake is invalid");
     const { host, files, schedule } = this.#parts;
     const [id, transfer] = [++this.#lastId, new Transfer(link, files, this.#options.electionTimeout / 1000 / 5)];
     this.#connections.set(id, { peer, link, transfer, isCongested: false });
-    host.connected(id, peer, BigInt(`0x${disk}`));
+    host.connected(id, peer, BigInt(`0x${disk}`), founders === undefined ? undefined : BigInt(`0x${founders}`));
     schedule();
     return {
       frame: (type, contents) => this.#receive(id, transfer, type, contents),

@@ -52,8 +52,9 @@ function assemble(options, host, storage, certificate, isRestart) {
   const driver = new Driver(options, host, {
     storage,
     snapshots: new SnapshotFiles(storage, () => host.diskReserve),
-    connect(own, peers) {
-      transport = new Transport(own, options, peers, certificate);
+    // Nodes do not compare their founders. A group that 0.7.0 has founded from different lists would fall apart.
+    connect({ id, disk }, peers) {
+      transport = new Transport({ id, disk }, options, peers, certificate);
       return {
         open: () => transport.open(isRestart),
         learn: (peer, url) => transport.learn(peer, url),

@@ -22,10 +22,10 @@ pub(crate) fn of_open(error: OpenError, settings: &Settings) -> JsValue {
             return QuorateError::new(Code::Outdated, error.to_string()).into();
         }
         OpenError::NotCreated => format!(
-            "options.{storage} holds no node: check the path. For the first start of a new group, call \
-             {class}.create. To add this node to a running group, set `join: true`. If this node has lost its disk, \
-             do not create it again: remove it from its group, and add one with a new ID; or restore a backup if no \
-             majority is left"
+            "options.{storage} holds no node: check that it is the right one. For the first start of a new group, \
+             call {class}.create. To add this node to a running group, set `join: true`. If this node has lost its \
+             disk, do not create it again: remove it from its group, and add one with a new ID; or restore a backup \
+             if you have one and no majority is left"
         ),
         OpenError::AlreadyCreated => format!(
             "options.{storage} already holds a node: call {class}.create only for the first start, and {class}.open \

@@ -20,17 +20,23 @@ impl Host {
         self.node.borrow().identity().disk.0
     }
 
+    /// The hash of the group's first voters, if this node knows it.
+    #[wasm_bindgen(getter)]
+    pub fn founders(&self) -> Option<u64> {
+        self.node.borrow().identity().group
+    }
+
     /// Sets the URL that the other members learn for this node.
     pub fn advertise(&self, url: String) {
         self.node.borrow_mut().advertise(url);
     }
 
     /// Reports an authenticated link, with what the peer has presented.
-    pub fn connected(&self, link: f64, peer: f64, disk: u64) {
+    pub fn connected(&self, link: f64, peer: f64, disk: u64, founders: Option<u64>) {
         let peer = Identity {
             id: NodeId(whole(peer)),
             disk: DiskId(disk),
-            group: None,
+            group: founders,
         };
         let link = LinkId(whole(link));
         self.handle(Input::Connected { link, peer });

@@ -21,6 +21,8 @@ pub(super) struct Meter {
     at: Option<Micros>,
     /// The queued work in milli-nodes, if it was known.
     queue: Option<i64>,
+    /// What the queue grew by in the interval before, in micro-nodes.
+    growth: i64,
     /// The time between the last two measurements.
     spacing: Option<Micros>,
     age: Micros,
@@ -71,7 +73,7 @@ impl Meter {
         let elapsed = self.at.map_or(Micros::ZERO, |at| now.since(at));
         let served = micro(tick.served_milli.max(0));
         let queue = tick.queue_milli.map(|queue| queue.max(0));
-        let unserved = match (queue, self.queue) {
+        let growth = match (queue, self.queue) {
             // After a gap, the growth is that of several intervals.
             (Some(queue), Some(previous)) => scaled(
                 micro(queue.saturating_sub(previous)),
@@ -79,8 +81,16 @@ impl Meter {
                 signed(elapsed.max(interval)),
             ),
             // A queue that is seen for the first time did not arrive in this interval.
-            (Some(_), None) => 0,
-            (None, _) => hidden_demand(settings, served, tick.ready),
+            _ => 0,
+        };
+        let horizon = settings.start_up + interval;
+        let unserved = if queue.is_some() {
+            // One batch of jobs is no rate of arrival. Growth beyond the served work counts in full only if the
+            // interval before had it too. Until then, it is spread over the time that a new node takes to start.
+            let spread = scaled(growth, signed(interval), signed(horizon));
+            growth.min(served.max(self.growth).max(spread))
+        } else {
+            hidden_demand(settings, served, tick.ready)
         };
         let demand = served.saturating_add(unserved).clamp(0, MAX_DEMAND);
         // A host may always evaluate less often than its policy says. Only an unusually long wait is a gap.
@@ -90,6 +100,7 @@ impl Meter {
         *self = Self {
             at: Some(now),
             queue,
+            growth,
             spacing: (!is_first).then_some(elapsed),
             age: self.age + step,
             idle: if is_idle {
@@ -101,7 +112,7 @@ impl Meter {
         Sample {
             now,
             interval,
-            horizon: settings.start_up + interval,
+            horizon,
             demand,
             queue: micro(queue.unwrap_or(0)),
             is_estimate: queue.is_none() && unserved > 0,

@@ -42,15 +42,8 @@ impl QuorateRecord {
             | QuorateRule::Ramp
             | QuorateRule::Backlog => self.cause(),
             _ if upper == 0 => self.cause(),
-            QuorateRule::Wait => match self.current.saturating_sub(upper.max(self.held)) {
-                1 => String::from("the fleet has 1 spare node"),
-                spare => format!("the fleet has {spare} spare nodes"),
-            },
-            QuorateRule::Band if lower < upper => {
-                format!("the forecast calls for {lower} to {upper} nodes")
-            }
-            _ if upper == 1 => String::from("the forecast and its error need 1 node"),
-            _ => format!("the forecast and its error need {upper} nodes"),
+            _ if lower < upper => format!("the load calls for {lower} to {upper} nodes"),
+            _ => format!("the load calls for {}", Nodes(upper.into())),
         }
     }
 
@@ -74,8 +67,9 @@ impl QuorateRecord {
                 self.in_nodes(self.forecast.error)
             ),
             QuorateRule::Ramp => format!(
-                "{load}, and is rising by {} within {horizon}",
-                self.in_nodes(self.band.rise)
+                "{load}, is rising by {} within {horizon}, and needs {} if that rise doubles",
+                self.in_nodes(self.band.rise),
+                self.band.lower
             ),
             QuorateRule::Backlog => format!(
                 "{load}, and clearing the queue takes {} more",
@@ -99,9 +93,10 @@ impl QuorateRecord {
         let queue = match self.queue_milli {
             Some(_) => format!("queue growth {unserved:+}"),
             None if self.is_estimate() => format!("queue unknown, estimated {unserved:+}"),
-            None => String::from("queue unknown"),
+            None => String::from("queued work unknown without `backlog` or `node_throughput`"),
         };
         let missing = match self.sight {
+            Sight::Partial if self.ready == 0 => "; no node is ready",
             Sight::Partial => "; some ready nodes did not report",
             _ => "",
         };
@@ -116,7 +111,8 @@ impl QuorateRecord {
     fn forecast_step(&self) -> (String, String) {
         let forecast = &self.forecast;
         let detail = format!(
-            "the peak within {}, mainly by {}; usually off by {}",
+            "a peak of {} nodes within {}, mainly by {}; usually off by {} nodes",
+            self.in_nodes(forecast.demand),
             Span(forecast.horizon),
             forecast.pattern,
             self.in_nodes(forecast.error)

@@ -102,6 +102,15 @@ struct Served {
 /// Returns the work that the fleet served, or `None` if no load was reported. Ready nodes that did not report are
 /// assumed to have the average load of the others.
 fn served(observation: &Observation, fleet: &Fleet) -> Option<Served> {
+    let has_backlog = observation.metric(BACKLOG).fresh().is_some();
+    // A fleet that is down serves nothing, whatever the demand is. Only a backlog can still show work that arrives, and
+    // it misses the requests that fail.
+    if fleet.ready == 0 && (fleet.unready > 0 || fleet.starting > 0) {
+        return has_backlog.then(|| Served {
+            milli: observation.metric(SERVED).fresh().unwrap_or(0),
+            is_complete: false,
+        });
+    }
     if let Some(milli) = observation.metric(SERVED).fresh() {
         return Some(Served {
             milli,
@@ -117,8 +126,8 @@ fn served(observation: &Observation, fleet: &Fleet) -> Option<Served> {
             milli: fleet.cpu.value()?.saturating_mul(i64::from(fleet.ready)),
             is_complete: false,
         }),
-        // Without ready nodes nothing is served, and the backlog shows all the work that arrives.
-        Level::Unknown if fleet.ready == 0 => observation.metric(BACKLOG).fresh().map(|_| Served {
+        // An empty fleet serves nothing, and the backlog shows all the work that arrives.
+        Level::Unknown if fleet.ready == 0 && has_backlog => Some(Served {
             milli: 0,
             is_complete: true,
         }),

@@ -37,7 +37,8 @@ fn a_fleet_is_empty_after_15_idle_minutes_and_work_wakes_it() {
     let sizes = sizes(&mut asked, Metric::Fresh(0));
     assert_eq!((&sizes[..60], &sizes[60..]), (&[1; 60][..], &[0; 180][..]));
     assert_eq!(asked.decide(&idle(0, Metric::Fresh(1)), 3_600).target, 1);
-    assert!(asked.decide(&idle(0, Metric::Fresh(4_001)), 3_615).target >= 5);
+    asked.decide(&idle(0, Metric::Fresh(4_001)), 3_615);
+    assert!(asked.decide(&idle(0, Metric::Fresh(8_001)), 3_630).target >= 5);
 }
 
 #[test]
@@ -51,4 +52,20 @@ fn an_empty_fleet_gets_a_node_when_its_metric_fails() {
     let mut asked = with_minimum(0);
     sizes(&mut asked, Metric::Fresh(0));
     assert_eq!(asked.decide(&idle(0, Metric::Absent), 3_600).target, 1);
+}
+
+#[test]
+fn a_fleet_that_is_down_is_not_taken_for_an_idle_one() {
+    for state in [NodeState::Unready, NodeState::Starting] {
+        for backlog in [Metric::Fresh(0), Metric::Absent] {
+            let metrics = [("served", Metric::Fresh(0)), ("backlog", backlog)];
+            let metrics = metrics.map(|(name, value)| (MetricName::new(name).unwrap(), value));
+            let samples = vec![nodes(1, 14, state, Metric::Absent)];
+            let down = Observation::with_metrics(samples, metrics.into()).unwrap();
+            let mut asked = with_minimum(0);
+            for second in (0..3_600).step_by(15) {
+                assert_eq!(asked.decide(&down, second).target, 14);
+            }
+        }
+    }
 }

@@ -18,7 +18,7 @@ fn every_stage_has_a_step() {
         lines.collect::<Vec<_>>(),
         [
             "Demand: the served work needs 7.5 nodes at 80% utilization; queue growth +1.7 = 9.2",
-            "Forecast: the peak within 180 s, mainly by its recent level; usually off by 0.4 = 9.2",
+            "Forecast: a peak of 9.2 nodes within 180 s, mainly by its recent level; usually off by 0.4 nodes = 9.2",
             "* Band: the lower edge follows the backlog = 11 to 12",
             "Stabilized: the fleet is below the band; the recent peak needs 10 nodes = 11",
         ]
@@ -51,10 +51,10 @@ fn each_kind_of_decision_has_its_sentence() {
         sentences,
         [
             "The load needs 11.2 nodes, or 13 with headroom: adding 3 nodes (10 to 13).",
-            "The forecast calls for 13 to 14 nodes: keeping 13 nodes.",
-            "The fleet has 1 spare node: keeping 15 nodes, because the load may rise again (900 s left).",
-            "The fleet has 16 spare nodes: keeping 30 nodes, because the load may rise again (195 s left).",
-            "The forecast and its error need 14 nodes: removing 16 nodes (30 to 14).",
+            "The load calls for 13 to 14 nodes: keeping 13 nodes.",
+            "The load calls for 13 to 14 nodes: keeping 15 nodes, because the load may rise again (900 s left).",
+            "The load calls for 13 to 14 nodes: keeping 30 nodes, because the load may rise again (195 s left).",
+            "The load calls for 13 to 14 nodes: removing 16 nodes (30 to 14).",
             "The nodes are full, so the load is estimated at 25.0 nodes, or 27 with headroom: \
              adding 17 nodes (10 to 27).",
         ]
