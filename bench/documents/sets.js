@@ -79,7 +79,8 @@ function round(library, keys) {
   assert.equal(loaded.length, keys.length - Math.max(0, removed.length - MESSAGES));
   assert.deepEqual(values(theirs).sort(), loaded.sort());
   for (const set of [ours, theirs]) set.free?.();
-  if (library.count) figures[`A counter after ${INCREMENTS} increments, saved bytes`] = library.count(INCREMENTS).length;
+  const counter = library.count?.(INCREMENTS);
+  if (counter) figures[`A counter after ${INCREMENTS} increments, saved bytes`] = counter.length;
   return { ...figures, ...afterManySessions(library, sync, keys) };
 }
 

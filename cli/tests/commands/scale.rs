@@ -240,7 +240,7 @@ fn settings_are_searched_for_a_front() {
         "--sweep",
         "/strategy/cover=500..1500/500",
         "--sweep",
-        "/strategy/error_headroom=0,100",
+        "/strategy/error_headroom=0,500",
         "--csv",
         &csv,
     ];

@@ -39,7 +39,7 @@ impl Distant {
         }
     }
 
-    fn of(membership: Membership, seed: u64) -> Self {
+    fn of(membership: &Membership, seed: u64) -> Self {
         let mut cluster = Cluster::of(membership.clone());
         for id in membership.members() {
             cluster.add(Config {
@@ -230,7 +230,7 @@ fn distant_nodes_rarely_need_a_second_term() {
     });
     let with_witness = Membership::new([n(1), n(2)], [n(3)], []);
     for membership in [group(3), group(4), with_witness.unwrap(), joint.unwrap()] {
-        let terms = sweep(1_000, |seed| Distant::of(membership.clone(), seed).elect());
+        let terms = sweep(1_000, |seed| Distant::of(&membership, seed).elect());
         assert!(terms.iter().all(|term| *term == 1), "{membership:?}");
     }
 }
@@ -239,7 +239,7 @@ fn distant_nodes_rarely_need_a_second_term() {
 fn nodes_that_can_send_but_not_receive_block_no_election() {
     for (voters, deaf) in [(3, 3..=3), (5, 4..=5), (7, 5..=7)] {
         sweep(1_000, |seed| {
-            let mut distant = Distant::of(group(voters), seed);
+            let mut distant = Distant::of(&group(voters), seed);
             deaf.clone().for_each(|id| distant.deafen(n(id)));
             distant.elect()
         });
@@ -249,7 +249,7 @@ fn nodes_that_can_send_but_not_receive_block_no_election() {
 #[test]
 fn a_removed_node_with_short_timeouts_blocks_no_election() {
     sweep(1_000, |seed| {
-        let mut distant = Distant::of(group(3), seed);
+        let mut distant = Distant::of(&group(3), seed);
         let request = Body::PreVote {
             last_index: 0,
             last_term: 0,
@@ -269,7 +269,7 @@ fn a_removed_node_with_short_timeouts_blocks_no_election() {
 fn a_slow_disk_on_the_highest_node_blocks_no_election() {
     for sync_ms in [100, 400, 10_000] {
         sweep(1_000, |seed| {
-            let mut distant = Distant::of(group(3), seed);
+            let mut distant = Distant::of(&group(3), seed);
             distant.cluster.node(n(3)).has_slow_disk = true;
             distant.sync_interval = Micros::from_millis(sync_ms);
             distant.elect()

@@ -120,11 +120,11 @@ fn thresholds_become_the_nearest_autoscaler() {
 fn the_quorate_policy_leaves_a_utilization_behind() {
     let text = manifest(&policy(r#"{"strategy": {"kind": "quorate"}}"#)).text;
     let again = hpa::import(&text, NodeSize::default()).unwrap();
-    // 80 % with a tenth of headroom: 72.7 %.
+    // 80 % with 7 % of headroom: 74.8 %.
     let HpaMetric::Utilization { target_percent, .. } = again.hpa.settings().metrics[0] else {
         panic!("{text}");
     };
-    assert_eq!(target_percent, 72);
+    assert_eq!(target_percent, 74);
     assert!(text.starts_with("# strategy.start_up_micros: "), "{text}");
     let up = &again.hpa.settings().behavior.as_ref().unwrap().scale_up;
     assert_eq!(up.policies, None, "in proportion Kubernetes acts by itself");

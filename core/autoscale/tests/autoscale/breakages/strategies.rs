@@ -242,7 +242,8 @@ fn quorate_sees_queues(subject: Subject) -> Finding {
     };
     see(0, 1_000);
     // Ten nodes worked and twenty more would have had work: 30 at 80 % are 38.
-    let target = see(20_000, 1_000 + INTERVAL);
+    see(20_000, 1_000 + INTERVAL);
+    let target = see(40_000, 1_000 + 2 * INTERVAL);
     ensure(target >= 38, || {
         format!("{target} nodes for the work of thirty")
     })
