@@ -14,7 +14,7 @@ use crate::collections::stepwise::stepwise;
 use crate::delta::validate_entries;
 use crate::rules::Rules;
 use crate::version_vector::Bounds;
-use crate::{ApplyError, MergeReport, Path, Tombstone, VersionVector};
+use crate::{ApplyError, MergeReport, Path, ReplicaId, Tombstone, VersionVector};
 
 impl Store {
     /// Merges all events of another store into this store.
@@ -140,5 +140,18 @@ impl Store {
     ) -> impl Iterator<Item = &'a Tombstone> + 'a {
         let authors = self.context.beyond(seen);
         stepwise(authors.flat_map(|(replica, last_seen)| self.tombstones.above(replica, last_seen)))
+    }
+
+    /// Returns the live events and the tombstones of each of `authors` after its counter, sorted by dot.
+    pub(crate) fn changes_of(
+        &self,
+        authors: &[(ReplicaId, u64)],
+    ) -> (Vec<Live<'_>>, Vec<&Tombstone>) {
+        let (mut live, mut tombstones) = (Vec::new(), Vec::new());
+        for &(replica, last_seen) in authors {
+            live.extend(self.live.above(replica, last_seen));
+            tombstones.extend(self.tombstones.above(replica, last_seen));
+        }
+        (live, tombstones)
     }
 }
