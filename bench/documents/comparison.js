@@ -7,8 +7,6 @@ import { cpus } from "node:os";
 
 import { cpuTime, median } from "./measure.js";
 
-const PROCESSES = 3;
-
 /** The rows of one round. */
 export class Figures {
   /** @type {Record<string, number>} */
@@ -32,13 +30,13 @@ export class Figures {
  *
  * @param {string} title @param {string[]} libraries @param {string[]} options
  */
-export async function compare(title, libraries, options) {
+export async function compare(title, libraries, options, processes = 3) {
   /** @type {Record<string, number>[][]} */
   const samples = libraries.map(() => []);
   // The libraries take turns, so that other work on the machine affects all of them.
-  for (let turn = 1; turn <= PROCESSES; turn++) {
+  for (let turn = 1; turn <= processes; turn++) {
     for (const [index, library] of libraries.entries()) {
-      console.error(`${library}, process ${turn} of ${PROCESSES}`);
+      console.error(`${library}, process ${turn} of ${processes}`);
       const child = fork(process.argv[1], [...options, library]);
       child.on("message", (/** @type {any} */ rounds) => samples[index].push(...rounds));
       assert.deepEqual(await once(child, "close"), [0, null]);

@@ -16,6 +16,8 @@ const TAGS_PER_OBJECT = 5;
 const SAMPLES = 1_000;
 /** A small size runs for many rounds, of which the first half warms up the compiler. */
 const TAGS_PER_PROCESS = 40_000;
+/** From this size on, a round can take minutes, so each library gets one process. */
+const SLOW_TAGS = 1_000_000;
 
 const { values: options, positionals: chosen } = parseArgs({
   options: { tags: { type: "string", default: "1000" } },
@@ -29,7 +31,10 @@ if (!(count >= TAGS_PER_OBJECT && count % TAGS_PER_OBJECT === 0) || !chosen.ever
 if (process.send) {
   const [library, rounds] = [await tagLibraries[chosen[0]](), Math.ceil(TAGS_PER_PROCESS / count)];
   process.send(Array.from({ length: rounds }, () => round(library)).slice(rounds >> 1));
-} else await compare(`${count} tags`, chosen.length > 0 ? chosen : Object.keys(tagLibraries), [`--tags=${count}`]);
+} else {
+  const libraries = chosen.length > 0 ? chosen : Object.keys(tagLibraries);
+  await compare(`${count} tags`, libraries, [`--tags=${count}`], count < SLOW_TAGS ? 3 : 1);
+}
 
 /** @param {import("./tag-libraries.js").TagLibrary} library */
 function round({ create, add, of, store, sync, send, load }) {

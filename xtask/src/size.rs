@@ -56,7 +56,7 @@ enum Part {
     Named(fn(&str) -> bool),
 }
 
-const BUDGETS: [Budget; 12] = [
+const BUDGETS: [Budget; 14] = [
     Budget {
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
@@ -69,6 +69,12 @@ const BUDGETS: [Budget; 12] = [
         directory: "npm/dist",
         part: Part::Entry("crdt/index.js"),
         bytes: 110_000,
+    },
+    Budget {
+        what: "npm package, tag replica (wasm and scripts)",
+        directory: "npm/dist",
+        part: Part::Entry("replica/index.js"),
+        bytes: 147_500,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
@@ -108,6 +114,12 @@ const BUDGETS: [Budget; 12] = [
         part: Part::Entry("quorate_host.js"),
         // A quarter of it is the simulation behind `checkMachine`.
         bytes: 229_100,
+    },
+    Budget {
+        what: "npm package, Raft in a browser (wasm and scripts)",
+        directory: "npm/dist",
+        part: Part::Entry("raft/browser/index.js"),
+        bytes: 240_000,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",
