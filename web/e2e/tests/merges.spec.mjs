@@ -20,13 +20,13 @@ test("the three carts show what merged, and why milk survived", CI, async ({ lab
   await openShowcase(lab);
   await expect(inspector(page).getByRole("row")).toHaveText([
     /Add n1·1Add n3·2Add n3·3/,
-    /n1 beforemilk TombstoneNot seen Not seen/,
+    /n2 beforemilk TombstoneNot seen Not seen/,
     /n3 sendsNot sent milk tea/,
-    /n1 aftermilk Tombstonemilk tea/,
+    /n2 aftermilk Tombstonemilk tea/,
   ]);
   await expect(inspector(page)).toContainText("n1's removal had not seen the add n3·2.");
   await expect(inspector(page)).toBeInViewport({ ratio: 1 });
-  await expect(lab.history.getByRole("button", { name: /^n1 merges .*milk.* from n3/ })).toBeInViewport();
+  await expect(lab.history.getByRole("button", { name: /^n2 merges .*milk.* from n3/ })).toBeInViewport();
   expect((await new AxeBuilder({ page }).include(".side").analyze()).violations).toEqual([]);
 
   const merge = await inspector(page).textContent();

@@ -84,8 +84,8 @@ for (const [width, height] of [[1366, 650], [390, 664]]) {
     const overflow = () => lab.story.locator(".narration").evaluate((it) => it.scrollHeight - it.clientHeight);
     const sizeOfHeadline = () => lab.headline.evaluate((it) => getComputedStyle(it).fontSize);
     const [place, size] = [await next.boundingBox(), await sizeOfHeadline()];
-    for (let chapter = 1; chapter <= 10; chapter += 1) {
-      await expect(lab.story).toContainText(`Chapter ${chapter} of 10`);
+    for (let chapter = 1; chapter <= 11; chapter += 1) {
+      await expect(lab.story).toContainText(`Chapter ${chapter} of 11`);
       await lab.faster(6);
       for (const [index, step] of (await steps.all()).entries()) {
         const where = `chapter ${chapter}, step ${index + 1}`;
@@ -112,7 +112,7 @@ test("Back and the arrow keys take steps, also across chapters", CI, async ({ pa
   await page.keyboard.press("ArrowLeft");
   await expect(lab.headline).toContainText("Your turn: make the removal win.");
   await page.keyboard.press("ArrowRight");
-  await expect(lab.story).toContainText("Chapter 2 of 10");
+  await expect(lab.story).toContainText("Chapter 2 of 11");
 });
 
 test("on a phone, each picture is accessible, and names contain their visible text", async ({ page }) => {

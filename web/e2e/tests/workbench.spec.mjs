@@ -12,7 +12,7 @@ import { drop, shared, Workbench, WORLD_CUP } from "./workbench.mjs";
 
 /** The command line's scores. To record them again, set `QUORATE_RECORD_WITH` to the path of `quorate`. */
 const SCORES = new URL("workbench-scores.json", import.meta.url);
-/** A `w1` link of a release with the scores that it showed, and the `w2` link that version 0.2.0 makes of it. */
+/** A `w1` link of a release with its scores, and the `w2` link that version 0.2.0 makes of it. */
 const OLD_LINK = JSON.parse(readFileSync(new URL("workbench-link.json", import.meta.url), "utf8"));
 const FLASH_DAY = fileURLToPath(new URL("../../../scaling/traces/data/flash_day.csv", import.meta.url));
 
