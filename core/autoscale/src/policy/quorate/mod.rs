@@ -55,6 +55,8 @@ mod scores;
 mod settings;
 mod slots;
 mod state;
+#[cfg(feature = "serde")]
+mod stored_record;
 mod tick;
 
 pub use band::Band;

@@ -9,6 +9,7 @@ use crate::Micros;
 /// interval. The *service level* is met while utilization stays below `slo_utilization`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", serde(from = "super::stored_record::StoredRecord"))]
 pub struct QuorateRecord {
     /// The time of the evaluation.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
@@ -54,6 +55,7 @@ pub enum Sight {
 }
 
 /// The rule of the `Quorate` strategy that determined the proposed size.
+// The aliases are the rules in decisions that versions up to 0.7.0 have logged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -65,14 +67,17 @@ pub enum QuorateRule {
     /// A scale-in was blocked because some ready nodes did not report their load.
     MissingData,
     /// The fleet grows, to cover the present demand with the minimum headroom.
+    #[cfg_attr(feature = "serde", serde(alias = "base_headroom", alias = "panic"))]
     Demand,
     /// The fleet grows, to cover the forecast with headroom for its error.
+    #[cfg_attr(feature = "serde", serde(alias = "error_headroom", alias = "season"))]
     Forecast,
     /// The fleet grows ahead of a load that keeps rising.
     Ramp,
     /// The fleet grows, to clear the queued work.
     Backlog,
     /// The fleet is within the band, so its size is unchanged.
+    #[cfg_attr(feature = "serde", serde(alias = "hysteresis", alias = "one_node"))]
     Band,
     /// A recent peak of the demand limited the scale-in.
     Hold,

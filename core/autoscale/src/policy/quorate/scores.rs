@@ -42,13 +42,16 @@ const LEARNING_TIME: Micros = HOUR.times(6);
 /// Amounts of work are in millionths of one node's capacity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+// The default and the aliases read decisions that versions up to 0.7.0 have logged.
+#[cfg_attr(feature = "serde", serde(default))]
 pub struct Forecast {
     /// The time that the forecast looks ahead: the start-up time plus one evaluation interval.
-    #[cfg_attr(feature = "serde", serde(rename = "horizon_micros"))]
+    #[cfg_attr(feature = "serde", serde(rename = "horizon_micros", alias = "horizon"))]
     pub horizon: Micros,
     /// The predicted peak demand.
     pub demand: i64,
     /// The mean absolute error of earlier forecasts.
+    #[cfg_attr(feature = "serde", serde(alias = "usual_error"))]
     pub error: i64,
     /// The usual size of the demand: 65% of the last week's mean, and 35% of the forecast.
     pub scale: i64,

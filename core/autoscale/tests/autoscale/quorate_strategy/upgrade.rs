@@ -52,3 +52,14 @@ fn the_upgrade_keeps_the_size_of_a_calm_and_of_a_noisy_fleet() {
         assert!(!saved.write().contains("forecaster") && !saved.write().contains("penalty"));
     }
 }
+
+#[test]
+fn the_record_of_a_logged_decision_opens() {
+    let logged = r#"{"at_micros": 3300000000, "sight": "complete", "served_milli": 5750, "queue_milli": 0, "ready": 23,
+        "current": 23, "demand": 5750000, "forecast": {"level": 5995917, "trend": -471000, "horizon": 120000000,
+        "demand": 5995917, "expected": 7229518, "usual_error": 450933}, "backlog": 0, "slo_utilization": 750, "need": 9,
+        "held": {"at": 3000000000, "nodes": 15}, "roomy": 10, "nodes": 15, "rule": "hysteresis"}"#;
+    let record: super::QuorateRecord = serde_json::from_str(logged).unwrap();
+    assert_eq!((record.held, record.forecast.error), (15, 450_933));
+    assert_eq!(record.evidence(), "the load calls for 9 to 10 nodes");
+}
