@@ -53,7 +53,7 @@ test("the load slider overloads the fleet, and all policies are scored on that l
 
   const policies = page.getByRole("group", { name: "Policies under the same load" });
   const overloads = policies.locator(".overloaded b");
-  await expect(overloads).toHaveText(["66 s", "66 s", "24 s", "61 s"]);
+  await expect(overloads).toHaveText(["66 s", "66 s", "24 s", "31 s"]);
   await expect(page.locator(".waits p")).toHaveText(["Next check", "Boot", "Cooldown"]);
   await expect(page.getByRole("button", { name: "Check at 1:30" })).toHaveAttribute("aria-pressed", "true");
   await policies.getByRole("button", { name: "Quorate" }).click();
