@@ -145,15 +145,15 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             ("Let the requests arrive", Task::Watch, Pause {
                 at_ms: 395,
                 headline: "n1 yields to n2.\nIt is a follower again.",
-                text: "Each has received the other's request, so both know of the clash. The node with the older log \
-                       *yields*. Here the logs are equal, so the lower ID does.",
+                text: "Each has the other's request. Quorate adds a rule to pre-vote: the node whose log is less up to \
+                       date *yields*. With equal logs, the lower ID does.",
                 focus: "n1 ballot votes",
             }),
             ("Let n2 go on", Task::Watch, Pause {
                 at_ms: 520,
                 headline: "n2 wins term 1.\nThe vote was not split.",
-                text: "n2 was the only candidate, so n1 voted for it. The pre-vote took one more round trip, and saved \
-                       a whole timeout.",
+                text: "n2 was the only candidate, so n1 voted for it. The pre-vote took one more round trip, and the \
+                       yield saved a whole timeout.",
                 focus: "n2 ballot votes",
             }),
         ],
