@@ -252,7 +252,7 @@ fn quorate_sees_queues(subject: Subject) -> Finding {
 fn quorate_regrets_what_was_done(subject: Subject) -> Finding {
     let policy = quorate(subject);
     let mut state = State::new();
-    // A burst asks for more nodes, but nobody adds them. Afterwards two of the ten are spare.
+    // A burst asks for more nodes, but the host does not add them. Afterwards two of the ten are spare.
     let mut target = |time: u64| {
         let cpu = if time == 20 { 900 } else { 520 };
         evaluate(&policy, &mut state, &busy(10, cpu), secs(time * INTERVAL)).target
