@@ -16,11 +16,11 @@ const IN_WORKSPACE: &[&str] = &[
     "../core/crdt/src",
     "../core/host/src",
     "../core/raft/src",
-    "../scaling/traces/src",
     "../sim/json/src",
     "../sim/lincheck/src",
     "../sim/src",
     "../sim/testkit/src",
+    "../sim/traces/src",
 ];
 
 /// A packaged crate has no libraries beside it, but its lock file has their checksums.

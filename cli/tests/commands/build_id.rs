@@ -44,7 +44,6 @@ fn the_lock_file_and_every_library_of_the_simulator_count() {
             // The simulator only re-exports the former, and only its tests use the latter.
             "replay" | "testing" => None,
             "host" => Some(format!("core/{name}")),
-            "traces" => Some(format!("scaling/{name}")),
             _ => Some(format!("sim/{name}")),
         })
         .chain(["autoscale", "base", "crdt", "raft"].map(|name| format!("core/{name}")))

@@ -8,7 +8,7 @@ use std::process::{Command, Output, Stdio};
 
 pub(crate) const FLASH_DAY: &str = concat!(
     env!("CARGO_MANIFEST_DIR"),
-    "/../scaling/traces/data/flash_day.csv"
+    "/../sim/traces/data/flash_day.csv"
 );
 
 /// What came of a run.

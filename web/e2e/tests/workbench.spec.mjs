@@ -14,7 +14,7 @@ import { drop, shared, Workbench, WORLD_CUP } from "./workbench.mjs";
 const SCORES = new URL("workbench-scores.json", import.meta.url);
 /** A `w1` link of a release with its scores, and the `w2` link that version 0.2.0 makes of it. */
 const OLD_LINK = JSON.parse(readFileSync(new URL("workbench-link.json", import.meta.url), "utf8"));
-const FLASH_DAY = fileURLToPath(new URL("../../../scaling/traces/data/flash_day.csv", import.meta.url));
+const FLASH_DAY = fileURLToPath(new URL("../../../sim/traces/data/flash_day.csv", import.meta.url));
 
 const MANIFEST = `
 apiVersion: autoscaling/v1

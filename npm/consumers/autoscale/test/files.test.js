@@ -14,7 +14,7 @@ const { readManifest, writeManifest } = manifests;
 
 const flashDay = async () => ({
   name: "flash_day.csv",
-  bytes: await readFile(`${process.env.QUORATE_ROOT}/scaling/traces/data/flash_day.csv`),
+  bytes: await readFile(`${process.env.QUORATE_ROOT}/sim/traces/data/flash_day.csv`),
 });
 
 test("before `init` everything says what to do, and nothing else is exported", async () => {

@@ -124,7 +124,11 @@ fn the_safest_settings_have_less_overload_at_no_more_cost() {
 
 #[test]
 fn an_unchecked_replay_does_not_justify_a_higher_cost() {
-    let sale = Trace::parse("sale", include_str!("../../../traces/data/flash_day.csv")).unwrap();
+    let sale = Trace::parse(
+        "sale",
+        include_str!("../../../../sim/traces/data/flash_day.csv"),
+    )
+    .unwrap();
     let findings = tune(&sale, &[built_in("hpa")], &known_capacity());
     for kind in [WarningKind::Overloaded, WarningKind::UncheckedReplay] {
         assert!(findings.warnings.iter().any(|it| it.kind == kind));

@@ -6,7 +6,11 @@ use quorate_traces::{Refinement, Trace};
 use serde_json::json;
 
 pub(crate) fn flash_day(name: &str) -> Trace {
-    Trace::parse(name, include_str!("../../../traces/data/flash_day.csv")).unwrap()
+    Trace::parse(
+        name,
+        include_str!("../../../../sim/traces/data/flash_day.csv"),
+    )
+    .unwrap()
 }
 
 pub(crate) fn contender(name: &str, kind: &str) -> Contender {
