@@ -13,16 +13,16 @@ use crate::workspace::Workspace;
 /// The workbench's page.
 pub(crate) const PAGE: &str = "workbench.html";
 
-/// The files that are copied from `web/`.
+/// The files that are copied.
 const FILES: [&str; 8] = [
-    "workbench/workbench.html",
-    "workbench/workbench.js",
-    "workbench/workbench-worker.js",
-    "styles/tokens.css",
-    "styles/base.css",
-    "styles/components.css",
-    "styles/masthead.css",
-    "styles/workbench.css",
+    "advisor/workbench/workbench.html",
+    "advisor/workbench/workbench.js",
+    "advisor/workbench/workbench-worker.js",
+    "web/styles/tokens.css",
+    "web/styles/base.css",
+    "web/styles/components.css",
+    "web/styles/masthead.css",
+    "advisor/workbench/workbench.css",
 ];
 
 const NAME: &str = "quorate-workbench";
@@ -63,7 +63,7 @@ pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Res
         )?;
         pack::arrange(workspace, &file)?;
     }
-    for file in FILES.map(|file| workspace.path("web").join(file)) {
+    for file in FILES.map(|file| workspace.path(file)) {
         fs::copy(&file, page.join(file.file_name().unwrap_or_default()))
             .map_err(Error::file(&file))?;
     }

@@ -29,7 +29,7 @@ const LAYERS: [(&str, &str); 15] = [
         "tags crdt replica autoscale manifests advise legacy doc editors disk sync react server raft",
     ),
     ("npm/src/raft", "host node browser"),
-    ("scaling/advisor/src", "comparison sweep study report"),
+    ("advisor/core/src", "comparison sweep study report"),
     (
         "sim/src",
         "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab presets fuzz shrink mutation",

@@ -10,16 +10,18 @@ const KERNEL_PARTS: &[&str] = &["quorate-autoscale", "quorate-crdt", "quorate-ra
 const KERNEL: &[&str] = &["quorate"];
 
 /// The start of a manifest's path, and the dependencies that it must not have. Tests may have them.
-const FORBIDDEN: [(&str, &[&str]); 10] = [
+const FORBIDDEN: [(&str, &[&str]); 12] = [
     ("core/", BROWSER),
     ("sim/", BROWSER),
-    ("scaling/", BROWSER),
+    ("advisor/core/", BROWSER),
+    ("advisor/manifests/", BROWSER),
     ("cli/", BROWSER),
     ("core/autoscale/", KERNEL_PARTS),
     ("core/crdt/", KERNEL_PARTS),
     ("core/raft/", KERNEL_PARTS),
     // Through the facade, these would be rebuilt after an edit to any part.
-    ("scaling/", KERNEL),
+    ("advisor/core/", KERNEL),
+    ("advisor/manifests/", KERNEL),
     ("sim/testkit/", KERNEL),
     ("npm/wasm/", KERNEL),
 ];
