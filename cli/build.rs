@@ -16,6 +16,7 @@ const IN_WORKSPACE: &[&str] = &[
     "../core/crdt/src",
     "../core/host/src",
     "../core/raft/src",
+    "../core/replica/src",
     "../sim/json/src",
     "../sim/lincheck/src",
     "../sim/src",

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::autoscale::Bounds;
+use quorate_autoscale::Bounds;
 use quorate_engine::link;
 use serde_json::{Value, json};
 

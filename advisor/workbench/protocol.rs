@@ -1,9 +1,9 @@
 //! The messages between the page and the worker. They travel as JSON. Files travel as an array of `File`.
 
-use quorate::Micros;
 use quorate_advisor::MetricMapping;
 use quorate_advisor::comparison::{OracleRow, ScoreRow};
 use quorate_advisor::study::{Basis, Inputs, Outcome};
+use quorate_base::Micros;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;

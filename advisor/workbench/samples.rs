@@ -3,8 +3,8 @@
 use std::f64::consts::TAU;
 use std::fmt::Write as _;
 
-use quorate::Random;
 use quorate_advisor::study::Capacity;
+use quorate_base::Random;
 use serde::{Deserialize, Serialize};
 
 /// What a replica of the samples' service can serve. With an assumed capacity, no advice could change a minimum.

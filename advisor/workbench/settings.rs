@@ -1,8 +1,8 @@
 //! Everything that the user can set.
 
-use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
 use quorate_advisor::MetricMapping;
 use quorate_advisor::study::Inputs;
+use quorate_autoscale::{Bounds, Guards, Policy, Strategy};
 use quorate_manifests::Pod;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

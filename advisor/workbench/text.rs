@@ -1,6 +1,6 @@
 //! Numbers and measures as text.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_engine::format::thousands;
 
 /// The change from `old` to `new`, such as `−12.5%`.

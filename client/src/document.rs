@@ -9,8 +9,8 @@ use std::task::{Context, Poll};
 
 use futures_util::Stream;
 use quorate_base::Micros;
-use quorate_crdt::doc::{Doc, DocError, Edit};
-use quorate_crdt::sync::{Event, Origin, SyncedDoc};
+use quorate_doc::doc::{Doc, DocError, Edit};
+use quorate_doc::sync::{Event, Origin, SyncedDoc};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::{mpsc, watch};

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use quorate_crdt::sync::SyncError;
+use quorate_doc::sync::SyncError;
 
 /// A failure of a directory or a connection. Its message starts with the path or the URL.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -29,10 +29,11 @@ mod system;
 #[cfg(test)]
 mod tests;
 
-pub use document::{Document, Events};
-pub use error::{Error, ErrorKind};
-pub use net::{Connection, ConnectionState, Status, Token};
 #[doc(no_inline)]
 pub use quorate_base::Micros;
 #[doc(no_inline)]
-pub use quorate_crdt::{doc, sync};
+pub use quorate_doc::{doc, sync};
+
+pub use document::{Document, Events};
+pub use error::{Error, ErrorKind};
+pub use net::{Connection, ConnectionState, Status, Token};

@@ -6,7 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::{self, ThreadId};
 use std::time::Duration;
 
-use quorate_crdt::sync::{Event, SyncedDoc, TICK};
+use quorate_doc::sync::{Event, SyncedDoc, TICK};
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 

@@ -117,10 +117,11 @@
 //!
 //! # Features
 //!
-//! No feature is enabled by default.
+//! Only `documents` is enabled by default.
 //!
 //! | Feature | Adds |
 //! |---|---|
+//! | `documents` | [`Doc`](crdt::Doc), [`SyncedDoc`](crdt::SyncedDoc) and their modules |
 //! | `serde` | The typed API of documents, `Serialize` and `Deserialize` implementations, and the legacy JSON format |
 //! | `hmac` | Message authentication with HMAC-SHA256 |
 //! | `schema` | JSON Schema for autoscaling policies; implies `serde` |
@@ -128,17 +129,18 @@
 //!
 //! # Crates
 //!
-//! This crate re-exports `quorate-crdt`, `quorate-raft`, `quorate-autoscale` and `quorate-base`. If you need only one
-//! part, you can depend on it and on `quorate-base` instead, and compile less.
+//! This crate re-exports `quorate-crdt`, `quorate-replica`, `quorate-doc`, `quorate-raft`, `quorate-autoscale` and
+//! `quorate-base`. If you need only Raft or the autoscaler, you can depend on that part and on `quorate-base` instead,
+//! and compile less.
 #![no_std]
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
+
+pub mod crdt;
 
 #[doc(inline)]
 pub use quorate_autoscale as autoscale;
 #[doc(inline)]
 pub use quorate_base::{Micros, NodeId, Random, codec};
-#[doc(inline)]
-pub use quorate_crdt as crdt;
 #[doc(inline)]
 pub use quorate_raft as raft;

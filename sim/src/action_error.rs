@@ -1,7 +1,7 @@
 //! The error of an action that the cluster refuses.
 
-use quorate::NodeId;
-use quorate::raft::ConfigError;
+use quorate_base::NodeId;
+use quorate_raft::ConfigError;
 
 use crate::scenario::action::Target;
 

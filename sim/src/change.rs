@@ -4,8 +4,8 @@ use std::any::Any;
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use quorate::crdt::{self, Effects, Replica};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_replica::{Effects, Replica};
 
 use crate::scenario::PruneSpec;
 use crate::sets::label;
@@ -54,10 +54,10 @@ impl Change<'_> {
         self.effects.merged.iter().find(|it| it.new_events > 0)?;
         let mut changes = self.effects.persist.iter().flat_map(|it| &it.changes);
         changes.find_map(|change| match change {
-            crdt::Change::Delta(delta) => label::of_set_delta(delta),
-            crdt::Change::Full(_) | crdt::Change::Partial(_) | crdt::Change::Readmitted { .. } => {
-                Some("full state".into())
-            }
+            quorate_replica::Change::Delta(delta) => label::of_set_delta(delta),
+            quorate_replica::Change::Full(_)
+            | quorate_replica::Change::Partial(_)
+            | quorate_replica::Change::Readmitted { .. } => Some("full state".into()),
             _ => None,
         })
     }

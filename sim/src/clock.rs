@@ -6,7 +6,7 @@
 //! exact function of integers: no rounding differs between machines, and between two jumps it
 //! never runs backwards.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// A clock: local time as a function of the world's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,9 +6,9 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use quorate::autoscale::Action;
-use quorate::autoscale::controller::{Event, Failure, OrderId};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::Action;
+use quorate_autoscale::controller::{Event, Failure, OrderId};
+use quorate_base::{Micros, NodeId};
 
 use crate::snapshot::DecisionView;
 

@@ -6,7 +6,7 @@
 //! that come by themselves come that way, too. The logarithm is made of integers: the same bits on
 //! every machine.
 
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 
 /// The natural logarithm of two, in 2^-32.
 const LN_2: u128 = 2_977_044_472;

@@ -4,7 +4,7 @@
 //! hashes that need one are slow there. What it has to tell apart are runs, not the tricks of an
 //! adversary, so one multiplication of 64 bits per word is enough.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// A hash of every event so far, each with the state it left behind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -5,7 +5,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 
 use crate::change::Listener;
 use crate::clients::is_client;

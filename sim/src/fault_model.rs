@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use serde::{Deserialize, Serialize};
 
 use crate::observer::{Invariant, InvariantGroup};

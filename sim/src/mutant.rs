@@ -6,9 +6,9 @@
 
 use std::fmt;
 
-use quorate::autoscale::{self, Policy};
-use quorate::crdt::{self, ReplicaConfig, Store};
-use quorate::raft;
+use quorate_autoscale::Policy;
+use quorate_crdt::Store;
+use quorate_replica::ReplicaConfig;
 
 use crate::machine::StateMachine;
 use crate::scenario::Scenario;
@@ -20,9 +20,9 @@ pub struct Mutant(Option<Broken>);
 /// A rule of one part of the kernel, or of its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Broken {
-    Consensus(raft::Rule),
-    Sets(crdt::Rule),
-    Scaling(autoscale::Rule),
+    Consensus(quorate_raft::Rule),
+    Sets(quorate_crdt::Rule),
+    Scaling(quorate_autoscale::Rule),
     Host(HostRule),
     /// No rule is broken, but the replicas start without a session. It is the control for [`NEED_OWN_IDS`].
     OwnIds,
@@ -47,24 +47,24 @@ const OF_HOSTS: [HostRule; 3] = [
 
 /// The rules of the autoscaler that a cluster depends on, whatever its policy. The others make a
 /// decision a good one, and are tested where decisions are.
-const OF_CLUSTERS: [autoscale::Rule; 5] = [
-    autoscale::Rule::BoundsHold,
-    autoscale::Rule::BudgetWindowSlides,
-    autoscale::Rule::CooldownHoldsBothDirections,
-    autoscale::Rule::OneOrderAtATime,
-    autoscale::Rule::BudgetShareIsOfTheStart,
+const OF_CLUSTERS: [quorate_autoscale::Rule; 5] = [
+    quorate_autoscale::Rule::BoundsHold,
+    quorate_autoscale::Rule::BudgetWindowSlides,
+    quorate_autoscale::Rule::CooldownHoldsBothDirections,
+    quorate_autoscale::Rule::OneOrderAtATime,
+    quorate_autoscale::Rule::BudgetShareIsOfTheStart,
 ];
 
 /// The rules that protect events under a replica's own ID. Stored data and peers of 0.7.0 have such events. A replica
 /// in a session makes none, so these mutants also start their replicas without a session.
-const NEED_OWN_IDS: [crdt::Rule; 7] = [
-    crdt::Rule::DurableBeforeShown,
-    crdt::Rule::CounterOutlivesEvents,
-    crdt::Rule::CloseNeedsEquality,
-    crdt::Rule::ReportsEndWithEpoch,
-    crdt::Rule::FreezeIsDurable,
-    crdt::Rule::FencedIsNotHeard,
-    crdt::Rule::ReadmittedKeepsDots,
+const NEED_OWN_IDS: [quorate_crdt::Rule; 7] = [
+    quorate_crdt::Rule::DurableBeforeShown,
+    quorate_crdt::Rule::CounterOutlivesEvents,
+    quorate_crdt::Rule::CloseNeedsEquality,
+    quorate_crdt::Rule::ReportsEndWithEpoch,
+    quorate_crdt::Rule::FreezeIsDurable,
+    quorate_crdt::Rule::FencedIsNotHeard,
+    quorate_crdt::Rule::ReadmittedKeepsDots,
 ];
 
 impl Mutant {
@@ -77,8 +77,8 @@ impl Mutant {
         if !cfg!(feature = "mutants") {
             return Vec::new();
         }
-        let consensus = raft::Rule::ALL.into_iter().map(Broken::Consensus);
-        let sets = crdt::Rule::ALL.into_iter().map(Broken::Sets);
+        let consensus = quorate_raft::Rule::ALL.into_iter().map(Broken::Consensus);
+        let sets = quorate_crdt::Rule::ALL.into_iter().map(Broken::Sets);
         let scaling = OF_CLUSTERS.into_iter().map(Broken::Scaling);
         let hosts = OF_HOSTS.into_iter().map(Broken::Host);
         let all = consensus.chain(sets).chain(scaling).chain(hosts);
@@ -142,7 +142,7 @@ impl Mutant {
     }
 
     /// Makes the rule one that a voter with this configuration breaks, if it is one of Raft.
-    pub(crate) fn break_raft(self, config: &mut raft::Config) {
+    pub(crate) fn break_raft(self, config: &mut quorate_raft::Config) {
         if let Some(Broken::Consensus(rule)) = self.0 {
             config.broken_rule = Some(rule);
         }
@@ -185,7 +185,7 @@ impl Mutant {
     }
 
     /// Leaves the configuration of a voter as it is.
-    pub(crate) const fn break_raft(self, _: &mut raft::Config) {}
+    pub(crate) const fn break_raft(self, _: &mut quorate_raft::Config) {}
 
     /// Leaves the configuration of a replica as it is.
     pub(crate) const fn break_replica(self, _: &mut ReplicaConfig) {}

@@ -3,8 +3,8 @@
 //! The world says what it did; it keeps no history itself, so that it stays small enough to be
 //! copied as a checkpoint, and so that a run without a history pays nothing for one.
 
-use quorate::raft::{Role, RoleChangeReason};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Role, RoleChangeReason};
 
 use crate::clients::Performed;
 use crate::machine::Operation;

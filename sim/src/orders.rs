@@ -6,8 +6,8 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use quorate::autoscale::controller::OrderId;
-use quorate::{Micros, NodeId};
+use quorate_autoscale::controller::OrderId;
+use quorate_base::{Micros, NodeId};
 
 use crate::decisions::{DecisionOutcome, Decisions, ScalingDecision};
 

@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use crate::network::Parcel;
 use crate::queue::NodeEvent;

@@ -5,8 +5,8 @@
 #[cfg(test)]
 mod tests;
 
-use quorate::autoscale::{Policy, Strategy, Threshold, ThresholdSettings};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::{Policy, Strategy, Threshold, ThresholdSettings};
+use quorate_base::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
 use crate::scenario::action::{Action, LinkChange, TimedAction};

@@ -6,7 +6,7 @@
 use std::cmp::Ordering;
 use std::collections::BinaryHeap;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 /// Something that will happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -236,7 +236,7 @@ impl Queue {
 
 #[cfg(test)]
 mod tests {
-    use quorate::Random;
+    use quorate_base::Random;
 
     use super::*;
 

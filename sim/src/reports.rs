@@ -6,10 +6,10 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::controller::OrderId;
-use quorate::autoscale::{Metric, MetricName, NodeSample, NodeState, Observation};
-use quorate::crdt::{Epoch, VersionVector};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::controller::OrderId;
+use quorate_autoscale::{Metric, MetricName, NodeSample, NodeState, Observation};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Epoch, VersionVector};
 
 use crate::machine::{Fleet, WorkerState};
 

@@ -21,7 +21,7 @@
 
 use std::sync::Arc;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_traces::Trace;
 
 use crate::fault_model::Verdict;

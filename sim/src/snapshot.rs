@@ -7,11 +7,10 @@
 //! It can be serialised, for viewers in another process or language. There, replicas and dots go by
 //! the names they are printed with, and a version vector is a map from those to counters.
 
-use quorate::Micros;
-use quorate::NodeId;
-use quorate::autoscale::Decision;
-use quorate::crdt::{Dot, ReplicaId, VersionVector};
-use quorate::raft::{EntryKind, ProgressState, Role};
+use quorate_autoscale::Decision;
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Dot, ReplicaId, VersionVector};
+use quorate_raft::{EntryKind, ProgressState, Role};
 use serde::{Serialize, Serializer};
 
 /// The state of a run at one moment, for display.

@@ -1,7 +1,8 @@
 //! The values of the simulated service, the same at every replica.
 
-use quorate::crdt::keyspace::{KeyKind, Operation, Registry, value_path};
-use quorate::crdt::{Mutation, Path, PathRef};
+use quorate_crdt::{Path, PathRef};
+use quorate_replica::Mutation;
+use quorate_replica::keyspace::{KeyKind, Operation, Registry, value_path};
 
 /// The cart: a set.
 const CART: &[u8] = b"cart";

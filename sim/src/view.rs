@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use quorate::autoscale::Strategy;
-use quorate::crdt::{PathRef, Replica, ReplicaConfig, Store, VersionVector};
-use quorate::raft::{Entry, Raft};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::Strategy;
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{PathRef, Store, VersionVector};
+use quorate_raft::{Entry, Raft};
+use quorate_replica::{Replica, ReplicaConfig};
 use quorate_traces::LoadCurve;
 
 use crate::clients::is_client;
@@ -119,7 +120,7 @@ fn raft_view(world: &World, node: &Node) -> RaftView {
     }
 }
 
-fn last_stored(stored: &quorate::raft::Restored) -> u64 {
+fn last_stored(stored: &quorate_raft::Restored) -> u64 {
     stored.boundary.index + stored.entries.len() as u64
 }
 

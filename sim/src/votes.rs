@@ -4,8 +4,8 @@ use std::any::Any;
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use quorate::raft::{Message, Raft};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Message, Raft};
 
 /// A callback interface through which you observe the Raft nodes of a simulation and the messages between them.
 /// Install one with [`Lab::watch_elections`](crate::Lab::watch_elections).

@@ -7,9 +7,9 @@ use std::any::Any;
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use quorate::crdt::{Replica, SyncMessage};
-use quorate::raft::Message;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Message;
+use quorate_replica::{Replica, SyncMessage};
 
 pub use crate::change::Change;
 use crate::change::Listener;

@@ -1,6 +1,6 @@
 //! The fate of the values that [`Action::Write`](crate::Action::Write) appends to the log.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 /// A write that a leader accepted.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -146,7 +146,7 @@ fn chart(quantity: &Quantity, all: &[Series], samples: &[Sample]) -> String {
     for (seconds, x) in time.ticks() {
         let label = match seconds {
             0 => String::from("0"),
-            _ => format::setting(quorate::Micros::from_secs(seconds)),
+            _ => format::setting(quorate_base::Micros::from_secs(seconds)),
         };
         parts.push(format!(
             "<line class=c-grid x1={x}% x2={x}% y2=100% /><text class='c-axis mid' x={x}% y=100% dy=14>{label}</text>"

@@ -5,16 +5,15 @@
 
 use leptos::ev;
 use leptos::prelude::*;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::Action;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent};
 
 use crate::notice::Notice;
-use crate::partition;
 use crate::protocol::{Direction, Request};
 use crate::state::{LabState, Selection};
-use crate::{help, theme};
+use crate::{help, partition, theme};
 
 /// What a key asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! One merge as a table: what the replica knew of each add, what it was sent, and what it knows now.
 
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use crate::format;
 use crate::protocol::merges::{Cell, Knowledge, MergeTable, MergeView};

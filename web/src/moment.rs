@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use crate::preferences;
 use crate::protocol::{Link, RunSource};

@@ -1,7 +1,7 @@
 //! Where the reader is: the subject, the open panel, and the address that leads back there.
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::moment::Moment;
 use crate::preferences;

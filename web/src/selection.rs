@@ -1,6 +1,6 @@
 //! What is selected.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 /// The one thing that is selected, shared by the stage, the panels and the timeline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -8,12 +8,11 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Focus, History, MarkKind, Snapshot};
 use web_sys::File;
 
 use crate::connection::Connection;
-use crate::download;
 use crate::first_pause::{DECISIONS, FirstPause};
 use crate::moment::{self, Moment};
 use crate::notice::Notice;
@@ -31,7 +30,7 @@ use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 use crate::url::{self, Entry};
-use crate::{keep, preferences};
+use crate::{download, keep, preferences};
 
 pub use crate::selection::Selection;
 

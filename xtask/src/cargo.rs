@@ -14,13 +14,15 @@ use crate::{process, rustc_wrapper};
 const FEATURES: &str = "quorate-features";
 
 /// The kernel, with the simulation of its host and the tools of its tests.
-pub(crate) const KERNEL: [&str; 8] = [
+pub(crate) const KERNEL: [&str; 10] = [
     "quorate",
     "quorate-autoscale",
     "quorate-base",
     "quorate-crdt",
+    "quorate-doc",
     "quorate-host",
     "quorate-raft",
+    "quorate-replica",
     "quorate-simtest",
     "quorate-testkit",
 ];
@@ -49,12 +51,14 @@ pub(crate) const WASM_ONLY: [&str; 6] = [
 pub(crate) const OPTIMIZED_CRDTS: (&str, &str) = ("CARGO_PROFILE_WASM_DEV_OPT_LEVEL", "1");
 
 /// The libraries that do the work of a simulation.
-const LIBRARIES: [&str; 13] = [
+const LIBRARIES: [&str; 15] = [
     "quorate-autoscale",
     "quorate-base",
     "quorate-crdt",
+    "quorate-doc",
     "quorate-host",
     "quorate-raft",
+    "quorate-replica",
     "quorate-json",
     "quorate-lincheck",
     "quorate-advisor",
@@ -204,7 +208,7 @@ pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
 }
 
 /// The arguments that set the optimization level of the libraries in a profile. The level is a TOML value.
-pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 13] {
+pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 15] {
     LIBRARIES.map(|name| format!("--config=profile.{profile}.package.{name}.opt-level={level}"))
 }
 

@@ -90,7 +90,15 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
                 "--config=npm/eslint.config.js",
                 "--ignore-pattern=bench/target",
             ])
-            .args(["npm", "bench", "web", "xtask/manual", "xtask/readers"])
+            .args([
+                "npm",
+                "bench",
+                "web",
+                "advisor",
+                "documents",
+                "xtask/manual",
+                "xtask/readers",
+            ])
             .current_dir(workspace.root()),
     )
 }

@@ -19,10 +19,14 @@ use crate::workspace::{Workspace, empty_directory};
 use crate::{cargo, process};
 
 /// The code to mutate. What only tests and the cluster simulator call is left out.
-const SELECTION: [&str; 6] = [
+const SELECTION: [&str; 10] = [
     "--package=quorate-crdt",
+    "--package=quorate-doc",
     "--package=quorate-host",
-    "--file=core/crdt/src/{sync,doc,text,replica,store}/**",
+    "--package=quorate-replica",
+    "--file=core/crdt/src/{text,store}/**",
+    "--file=core/replica/src/replica/**",
+    "--file=documents/core/src/{sync,doc}/**",
     "--file=core/host/src/**",
     "--exclude={check,text_checks,rules,broken,replay,laboratory}.rs",
     "--exclude-re=check_invariants|is_sent_valid|measures",
@@ -61,7 +65,11 @@ struct Tests {
 impl Tests {
     fn of(mutant: &str) -> Self {
         use Simulation::{Documents, Histories, Host, Members, Tags};
-        const CRDT: &str = "quorate-crdt";
+        const SETS: Program = ("quorate-crdt", "crdt", "");
+        const KEYSPACE: Program = ("quorate-replica", "replica", "");
+        const TAGS: Program = ("quorate-replica", "tag_simulation", "");
+        const DOCS: Program = ("quorate-doc", "documents", "");
+        const SYNC: Program = ("quorate-doc", "doc_simulation", "");
         let (programs, simulations): (&[_], &[_]) = if mutant.starts_with("core/host/") {
             let programs = &[
                 ("quorate-host", "host", ""),
@@ -69,17 +77,12 @@ impl Tests {
             ];
             (programs, &[Host])
         } else if mutant.contains("/replica/") {
-            let programs = &[
-                (CRDT, "simulation", "tags::"),
-                (CRDT, "crdt", "--skip doc::"),
-            ];
-            (programs, &[Tags, Members])
+            (&[TAGS, SETS, KEYSPACE], &[Tags, Members])
         } else if mutant.contains("/store/") {
-            let programs = &[(CRDT, "simulation", ""), (CRDT, "crdt", "")];
+            let programs = &[SYNC, TAGS, SETS, DOCS, KEYSPACE];
             (programs, &[Tags, Members, Documents, Histories])
         } else {
-            let programs = &[(CRDT, "crdt", "doc"), (CRDT, "simulation", "documents::")];
-            (programs, &[Histories, Documents])
+            (&[DOCS, SYNC], &[Histories, Documents])
         };
         Self {
             programs,

@@ -13,8 +13,8 @@ use std::process::Command;
 /// The variable that selects Clippy.
 const LINT: &str = "QUORATE_LINT";
 
-/// The one test program that stays optimized, because it has a simulator and an oracle of its own.
-const OPTIMIZED: &str = "simulation";
+/// The test programs that stay optimized, because each has a simulator and an oracle of its own.
+const OPTIMIZED: [&str; 2] = ["doc_simulation", "tag_simulation"];
 
 /// Makes a Cargo command compile the workspace's crates through this program.
 pub(crate) fn install(cargo: &mut Command) {
@@ -49,7 +49,7 @@ fn wrap(mut arguments: impl Iterator<Item = OsString>, lints: bool) -> Option<Co
     let has = |wanted: &str| rustc.get_args().any(|argument| argument == wanted);
     if lints {
         rustc.arg("-Dwarnings");
-    } else if has("--test") && !has(OPTIMIZED) {
+    } else if has("--test") && !OPTIMIZED.into_iter().any(has) {
         // The last level wins.
         rustc.arg("-Copt-level=0");
     }
@@ -66,7 +66,7 @@ mod tests {
 
     #[test]
     fn only_test_programs_lose_their_optimization() {
-        for kept in ["rustc lib.rs", "rustc --crate-name simulation --test"] {
+        for kept in ["rustc lib.rs", "rustc --crate-name doc_simulation --test"] {
             assert_eq!(wrapped(kept, false).unwrap(), kept);
         }
         assert_eq!(

@@ -30,15 +30,15 @@ impl Simulation {
     pub(crate) const fn tests(self) -> [&'static str; 3] {
         match self {
             Self::Tags => [
-                "quorate-crdt",
-                "simulation",
+                "quorate-replica",
+                "tag_simulation",
                 "tags::no_seed tag_replicas::no_seed",
             ],
             Self::Members => ["quorate-crdt", "crdt", "hosts::histories::no_seed"],
-            Self::Documents => ["quorate-crdt", "simulation", "documents::no_seed"],
+            Self::Documents => ["quorate-doc", "doc_simulation", "documents::no_seed"],
             Self::Histories => [
-                "quorate-crdt",
-                "crdt",
+                "quorate-doc",
+                "documents",
                 "doc::pruning:: doc::redo:: doc::counter_histories:: doc::marks::histories::",
             ],
             Self::Host => ["quorate-simtest", "simtest", "no_seed"],

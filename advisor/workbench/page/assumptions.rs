@@ -1,9 +1,9 @@
 //! The model of the fleet: the numbers that the user can change, and the rules that are fixed.
 
 use leptos::prelude::*;
-use quorate::Micros;
 use quorate_advisor::Timing;
 use quorate_advisor::study::{Capacity, Inputs};
+use quorate_base::Micros;
 
 use super::controls::{fact, live, marked, number, select, slider, text_button};
 use super::state::State;

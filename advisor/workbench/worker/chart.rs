@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 use std::rc::Rc;
 
-use quorate::Micros;
 use quorate_advisor::comparison::Timeline;
 use quorate_advisor::report::{time_marks, value_marks};
+use quorate_base::Micros;
 use quorate_traces::Trace;
 
 use super::results::{Results, Run};

@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 use std::rc::Rc;
 
-use quorate::Micros;
 use quorate_advisor::decimal;
 use quorate_advisor::report::duration_text;
+use quorate_base::Micros;
 use quorate_engine::format::thousands;
 use quorate_traces::{LoadUnit, Trace};
 

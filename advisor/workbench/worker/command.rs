@@ -1,8 +1,8 @@
 //! The command line that gives the page's numbers.
 
-use quorate::autoscale::Strategy;
 use quorate_advisor::study::Capacity;
 use quorate_advisor::{Timing, decimal};
+use quorate_autoscale::Strategy;
 use quorate_traces::shell_word;
 
 use super::results::Results;

@@ -2,10 +2,10 @@
 
 use std::error::Error;
 
-use quorate::autoscale::{Bounds, Policy};
 use quorate_advisor::comparison::{ComparisonOptions, compare};
 use quorate_advisor::report::Report;
 use quorate_advisor::study::Inputs;
+use quorate_autoscale::{Bounds, Policy};
 use quorate_manifests::hpa::{self, Identity};
 use quorate_manifests::{Exported, ec2, vmss};
 use serde_json::Value;

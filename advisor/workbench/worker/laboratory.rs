@@ -4,10 +4,10 @@ use std::error::Error;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use quorate::Micros;
-use quorate::autoscale::{Bounds, Policy};
 use quorate_advisor::comparison::{Contender, Timeline};
 use quorate_advisor::{Model, unmeasured};
+use quorate_autoscale::{Bounds, Policy};
+use quorate_base::Micros;
 use quorate_engine::run::linked_load;
 use quorate_engine::speed::Speed;
 use quorate_engine::tab::Tab;

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::error::Error;
 use std::rc::Rc;
 
-use quorate::Micros;
 use quorate_advisor::comparison::{Contender, Timeline};
 use quorate_advisor::study::{Findings, Topic};
+use quorate_base::Micros;
 use quorate_engine::format::sentence;
 
 use super::recording::Recording;

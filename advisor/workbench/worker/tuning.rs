@@ -3,9 +3,9 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use quorate::autoscale::Policy;
 use quorate_advisor::comparison::{Contender, Timeline};
 use quorate_advisor::study::{self, Findings, Tuning, WarningKind};
+use quorate_autoscale::Policy;
 use quorate_engine::format::sentence;
 use quorate_manifests::edit;
 

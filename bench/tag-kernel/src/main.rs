@@ -5,11 +5,11 @@ mod node;
 use std::time::Duration;
 use std::{env, error, fs};
 
-use cpu_time::ThreadTime;
 use quorate_base::{Micros, Random};
-use quorate_crdt::Mutation;
-use quorate_crdt::keyspace::{Query, TagValue};
+use quorate_replica::Mutation;
+use quorate_replica::keyspace::{Query, TagValue};
 
+use cpu_time::ThreadTime;
 use node::{Messages, Node, tag};
 
 const NAMES: [&str; 4] = ["scan:batch", "scan:tier", "scan:owner", "scan:region"];

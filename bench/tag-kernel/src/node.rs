@@ -3,11 +3,12 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
+use quorate_base::{Micros, NodeId};
+use quorate_replica::keyspace::{Operation, TagValue};
+use quorate_replica::{ClusterConfig, LogFiles, Mutation, TagStore, TagStoreError};
+
 use cpu_time::ThreadTime;
 use peak_alloc::PeakAlloc;
-use quorate_base::{Micros, NodeId};
-use quorate_crdt::keyspace::{Operation, TagValue};
-use quorate_crdt::{ClusterConfig, LogFiles, Mutation, TagStore, TagStoreError};
 
 #[global_allocator]
 static HEAP: PeakAlloc = PeakAlloc;

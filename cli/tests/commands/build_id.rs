@@ -41,12 +41,13 @@ fn the_lock_file_and_every_library_of_the_simulator_count() {
         .filter_map(|line| line.strip_prefix("quorate-")?.split(['.', ' ']).next());
     let sources = libraries
         .filter_map(|name| match name {
-            // The simulator only re-exports the former, and only its tests use the latter.
-            "replay" | "testing" => None,
-            "host" => Some(format!("core/{name}")),
+            // Only the simulator's tests use it.
+            "testing" => None,
+            "autoscale" | "base" | "crdt" | "host" | "raft" | "replica" => {
+                Some(format!("core/{name}"))
+            }
             _ => Some(format!("sim/{name}")),
         })
-        .chain(["autoscale", "base", "crdt", "raft"].map(|name| format!("core/{name}")))
         .chain(["sim".into(), "cli".into()])
         .map(|name| format!("{name}/src/fuzz/a.rs"));
     for path in sources.chain(["Cargo.lock".into()]) {

@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{self, Path, PathBuf};
 
-use quorate_crdt::sync::StoreWrite;
+use quorate_doc::sync::StoreWrite;
 
 use super::files;
 use super::lock::Lock;

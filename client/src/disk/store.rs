@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use quorate_crdt::Dot;
-use quorate_crdt::sync::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
+use quorate_doc::sync::{Origin, StoreId, StoreLayout, SyncError, SyncedDoc};
 use tokio::sync::watch;
 use tokio::time::sleep;
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use std::{iter, mem};
 
 use futures_util::{FutureExt, SinkExt, StreamExt};
-use quorate_crdt::sync::{Event, LinkId, LinkOptions, Role};
+use quorate_doc::sync::{Event, LinkId, LinkOptions, Role};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until, timeout};
 use tokio_websockets::{Error as SocketError, Message};

@@ -11,6 +11,8 @@ extern crate alloc;
 
 pub mod codec;
 #[doc(hidden)]
+pub mod json;
+#[doc(hidden)]
 pub mod number;
 
 mod node;

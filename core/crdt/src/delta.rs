@@ -178,7 +178,8 @@ pub enum ApplyError {
 
 impl Delta {
     /// Returns the dots that the delta's tombstones remove, sorted and without duplicates.
-    pub(super) fn removed_dots(&self) -> Removes {
+    #[doc(hidden)]
+    pub fn removed_dots(&self) -> Removes {
         if let [only] = &self.tombstones[..] {
             return only.removes.clone();
         }
@@ -192,7 +193,8 @@ impl Delta {
     }
 
     /// Runs the checks that need no membership table.
-    pub(super) fn validate_shape(&self) -> Result<(), ApplyError> {
+    #[doc(hidden)]
+    pub fn validate_shape(&self) -> Result<(), ApplyError> {
         if !self.upto.covers(&self.since) {
             return Err(ApplyError::CrossedBounds);
         }
@@ -222,7 +224,8 @@ impl Delta {
 
 impl FullState {
     /// Runs the checks that need no membership table.
-    pub(super) fn validate_shape(&self) -> Result<(), ApplyError> {
+    #[doc(hidden)]
+    pub fn validate_shape(&self) -> Result<(), ApplyError> {
         let is_live = |dot: &Dot| {
             self.live
                 .binary_search_by_key(dot, |event| event.dot)

@@ -18,7 +18,7 @@ const NUMBERED_SESSIONS: u64 = 1 << 10;
 /// call [`fresh`](Self::fresh) each time your program starts.
 ///
 /// If you choose incarnations yourself, keep them below 2^47. `fresh` uses those from 2^47 up to 2^48, and
-/// [`Replica::restart`](super::Replica::restart) those from 2^48 up to 2^49. By default, a standalone CRDT keeps the
+/// `Replica::restart` those from 2^48 up to 2^49. By default, a standalone CRDT keeps the
 /// tombstones of an ID that you chose, because a sync needs them to detect that the ID was used twice.
 ///
 /// ```
@@ -89,11 +89,13 @@ impl ReplicaId {
     }
 
     /// Turns random bits into a session's number. It is never a small one, so that its text identifies the session.
-    pub(crate) fn random_session_number(random: u64) -> u64 {
+    #[doc(hidden)]
+    pub fn random_session_number(random: u64) -> u64 {
         (random % FIRST_SESSION).max(NUMBERED_SESSIONS)
     }
 
-    pub(crate) const fn is_session(self) -> bool {
+    #[doc(hidden)]
+    pub const fn is_session(self) -> bool {
         self.incarnation / FIRST_SESSION == 1
     }
 }

@@ -106,6 +106,18 @@ pub enum ReconcileError {
     },
 }
 
+impl Answer {
+    /// A response that carries a full state, with the hash of the sender's contents.
+    #[doc(hidden)]
+    pub const fn of_full_state(full: FullState, content: u64) -> Self {
+        Self {
+            update: Update::Full(full),
+            content,
+            follows: Vec::new(),
+        }
+    }
+}
+
 impl Update {
     /// Returns the membership epoch in which the update was created.
     pub(super) fn epoch(&self) -> Epoch {

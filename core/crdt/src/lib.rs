@@ -1,89 +1,13 @@
-//! Conflict-free replicated data types (CRDTs) whose tombstones you can prune at any time.
+//! Quorate's sets, counters, registers and maps, the event store under them, and its pruning.
 //!
-//! Each copy of a value is a *replica*. You can edit any replica without coordination. Replicas that have received
-//! the same edits hold the same value, whatever the order of delivery.
+//! This crate is internal: use it as `quorate::crdt`, whose documentation explains the model. Items that are hidden
+//! here serve `quorate-replica` and `quorate-doc`, and any release may change them.
 //!
-//! ```
-//! use std::hash::{BuildHasher, RandomState};
-//!
-//! use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
-//! use quorate::{Micros, NodeId};
-//!
-//! let random = || RandomState::new().hash_one(0).to_le_bytes();
-//! let mut phone = OrSet::<String>::new(ReplicaId::fresh(NodeId(1), random()));
-//! let mut laptop = OrSet::<String>::new(ReplicaId::fresh(NodeId(2), random()));
-//! phone.add(Micros(1), "milk")?;
-//! laptop.merge(&phone)?;
-//! laptop.remove(Micros(2), "milk")?;
-//!
-//! // Prune the tombstone. The phone still has the element, but cannot bring it back.
-//! laptop.prune(Micros(3), &PruneOptions { max_tombstones: 0, ..PruneOptions::default() });
-//! assert_eq!(laptop.tombstone_count(), 0);
-//! laptop.merge(&phone)?;
-//! phone.merge(&laptop)?;
-//! assert!(laptop.is_empty() && phone.is_empty());
-//! # Ok::<(), Box<dyn std::error::Error>>(())
-//! ```
-//!
-//! # The types
-//!
-//! | Type | Purpose |
-//! |---|---|
-//! | [`OrSet`] | A set in which an add wins over a concurrent removal |
-//! | [`GCounter`], [`PnCounter`] | A counter that only grows, and one that can also shrink |
-//! | [`LwwRegister`], [`MvRegister`], [`EwFlag`] | One value or flag |
-//! | [`OrMap`] | Nested maps with typed keys |
-//! | [`Replicated`] | The trait that merges, encodes and prunes each of these |
-//! | [`ReplicaId`] | Identifies the author of an edit. Every replica needs its own |
-//!
-//! [`seed`] has the classic OR-Set and its JSON format, for importing old data.
-//!
-//! # Events and version vectors
-//!
-//! Every edit that changes something is an [`Event`]. Its ID is a [`Dot`]: the [`ReplicaId`] of its author and a
-//! counter without gaps. An event lists the dots that it supersedes (its [`Removes`]), which are those that were live
-//! under its [`Path`] when it was made. The state is therefore a function of the set `C` of events that a replica
-//! has seen:
-//!
-//! ```text
-//! live(C) = { x in C : x has a payload, and no event in C supersedes x }        (F)
-//! ```
-//!
-//! A replica always has a prefix of each author's events, so a [`VersionVector`] describes `C` exactly. Equal
-//! version vectors mean equal states, and a merge is a union of events. Every type except the classic set keeps
-//! its events in a [`Store`].
-//!
-//! # Tombstones
-//!
-//! The classic OR-Set keeps tombstones forever, or prunes them by age and lets a replica that was offline for longer
-//! bring removed elements back. Here tombstones only keep deltas small. Correctness depends on the version vector,
-//! which is never pruned. A replica that needs a pruned tombstone receives the full state instead of a delta. See
-//! [`Store::prune`].
-//!
-//! # Built on these types
-//!
-//! | Type | Purpose |
-//! |---|---|
-//! | [`Doc`] | A document: nested maps, lists, texts, sets, counters and flags that hold JSON values |
-//! | [`SyncedDoc`] | A document with sync, presence, undo, pruning and storage. [`sync`] has an example |
-//! | [`Keyspace`](keyspace::Keyspace) | Many named values, with tags and queries |
-//! | [`Replica`] | Replicates a keyspace in a cluster whose membership can change |
-//! | [`TagStore`] | A `Replica` with its storage, sync and pruning |
-//!
-//! # Supporting types
-//!
-//! - [`Greeting`] and [`Answer`] are a sync request and its response. They detect a replica ID that was used twice.
-//! - [`inspect`] explains a saved document: its size, its writers, and its conflicts with another copy.
-//! - [`HybridClock`] supplies the timestamps for last-writer-wins values.
-//! - [`ChangeLog`] stores a [`Replica`] in one file, and an [`Alarm`] reports a problem that needs an operator.
-//! - [`Table`] and [`Entry`] describe cluster membership. [`Acks`] and [`PruneCertificate`] record which events
-//!   every member has.
-//! - [`Rule`] lists the correctness rules that tests can disable.
-//!
-//! # References
-//!
-//! Almeida, Shoker and Baquero, *Delta state replicated data types* (2018). Bieniusa et al., *An optimized
-//! conflict-free replicated set* (2012).
+//! - `types` interprets events as an [`OrSet`] or another type.
+//! - `store` keeps, merges and prunes the events of every type, and `encoding` turns them into bytes.
+//! - `membership` and `stability` track which replicas exist, and which events they all have.
+//! - `text` stores the characters of documents, because a [`Store`] holds them.
+//! - [`seed`] is the classic OR-Set.
 #![no_std]
 #![forbid(unsafe_code)]
 #![deny(clippy::float_arithmetic)]
@@ -92,12 +16,13 @@
 
 extern crate alloc;
 
-pub mod doc;
-pub mod inspect;
-pub mod keyspace;
-pub mod sync;
+#[doc(hidden)]
+pub mod collections;
+#[doc(hidden)]
+pub mod internal;
+#[doc(hidden)]
+pub mod text;
 
-mod collections;
 mod delta;
 mod dot;
 mod encoding;
@@ -105,13 +30,11 @@ mod event;
 mod greeting;
 mod membership;
 mod path;
-mod replica;
 mod replicated;
 mod report;
 mod rules;
 mod stability;
 mod store;
-mod text;
 mod types;
 mod version_vector;
 
@@ -121,14 +44,12 @@ pub mod seed;
 use quorate_base::{Micros, NodeId, Random, codec};
 
 pub use delta::{ApplyError, Delta, FullState, LiveEvent};
-pub use doc::Doc;
 pub use dot::{Dot, ReplicaId};
 pub use encoding::{EncodingError, UpdateBytes};
 pub use event::{Event, ForeignEvent, Live, Payload, Removes, Tombstone, Write};
 pub use greeting::{Answer, AnswerError, Greeting, ReconcileError, Update};
 pub use membership::*;
 pub use path::{Path, PathError, PathRef};
-pub use replica::*;
 pub use replicated::Replicated;
 pub use report::MergeReport;
 pub use rules::Rule;
@@ -137,7 +58,6 @@ pub use store::{
     Compaction, EnterError, Entered, Explanation, PartialState, PruneOptions, PruneReport,
     PruneTrigger, ReadmitError, Removal, SizeReport, Store, StoreError,
 };
-pub use sync::SyncedDoc;
 pub use types::{
     AsElement, ClockExhausted, CounterError, Element, EwFlag, GCounter, HybridClock, Kind, Layout,
     LoadError, LwwRegister, MapMut, MapRef, MvRegister, OrMap, OrSet, PnCounter, SetMut, SetRef,

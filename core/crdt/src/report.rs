@@ -6,7 +6,7 @@ use super::{Dot, Path};
 
 /// A summary of the changes that a merge made, so that a user interface need not compare two states.
 ///
-/// The characters of a text count only in `new_events`. [`Doc::patches`](super::doc::Doc::patches) reports them.
+/// The characters of a text count only in `new_events`. `Doc::patches` reports them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MergeReport {
     /// The paths that had no value before the merge and have one now, each listed once. The order depends only on how

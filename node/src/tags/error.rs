@@ -2,7 +2,7 @@
 
 use std::{fmt, io};
 
-use quorate_crdt::TagStoreError;
+use quorate_replica::TagStoreError;
 
 use crate::StartError;
 

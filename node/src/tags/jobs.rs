@@ -107,7 +107,7 @@ impl Queue {
 mod tests {
     use std::collections::BTreeMap;
 
-    use quorate_crdt::keyspace::Operation;
+    use quorate_replica::keyspace::Operation;
     use tokio::time;
 
     use crate::NodeId;

@@ -1,7 +1,7 @@
 //! The state that the worker publishes after each commit, so that a request can read it without waiting for the store.
 
 use quorate_base::NodeId;
-use quorate_crdt::{TagStatus, WriteToken};
+use quorate_replica::{TagStatus, WriteToken};
 
 use super::TagNode;
 
@@ -15,7 +15,7 @@ pub struct TagHealth {
     pub contact: usize,
     /// The size of the log file.
     pub log_bytes: u64,
-    /// The number of [alarms](quorate_crdt::Alarm) while the node has run. Their texts go to `tracing`.
+    /// The number of [alarms](quorate_replica::Alarm) while the node has run. Their texts go to `tracing`.
     pub alarms: u64,
 }
 

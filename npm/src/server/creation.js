@@ -1,5 +1,5 @@
-// Whether and how a document that does not exist is created. `core/crdt/src/sync/template.rs` has the rules by which
-// a client's copy is recognized.
+// Whether and how a document that does not exist is created. `documents/core/src/sync/template.rs` has the rules by
+// which a client's copy is recognized.
 
 import { sessionOf } from "../doc/session.js";
 import { Doc } from "../node.js";

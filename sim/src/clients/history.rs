@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_lincheck::{Answer, Call, History, Recorder, Value};
 
 use super::{Client, Operations, Performed};

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::fmt;
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use crate::machine::{Operation, Reply};
 

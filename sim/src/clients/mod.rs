@@ -10,8 +10,8 @@ mod log;
 
 use std::collections::VecDeque;
 
-use quorate::raft::sessions::{Call, Command};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::sessions::{Call, Command};
 
 pub(crate) use history::history;
 pub use log::{Operations, Performed};

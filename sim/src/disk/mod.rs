@@ -12,7 +12,7 @@ mod voter;
 
 use std::collections::VecDeque;
 
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 
 pub(crate) use replica::ReplicaDisk;
 pub(crate) use voter::{RaftDisk, VoterImage, VoterSynced, VoterWrite};

@@ -1,7 +1,8 @@
 //! A replica's disk: its state, changed by records that are all or nothing.
 
-use quorate::Random;
-use quorate::crdt::{self, Replica, Store};
+use quorate_base::Random;
+use quorate_crdt::Store;
+use quorate_replica::Replica;
 
 use super::{Disk, Image};
 
@@ -9,16 +10,16 @@ use super::{Disk, Image};
 pub(crate) type ReplicaDisk = Disk<Store>;
 
 impl Image for Store {
-    type Write = crdt::Persist;
+    type Write = quorate_replica::Persist;
     /// The number of the request.
     type Synced = u64;
     type Torn = ();
 
-    fn report(write: &crdt::Persist) -> u64 {
+    fn report(write: &quorate_replica::Persist) -> u64 {
         write.io
     }
 
-    fn write(&mut self, write: crdt::Persist) {
+    fn write(&mut self, write: quorate_replica::Persist) {
         for change in &write.changes {
             Replica::redo(self, change)
                 .expect("what the replica did to its state can be done to the image of it");
@@ -27,5 +28,5 @@ impl Image for Store {
 
     /// The contract of a replica asks for writes that are all or nothing (a record with a
     /// checksum, say), so a torn one is as if never begun.
-    fn tear(&mut self, _: crdt::Persist, _: &mut Random) {}
+    fn tear(&mut self, _: quorate_replica::Persist, _: &mut Random) {}
 }

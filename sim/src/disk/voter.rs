@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use quorate::Random;
-use quorate::raft::{Membership, Persist, PersistPart, Record, Restored};
+use quorate_base::Random;
 use quorate_host::{File, JobId, OpenError, Operation, Stored};
+use quorate_raft::{Membership, Persist, PersistPart, Record, Restored};
 
 use super::{Disk, Image};
 

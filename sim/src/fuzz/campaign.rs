@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::outcome::{Outcome, Signature, Violation};
@@ -222,7 +222,7 @@ impl Campaign {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
 
     use super::*;
     use crate::fault_model::{Breach, Loss};

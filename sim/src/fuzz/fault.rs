@@ -1,7 +1,7 @@
 //! What can go wrong in a random run. A new fault is a variant, a row of [`Fault::ALL`] and an arm of
 //! [`Fault::strike`].
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 
 use crate::scenario::action::{Action, DiskChange, LinkChange, TimedAction};
 

@@ -2,8 +2,8 @@
 //!
 //! A swarm scenario lasts about a minute, which is too short for a worker to leave and return.
 
-use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
-use quorate::{Micros, NodeId, Random};
+use quorate_autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_traces::LoadSpec;
 
 use super::fault::Draw;

@@ -4,7 +4,7 @@ use std::any::Any;
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_lincheck::{Register, Verdict as Judgement};
 use serde::{Deserialize, Serialize};
 

@@ -5,7 +5,7 @@
 //! inside of the model, and every run must end clean or in a loss that an assumption explains. A new one
 //! is a variant, a row of [`OutsideFault::ALL`] and an arm of [`OutsideFault::strike`].
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::fault::Draw;
 use crate::scenario::action::{Action, DiskChange};

@@ -1,6 +1,6 @@
 //! The result of one seed, in a form that can be stored and counted later.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::outcome::{Outcome, Violation};

@@ -9,8 +9,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::crdt::VersionVector;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::VersionVector;
 
 use crate::node::Node;
 use crate::observer::Invariant;

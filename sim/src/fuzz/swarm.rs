@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 use quorate_traces::LoadSpec;
 use serde::{Deserialize, Serialize};
 

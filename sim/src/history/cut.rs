@@ -1,6 +1,6 @@
 //! An action in the past takes back all that was known of the time after it.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::faults::Cause;
 use super::{History, LONGEST, MessageTrace, Stayed};

@@ -1,6 +1,6 @@
 //! Faults as bands: from the action that broke something to the one that repaired it.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::{History, LaneRole, MarkKind};
 use crate::notice::Notice;

@@ -1,7 +1,7 @@
 //! A run with random faults elects leaders and changes roles for as long as it goes on. When a list has twice what it
 //! keeps, its oldest items go. One band takes the place of the faults, so that their time does not look quiet.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::faults::Cause;
 use super::{FaultBand, History, marks};
@@ -56,8 +56,8 @@ fn thin<T>(items: &mut Vec<T>, kept: usize, has_ended: fn(&T) -> bool) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use quorate::Micros;
-    use quorate::raft::{Role, RoleChangeReason};
+    use quorate_base::Micros;
+    use quorate_raft::{Role, RoleChangeReason};
 
     use super::*;
     use crate::history::HistoryCursor;

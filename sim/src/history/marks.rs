@@ -1,6 +1,6 @@
 //! Marks on the timeline.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use crate::{wire_enum, wire_struct};
 

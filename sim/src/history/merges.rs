@@ -1,6 +1,6 @@
 //! Merges in the history: a mark for each that concerns the set, and only an event row for the others.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::{EventRow, History, Mark, MarkKind};
 use crate::notice::Notice;

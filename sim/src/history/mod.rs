@@ -14,8 +14,8 @@ mod update;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use quorate::raft::{Role, RoleChangeReason};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Role, RoleChangeReason};
 
 use crate::notice::{Notice, NoticeKind};
 use crate::observer::Invariant;

@@ -1,7 +1,7 @@
 //! The timeline's data on scaling and sets: the size of the fleet, the decisions that were not carried
 //! out, and whether the replicas agree.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::History;
 use crate::notice::NoticeKind;

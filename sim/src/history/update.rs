@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::trends::Trends;
 use super::{EventRow, FaultBand, History, LeaderTerm, Mark, MessageTrace, RoleSpan};
@@ -253,7 +253,7 @@ impl History {
 
 #[cfg(test)]
 mod tests {
-    use quorate::{Micros, NodeId};
+    use quorate_base::{Micros, NodeId};
 
     use super::*;
     use crate::wire::{from_bytes, to_bytes};

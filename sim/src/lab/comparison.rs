@@ -4,7 +4,7 @@
 //! search over digests kept by the way finds the last moment at which both were one; from there both
 //! go on side by side to the first event that is not the same.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use serde::Serialize;
 
 use super::Lab;

@@ -3,7 +3,7 @@
 //! A run is its scenario and its list of actions, so an action is undone by running the same without it, from
 //! the last copy before it. Nothing else is kept.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::Lab;
 use super::seek::Target;
@@ -107,7 +107,7 @@ impl Lab {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
 
     use super::*;
     use crate::presets;

@@ -11,7 +11,7 @@ mod seek;
 
 use std::sync::Arc;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_traces::Trace;
 
 pub use comparison::{Comparison, Difference, Divergence, NextEvent};
@@ -446,7 +446,7 @@ mod tests {
     fn a_worker_that_has_joined_the_voters_has_the_lane_of_a_follower_also_after_a_restart() {
         let mut lab = Lab::new(presets::find("flash-crowd").unwrap().scenario, None).unwrap();
         lab.advance(Micros::from_secs(150), u64::MAX);
-        let node = quorate::NodeId(6);
+        let node = quorate_base::NodeId(6);
         let role = |lab: &Lab| lab.history().roles(node).last().unwrap().role;
         assert!(lab.snapshot(&Focus::default()).nodes[5].raft.is_some());
         assert_eq!(role(&lab), crate::LaneRole::Follower);

@@ -1,6 +1,6 @@
 //! A way through time that is not over yet.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// Where a seek goes, and where it began.
 #[derive(Clone, Copy, Debug)]

@@ -7,11 +7,11 @@
 use std::fmt;
 use std::sync::Arc;
 
-use quorate::autoscale::controller::Effect;
-use quorate::codec::{DecodeError, Kind, Reader, frame, put_bytes, put_varint, unframe};
-use quorate::raft::sessions;
-use quorate::{Micros, NodeId, crdt};
+use quorate_autoscale::controller::Effect;
+use quorate_base::codec::{DecodeError, Kind, Reader, frame, put_bytes, put_varint, unframe};
+use quorate_base::{Micros, NodeId};
 use quorate_json as json;
+use quorate_raft::sessions;
 
 use super::controller_state::SavedController;
 use super::values::Operation;
@@ -22,7 +22,7 @@ pub(crate) enum Command {
     /// A client opens a session, or calls in one.
     Client(ClientCommand),
     /// The membership of the replicated sets changes.
-    Replicas(crdt::Entry),
+    Replicas(quorate_crdt::Entry),
     /// A leader's autoscaler decided something.
     Scaling(Box<Scaling>),
     /// The platform is to switch a worker off that has left the group and the sets.
@@ -96,7 +96,7 @@ impl Command {
                 request: read_request(&mut reader)?,
                 body: Arc::from(reader.bytes()?),
             }),
-            1 => Self::Replicas(crdt::Entry::decode(reader.bytes()?)?),
+            1 => Self::Replicas(quorate_crdt::Entry::decode(reader.bytes()?)?),
             2 => Self::Scaling(Box::new(Scaling {
                 term: reader.varint()?,
                 decided_at: Micros(reader.varint()?),
@@ -139,10 +139,12 @@ impl fmt::Display for Command {
         match self {
             Self::Client(command) => command.fmt(f),
             Self::Replicas(entry) => match entry {
-                crdt::Entry::Fence { replica } => write!(f, "fence {replica}"),
-                crdt::Entry::Close { replica, at, .. } => write!(f, "close {replica} at {at}"),
-                crdt::Entry::Readmit { replica, .. } => write!(f, "admit {replica}"),
-                crdt::Entry::Expire { replica, .. } => write!(f, "expire {replica}"),
+                quorate_crdt::Entry::Fence { replica } => write!(f, "fence {replica}"),
+                quorate_crdt::Entry::Close { replica, at, .. } => {
+                    write!(f, "close {replica} at {at}")
+                }
+                quorate_crdt::Entry::Readmit { replica, .. } => write!(f, "admit {replica}"),
+                quorate_crdt::Entry::Expire { replica, .. } => write!(f, "expire {replica}"),
             },
             Self::Scaling(scaling) => scaling.fmt(f),
             Self::Stop { worker } => write!(f, "stop {worker}"),
@@ -185,8 +187,8 @@ fn list(nodes: &[NodeId]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use quorate::autoscale::controller::OrderId;
-    use quorate::crdt::{Entry, ReplicaId};
+    use quorate_autoscale::controller::OrderId;
+    use quorate_crdt::{Entry, ReplicaId};
 
     use super::*;
 

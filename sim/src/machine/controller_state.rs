@@ -6,9 +6,10 @@
 
 use std::sync::Arc;
 
-use quorate::autoscale::controller::ControllerState;
-use quorate::codec::{DecodeError, Reader};
-use quorate_json::{self as json, FieldError};
+use quorate_autoscale::controller::ControllerState;
+use quorate_base::codec::{DecodeError, Reader};
+use quorate_json as json;
+use quorate_json::FieldError;
 
 /// The state of a controller as JSON. A copy shares the text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,10 +49,10 @@ impl Default for SavedController {
 
 #[cfg(test)]
 mod tests {
-    use quorate::Micros;
-    use quorate::autoscale::controller::{Controller, ControllerSettings, Driver, InMemoryFleet};
-    use quorate::autoscale::{Guards, Policy, Strategy};
-    use quorate::codec::put_bytes;
+    use quorate_autoscale::controller::{Controller, ControllerSettings, Driver, InMemoryFleet};
+    use quorate_autoscale::{Guards, Policy, Strategy};
+    use quorate_base::Micros;
+    use quorate_base::codec::put_bytes;
 
     use super::*;
 

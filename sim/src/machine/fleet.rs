@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use quorate::NodeId;
-use quorate::autoscale::controller::{Effect, OrderId};
-use quorate::codec::{DecodeError, Reader, put_varint};
+use quorate_autoscale::controller::{Effect, OrderId};
+use quorate_base::NodeId;
+use quorate_base::codec::{DecodeError, Reader, put_varint};
 
 /// What is to become of a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -14,10 +14,10 @@ mod values;
 
 use std::sync::Arc;
 
-use quorate::NodeId;
-use quorate::crdt::{self, Epoch, ReplicaId, Table};
-use quorate::raft::Entry;
-use quorate::raft::sessions::{self, Limits, Outcome, SessionError, Sessions};
+use quorate_base::NodeId;
+use quorate_crdt::{Epoch, ReplicaId, Table};
+use quorate_raft::Entry;
+use quorate_raft::sessions::{self, Limits, Outcome, SessionError, Sessions};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 pub(crate) use command::{ClientCommand, Command, Scaling};
@@ -45,7 +45,7 @@ pub(crate) struct StateMachine {
     /// Who takes part in the sets, and the entries that made it so, for those who have not read
     /// them.
     table: Arc<Table>,
-    admissions: Vec<(Epoch, Arc<crdt::Entry>)>,
+    admissions: Vec<(Epoch, Arc<quorate_crdt::Entry>)>,
     /// What the autoscaler of the last leader remembered.
     controller: SavedController,
     /// Workers have ids from one above the voters' to this.
@@ -122,7 +122,7 @@ impl StateMachine {
 
     /// A state machine that breaks a rule of the kernel, if it is one of sessions.
     #[cfg(feature = "mutants")]
-    pub(crate) fn breaking(scenario: &Scenario, rule: quorate::raft::Rule) -> Self {
+    pub(crate) fn breaking(scenario: &Scenario, rule: quorate_raft::Rule) -> Self {
         Self {
             sessions: Sessions::breaking(SESSIONS, rule),
             ..Self::new(scenario)
@@ -170,7 +170,7 @@ impl StateMachine {
     }
 
     /// The entries that changed who takes part in the sets, above an epoch.
-    pub(crate) fn admissions_above(&self, epoch: Epoch) -> &[(Epoch, Arc<crdt::Entry>)] {
+    pub(crate) fn admissions_above(&self, epoch: Epoch) -> &[(Epoch, Arc<quorate_crdt::Entry>)] {
         let first = self
             .admissions
             .partition_point(|(index, _)| *index <= epoch);
@@ -228,13 +228,13 @@ impl StateMachine {
         }
     }
 
-    fn replicas(&mut self, index: Epoch, entry: crdt::Entry) -> Applied {
+    fn replicas(&mut self, index: Epoch, entry: quorate_crdt::Entry) -> Applied {
         // A refused entry makes no table, here as everywhere.
         let Ok(table) = self.table.apply(index, &entry) else {
             return Applied::Nothing;
         };
         let applied = match &entry {
-            crdt::Entry::Readmit { replica, seen } => Applied::Admitted {
+            quorate_crdt::Entry::Readmit { replica, seen } => Applied::Admitted {
                 node: replica.node,
                 returns: self.table.member(*replica).is_some(),
                 reopens: self

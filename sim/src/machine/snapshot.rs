@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use quorate::codec::{DecodeError, Kind, Reader, frame, put_bytes, put_varint, unframe};
-use quorate::crdt::{self, Epoch, Table};
-use quorate::raft::sessions::Sessions;
+use quorate_base::codec::{DecodeError, Kind, Reader, frame, put_bytes, put_varint, unframe};
+use quorate_crdt::{Epoch, Table};
+use quorate_raft::sessions::Sessions;
 
 use super::{Fleet, SavedController, StateMachine, Values};
 
@@ -48,7 +48,7 @@ impl StateMachine {
         let mut admissions = Vec::new();
         for _ in 0..reader.count(2)? {
             let index = Epoch(reader.varint()?);
-            let entry = crdt::Entry::decode(reader.bytes()?)?;
+            let entry = quorate_crdt::Entry::decode(reader.bytes()?)?;
             admissions.push((index, Arc::new(entry)));
         }
         let controller = SavedController::read(&mut reader)?;

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use quorate::codec::{DecodeError, Reader, put_varint};
+use quorate_base::codec::{DecodeError, Reader, put_varint};
 
 /// A client's operation on one key of the key-value store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::generators::Meddling;
 use super::{Case, Generator};

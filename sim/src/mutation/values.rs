@@ -1,6 +1,6 @@
 //! Reads a node's key-value store directly, to show what a bug did to it.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use crate::world::World;
 

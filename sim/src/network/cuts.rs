@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 /// The cut ways; each has a direction.
 #[derive(Clone, Debug)]

@@ -16,7 +16,7 @@ mod traffic;
 
 use std::collections::BTreeMap;
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 
 use crate::delay;
 use crate::scenario::NetworkSpec;

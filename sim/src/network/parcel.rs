@@ -6,9 +6,10 @@
 
 use std::sync::Arc;
 
-use quorate::autoscale::controller::OrderId;
-use quorate::crdt::{Entry, Epoch, SyncMessage, VersionVector};
-use quorate::raft::{Body, Message, Verdict};
+use quorate_autoscale::controller::OrderId;
+use quorate_crdt::{Entry, Epoch, VersionVector};
+use quorate_raft::{Body, Message, Verdict};
+use quorate_replica::SyncMessage;
 
 use crate::clients::{Answer, Ask, Request};
 use crate::reports::{Duty, Report};

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 /// What is remembered of the links that need it, by direction.
 #[derive(Clone, Debug, Default)]

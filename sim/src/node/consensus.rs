@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use quorate::raft::{Entry, EntryKind, Input, MemberChange, MembershipChange, Role, RoleChange};
+use quorate_raft::{Entry, EntryKind, Input, MemberChange, MembershipChange, Role, RoleChange};
 
 use super::Node;
 use crate::environment::Environment;
@@ -162,13 +162,13 @@ impl Node {
         let from = self.id;
         let members = raft.membership().members().into_iter();
         for to in members.filter(|to| *to != from) {
-            let body = quorate::raft::Body::Append {
+            let body = quorate_raft::Body::Append {
                 previous_index: start.index,
                 previous_term: start.term,
-                entries: quorate::raft::Entries::default(),
+                entries: quorate_raft::Entries::default(),
                 commit_index,
             };
-            let message = quorate::raft::Message {
+            let message = quorate_raft::Message {
                 from,
                 to,
                 term,

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use quorate::raft::{Body, Message, Persist};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_host as host;
 use quorate_host::{
-    self as host, File, Frame, Input, Job, Laboratory, LinkId, OpenError, Operation, Options,
-    Output, Report, Task, Warning,
+    File, Frame, Input, Job, Laboratory, LinkId, OpenError, Operation, Options, Output, Report,
+    Task, Warning,
 };
+use quorate_raft::{Body, Message, Persist};
 
 use super::Node;
 use crate::disk::{VoterSynced, VoterWrite};

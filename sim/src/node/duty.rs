@@ -1,7 +1,7 @@
 //! The worker role: handles scaling orders and sends reports.
 
-use quorate::Micros;
-use quorate::autoscale::controller::OrderId;
+use quorate_autoscale::controller::OrderId;
+use quorate_base::Micros;
 
 use super::{Node, Process};
 use crate::environment::Environment;
@@ -90,8 +90,8 @@ impl Node {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
-    use quorate::crdt::{Input, Replica, ReplicaConfig};
+    use quorate_base::NodeId;
+    use quorate_replica::{Input, Replica, ReplicaConfig};
 
     use super::*;
     use crate::mutant::Mutant;

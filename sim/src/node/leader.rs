@@ -2,10 +2,10 @@
 //!
 //! Nothing is changed here but the leader's own autoscaler. What it wants goes through the log.
 
-use quorate::autoscale::controller::{Controller, ControllerSettings, Effects, Input, OrderId};
-use quorate::crdt::{Member, ReplicaId, VersionVector};
-use quorate::raft::{MemberChange, Standing};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::controller::{Controller, ControllerSettings, Effects, Input, OrderId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Member, ReplicaId, VersionVector};
+use quorate_raft::{MemberChange, Standing};
 
 use super::Node;
 use crate::environment::Environment;

@@ -13,10 +13,11 @@ mod requests;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use quorate::autoscale::controller::{Controller, OrderId};
-use quorate::crdt::{Epoch, Path, Replica, ReplicaId, Store, Table};
-use quorate::raft::{Raft, Restored, Role};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::controller::{Controller, OrderId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Epoch, Path, ReplicaId, Store, Table};
+use quorate_raft::{Raft, Restored, Role};
+use quorate_replica::Replica;
 
 use crate::clock::Clock;
 use crate::disk::{RaftDisk, ReplicaDisk, VoterImage};
@@ -196,7 +197,7 @@ impl Node {
             usize::try_from(raft.last_index() - first).unwrap_or(0)
         });
         let on_disk = self.raft_disk.durable().bytes();
-        let entries = in_memory * size_of::<quorate::raft::Entry>() + on_disk;
+        let entries = in_memory * size_of::<quorate_raft::Entry>() + on_disk;
         // Their lists have room to grow.
         let bytes = |store: &Store| {
             let size = store.size();

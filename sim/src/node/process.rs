@@ -4,10 +4,11 @@
 
 use std::sync::Arc;
 
-use quorate::Micros;
-use quorate::crdt::{Replica, ReplicaConfig, ReplicaId};
-use quorate::raft::ConfigError;
+use quorate_base::Micros;
+use quorate_crdt::ReplicaId;
 use quorate_host::OpenError;
+use quorate_raft::ConfigError;
+use quorate_replica::{Replica, ReplicaConfig};
 
 use super::{Node, Process};
 use crate::action_error::ActionError;

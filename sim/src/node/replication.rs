@@ -3,10 +3,9 @@
 use std::sync::Arc;
 use std::vec::Drain;
 
-use quorate::crdt::{
-    Dot, Effects, Entry, Envelope, Epoch, Event as SetEvent, Input, Path, Replica,
-};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Dot, Entry, Epoch, Event as SetEvent, Path};
+use quorate_replica::{Effects, Envelope, Input, Replica};
 
 use super::{FRESH, Node};
 use crate::change::Change;

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use quorate::NodeId;
-use quorate::raft::sessions::{Outcome, SessionError};
-use quorate::raft::{Input, Read, Role};
+use quorate_base::NodeId;
+use quorate_raft::sessions::{Outcome, SessionError};
+use quorate_raft::{Input, Read, Role};
 
 use super::Node;
 use crate::clients::{Answer, Ask, Request};

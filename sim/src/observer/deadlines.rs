@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::crdt::VersionVector;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::VersionVector;
 use quorate_testkit::{Finding, Invariant, Ledger};
 
 /// How long a node may stay behind without progress. Scenarios with slow timers get more time.
@@ -219,7 +219,7 @@ mod tests {
                 (connected, remaining)
             };
             let mut all = VersionVector::new();
-            all.raise(quorate::crdt::ReplicaId::first(NodeId(3)), events);
+            all.raise(quorate_crdt::ReplicaId::first(NodeId(3)), events);
             deadlines.watch_only(&[], nodes);
             deadlines.check_sets(&mut ledger, (NodeId(1), &VersionVector::new()), &all);
         }

@@ -13,9 +13,9 @@ mod deadlines;
 mod scaling;
 mod sets;
 
-use quorate::autoscale::Policy;
-use quorate::raft::Membership;
-use quorate::{Micros, NodeId};
+use quorate_autoscale::Policy;
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Membership;
 use quorate_testkit::{Finding, Tally};
 
 use crate::machine::Execution;

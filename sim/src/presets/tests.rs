@@ -1,6 +1,6 @@
 //! Checks each preset against its description, with many seeds.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_testing::sweep;
 
 use crate::{Focus, Lab, MarkKind, ReplicaView, Scenario};

@@ -6,8 +6,9 @@
 
 use std::fmt;
 
-use quorate::autoscale::Policy;
-use quorate_json::{self as json, Fault, FieldError, tagged};
+use quorate_autoscale::Policy;
+use quorate_json as json;
+use quorate_json::{Fault, FieldError, tagged};
 use quorate_traces::LoadSpec;
 use serde::de::{DeserializeSeed, Error as _, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// How many nodes may vote.
 pub(crate) const VOTERS: RangeInclusive<u32> = 3..=9;

@@ -16,10 +16,10 @@ pub(crate) mod restrictions;
 pub(crate) mod schema;
 mod specs;
 
-use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold};
-use quorate::crdt::PruneOptions;
-use quorate::raft::{self, Membership, ReadPolicy};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::{Bounds, Guards, Policy, Strategy, Threshold};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::PruneOptions;
+use quorate_raft::{Membership, ReadPolicy};
 use quorate_traces::LoadSpec;
 use serde::{Deserialize, Serialize};
 
@@ -141,14 +141,14 @@ impl Scenario {
     }
 
     /// The kernel's configuration of one voter.
-    pub(crate) fn raft_config(&self, id: NodeId, seed: u64) -> raft::Config {
+    pub(crate) fn raft_config(&self, id: NodeId, seed: u64) -> quorate_raft::Config {
         let reads = match self.raft.reads {
             ReadSpec::Quorum => ReadPolicy::Quorum,
             ReadSpec::Lease => ReadPolicy::Lease {
                 max_drift_ppm: self.clocks.bound_ppm,
             },
         };
-        raft::Config {
+        quorate_raft::Config {
             reads,
             election_timeout: self.raft.election_timeout,
             heartbeat_interval: self.raft.heartbeat_interval,
@@ -156,7 +156,7 @@ impl Scenario {
             max_append_entries: self.raft.max_entries_per_append as usize,
             max_inflight_appends: self.raft.max_inflight_appends as usize,
             seed,
-            ..raft::Config::new(id)
+            ..quorate_raft::Config::new(id)
         }
     }
 

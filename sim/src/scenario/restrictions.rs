@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use schemars::transform::Transform;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::Serialize;

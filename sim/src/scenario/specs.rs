@@ -1,14 +1,13 @@
 //! The sections of a scenario, with their defaults.
 
-use quorate::Micros;
-use quorate::crdt::PruneOptions;
+use quorate_base::Micros;
+use quorate_crdt::PruneOptions;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]
-use super::{
-    limits,
-    restrictions::{never_or, within},
-};
+use super::limits;
+#[cfg(feature = "schema")]
+use super::restrictions::{never_or, within};
 
 /// Defines a struct of settings, with a default for each field.
 macro_rules! settings {

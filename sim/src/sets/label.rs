@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::crdt::{Delta, PathRef};
+use quorate_crdt::{Delta, PathRef};
 
 use crate::values::{counter_path, element_of, set_path};
 

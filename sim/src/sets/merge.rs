@@ -1,7 +1,7 @@
 //! One merge as data: local state + received updates = result, and the rule that applied to each element.
 
-use quorate::crdt::{Dot, VersionVector};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Dot, VersionVector};
 
 use super::label;
 

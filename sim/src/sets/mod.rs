@@ -10,8 +10,9 @@ mod observe;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use quorate::crdt::{Effects, Store, Tombstone};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Store, Tombstone};
+use quorate_replica::Effects;
 
 pub use merge::{Item, Merge, Operand, Outcome, Rule};
 pub(crate) use observe::Before;

@@ -3,10 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use quorate::NodeId;
-use quorate::crdt::{
-    Change, Dot, Effects, Input, Path, PathRef, Store, SyncMessage, Tombstone, VersionVector,
-};
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, Path, PathRef, Store, Tombstone, VersionVector};
+use quorate_replica::{Change, Effects, Input, SyncMessage};
 
 use super::{Item, Merge, Operand, Outcome, Rule, Step};
 use crate::values::{element_of, set_path};

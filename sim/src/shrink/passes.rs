@@ -1,6 +1,6 @@
 //! The passes of shrinking, from what removes most to what removes least.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_traces::LoadSpec;
 
 use super::delta::{fewer_actions, without};

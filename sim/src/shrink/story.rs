@@ -3,8 +3,8 @@
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Role;
 
 use crate::fuzz::{Violation, run};
 use crate::mutant::Mutant;

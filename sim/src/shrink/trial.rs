@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::fuzz::{Violation, run};
 use crate::mutant::Mutant;

@@ -18,7 +18,7 @@ mod plain;
 mod views;
 
 #[doc(no_inline)]
-pub use quorate::codec::{DecodeError, Reader};
+pub use quorate_base::codec::{DecodeError, Reader};
 
 /// Binary serialization for passing simulator values to another thread that runs the same build.
 ///

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use quorate::codec::{DecodeError, Reader, put_bytes, put_varint};
-use quorate::crdt::{Dot, ReplicaId, VersionVector};
-use quorate::{Micros, NodeId};
+use quorate_base::codec::{DecodeError, Reader, put_bytes, put_varint};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Dot, ReplicaId, VersionVector};
 
 use super::Wire;
 use crate::wire_struct;

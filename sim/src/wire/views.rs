@@ -1,6 +1,6 @@
 //! A picture as bytes, part by part.
 
-use quorate::raft::{EntryKind, ProgressState, Role};
+use quorate_raft::{EntryKind, ProgressState, Role};
 
 use crate::snapshot::{
     BytesView, CellView, ElementView, EntryView, FlightKind, FlightView, InvariantView, LinkState,
@@ -216,7 +216,7 @@ wire_struct!(InvariantView {
 
 #[cfg(test)]
 mod tests {
-    use quorate::Micros;
+    use quorate_base::Micros;
 
     use crate::wire::{from_bytes, to_bytes};
     use crate::{Focus, Lab, Snapshot, presets};

@@ -1,6 +1,6 @@
 //! The actions of a run: those of its scenario, and those that were added by hand.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use crate::action_error::ActionError;
 use crate::scenario::action::{Action, Target, TimedAction};

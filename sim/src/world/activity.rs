@@ -4,7 +4,7 @@
 //! committed. So the world looks once in a while whether the group gets on. What stands in its way is read
 //! from the settings and from what was measured; where neither explains it, no reason is given.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::clients::Clients;
 use super::nodes::Nodes;

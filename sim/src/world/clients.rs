@@ -3,9 +3,9 @@
 //! What a client does next stands in [`Client`]; here it is given something to do, and its requests and
 //! timers go out.
 
-use quorate::crdt::Mutation;
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_lincheck::History;
+use quorate_replica::Mutation;
 
 use super::nodes::Nodes;
 use crate::clients::{Answer, Client, OPERATOR, Operations, Performed, history};

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId, crdt, raft};
+use quorate_base::{Micros, NodeId};
 
 use super::{World, reach};
 use crate::action_error::ActionError;
@@ -124,7 +124,7 @@ impl World {
             Event::ClientTimer(attempt) => self.clients.time_out(env, attempt),
             Event::SetOperation => {
                 if let Some((node, mutation)) = self.clients.draw_change(env, &self.nodes) {
-                    self.step_replica(node, crdt::Input::Mutate(mutation));
+                    self.step_replica(node, quorate_replica::Input::Mutate(mutation));
                 }
             }
         }
@@ -182,7 +182,7 @@ impl World {
         self.env
             .schedule_in(scenario.sets.prune.interval, Event::Prune);
         for id in scenario.node_ids() {
-            self.step_replica(id, crdt::Input::Prune);
+            self.step_replica(id, quorate_replica::Input::Prune);
         }
     }
 
@@ -211,7 +211,7 @@ impl World {
     pub(super) fn start_process(&mut self, id: NodeId) -> Result<(), ActionError> {
         self.nodes[id].start(&mut self.env)?;
         // The first tick says what is to be applied again, and sets the timer.
-        self.step_raft(id, raft::Input::Tick);
+        self.step_raft(id, quorate_raft::Input::Tick);
         self.feed_replica(id);
         self.nodes[id].arm_timers(&mut self.env);
         Ok(())

@@ -12,14 +12,14 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::controller::{
+use quorate_autoscale::controller::{
     ControllerSettings, Effect, Effects, Event as ControllerEvent, Failure, Input, OrderId,
 };
-use quorate::autoscale::quorate::SERVED;
-use quorate::autoscale::{Action, Decision, Metric, MetricName, Strategy};
-use quorate::crdt::{Entry, Member, ReplicaId};
-use quorate::raft::{self, MemberChange, MembershipChange};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::quorate::SERVED;
+use quorate_autoscale::{Action, Decision, Metric, MetricName, Strategy};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Entry, Member, ReplicaId};
+use quorate_raft::{MemberChange, MembershipChange};
 
 use super::World;
 use super::platform::name;
@@ -320,6 +320,6 @@ impl World {
 
     fn change_group(&mut self, leader: NodeId, change: MemberChange) {
         let change = MembershipChange::one(change);
-        self.step_raft(leader, raft::Input::ProposeMembership { change });
+        self.step_raft(leader, quorate_raft::Input::ProposeMembership { change });
     }
 }

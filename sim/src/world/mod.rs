@@ -32,7 +32,7 @@ mod writes;
 
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId, Random, raft};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_lincheck::History;
 use quorate_traces::{LoadCurve, Trace};
 
@@ -254,7 +254,10 @@ impl World {
     /// Returns the highest index that any running voter knows to be committed.
     pub fn commit_index(&self) -> u64 {
         let rafts = self.nodes.iter().filter_map(|node| node.raft());
-        rafts.map(raft::Raft::commit_index).max().unwrap_or(0)
+        rafts
+            .map(quorate_raft::Raft::commit_index)
+            .max()
+            .unwrap_or(0)
     }
 
     /// Injects a fault or an operation into the running simulation, at the first moment after the latest event, and

@@ -2,7 +2,7 @@
 
 use std::ops::{Index, IndexMut};
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use crate::node::{Node, Process};
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 /// An ongoing period in which the cluster has made no progress that a client could observe.
 #[derive(Clone, Debug, PartialEq, Eq)]

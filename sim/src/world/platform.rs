@@ -4,12 +4,12 @@
 
 use std::collections::VecDeque;
 
-use quorate::autoscale::controller::{Effect, Event, OrderId};
-use quorate::autoscale::hpa::HpaRule;
-use quorate::autoscale::kpa::KpaRule;
-use quorate::autoscale::quorate::QuorateRule;
-use quorate::autoscale::{BindingRule, StrategyRule};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::controller::{Effect, Event, OrderId};
+use quorate_autoscale::hpa::HpaRule;
+use quorate_autoscale::kpa::KpaRule;
+use quorate_autoscale::quorate::QuorateRule;
+use quorate_autoscale::{BindingRule, StrategyRule};
+use quorate_base::{Micros, NodeId};
 use quorate_traces::LoadCurve;
 
 use super::nodes::Nodes;

@@ -3,10 +3,10 @@
 //! Nothing is expected of a node while a fault can explain its lag. Its clock starts when it runs, can reach
 //! the others and has a leader that commits, and starts again after every change of leader.
 
-use quorate::autoscale::controller::ControllerSettings;
-use quorate::crdt::{ReplicaId, Store, VersionVector};
-use quorate::raft::{Raft, Standing};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::controller::ControllerSettings;
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{ReplicaId, Store, VersionVector};
+use quorate_raft::{Raft, Standing};
 use quorate_testkit::Finding;
 
 use super::nodes::Nodes;
@@ -185,7 +185,7 @@ impl<'a> Healthy<'a> {
 }
 
 fn store(node: &Node) -> Option<&Store> {
-    node.replica.as_ref().map(quorate::crdt::Replica::store)
+    node.replica.as_ref().map(quorate_replica::Replica::store)
 }
 
 /// The time allowed without progress: [`CATCH_UP_LIMIT`], or more if the scenario's timers are slow.

@@ -4,7 +4,7 @@
 //! Before there is one, faults are wanted in numbers and without a plan, from a few rates. They
 //! are drawn here, from a generator of their own, and done as the same actions a hand would do.
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 
 use super::nodes::Nodes;
 use crate::delay::exponential;

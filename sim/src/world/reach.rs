@@ -2,7 +2,7 @@
 //!
 //! By that it judges whether there has to be a leader, and how often there may be elections.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::action_list::ActionList;
 use super::nodes::Nodes;

@@ -4,7 +4,7 @@
 //! unless it is recorded: a run that is only checked, or repeated up to a known moment, says
 //! nothing but what broke.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::World;
 use crate::fault_model::{Breach, Verdict};

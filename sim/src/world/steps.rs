@@ -6,10 +6,11 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{self, Entry, Epoch, ReplicaId};
-use quorate::raft::{Input, Message, SnapshotOutcome};
-use quorate::{Micros, NodeId};
-use quorate_host::{self as host, Report};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Entry, Epoch, ReplicaId};
+use quorate_host as host;
+use quorate_host::Report;
+use quorate_raft::{Input, Message, SnapshotOutcome};
 
 use super::World;
 use crate::clients::is_client;
@@ -71,7 +72,7 @@ impl World {
             Parcel::Sync(message) => {
                 self.env.sync_sent_at = sent;
                 let (from, message) = (ReplicaId::first(from), *message);
-                self.step_replica(to, crdt::Input::Receive { from, message });
+                self.step_replica(to, quorate_replica::Input::Receive { from, message });
             }
             Parcel::Report(report) => {
                 let reports = &mut self.nodes[to].reports;
@@ -156,7 +157,7 @@ impl World {
             }
             NodeEvent::ReplicaTimer => {
                 self.nodes[id].replica_timer = Micros::MAX;
-                self.step_replica(id, crdt::Input::Tick);
+                self.step_replica(id, quorate_replica::Input::Tick);
             }
             NodeEvent::RaftSynced => self.raft_synced(id),
             NodeEvent::ReplicaSynced => {
@@ -297,7 +298,7 @@ impl World {
     }
 
     /// Takes a step of a node's replica, and proposes the entries that it wants in the membership log.
-    pub(super) fn step_replica(&mut self, id: NodeId, input: crdt::Input) {
+    pub(super) fn step_replica(&mut self, id: NodeId, input: quorate_replica::Input) {
         let Some(entries) = self.nodes[id].step_replica(&mut self.env, input) else {
             return;
         };

@@ -1,6 +1,6 @@
 //! Whole runs under the observer: nothing breaks, and nothing goes unasked.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::observer::Invariant;
 use crate::{ReadSpec, Recording, Scenario, World, presets};

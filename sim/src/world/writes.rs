@@ -1,8 +1,8 @@
 //! Carries out the action `write`, and follows the latest writes through the logs.
 
-use quorate::raft::quorum::majority;
-use quorate::raft::{Entry, Raft};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::quorum::majority;
+use quorate_raft::{Entry, Raft};
 
 use super::World;
 use crate::machine::Command;

@@ -7,10 +7,10 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use axum::extract;
 use axum::http::Uri;
-use quorate_crdt::keyspace::Query;
-use quorate_crdt::{PeerStatus, TagStatus};
 use quorate_node::NodeId;
 use quorate_node::tags::{TagError, TagStore, TagStoreError};
+use quorate_replica::keyspace::Query;
+use quorate_replica::{PeerStatus, TagStatus};
 use serde::Deserialize;
 use serde_json::json;
 

@@ -6,8 +6,8 @@
 use std::convert::Infallible;
 use std::time::{Duration, UNIX_EPOCH};
 
-use quorate_crdt::keyspace::Operation;
 use quorate_node::tags::{Mutation, TagError, TagNode, TagStore};
+use quorate_replica::keyspace::Operation;
 use serde::Deserialize;
 
 /// The key of the set. It is not UTF-8, so no client can name it.

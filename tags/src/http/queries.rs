@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate_crdt::keyspace::{Query, TagName, TagValue};
 use quorate_node::tags::TagSearch;
+use quorate_replica::keyspace::{Query, TagName, TagValue};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use serde_json::value::{RawValue, to_raw_value};

@@ -16,10 +16,9 @@ use futures_util::{StreamExt, stream};
 use hyper::service::Service;
 use hyper_util::server::graceful::GracefulShutdown;
 use hyper_util::service::TowerToHyperService;
-use quorate_crdt::keyspace::{KeyKind, Registry};
 use quorate_node::NodeId;
 use quorate_node::tags::{TagConfig, TagNode};
-use tempfile::TempDir;
+use quorate_replica::keyspace::{KeyKind, Registry};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -27,6 +26,7 @@ use tokio::time::{self, Instant};
 
 use super::connections::{converse, refuse};
 use super::{Access, BATCH_IDS, Server, Shutdown, serve};
+use tempfile::TempDir;
 
 pub(super) async fn start_node() -> (TagNode, TempDir) {
     let folder = tempfile::tempdir().unwrap();

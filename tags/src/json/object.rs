@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate_crdt::Mutation;
-use quorate_crdt::keyspace::{Keyspace, Operation, TagName, TagValue};
+use quorate_replica::Mutation;
+use quorate_replica::keyspace::{Keyspace, Operation, TagName, TagValue};
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::Value;

@@ -3,7 +3,7 @@
 use std::mem::discriminant;
 use std::ops::Bound;
 
-use quorate_crdt::keyspace::{Query, TagValue};
+use quorate_replica::keyspace::{Query, TagValue};
 use serde::{Deserialize, Deserializer};
 
 use super::{Label, Name, Value};

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
-use quorate_crdt::keyspace::{Number, Scalar, TagValue};
 use quorate_node::Micros;
+use quorate_replica::keyspace::{Number, Scalar, TagValue};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use serde_json::value::RawValue;
 

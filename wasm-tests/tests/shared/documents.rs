@@ -2,7 +2,7 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/crdt/tests/crdt/doc/mod.rs"]
+#[path = "../../../documents/core/tests/documents/doc/mod.rs"]
 pub mod doc;
-#[path = "../../../core/crdt/tests/simulation/documents/mod.rs"]
+#[path = "../../../documents/core/tests/doc_simulation/documents/mod.rs"]
 pub mod simulation;

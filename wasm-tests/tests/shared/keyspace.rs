@@ -3,19 +3,19 @@
 pub use super::types::world;
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../core/crdt/tests/crdt/keyspace/flaws.rs"]
+#[path = "../../../core/replica/tests/replica/keyspace/flaws.rs"]
 pub mod flaws;
-#[path = "../../../core/crdt/tests/crdt/keyspace/footprint.rs"]
+#[path = "../../../core/replica/tests/replica/keyspace/footprint.rs"]
 pub mod footprint;
-#[path = "../../../core/crdt/tests/crdt/keyspace/histories.rs"]
+#[path = "../../../core/replica/tests/replica/keyspace/histories.rs"]
 pub mod histories;
-#[path = "../../../core/crdt/tests/crdt/keyspace/operations.rs"]
+#[path = "../../../core/replica/tests/replica/keyspace/operations.rs"]
 pub mod operations;
-#[path = "../../../core/crdt/tests/crdt/keyspace/oracle.rs"]
+#[path = "../../../core/replica/tests/replica/keyspace/oracle.rs"]
 pub mod oracle;
-#[path = "../../../core/crdt/tests/crdt/keyspace/queries.rs"]
+#[path = "../../../core/replica/tests/replica/keyspace/queries.rs"]
 pub mod queries;
-#[path = "../../../core/crdt/tests/crdt/keyspace/registry.rs"]
+#[path = "../../../core/replica/tests/replica/keyspace/registry.rs"]
 pub mod registry;
-#[path = "../../../core/crdt/tests/crdt/keyspace/replica.rs"]
+#[path = "../../../core/replica/tests/replica/keyspace/replica.rs"]
 pub mod replica;

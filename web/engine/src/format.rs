@@ -1,6 +1,6 @@
 //! Numbers, times and sizes in words, the same all over the page.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_base::number::Grouped;
 
 /// `8412` as `8,412`.

@@ -3,7 +3,7 @@
 //! "Partition" on a button needs no dialog if the cut is the interesting one: the node at hand
 //! ends up on the side without a quorum, with as much company as that side can have.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::Snapshot;
 
 /// The two sides of a cut that puts `node` into the largest possible minority of voters: first
@@ -47,7 +47,7 @@ pub fn around(snapshot: &Snapshot, node: NodeId) -> Vec<Vec<NodeId>> {
 
 #[cfg(test)]
 mod tests {
-    use quorate::Micros;
+    use quorate_base::Micros;
     use quorate_sim::{Action, Focus, Lab, presets};
 
     use super::*;

@@ -18,7 +18,7 @@ pub mod tombstones;
 
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Focus, LeaderTerm, MarkKind, Snapshot, Update, wire_enum, wire_struct};
 
 use crate::notice::Notice;

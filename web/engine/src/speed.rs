@@ -6,7 +6,7 @@
 
 use core::fmt;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::wire_struct;
 
 /// One stop of the scale: simulated seconds per second of the wall clock.

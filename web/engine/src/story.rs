@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::observer::Invariant;
 use quorate_sim::{History, InvariantView, Mark, MarkKind};
 

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use quorate::NodeId;
-use quorate::crdt::Dot;
+use quorate_base::NodeId;
+use quorate_crdt::Dot;
 use quorate_sim::{ProcessState, SetsView, Snapshot};
 
 use crate::format;

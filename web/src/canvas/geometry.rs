@@ -2,7 +2,7 @@
 //!
 //! All lengths are in sixteenths of a rem, so that a drawing grows with the text beside it.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 /// A place on a drawing. `x` grows to the right, `y` downwards.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

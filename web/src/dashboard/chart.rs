@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::parts::text;
 use super::session::Session;

@@ -1,7 +1,7 @@
 //! One node of the ring: its shape, its copy of the set, its name and its CPU.
 
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::cursor::{self, Stop};
 use super::parts::{icon, redrawn, text};

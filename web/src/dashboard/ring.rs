@@ -4,7 +4,7 @@ use std::f64::consts::TAU;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::member;
 use super::parts::{dynamic, icon, keyed, text};

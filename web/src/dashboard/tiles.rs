@@ -1,7 +1,7 @@
 //! The four tiles. Each has a summary, a picture of the evidence, its buttons and a link to the laboratory.
 
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::chart;
 use super::parts::{buttons, fruit, icon, redrawn, text};

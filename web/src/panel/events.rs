@@ -7,16 +7,15 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{EventRow, History, Mark, MarkKind};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
-use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::paged::Paged;
 use crate::state::{LabState, Selection};
-use crate::turns;
+use crate::{format, turns};
 
 /// The table of events and its filter.
 #[component]
@@ -243,7 +242,7 @@ impl Page {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
 
     use super::*;
 

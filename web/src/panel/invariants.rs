@@ -1,7 +1,7 @@
 //! What must always hold, and whether it did.
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::InvariantView;
 use quorate_sim::observer::Invariant;
 

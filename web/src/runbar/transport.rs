@@ -1,7 +1,7 @@
 //! Moving through time, and the time itself.
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::format;
 use crate::icon::{Icon, IconName};

@@ -1,7 +1,7 @@
 //! A node in words, under the subjects that do not draw the ring. Its button, the strip and the table share them.
 
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{NodeView, ProcessState, ReplicaView, Snapshot};
 
 use super::figure::title;

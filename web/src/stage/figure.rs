@@ -2,8 +2,8 @@
 //!
 //! The canvas, the labels for screen readers and the table all take their text from here.
 
-use quorate::NodeId;
-use quorate::raft::Role;
+use quorate_base::NodeId;
+use quorate_raft::Role;
 use quorate_sim::{CellView, NodeView, ProcessState, Safety, Snapshot};
 
 use super::ring::Density;
@@ -267,7 +267,7 @@ pub(super) const fn safety_word(safety: Safety) -> &'static str {
 
 #[cfg(test)]
 pub(super) mod tests {
-    use quorate::raft::EntryKind;
+    use quorate_raft::EntryKind;
     use quorate_sim::{Focus, Lab, RaftView, presets};
 
     use super::*;

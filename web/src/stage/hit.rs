@@ -6,7 +6,7 @@
 
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::figure::spoken;
 use super::hover::{link_words, since};

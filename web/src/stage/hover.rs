@@ -1,6 +1,6 @@
 //! The tooltips of messages, links and nodes.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{FlightView, History, LaneRole, LinkState, Snapshot};
 
 use super::pick::link_at;
@@ -116,7 +116,7 @@ pub(super) fn message(flight: &FlightView, now: Micros) -> String {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
     use quorate_sim::FlightKind;
 
     use super::super::figure::tests::fresh;

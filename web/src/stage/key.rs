@@ -1,7 +1,7 @@
 //! The line under the stage while nothing is selected: the key of the ring, or the state of the other pictures.
 
 use leptos::prelude::*;
-use quorate::raft::Role;
+use quorate_raft::Role;
 use quorate_sim::{LinkView, Snapshot};
 
 use super::hover::link_words;

@@ -4,8 +4,8 @@
 //! goes back to its first line, so that the same fault can be chosen twice.
 
 use leptos::prelude::*;
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Role;
 use quorate_sim::{Action, DiskChange, LinkChange, NodeView, ProcessState};
 
 use crate::state::LabState;

@@ -1,6 +1,6 @@
 //! Draws what moves on the stage: election timers and messages.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{FlightKind, FlightView, Snapshot};
 
 use super::ground::{timer_radius, timer_width};

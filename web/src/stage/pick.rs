@@ -1,6 +1,6 @@
 //! Which link lies under the pointer.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::scene::Scene;
 use crate::canvas::Point;

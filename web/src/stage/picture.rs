@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::ev::MouseEvent;
 use leptos::html::Div;
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::hit::Hits;
 use super::message_hit::MessageHits;

@@ -12,7 +12,7 @@
 
 use core::f64::consts::{FRAC_PI_2, TAU};
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 pub(super) use super::density::Density;
 use super::density::Radii;

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{LinkState, Snapshot};
 
 use super::figure::{Cluster, Figure};
@@ -242,7 +242,7 @@ pub(super) mod tests {
     fn the_scene_does_not_change_with_time_alone() {
         let before = fresh();
         let mut after = before.clone();
-        after.now = quorate::Micros(999);
+        after.now = quorate_base::Micros(999);
         for node in &mut after.nodes {
             node.raft.as_mut().unwrap().timer_permille = Some(3);
         }

@@ -5,7 +5,7 @@
 //! crowded ring it would run through nodes; then each side without a quorum is wrapped in a hull
 //! of its own.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::ring::Ring;
 use crate::canvas::{Extent, Point, Rect, real};

@@ -1,8 +1,8 @@
 //! The strip under the stage: the facts of what is selected, and what can be done to it, or else the key.
 
 use leptos::prelude::*;
-use quorate::NodeId;
-use quorate::raft::Role;
+use quorate_base::NodeId;
+use quorate_raft::Role;
 use quorate_sim::{Action, LinkState, NodeView, ProcessState, Snapshot};
 
 use super::facts::{self, find};

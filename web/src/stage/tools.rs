@@ -4,7 +4,7 @@
 //! the fault a visitor wants to see first; each button's tooltip says whom it will hit.
 
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{Action, ProcessState, Snapshot};
 
 use crate::icon::{Icon, IconName};

@@ -4,7 +4,7 @@
 //! arrives, at the share of the way that simulated time has covered. It keeps to the right of its
 //! link, so that a request and its answer do not hide each other.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::FlightView;
 
 use super::ring::Ring;

@@ -1,7 +1,7 @@
 //! The Table view of the stage: nodes, links and messages.
 
 use leptos::prelude::*;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{FlightView, NodeView, Snapshot};
 
 use super::facts;

@@ -3,7 +3,7 @@
 //! Hours of random faults have thousands of each. Up to a number, all are drawn as they are. Beyond it the axis has
 //! stretches of equal width, and one band stands for all the short ones in a stretch.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::FaultBand;
 
 use super::scale::Scale;
@@ -72,7 +72,7 @@ pub(super) fn of_faults<'a>(
 #[cfg(test)]
 #[expect(clippy::float_cmp, reason = "whole pixels")]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
     use quorate_sim::{Action, Lab, Scenario};
 
     use super::*;

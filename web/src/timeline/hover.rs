@@ -1,6 +1,6 @@
 //! What lies under the pointer on the timeline, in words: the browser shows them after a moment.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{History, Mark, MarkKind};
 
 use super::scale::Scale;

@@ -18,7 +18,7 @@ mod track;
 mod track_pane;
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::History;
 
 use crate::canvas::{Glyph, GlyphKind};

@@ -2,7 +2,7 @@
 
 use leptos::html::Button;
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::{View, track};
 use crate::canvas::{Sheet, use_extent, use_palette};

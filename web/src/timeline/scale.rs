@@ -1,6 +1,6 @@
 //! Time on a horizontal axis.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::canvas::real;
 

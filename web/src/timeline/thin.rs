@@ -5,7 +5,7 @@
 //! of pixels, so only that is kept; what matters more (a violation, an election) pushes out what
 //! matters less, never the other way round.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Mark, MarkKind};
 
 use super::scale::Scale;

@@ -3,7 +3,7 @@
 //! Marks, faults and, under Elections, terms share one axis. They change only when something has happened or a pixel
 //! of time has passed, so they have one canvas. The present moves with every frame, and has another.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{FaultBand, History, LeaderTerm, MarkKind};
 
 use super::scale::Scale;

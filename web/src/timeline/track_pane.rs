@@ -3,7 +3,7 @@
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Div;
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Mark, MarkKind};
 
 use super::pointer::{Ground, select_mark};

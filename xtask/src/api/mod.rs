@@ -14,7 +14,7 @@ use crate::tools::Toolbox;
 use crate::workspace::Workspace;
 use crate::{documentation, pack, process};
 
-/// The libraries that users depend on. The kernel's four crates are listed through `quorate`.
+/// The libraries that users depend on. The kernel's crates are listed through `quorate`.
 const CRATES: [&str; 5] = [
     "quorate",
     "quorate_client",

@@ -7,16 +7,18 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 15] = [
+const LAYERS: [(&str, &str); 17] = [
     ("cli/src", "decide inspect prometheus scale fuzz mutants"),
     ("client/src", "shared.rs disk net document.rs"),
     ("core/autoscale/src", "guard policy controller"),
     (
         "core/crdt/src",
-        "collections path event text store stability membership encoding types keyspace replica seed doc sync inspect",
+        "collections path event text store stability membership encoding types seed",
     ),
+    ("core/replica/src", "keyspace replica"),
+    ("documents/core/src", "doc sync inspect"),
     (
-        "core/crdt/src/doc",
+        "documents/core/src/doc",
         "paths containers history merge format api",
     ),
     (

@@ -8,9 +8,21 @@ use super::tree::Tree;
 const BROWSER: &[&str] = &["js-sys", "wasm-bindgen", "web-sys"];
 const KERNEL_PARTS: &[&str] = &["quorate-autoscale", "quorate-crdt", "quorate-raft"];
 const KERNEL: &[&str] = &["quorate"];
+/// The crates of the products that are built on the kernel, and the facade, which re-exports documents.
+const PRODUCTS: &[&str] = &[
+    "quorate",
+    "quorate-advisor",
+    "quorate-client",
+    "quorate-devices",
+    "quorate-doc",
+    "quorate-manifests",
+    "quorate-node",
+    "quorate-tags",
+    "quorate-workbench",
+];
 
 /// The start of a manifest's path, and the dependencies that it must not have. Tests may have them.
-const FORBIDDEN: [(&str, &[&str]); 12] = [
+const FORBIDDEN: [(&str, &[&str]); 16] = [
     ("core/", BROWSER),
     ("sim/", BROWSER),
     ("advisor/core/", BROWSER),
@@ -22,9 +34,16 @@ const FORBIDDEN: [(&str, &[&str]); 12] = [
     // Through the facade, these would be rebuilt after an edit to any part.
     ("advisor/core/", KERNEL),
     ("advisor/manifests/", KERNEL),
-    ("sim/testkit/", KERNEL),
     ("npm/wasm/", KERNEL),
+    ("documents/core/", BROWSER),
+    ("documents/", KERNEL),
+    ("core/", PRODUCTS),
+    ("sim/", PRODUCTS),
+    ("web/", PRODUCTS),
 ];
+
+/// The facade re-exports documents. The fuzz targets are tests, which call the facade as users do.
+const MAY_USE_PRODUCTS: [&str; 2] = ["core/Cargo.toml", "core/fuzz/Cargo.toml"];
 
 /// The kernel's parts are independent of each other, and only the bindings and the page use the browser.
 pub(super) fn dependency_directions(tree: &Tree) -> Vec<Problem> {
@@ -37,7 +56,8 @@ pub(super) fn dependency_directions(tree: &Tree) -> Vec<Problem> {
         let manifest = file.text.parse::<Table>().unwrap_or_default();
         let rules = FORBIDDEN
             .iter()
-            .filter(|rule| file.path.starts_with(rule.0));
+            .filter(|rule| file.path.starts_with(rule.0))
+            .filter(|rule| rule.1 != PRODUCTS || !MAY_USE_PRODUCTS.contains(&file.path.as_str()));
         let names = dependencies(&manifest);
         for name in rules
             .flat_map(|rule| rule.1)
@@ -79,6 +99,11 @@ mod tests {
             problems("[dev-dependencies]\nquorate-crdt.workspace = true"),
             0
         );
+    }
+
+    #[test]
+    fn the_kernel_does_not_use_a_product() {
+        assert_eq!(problems("[dependencies]\nquorate-doc.workspace = true"), 1);
     }
 
     #[test]

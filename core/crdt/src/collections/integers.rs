@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 /// Sorts numbers. The standard sort is a little faster, but adds 3.5 kB to a WebAssembly module.
-pub(crate) fn sort(numbers: &mut [u128]) {
+pub fn sort(numbers: &mut [u128]) {
     if cfg!(target_family = "wasm") {
         merge_sort(numbers, &mut Vec::new());
     } else {
@@ -14,12 +14,12 @@ pub(crate) fn sort(numbers: &mut [u128]) {
 }
 
 /// Converts a number that is known to fit. `expect` would link the code that prints the conversion's error.
-pub(crate) fn narrow<Wide, Narrow: TryFrom<Wide>>(number: Wide) -> Narrow {
+pub fn narrow<Wide, Narrow: TryFrom<Wide>>(number: Wide) -> Narrow {
     Narrow::try_from(number).unwrap_or_else(|_| does_not_fit())
 }
 
 /// Writes a number in decimal, using only the formatting code for 64 bits.
-pub(crate) fn decimal(number: i128) -> String {
+pub fn decimal(number: i128) -> String {
     const BILLION: u64 = 1_000_000_000;
     let (mut rest, mut tail) = (number.unsigned_abs(), String::new());
     while rest > u64::MAX.into() {

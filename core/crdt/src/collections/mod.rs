@@ -1,7 +1,7 @@
 //! Collections and helpers that are faster, or compile to less code, than those of the standard library.
 
-pub(crate) mod by_replica;
+pub mod by_replica;
 pub(crate) mod hint;
-pub(crate) mod integers;
-pub(crate) mod sorted;
-pub(crate) mod stepwise;
+pub mod integers;
+pub mod sorted;
+pub mod stepwise;

@@ -12,14 +12,14 @@ const PAGE_LEN: usize = 256;
 
 /// A list of elements in an order that the caller defines.
 #[derive(Clone, Debug)]
-pub(crate) struct Sorted<T> {
+pub struct Sorted<T> {
     slots: Vec<Option<T>>,
     index: Index,
 }
 
 /// The position of an element, or the position at which to insert one. It is valid until the list changes.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct Spot {
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Spot {
     page: usize,
     offset: usize,
 }
@@ -32,18 +32,18 @@ struct Index {
 }
 
 impl<T> Sorted<T> {
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.index.pages.is_empty()
     }
 
     /// Works like `binary_search_by` on a slice.
-    pub(crate) fn search(&self, compare: impl Fn(&T) -> Ordering) -> Result<Spot, Spot> {
+    pub fn search(&self, compare: impl Fn(&T) -> Ordering) -> Result<Spot, Spot> {
         self.index
             .search(&|slot| self.slots[slot].as_ref().map_or(Ordering::Less, &compare))
     }
 
     /// Returns the first element at or after a spot.
-    pub(crate) fn get(&self, spot: Spot) -> Option<&T> {
+    pub fn get(&self, spot: Spot) -> Option<&T> {
         self.slots[self.index.slot(spot)?].as_ref()
     }
 
@@ -80,11 +80,11 @@ impl<T> Sorted<T> {
     }
 
     /// Iterates over the elements, starting at `spot`. The default spot is the start of the list.
-    pub(crate) fn from(&self, mut spot: Spot) -> impl Iterator<Item = &T> + Clone {
+    pub fn from(&self, mut spot: Spot) -> impl Iterator<Item = &T> + Clone {
         core::iter::from_fn(move || self.slots[self.index.advance(&mut spot)?].as_ref())
     }
 
-    pub(crate) fn insert(&mut self, spot: Spot, element: T) -> &mut T {
+    pub fn insert(&mut self, spot: Spot, element: T) -> &mut T {
         let number = self.index.insert(spot, self.slots.len());
         if number == self.slots.len() {
             self.slots.push(None);
@@ -93,7 +93,7 @@ impl<T> Sorted<T> {
     }
 
     /// Adds an element that belongs after all others.
-    pub(crate) fn push(&mut self, element: T) {
+    pub fn push(&mut self, element: T) {
         let pages = &self.index.pages;
         let end = Spot {
             page: pages.len().saturating_sub(1),
@@ -103,7 +103,7 @@ impl<T> Sorted<T> {
     }
 
     /// Removes the element that a search found.
-    pub(crate) fn remove(&mut self, spot: Spot) -> Option<T> {
+    pub fn remove(&mut self, spot: Spot) -> Option<T> {
         self.slots[self.index.remove(spot)].take()
     }
 }

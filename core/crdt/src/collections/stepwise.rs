@@ -6,11 +6,9 @@
 /// loops are faster, so native targets keep them. In WebAssembly, hiding them saves 6 kB of the gzipped documents
 /// module.
 #[cfg(target_family = "wasm")]
-pub(crate) fn stepwise<I: Iterator + Clone>(
-    mut iterator: I,
-) -> impl Iterator<Item = I::Item> + Clone {
+pub fn stepwise<I: Iterator + Clone>(mut iterator: I) -> impl Iterator<Item = I::Item> + Clone {
     core::iter::from_fn(move || iterator.next())
 }
 
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use core::convert::identity as stepwise;
+pub use core::convert::identity as stepwise;

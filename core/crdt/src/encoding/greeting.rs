@@ -4,13 +4,12 @@ use alloc::vec::Vec;
 
 use super::error::EncodingError;
 use super::replicas::{DecodedTable, ReplicaTable, put_counters, read_replica};
-use super::sync::read_hash;
 use crate::Micros;
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink as _, put_bytes, put_varint};
 use crate::greeting::{Answer, Greeting, Update};
 use crate::{Delta, Epoch, FullState, NodeId, ReplicaId, VersionVector};
 
-/// The first byte of a sync request's body. [`SyncMessage`](crate::SyncMessage) uses the same kind of frame with tags
+/// The first byte of a sync request's body. `SyncMessage` uses the same kind of frame with tags
 /// below 16, so these two tags start at 16.
 const GREETING: u8 = 16;
 /// The first byte of a sync response's body.
@@ -27,7 +26,8 @@ const FEATURES: ReplicaId = ReplicaId {
 
 impl Greeting {
     /// Encodes the sync request together with feature flags.
-    pub(crate) fn encode_with_features(mut self, flags: u64) -> Vec<u8> {
+    #[doc(hidden)]
+    pub fn encode_with_features(mut self, flags: u64) -> Vec<u8> {
         self.context.raise(FEATURES, flags);
         self.encode()
     }
@@ -54,7 +54,8 @@ impl Greeting {
     }
 
     /// Decodes a sync request and the sender's feature flags, which are zero if the request has none.
-    pub(crate) fn decode_with_features(bytes: &[u8]) -> Result<(Self, u64), EncodingError> {
+    #[doc(hidden)]
+    pub fn decode_with_features(bytes: &[u8]) -> Result<(Self, u64), EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
         expect_tag(&mut reader, GREETING, "a sync request")?;
         let epoch = Epoch(reader.varint()?);
@@ -147,7 +148,8 @@ impl Update {
 
 /// Returns the declared number of replicas in the replica table of a sync request, a sync response or an update. It
 /// reads only the header, and validates nothing.
-pub(crate) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
+#[doc(hidden)]
+pub fn count_named_replicas(frame: &[u8]) -> Option<u64> {
     let body = |kind, frame| Some(Frame::open(kind, frame).ok()?.unverified());
     let mut update = frame;
     if let Some(mut reader) = body(Kind::Sync, frame) {
@@ -195,4 +197,12 @@ fn expect_tag(reader: &mut Reader<'_>, tag: u8, expected: &'static str) -> Resul
     } else {
         Err(Reader::bad_value(offset, expected))
     }
+}
+
+/// Reads a hash of eight bytes.
+#[doc(hidden)]
+pub fn read_hash(reader: &mut Reader<'_>) -> Result<u64, EncodingError> {
+    let mut bytes = [0; 8];
+    bytes.copy_from_slice(reader.take(8)?);
+    Ok(u64::from_le_bytes(bytes))
 }

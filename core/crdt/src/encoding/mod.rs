@@ -29,7 +29,6 @@ mod piece;
 mod replicas;
 mod single;
 mod smaller;
-mod sync;
 mod times;
 mod tombstones;
 
@@ -39,12 +38,10 @@ use alloc::vec::Vec;
 pub use error::EncodingError;
 pub use outgoing::UpdateBytes;
 
-pub(super) use greeting::count_named_replicas;
-pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
+pub use greeting::{count_named_replicas, read_hash};
+pub use replicas::{put_replica, put_vector, read_replica, read_vector};
 
-pub(super) use columns::{unzigzag, zigzag};
-pub(super) use partial::decode_state;
-pub(super) use sync::read_hash;
+pub use partial::decode_state;
 
 use delta_view::DeltaView;
 use live::{LiveEvents, put_live, read_live};
@@ -99,12 +96,14 @@ impl Store {
 
     /// Encodes the store as if it were pruned up to `horizon`, which must lie between the store's pruning horizon and
     /// its version vector.
-    pub(super) fn encode_above(&self, horizon: &VersionVector) -> Vec<u8> {
+    #[doc(hidden)]
+    pub fn encode_above(&self, horizon: &VersionVector) -> Vec<u8> {
         self.encode_image(&LiveEvents::of_store(self, &mut Vec::new()), horizon)
     }
 
     /// Encodes the store without some live events. The caller must supply them to [`decode_with`](Self::decode_with).
-    pub(super) fn encode_without(
+    #[doc(hidden)]
+    pub fn encode_without(
         &self,
         is_omitted: &dyn Fn(Dot) -> bool,
         horizon: &VersionVector,
@@ -162,7 +161,8 @@ impl Store {
     }
 
     /// Switches a decoded store to the ID `replica`. Fails if that ID has been used before.
-    pub(super) fn continued_as(mut self, replica: ReplicaId) -> Result<Self, EncodingError> {
+    #[doc(hidden)]
+    pub fn continued_as(mut self, replica: ReplicaId) -> Result<Self, EncodingError> {
         let claimed = self.context().get(replica);
         let is_new = self.reincarnate(replica);
         let made = 0;
@@ -197,7 +197,8 @@ impl Store {
     ///
     /// Returns `None` if the image is invalid, is in an older format, or has more than `max_events` live events. If
     /// `needs_text` is set and the image has no text, it returns `None` without validating anything.
-    pub(super) fn skim(
+    #[doc(hidden)]
+    pub fn skim(
         bytes: &[u8],
         needs_text: bool,
         max_events: usize,
@@ -224,7 +225,8 @@ impl Store {
 
     /// Decodes an image. `omitted` receives the image's version vector, and returns the live events that
     /// [`encode_without`](Self::encode_without) left out.
-    pub(super) fn decode_with(
+    #[doc(hidden)]
+    pub fn decode_with(
         bytes: &[u8],
         omitted: &mut dyn FnMut(&VersionVector) -> Result<LiveBuffer, DecodeError>,
         read_text: ReadText,
@@ -269,7 +271,8 @@ impl Delta {
 
     /// Like [`encode`](Self::encode), but faster for a delta with a few events, such as one transaction. It is a
     /// separate method that only documents call, so that the linker drops the fast path from other programs.
-    pub(super) fn encode_step(&self) -> Vec<u8> {
+    #[doc(hidden)]
+    pub fn encode_step(&self) -> Vec<u8> {
         self.encode_with_fast_path(few_events::put)
     }
 
@@ -381,7 +384,8 @@ impl FullState {
     }
 
     /// Decodes the output of [`Store::encode_state`], as the state of a replica that has pruned every tombstone.
-    pub(crate) fn decode_state(bytes: &[u8]) -> Result<Self, EncodingError> {
+    #[doc(hidden)]
+    pub fn decode_state(bytes: &[u8]) -> Result<Self, EncodingError> {
         let (_, mut reader) = codec::unframe_any(Kind::State, bytes)?;
         let (reader, empty_vector) = (&mut reader, VersionVector::new());
         let epoch = Epoch(reader.varint()?);

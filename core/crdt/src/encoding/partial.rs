@@ -27,7 +27,8 @@ impl PartialState {
         self.with_marker().encoded_len()
     }
 
-    pub(crate) fn encode(&self) -> Vec<u8> {
+    #[doc(hidden)]
+    pub fn encode(&self) -> Vec<u8> {
         self.with_marker().encode()
     }
 
@@ -41,7 +42,8 @@ impl PartialState {
 /// Decodes a frame that has either a full or a partial state, and passes the state to the function for its type.
 ///
 /// With a malformed marker, it is a full state that every store rejects.
-pub(crate) fn decode_state<T>(
+#[doc(hidden)]
+pub fn decode_state<T>(
     bytes: &[u8],
     full: fn(FullState) -> T,
     partial: fn(PartialState) -> T,

@@ -17,15 +17,15 @@ const EVENTS: u8 = 2;
 const END: u8 = 3;
 
 impl Piece {
-    pub(crate) fn is_begin(bytes: &[u8]) -> bool {
+    pub fn is_begin(bytes: &[u8]) -> bool {
         bytes.first() == Some(&BEGIN)
     }
 
-    pub(crate) fn is_end(bytes: &[u8]) -> bool {
+    pub fn is_end(bytes: &[u8]) -> bool {
         bytes == [END]
     }
 
-    pub(crate) fn encode(&self) -> Vec<u8> {
+    pub fn encode(&self) -> Vec<u8> {
         let mut out = Vec::new();
         match self {
             Self::Begin {
@@ -53,7 +53,8 @@ impl Piece {
         out
     }
 
-    pub(crate) fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
+    #[doc(hidden)]
+    pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let mut reader = Reader::new(bytes);
         let piece = match reader.byte()? {
             BEGIN => Self::Begin {

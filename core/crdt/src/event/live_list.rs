@@ -12,22 +12,25 @@ use crate::path::order::order_of;
 use crate::{Dot, Live, LiveEvent, Path, PathRef};
 
 /// Events whose paths and payloads share one allocation.
-#[derive(Default)]
-pub(crate) struct LiveBuffer {
+#[derive(Debug, Default)]
+#[doc(hidden)]
+pub struct LiveBuffer {
     /// The path and the payload of each event in turn.
-    pub(crate) bytes: Vec<u8>,
-    pub(crate) events: Vec<BufferedEvent>,
+    pub bytes: Vec<u8>,
+    pub events: Vec<BufferedEvent>,
 }
 
-pub(crate) struct BufferedEvent {
-    pub(crate) dot: Dot,
-    pub(crate) at: Micros,
-    pub(crate) path_len: usize,
-    pub(crate) payload_len: usize,
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct BufferedEvent {
+    pub dot: Dot,
+    pub at: Micros,
+    pub path_len: usize,
+    pub payload_len: usize,
 }
 
 impl LiveBuffer {
-    pub(crate) fn append_to<'a>(&'a self, list: &mut Vec<Live<'a>>) {
+    pub fn append_to<'a>(&'a self, list: &mut Vec<Live<'a>>) {
         let mut rest = &self.bytes[..];
         list.extend(self.events.iter().map(|event| {
             let (path, payload);
@@ -45,7 +48,8 @@ impl LiveBuffer {
 
 /// Live events, sorted both by path and by dot.
 #[derive(Clone, Debug)]
-pub(crate) struct LiveList<'a> {
+#[doc(hidden)]
+pub struct LiveList<'a> {
     /// The events, sorted by path and then by dot.
     pub(crate) by_path: Vec<Live<'a>>,
     /// Indices into `by_path`, sorted by the dots of their events.
@@ -54,7 +58,7 @@ pub(crate) struct LiveList<'a> {
 
 impl<'a> LiveList<'a> {
     /// Creates a list from owned events that are sorted by dot.
-    pub(crate) fn of(events: &[&'a LiveEvent]) -> Self {
+    pub fn of(events: &[&'a LiveEvent]) -> Self {
         Self::of_borrowed(&events.iter().map(|&event| event.into()).collect::<Vec<_>>())
     }
 

@@ -138,7 +138,7 @@ impl Table {
     }
 
     /// Returns whether `replica` appears in version vectors: it is active or still being retired (fenced), it is the
-    /// [session](crate::Replica::restart) of a replica, or the table has no member list.
+    /// session of a replica, or the table has no member list.
     pub fn is_open(&self, replica: ReplicaId) -> bool {
         !self.is_managed()
             || self

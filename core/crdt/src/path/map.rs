@@ -10,7 +10,8 @@ use crate::{Path, PathRef};
 
 /// A map from paths to values, sorted by path.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct ByPath<V> {
+#[doc(hidden)]
+pub struct ByPath<V> {
     paths: Paths,
     /// The values, indexed by the slot of their path. A free slot holds the default value.
     values: Vec<V>,
@@ -28,20 +29,20 @@ struct Paths {
 }
 
 impl<V: Default> ByPath<V> {
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.paths.sorted.is_empty()
     }
 
-    pub(crate) fn get(&self, path: &Path) -> Option<&V> {
+    pub fn get(&self, path: &Path) -> Option<&V> {
         self.at(path.as_ref())
     }
 
-    pub(crate) fn at(&self, path: PathRef<'_>) -> Option<&V> {
+    pub fn at(&self, path: PathRef<'_>) -> Option<&V> {
         self.values.get(self.paths.slot(path).ok()?)
     }
 
     /// Iterates over the entries at and under a path.
-    pub(crate) fn under<'a>(
+    pub fn under<'a>(
         &'a self,
         path: &Path,
     ) -> impl Iterator<Item = (&'a Path, &'a V)> + Clone + use<'a, V> {
@@ -54,13 +55,13 @@ impl<V: Default> ByPath<V> {
     }
 
     /// Returns the value at a path, first inserting the default value if there is none.
-    pub(crate) fn get_or_insert(&mut self, path: PathRef<'_>) -> &mut V {
+    pub fn get_or_insert(&mut self, path: PathRef<'_>) -> &mut V {
         let slot = self.paths.slot_or_insert(path, None);
         self.value_in_slot(slot)
     }
 
     /// Like [`get_or_insert`](Self::get_or_insert), but a new key shares the bytes of `path` instead of copying them.
-    pub(crate) fn get_or_insert_shared(&mut self, path: &Path) -> &mut V {
+    pub fn get_or_insert_shared(&mut self, path: &Path) -> &mut V {
         let slot = self.paths.slot_or_insert(path.as_ref(), Some(path));
         self.value_in_slot(slot)
     }
@@ -72,7 +73,7 @@ impl<V: Default> ByPath<V> {
         &mut self.values[slot]
     }
 
-    pub(crate) fn remove(&mut self, path: PathRef<'_>) {
+    pub fn remove(&mut self, path: PathRef<'_>) {
         if let Some(slot) = self.paths.remove(path) {
             self.values[slot] = V::default();
         }

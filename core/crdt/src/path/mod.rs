@@ -56,7 +56,8 @@ pub struct PathError {
 }
 
 /// The terminator of a segment. A zero byte never occurs unescaped inside a segment.
-pub(crate) const END: [u8; 2] = [0, 1];
+#[doc(hidden)]
+pub const END: [u8; 2] = [0, 1];
 /// The escape sequence for a zero byte inside a segment. It sorts after [`END`].
 const ESCAPED_ZERO: [u8; 2] = [0, 0xff];
 /// The length of the longest inline path: three 64-bit words, minus the enum tag and the length byte.
@@ -173,7 +174,8 @@ impl Path {
 
 impl<'a> PathRef<'a> {
     /// Wraps bytes that are known to be a valid encoded path, without checking them.
-    pub(crate) fn trusted(bytes: &'a [u8]) -> Self {
+    #[doc(hidden)]
+    pub fn trusted(bytes: &'a [u8]) -> Self {
         Self(bytes)
     }
 
@@ -193,7 +195,9 @@ impl<'a> PathRef<'a> {
     }
 
     /// Returns the rest of the path after `prefix`. The path must start with `prefix`.
-    pub(crate) fn after(self, prefix: PathRef<'_>) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn after(self, prefix: PathRef<'_>) -> Self {
         debug_assert!(self.is_under(prefix));
         Self(&self.0[prefix.0.len()..])
     }
@@ -208,7 +212,9 @@ impl<'a> PathRef<'a> {
     }
 
     /// Returns the path without its last `segments` segments, or the root if it has no more than that.
-    pub(crate) fn above(self, segments: usize) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn above(self, segments: usize) -> Self {
         let (mut len, mut left) = (self.0.len(), segments);
         while left > 0 && len > 0 {
             len -= 1;
@@ -221,13 +227,15 @@ impl<'a> PathRef<'a> {
     }
 
     /// Splits the path into its first segment, still escaped but without the terminator, and the rest.
-    pub(crate) fn split_escaped(self) -> Option<(&'a [u8], Self)> {
+    #[doc(hidden)]
+    pub fn split_escaped(self) -> Option<(&'a [u8], Self)> {
         let (segment, rest) = self.0.split_at(segment_len(self.0)?);
         Some((&segment[..segment.len() - END.len()], Self(rest)))
     }
 
     /// Splits the path into a path of its first segment, and the rest.
-    pub(crate) fn split_first(self) -> Option<(Self, Self)> {
+    #[doc(hidden)]
+    pub fn split_first(self) -> Option<(Self, Self)> {
         let (first, rest) = self.0.split_at(split_segment(self.0)?.1);
         Some((Self(first), Self(rest)))
     }
@@ -239,7 +247,8 @@ impl<'a> PathRef<'a> {
     }
 
     /// Removes the first segment, and returns it unescaped.
-    pub(crate) fn take_segment(&mut self) -> Option<Cow<'a, [u8]>> {
+    #[doc(hidden)]
+    pub fn take_segment(&mut self) -> Option<Cow<'a, [u8]>> {
         let (segment, after) = split_segment(self.0)?;
         self.0 = &self.0[after..];
         Some(segment)
@@ -279,7 +288,8 @@ impl<'a> PathRef<'a> {
     }
 
     /// Returns this path with `segment` appended.
-    pub(crate) fn child(self, segment: &[u8]) -> Path {
+    #[doc(hidden)]
+    pub fn child(self, segment: &[u8]) -> Path {
         if first_zero(segment).is_none() {
             return Path::terminated(self.0, segment);
         }
@@ -290,7 +300,8 @@ impl<'a> PathRef<'a> {
 
     /// Hashes the path to an index below `buckets`. Collisions are easy to provoke, so use it only where a collision
     /// costs no more than a cache miss.
-    pub(crate) fn bucket(self, buckets: usize) -> usize {
+    #[doc(hidden)]
+    pub fn bucket(self, buckets: usize) -> usize {
         let mix = |hash: u64, word: u64| {
             (hash.rotate_left(29) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
         };
@@ -329,7 +340,8 @@ pub(crate) fn first_zero(bytes: &[u8]) -> Option<usize> {
     found.or_else(|| zero_in_word(bytes.len() - 8, last))
 }
 
-pub(crate) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
+#[doc(hidden)]
+pub fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
     let mut rest = segment;
     while let Some(zero) = first_zero(rest) {
         bytes.extend_from_slice(&rest[..zero]);
@@ -341,7 +353,8 @@ pub(crate) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
 }
 
 /// Checks that every segment is terminated and that its zero bytes are escaped. O(bytes), without a copy.
-pub(crate) fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
+#[doc(hidden)]
+pub fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
     let (mut offset, mut index) = (0, 0);
     while let Some(zero) = first_zero(&bytes[index..]) {
         index += zero + 2;

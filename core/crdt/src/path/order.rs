@@ -11,7 +11,8 @@ use crate::collections::integers::{narrow, sort};
 /// Comparing two paths directly costs two cache misses. This function therefore skips the common prefix, packs the next
 /// eight bytes of each path and its index into one integer key, and sorts the keys. Paths that tie are then sorted by
 /// their following eight bytes.
-pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
+#[doc(hidden)]
+pub fn order_of(paths: &[&[u8]]) -> Vec<usize> {
     if paths.len() <= MAX_INSERTION_SORT {
         return order_of_few(paths);
     }
@@ -83,7 +84,8 @@ fn first_word(path: &[u8]) -> u64 {
 
 /// Compares two byte strings. In WebAssembly it avoids the standard comparison, which takes one byte at a time.
 #[inline]
-pub(crate) fn compare(a: &[u8], b: &[u8]) -> Ordering {
+#[doc(hidden)]
+pub fn compare(a: &[u8], b: &[u8]) -> Ordering {
     if cfg!(target_family = "wasm") {
         let shared = common_prefix(a, b);
         a.get(shared).cmp(&b.get(shared))
@@ -115,7 +117,8 @@ pub(crate) fn strip_prefix<'a>(bytes: &'a [u8], prefix: &[u8]) -> Option<&'a [u8
 
 /// Returns the length of the common prefix. Compares eight bytes at a time where possible.
 #[inline]
-pub(crate) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
+#[doc(hidden)]
+pub fn common_prefix(a: &[u8], b: &[u8]) -> usize {
     if cfg!(target_family = "wasm") {
         return common_prefix_without_calls(a, b);
     }

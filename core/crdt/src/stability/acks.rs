@@ -96,7 +96,8 @@ impl Acks {
 
     /// Moves to the epoch of `table` but keeps the old acknowledgements. This is an injected bug, which breaks
     /// [`Rule::ReportsEndWithEpoch`](crate::Rule::ReportsEndWithEpoch).
-    pub(crate) fn carry(&mut self, table: &Table) {
+    #[doc(hidden)]
+    pub fn carry(&mut self, table: &Table) {
         self.epoch = self.epoch.max(table.epoch());
     }
 

@@ -12,7 +12,7 @@
 //!   more of the fenced replica's events afterwards.
 //!
 //! You need these types if your application prunes tombstones or closes replicas itself, or verifies certificates. A
-//! [`Replica`](super::Replica) prunes and closes for you.
+//! `Replica` prunes and closes for you.
 
 mod acks;
 mod certificate;

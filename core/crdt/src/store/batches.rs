@@ -49,12 +49,8 @@ impl Store {
     ///
     /// Each call scans all tombstones after `since`. If there are many, the call returns more batches than requested,
     /// because one scan per batch would make the whole transfer take quadratic time.
-    pub(crate) fn batches_since(
-        &self,
-        since: &VersionVector,
-        limit: usize,
-        extra: u64,
-    ) -> Vec<Delta> {
+    #[doc(hidden)]
+    pub fn batches_since(&self, since: &VersionVector, limit: usize, extra: u64) -> Vec<Delta> {
         if self.is_one_batch(since, limit) {
             return Vec::from([self.events_since(since)]);
         }

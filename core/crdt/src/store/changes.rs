@@ -9,7 +9,8 @@ impl Store {
     ///
     /// Returns `None` if some of those tombstones were pruned. Each item takes constant time, after O(log n) for each
     /// replica.
-    pub(crate) fn paths_since<'a>(
+    #[doc(hidden)]
+    pub fn paths_since<'a>(
         &'a self,
         since: &'a VersionVector,
     ) -> Option<impl Iterator<Item = impl Iterator<Item = (Dot, PathRef<'a>)>>> {
@@ -32,7 +33,8 @@ impl Store {
     }
 
     /// Returns the tombstones after `since`, sorted by dot.
-    pub(crate) fn tombstones_since<'a>(
+    #[doc(hidden)]
+    pub fn tombstones_since<'a>(
         &'a self,
         since: &'a VersionVector,
     ) -> impl Iterator<Item = &'a Tombstone> {
@@ -42,7 +44,8 @@ impl Store {
     }
 
     /// Returns the oldest unpruned tombstone of each replica that has one.
-    pub(crate) fn first_tombstones(&self) -> impl Iterator<Item = &Tombstone> {
+    #[doc(hidden)]
+    pub fn first_tombstones(&self) -> impl Iterator<Item = &Tombstone> {
         self.context
             .iter()
             .filter_map(|(replica, _)| self.tombstones.above(replica, 0).next())

@@ -41,14 +41,16 @@ impl Store {
     }
 
     /// Returns a hash of the live events, including their times, and of the characters of collaborative texts.
-    pub(crate) fn content_hash(&self) -> u64 {
+    #[doc(hidden)]
+    pub fn content_hash(&self) -> u64 {
         self.live
             .timed_hash()
             .wrapping_add(self.texts.totals().hash)
     }
 
     /// Returns whether a sync request needs a response.
-    pub(crate) fn needs_response(&self, greeting: &Greeting) -> bool {
+    #[doc(hidden)]
+    pub fn needs_response(&self, greeting: &Greeting) -> bool {
         match self.delta_base(greeting) {
             Some(since) => !since.covers(&self.context),
             None => !self.has_same_state(greeting),
@@ -59,13 +61,15 @@ impl Store {
     ///
     /// Returns `None` if only a full state can help: the requester is in another membership epoch, or has the same
     /// version vector as this store, so a delta would be empty.
-    pub(crate) fn delta_base<'a>(&self, greeting: &'a Greeting) -> Option<&'a VersionVector> {
+    #[doc(hidden)]
+    pub fn delta_base<'a>(&self, greeting: &'a Greeting) -> Option<&'a VersionVector> {
         let is_usable = greeting.epoch == self.epoch() && greeting.context != self.context;
         is_usable.then_some(&greeting.context)
     }
 
     /// Returns whether the requester has the same epoch, version vector and content as this store.
-    pub(crate) fn has_same_state(&self, greeting: &Greeting) -> bool {
+    #[doc(hidden)]
+    pub fn has_same_state(&self, greeting: &Greeting) -> bool {
         greeting.epoch == self.epoch()
             && greeting.content == self.content_hash()
             && greeting.context == self.context
@@ -76,7 +80,8 @@ impl Store {
     /// The merge itself reports all other problems with the response. O(size of the response · log n).
     ///
     /// The callback `expected_text_hash` does for texts what [`expected_hash`](Self::expected_hash) does for events.
-    pub(crate) fn check_dot_reuse(
+    #[doc(hidden)]
+    pub fn check_dot_reuse(
         &self,
         answer: &Answer,
         expected_text_hash: fn(&Self, &Delta) -> Option<u64>,
@@ -152,7 +157,8 @@ impl Store {
 
     /// Returns the time of an event that is live or that left a tombstone which is still stored. Otherwise returns
     /// `None`.
-    pub(crate) fn made_at(&self, dot: Dot) -> Option<Micros> {
+    #[doc(hidden)]
+    pub fn made_at(&self, dot: Dot) -> Option<Micros> {
         let live = self.get(dot).map(|live| live.at);
         live.or_else(|| self.tombstones.get(dot).map(|tombstone| tombstone.at))
     }

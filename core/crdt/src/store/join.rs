@@ -205,7 +205,8 @@ impl Store {
     ///
     /// Fails if the parts are inconsistent: for example, if a tombstone removes an event that is live or unseen, or if
     /// the pruning horizon exceeds the version vector.
-    pub(crate) fn assemble(
+    #[doc(hidden)]
+    pub fn assemble(
         replica: ReplicaId,
         table: Arc<Table>,
         retired: Option<Epoch>,
@@ -276,7 +277,8 @@ impl Store {
     /// Fails if `vector` includes events under this replica's ID that this store did not create.
     ///
     /// The store then rejects local writes, because their dots would already identify other events.
-    pub(crate) fn check_own_events(&mut self, vector: &VersionVector) -> Result<(), ApplyError> {
+    #[doc(hidden)]
+    pub fn check_own_events(&mut self, vector: &VersionVector) -> Result<(), ApplyError> {
         let replica = self.author();
         let (claimed, made) = (vector.get(replica), self.context.get(replica));
         if claimed > made {
@@ -293,7 +295,8 @@ impl Store {
     /// Returns the dots that are live in this store and that the sender of `full` has removed. The sender has removed
     /// an event if it has seen the event, `full` does not list the event, and `is_omitted` returns `false`. `table` is
     /// the sender's membership table.
-    pub(crate) fn removed_by_state(
+    #[doc(hidden)]
+    pub fn removed_by_state(
         &self,
         full: &FullState,
         table: &Table,

@@ -125,7 +125,8 @@ impl Store {
     }
 
     /// Returns the live events that `seen` does not include, sorted by dot.
-    pub(crate) fn live_beyond<'a>(
+    #[doc(hidden)]
+    pub fn live_beyond<'a>(
         &'a self,
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = Live<'a>> + 'a {
@@ -134,7 +135,8 @@ impl Store {
     }
 
     /// Returns the tombstones that `seen` does not include, sorted by dot.
-    pub(crate) fn tombstones_beyond<'a>(
+    #[doc(hidden)]
+    pub fn tombstones_beyond<'a>(
         &'a self,
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = &'a Tombstone> + 'a {

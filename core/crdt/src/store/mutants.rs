@@ -29,14 +29,16 @@ impl Store {
 
     /// Breaks [`Rule::CounterOutlivesEvents`]: resets this replica's event counter to its last live event.
     #[cfg(feature = "mutants")]
-    pub(crate) fn reset_counter_to_last_live(&mut self) {
+    #[doc(hidden)]
+    pub fn reset_counter_to_last_live(&mut self) {
         let live = self.live.above(self.replica, 0).last();
         self.truncate_events(self.replica, live.map_or(0, |live| live.dot.counter));
     }
 
     /// Breaks [`Rule::FencedIsNotHeard`]: returns `true` even for a sender that is fenced (excluded from the cluster)
     /// or in an older membership epoch. Always returns `false` if the rule is in force.
-    pub(crate) fn accepts_fenced_sender(&self, sender: ReplicaId, epoch: Epoch) -> bool {
+    #[doc(hidden)]
+    pub fn accepts_fenced_sender(&self, sender: ReplicaId, epoch: Epoch) -> bool {
         !self.enforces(Rule::FencedIsNotHeard)
             && epoch <= self.epoch()
             && self.table.is_open(sender)

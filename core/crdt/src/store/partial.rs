@@ -12,13 +12,14 @@ use crate::{
     ApplyError, Epoch, FullState, LiveEvent, MergeReport, ReplicaId, Tombstone, VersionVector,
 };
 
-/// A [`Replica`](crate::Replica)'s state without the live events that the receiver has reported.
+/// A `Replica`'s state without the live events that the receiver has reported.
 ///
 /// Only a `Replica` creates and merges one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartialState {
     /// Never public: merged as a full state, it would remove every omitted event.
-    pub(crate) listed: FullState,
+    #[doc(hidden)]
+    pub listed: FullState,
     pub(crate) omitted: Vec<Omitted>,
 }
 
@@ -80,7 +81,8 @@ impl PartialState {
 
 impl Store {
     /// Returns the state without the events that a replica at version `since` has seen.
-    pub(crate) fn partial_state(&self, since: &VersionVector) -> PartialState {
+    #[doc(hidden)]
+    pub fn partial_state(&self, since: &VersionVector) -> PartialState {
         let delta = self.events_since(since);
         let live = Spans::new(&self.event_spans());
         // Version vectors omit closed replicas: those that left the cluster with an agreed event count. The receiver
@@ -117,10 +119,8 @@ impl Store {
         }
     }
 
-    pub(crate) fn apply_partial(
-        &mut self,
-        state: &PartialState,
-    ) -> Result<MergeReport, ApplyError> {
+    #[doc(hidden)]
+    pub fn apply_partial(&mut self, state: &PartialState) -> Result<MergeReport, ApplyError> {
         // This replica may have been restored from a backup after it reported its version. Reject the state then,
         // because the omitted events would count as seen and never arrive.
         let since = state.required();

@@ -19,7 +19,8 @@ const EVENT_COST: usize = 32;
 
 /// One piece of a snapshot. Pieces are sent in the order of these variants, with tombstones before live events.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Piece {
+#[doc(hidden)]
+pub enum Piece {
     Begin {
         /// The version that the receiver must have.
         since: VersionVector,
@@ -41,7 +42,8 @@ pub(crate) enum Piece {
 
 /// Cuts a snapshot into pieces.
 #[derive(Debug)]
-pub(crate) struct Cutter {
+#[doc(hidden)]
+pub struct Cutter {
     snapshot: Store,
     since: VersionVector,
     /// The remaining stages. The first one is the current stage.
@@ -61,7 +63,8 @@ enum Stage {
 
 /// Merges the pieces that follow [`Piece::Begin`].
 #[derive(Debug)]
-pub(crate) struct Merger {
+#[doc(hidden)]
+pub struct Merger {
     /// The snapshot's version.
     upto: VersionVector,
     /// The pruning horizon that the store must reach when the merge finishes.
@@ -80,7 +83,9 @@ pub(crate) struct Merger {
 impl Store {
     /// Returns a copy-on-write copy of the store. The time is proportional to the number of pages, each of which holds
     /// up to 256 events.
-    pub(crate) fn snapshot(&mut self) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn snapshot(&mut self) -> Self {
         self.live.freeze();
         self.clone()
     }
@@ -94,7 +99,8 @@ impl Live<'_> {
 
 impl Delta {
     /// Returns the cost of merging the delta.
-    pub(crate) fn cost(&self) -> usize {
+    #[doc(hidden)]
+    pub fn cost(&self) -> usize {
         let live = self.live.iter().map(|event| Live::from(event).cost());
         let tombstones = self.tombstones.iter().map(tombstones::bytes);
         EVENT_COST * (1 + self.upto.len()) + live.chain(tombstones).sum::<usize>()
@@ -103,7 +109,7 @@ impl Delta {
 
 impl Cutter {
     /// Creates a cutter for a receiver that has at least the version `since`.
-    pub(crate) fn since(snapshot: Store, since: &VersionVector) -> Self {
+    pub fn since(snapshot: Store, since: &VersionVector) -> Self {
         let mut cutter = Self::for_empty_store(snapshot);
         cutter.since = since.meet(&cutter.snapshot.context);
         if !cutter.snapshot.can_send_delta_since(since) {
@@ -119,7 +125,7 @@ impl Cutter {
     }
 
     /// Creates a cutter for the whole snapshot. It sends no gaps, so the receiver must have no events to remove.
-    pub(crate) fn for_empty_store(snapshot: Store) -> Self {
+    pub fn for_empty_store(snapshot: Store) -> Self {
         Self {
             snapshot,
             since: VersionVector::new(),
@@ -128,13 +134,13 @@ impl Cutter {
         }
     }
 
-    pub(crate) fn is_done(&self) -> bool {
+    pub fn is_done(&self) -> bool {
         self.stages.is_empty()
     }
 
     /// Returns the next piece and subtracts its cost from `budget`. A piece exceeds the budget by at most one event.
     /// Returns `None` if the budget is zero or no pieces remain.
-    pub(crate) fn next(&mut self, budget: &mut usize) -> Option<Piece> {
+    pub fn next(&mut self, budget: &mut usize) -> Option<Piece> {
         let (stage, later_stages) = self.stages.split_first().filter(|_| *budget > 0)?;
         let piece = match stage {
             Stage::Begin => Piece::Begin {
@@ -236,7 +242,8 @@ impl Cutter {
 
 impl Merger {
     /// Starts a merge, given the fields of [`Piece::Begin`]. Nothing else may change `store` until the merge finishes.
-    pub(crate) fn begin(
+    #[doc(hidden)]
+    pub fn begin(
         store: &Store,
         since: VersionVector,
         upto: VersionVector,
@@ -265,7 +272,8 @@ impl Merger {
 
     /// Merges all remaining pieces in one call. If the store is empty, this is several times as fast as merging the
     /// pieces one by one, because the path index is built only once.
-    pub(crate) fn merge_all<E: From<ApplyError>>(
+    #[doc(hidden)]
+    pub fn merge_all<E: From<ApplyError>>(
         mut self,
         store: &mut Store,
         pieces: impl Iterator<Item = Result<Piece, E>>,
@@ -288,7 +296,8 @@ impl Merger {
         Ok(self.finish(store)?)
     }
 
-    pub(crate) fn add_gaps(&mut self, gaps: Vec<Span>) -> Result<(), ApplyError> {
+    #[doc(hidden)]
+    pub fn add_gaps(&mut self, gaps: Vec<Span>) -> Result<(), ApplyError> {
         // The sender cannot know that an event was removed unless it has seen the event.
         gaps.iter()
             .try_for_each(|gap| self.check_within_snapshot(gap.end()))?;
@@ -297,7 +306,8 @@ impl Merger {
     }
 
     /// Adds the tombstones and live events of a piece. Their dots must be sorted, which decoding has checked.
-    pub(crate) fn add_events(
+    #[doc(hidden)]
+    pub fn add_events(
         &mut self,
         store: &mut Store,
         piece: &Delta,
@@ -326,12 +336,12 @@ impl Merger {
     }
 
     /// Returns whether [`remove`](Self::remove) has work to do before the next piece.
-    pub(crate) fn has_removals(&self) -> bool {
+    pub fn has_removals(&self) -> bool {
         !self.removals.is_empty()
     }
 
     /// Removes the queued events from `store` until `budget` is spent, and passes each event's path to `removed`.
-    pub(crate) fn remove(
+    pub fn remove(
         &mut self,
         store: &mut Store,
         budget: &mut usize,
@@ -354,7 +364,8 @@ impl Merger {
     }
 
     /// Makes the store consistent again, after [`Piece::End`].
-    pub(crate) fn finish(&self, store: &mut Store) -> Result<(), ApplyError> {
+    #[doc(hidden)]
+    pub fn finish(&self, store: &mut Store) -> Result<(), ApplyError> {
         // Fail if an event is still live although a new tombstone removes it. The event would stay live forever,
         // because the tombstone counts as seen from now on and is never applied again.
         let revived = (self.upto.beyond(&store.context))

@@ -112,7 +112,7 @@ pub struct PruneReport {
     pub pruned_at: Micros,
     /// The active replica that delays pruning most, and the number of events that it lacks.
     ///
-    /// Only a [`Replica`](crate::Replica) with a membership table sets this field. It is `None` if no replica is
+    /// Only a `Replica` with a membership table sets this field. It is `None` if no replica is
     /// behind.
     pub held_back_by: Option<(ReplicaId, u64)>,
 }
@@ -143,7 +143,8 @@ impl Store {
     }
 
     /// Returns the pruning horizon that `options` selects: for each author, the counter of its last prunable tombstone.
-    pub(crate) fn prunable(
+    #[doc(hidden)]
+    pub fn prunable(
         &self,
         now: Micros,
         options: &PruneOptions,

@@ -21,19 +21,21 @@ use crate::{
 ///
 /// Writing a set element again is harmless, but a counter's value is the sum of its events, called *amounts*. If an
 /// amount were written again under a new dot and the original also arrived through sync, the amount would count twice.
-pub(crate) struct CounterRules {
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct CounterRules {
     /// Returns whether the events at a path are counter amounts.
-    pub(crate) is_amount: fn(PathRef<'_>) -> bool,
+    pub is_amount: fn(PathRef<'_>) -> bool,
     /// Returns whether to skip an event, because the caller writes it again itself.
-    pub(crate) is_skipped: fn(Live<'_>) -> bool,
+    pub is_skipped: fn(Live<'_>) -> bool,
     /// Returns whether the tombstone could have been created to remove the live event. A matching dot
     /// does not prove that: after an ID was reused, two different events can have the same dot.
-    pub(crate) can_remove: fn(&Tombstone, Live<'_>) -> bool,
+    pub can_remove: fn(&Tombstone, Live<'_>) -> bool,
     /// Returns the path at which to write an amount again *under* the new replica ID. The arguments are the amount's
     /// old path and that ID.
-    pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
+    pub under: fn(PathRef<'_>, ReplicaId) -> Path,
     /// The events of other authors that this store has and the other side lacks. See [`Store::delta_of_other_authors`].
-    pub(crate) others_delta: Option<Delta>,
+    pub others_delta: Option<Delta>,
 }
 
 impl Store {
@@ -51,7 +53,8 @@ impl Store {
     }
 
     /// Returns the result of [`reconcile`](Self::reconcile) as a new store without text.
-    pub(crate) fn reconciled(
+    #[doc(hidden)]
+    pub fn reconciled(
         &self,
         replica: ReplicaId,
         theirs: &FullState,
@@ -140,7 +143,8 @@ impl Store {
 
     /// Returns the delta since `theirs`, without collaborative text and without this replica's own events. Returns
     /// `None` if the delta would need tombstones that were pruned.
-    pub(crate) fn delta_of_other_authors(&self, theirs: &VersionVector) -> Option<Delta> {
+    #[doc(hidden)]
+    pub fn delta_of_other_authors(&self, theirs: &VersionVector) -> Option<Delta> {
         let mut delta = self.delta_since(theirs)?;
         let (own, own_count_in_theirs) = (self.replica, theirs.get(self.replica));
         let upto = delta.upto.iter();

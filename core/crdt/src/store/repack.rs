@@ -14,7 +14,8 @@ const PACE: usize = 8;
 
 /// A cursor that cycles through all pages of a store.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Repacker {
+#[doc(hidden)]
+pub struct Repacker {
     row: usize,
     page: usize,
     /// The store's wasted bytes at the end of the last call to `run`. Only waste beyond this amount causes more work.
@@ -24,7 +25,7 @@ pub(crate) struct Repacker {
 impl Repacker {
     /// Visits about [`PACE`] bytes of pages for each byte of waste added since the last call, and repacks the wasteful
     /// ones. `limit` caps the new waste that counts. Stops early once the waste is at most a third of the live bytes.
-    pub(crate) fn run(&mut self, store: &mut Store, limit: usize) {
+    pub fn run(&mut self, store: &mut Store, limit: usize) {
         let live = &mut store.live;
         let mut budget = live
             .dots()

@@ -203,7 +203,8 @@ impl Store {
     }
 
     /// Marks this replica's ID as used elsewhere, for example because the saved state says so.
-    pub(crate) fn mark_id_reused(&mut self) {
+    #[doc(hidden)]
+    pub fn mark_id_reused(&mut self) {
         self.id_status = IdStatus::Superseded;
     }
 
@@ -264,7 +265,8 @@ impl Store {
     }
 
     /// Returns the version vector to put in a readmission request.
-    pub(crate) fn readmission_vector(&self) -> VersionVector {
+    #[doc(hidden)]
+    pub fn readmission_vector(&self) -> VersionVector {
         let seen = self.table.expand(&self.context);
         if self.enforces(Rule::ReadmittedKeepsDots) {
             return seen;
@@ -339,7 +341,8 @@ impl Store {
     ///
     /// The two differ only in mutation tests that let a replica be closed at too low a count. A saved event may then
     /// remove events that count as unseen, which this method accepts.
-    pub(crate) fn redo_own(&mut self, event: &Event) -> Result<(), StoreError> {
+    #[doc(hidden)]
+    pub fn redo_own(&mut self, event: &Event) -> Result<(), StoreError> {
         match self.redo(event) {
             Err(StoreError::RemovesUnseen { .. }) if !self.checks_agreement() => {
                 self.apply_own_event(event, None);

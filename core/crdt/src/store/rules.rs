@@ -17,7 +17,8 @@ impl Store {
     }
 
     /// Returns whether `rule` is in force. Always `true` without the feature `mutants`.
-    pub(crate) fn enforces(&self, rule: Rule) -> bool {
+    #[doc(hidden)]
+    pub fn enforces(&self, rule: Rule) -> bool {
         self.rules.enforces(rule)
     }
 }

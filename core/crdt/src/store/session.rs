@@ -13,7 +13,8 @@ use crate::{Delta, Dot, ReplicaId, Rule};
 
 impl Store {
     /// Writes under an unused session ID from now on. The ID is not saved with the store.
-    pub(crate) fn begin_session(&mut self, mut random: u64) {
+    #[doc(hidden)]
+    pub fn begin_session(&mut self, mut random: u64) {
         let id = |random| ReplicaId::session(self.replica.node, random);
         while self.context.get(id(random)) > 0 {
             random = random.wrapping_add(1);
@@ -26,7 +27,8 @@ impl Store {
     ///
     /// A merge rejects unseen events under the ID that the store writes with. During `replay`, the store therefore uses
     /// [`ReplicaId::RESERVED`] as its session ID. No event has that ID, so this check rejects nothing.
-    pub(crate) fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
+    #[doc(hidden)]
+    pub fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
         // Only a mutation test disables this rule. Without the rule, a readmission (this replica rejoining a cluster
         // that had excluded it) creates events. `replay` may repeat a readmission, so keep the current ID: those events
         // must not get the reserved one.
@@ -39,23 +41,27 @@ impl Store {
         result
     }
 
-    pub(crate) fn is_in_session(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_in_session(&self) -> bool {
         self.session.is_some()
     }
 
     /// Returns the ID in the dots of new local events.
-    pub(crate) fn author(&self) -> ReplicaId {
+    #[doc(hidden)]
+    pub fn author(&self) -> ReplicaId {
         self.session.unwrap_or(self.replica)
     }
 
     /// Returns the number of events that this store has created under its current [`author`](Self::author) ID.
-    pub(crate) fn authored(&self) -> u64 {
+    #[doc(hidden)]
+    pub fn authored(&self) -> u64 {
         self.context.get(self.author())
     }
 
     /// Creates a marker event that changes no value, and returns it as a delta. The caller uses the marker's dot as a
     /// short name for everything that this store has seen so far.
-    pub(crate) fn record_marker(&mut self) -> Result<Delta, StoreError> {
+    #[doc(hidden)]
+    pub fn record_marker(&mut self) -> Result<Delta, StoreError> {
         self.check_id_usable()?;
         let Dot { replica, counter } = self.next_dot()?;
         self.context.raise(replica, counter);
@@ -70,7 +76,8 @@ impl Store {
     }
 
     /// Returns the number of session IDs in the version vector.
-    pub(crate) fn session_count(&self) -> u64 {
+    #[doc(hidden)]
+    pub fn session_count(&self) -> u64 {
         self.context
             .iter()
             .filter(|(id, _)| id.is_session())
@@ -79,7 +86,8 @@ impl Store {
 
     /// Suspends merging until a member sends this replica the full state of a later membership epoch. The field
     /// `retired` marks this temporary state. Call this when the store has lost events that it had acknowledged.
-    pub(crate) fn fall_behind(&mut self) {
+    #[doc(hidden)]
+    pub fn fall_behind(&mut self) {
         self.retired = Some(self.epoch());
     }
 }

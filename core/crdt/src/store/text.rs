@@ -52,7 +52,8 @@ impl Store {
     ///
     /// 1. Adds the events of `omitted`, which were encoded separately, to `live`.
     /// 2. Moves the text events out of `live`. Fails unless `seen` returns `true` for their characters.
-    pub(crate) fn extract_text<'a>(
+    #[doc(hidden)]
+    pub fn extract_text<'a>(
         live: &mut LiveList<'a>,
         omitted: &'a LiveBuffer,
         seen: &dyn Fn(Dot) -> bool,
@@ -74,7 +75,8 @@ impl Store {
     }
 
     /// Returns the next dot, or fails if too few counters remain for `count` characters.
-    pub(crate) fn next_text_dot(&self, count: usize) -> Result<Dot, StoreError> {
+    #[doc(hidden)]
+    pub fn next_text_dot(&self, count: usize) -> Result<Dot, StoreError> {
         self.check_id_usable()?;
         let dot = self.next_dot()?;
         let fits = dot.counter.saturating_add(count as u64) < LIMIT;
@@ -85,7 +87,8 @@ impl Store {
 
     /// Inserts a run of characters at `gap`, a place between two characters of the text at `path`. The run must have
     /// this replica's next dots, and its positions must sort into the gap.
-    pub(crate) fn insert_text(
+    #[doc(hidden)]
+    pub fn insert_text(
         &mut self,
         path: &Path,
         gap: Gap,
@@ -102,7 +105,8 @@ impl Store {
     }
 
     /// Deletes the characters at the positions that `pieces` lists, as one event. Returns whether any were deleted.
-    pub(crate) fn delete_text(
+    #[doc(hidden)]
+    pub fn delete_text(
         &mut self,
         at: Micros,
         path: &Path,
@@ -140,7 +144,8 @@ impl Store {
     }
 
     /// Like [`apply`](Self::apply), for a document.
-    pub(crate) fn apply_with_text(
+    #[doc(hidden)]
+    pub fn apply_with_text(
         &mut self,
         delta: &Delta,
         listener: Listener<'_>,
@@ -166,7 +171,8 @@ impl Store {
     /// Like [`apply_full`](Self::apply_full), for a document.
     ///
     /// `applies_deletions` is `false` only in a mutation test. The store then keeps characters that the sender deleted.
-    pub(crate) fn apply_full_with_text(
+    #[doc(hidden)]
+    pub fn apply_full_with_text(
         &mut self,
         full: &FullState,
         applies_deletions: bool,
@@ -195,7 +201,8 @@ impl Store {
     ///
     /// `self` is the store that [`reconciled`](Self::reconciled) built from `before` and `theirs`. It gets the
     /// characters of `theirs`, and those characters of `before` whose dots `self` has seen and `theirs` has not.
-    pub(crate) fn reconcile_text(
+    #[doc(hidden)]
+    pub fn reconcile_text(
         &mut self,
         before: &Self,
         theirs: &FullState,
@@ -215,7 +222,8 @@ impl Store {
     }
 
     /// Returns the dots of all live events and characters.
-    pub(crate) fn live_spans(&self) -> Spans {
+    #[doc(hidden)]
+    pub fn live_spans(&self) -> Spans {
         let mut spans = self.event_spans();
         for (_, layers) in self.texts.under(&Path::root()) {
             spans.extend_from_slice(&layers.spans());
@@ -238,7 +246,8 @@ impl Store {
     }
 
     /// Returns the hash and the approximate size of the live events and characters with these dots.
-    pub(crate) fn summarize(&self, spans: &Spans) -> (u64, usize) {
+    #[doc(hidden)]
+    pub fn summarize(&self, spans: &Spans) -> (u64, usize) {
         let mut hash = 0_u64;
         let mut bytes = 0;
         for live in self.iter_by_dot() {

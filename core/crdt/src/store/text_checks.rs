@@ -17,7 +17,8 @@ impl Store {
     ///
     /// Returns the dot. For differing characters, returns the first dot that is a live character in this store and also
     /// appears in the message, because characters are compared only by a combined hash.
-    pub(crate) fn clash(&self, live: &[LiveEvent]) -> Option<Dot> {
+    #[doc(hidden)]
+    pub fn clash(&self, live: &[LiveEvent]) -> Option<Dot> {
         // Only a dot that this store has seen can clash. A text event is checked even if its own dot is new, because it
         // may also hold characters that this store has seen.
         let may_clash = |event: &LiveEvent| event.is_text() || self.context.contains(event.dot);
@@ -64,7 +65,8 @@ impl Store {
 
     /// Returns the hash that the texts must have at the sender of a delta, if no ID was reused. Returns `None` if this
     /// store may have deleted characters that are still live at the sender.
-    pub(crate) fn expected_text_hash(&self, delta: &Delta) -> Option<u64> {
+    #[doc(hidden)]
+    pub fn expected_text_hash(&self, delta: &Delta) -> Option<u64> {
         let mut unseen_by_sender = self.tombstones_beyond(&delta.upto).filter_map(Deletion::of);
         if unseen_by_sender.any(|deletion| !deletion.spans.within(&delta.upto).is_empty()) {
             return None;
@@ -84,7 +86,8 @@ impl Store {
 
     /// Returns whether merging `full` would remove a character for which `full` has no tombstone that is new to this
     /// store.
-    pub(crate) fn removes_text_silently(&self, full: &FullState) -> bool {
+    #[doc(hidden)]
+    pub fn removes_text_silently(&self, full: &FullState) -> bool {
         self.fragments_of(full).is_ok_and(|listed| {
             let with_tombstone = self.removed_by(self.unseen_deletions(&full.tombstones));
             !self
@@ -106,7 +109,8 @@ impl Store {
     ///
     /// `unexplained` holds the dots that were live in earlier messages, are not live in this store, and have no
     /// tombstone in this store. The call updates the set for the next message.
-    pub(crate) fn agrees_on(
+    #[doc(hidden)]
+    pub fn agrees_on(
         &self,
         compared: &Spans,
         update: &Update,
@@ -175,7 +179,8 @@ impl Store {
     }
 
     /// Returns the size that the texts would have after merging an update. O(size), because it merges into a copy.
-    pub(crate) fn text_size_after(&self, update: &Update) -> usize {
+    #[doc(hidden)]
+    pub fn text_size_after(&self, update: &Update) -> usize {
         let (Update::Delta(Delta { live, .. }) | Update::Full(FullState { live, .. })) = update;
         let fragments = Fragments::of(live).unwrap_or_default();
         let deletions = match update {

@@ -11,7 +11,8 @@ impl Store {
     /// - If the subtree is empty, creates an event and returns its dot.
     /// - If the subtree's only live event is at `path`, also supersedes that event and passes it to `on_superseded`.
     /// - Otherwise, changes nothing and returns `None`.
-    pub(crate) fn record_if_alone(
+    #[doc(hidden)]
+    pub fn record_if_alone(
         &mut self,
         at: Micros,
         scope: PathRef<'_>,

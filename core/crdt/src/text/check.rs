@@ -19,7 +19,7 @@ pub struct StoredCharacter<'a> {
 }
 
 impl Texts {
-    pub(crate) fn check_invariants(&self) {
+    pub fn check_invariants(&self) {
         let (mut totals, mut entries) = (Totals::default(), 0);
         for (path, text) in self.by_path.under(&Path::root()) {
             assert!(!text.layers.0.is_empty(), "an empty text is kept");
@@ -52,7 +52,7 @@ impl Texts {
         );
     }
 
-    pub(crate) fn stored_characters(&self) -> Vec<StoredCharacter<'_>> {
+    pub fn stored_characters(&self) -> Vec<StoredCharacter<'_>> {
         let mut all = Vec::new();
         for (text, layers) in self.under(&Path::root()) {
             let runs = layers.0.iter().flat_map(|layer| layer.iter().enumerate());

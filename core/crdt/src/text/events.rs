@@ -16,10 +16,11 @@ use crate::path::order::order_of;
 use crate::{ApplyError, Dot, ForeignEvent, Live, LiveEvent, Path, PathRef, Tombstone};
 
 /// The last segment of a text's path. No UTF-8 starts with its first byte.
-pub(crate) const SEGMENT: [u8; 2] = [0xfc, b'T'];
+pub const SEGMENT: [u8; 2] = [0xfc, b'T'];
 const PATH_END: [u8; 6] = [0, 1, SEGMENT[0], SEGMENT[1], 0, 1];
 
 /// The characters of a text event.
+#[derive(Debug)]
 pub(crate) struct Fragment {
     pub(crate) path: Path,
     pub(crate) layers: Layers,
@@ -27,25 +28,27 @@ pub(crate) struct Fragment {
 }
 
 /// The text events of a message, decoded.
-#[derive(Default)]
-pub(crate) struct Fragments {
+#[derive(Debug, Default)]
+pub struct Fragments {
     pub(crate) all: Vec<Fragment>,
     /// The dots of all their characters.
     pub(crate) spans: Spans,
 }
 
 /// The characters that a tombstone removes from a text.
-pub(crate) struct Deletion {
+#[derive(Debug)]
+pub struct Deletion {
     pub(crate) path: Path,
-    pub(crate) spans: Spans,
+    pub spans: Spans,
 }
 
-pub(crate) fn is_text_path(path: PathRef<'_>) -> bool {
+pub fn is_text_path(path: PathRef<'_>) -> bool {
     path.as_bytes().last_chunk() == Some(&PATH_END)
 }
 
 impl Live<'_> {
-    pub(crate) fn is_text(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_text(&self) -> bool {
         self.at == Micros::ZERO && !self.payload.is_empty() && is_text_path(self.path)
     }
 
@@ -60,18 +63,21 @@ impl Live<'_> {
 }
 
 impl LiveEvent {
-    pub(crate) fn is_text(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_text(&self) -> bool {
         self.at == Micros::ZERO && Live::from(self).is_text()
     }
 }
 
 impl Tombstone {
-    pub(crate) fn deletes_text(&self) -> bool {
+    #[doc(hidden)]
+    pub fn deletes_text(&self) -> bool {
         is_text_path(self.path.as_ref().above(1))
     }
 
     /// Whether this tombstone deletes all the characters of an earlier one, and so may have replaced it.
-    pub(crate) fn absorbs(&self, earlier: &Self) -> bool {
+    #[doc(hidden)]
+    pub fn absorbs(&self, earlier: &Self) -> bool {
         let (Some(own), Some(other)) = (Deletion::of(self), Deletion::of(earlier)) else {
             return false;
         };
@@ -82,7 +88,7 @@ impl Tombstone {
 }
 
 impl Fragments {
-    pub(crate) fn of(events: &[LiveEvent]) -> Result<Self, ApplyError> {
+    pub fn of(events: &[LiveEvent]) -> Result<Self, ApplyError> {
         if !events.iter().any(LiveEvent::is_text) {
             return Ok(Self::default());
         }
@@ -125,7 +131,7 @@ impl Fragments {
     }
 
     /// Checks that every character lies in the interval that the message covers.
-    pub(crate) fn inside(self, covers: &dyn Fn(Dot) -> bool) -> Result<Self, ApplyError> {
+    pub fn inside(self, covers: &dyn Fn(Dot) -> bool) -> Result<Self, ApplyError> {
         for span in self.spans.extents() {
             for dot in [span.start(), span.end()] {
                 if !covers(dot) {
@@ -139,7 +145,7 @@ impl Fragments {
 
 impl Deletion {
     /// `None` for a tombstone that does not concern a text.
-    pub(crate) fn of(tombstone: &Tombstone) -> Option<Self> {
+    pub fn of(tombstone: &Tombstone) -> Option<Self> {
         let lengths = tombstone.deletes_text().then(|| tombstone.path.last())??;
         let (mut lengths, mut spans) = (Reader::new(&lengths), Vec::new());
         for &last in tombstone.removes.iter() {

@@ -87,22 +87,22 @@ pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<Layers> {
 }
 
 /// The string that the payload of a whole text reads as.
-pub(crate) fn visible_text(payload: &[u8]) -> Option<&str> {
+pub fn visible_text(payload: &[u8]) -> Option<&str> {
     str::from_utf8(Reader::new(payload).bytes().ok()?).ok()
 }
 
 impl Position {
-    pub(crate) fn put(&self, out: &mut Vec<u8>) {
+    pub fn put(&self, out: &mut Vec<u8>) {
         self.put_range(self, out);
     }
 
-    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
         let (first, last) = Self::decode_range(bytes)?;
         first.at().compare(last.at()).is_eq().then_some(first)
     }
 
     /// Writes this position, and then `last` if that is a later one.
-    pub(crate) fn put_range(&self, last: &Self, out: &mut Vec<u8>) {
+    pub fn put_range(&self, last: &Self, out: &mut Vec<u8>) {
         let mut writers = Writers::new(ReplicaId::default());
         writers.put_position(out, None, self.at());
         if self.at().compare(last.at()).is_lt() {
@@ -110,7 +110,7 @@ impl Position {
         }
     }
 
-    pub(crate) fn decode_range(bytes: &[u8]) -> Option<(Self, Self)> {
+    pub fn decode_range(bytes: &[u8]) -> Option<(Self, Self)> {
         let mut reader = Reader::new(bytes);
         let mut writers = Writers::new(ReplicaId::default());
         let (first, _) = writers.read_position(&mut reader, None)?;

@@ -18,7 +18,7 @@ const SHALLOW: usize = 32;
 pub(crate) type Observer<'a> = &'a mut dyn FnMut(&Run, &[u8], bool);
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Layers(pub(super) Vec<Sequence>);
+pub struct Layers(pub(super) Vec<Sequence>);
 
 impl Layers {
     pub(crate) fn visible(&self) -> &Sequence {
@@ -36,7 +36,7 @@ impl Layers {
     }
 
     /// The dots of all runs, in no particular order.
-    pub(crate) fn spans(&self) -> Vec<Span> {
+    pub fn spans(&self) -> Vec<Span> {
         let mut spans = Vec::new();
         for layer in &self.0 {
             layer.list_spans(&mut spans);

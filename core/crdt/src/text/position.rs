@@ -36,14 +36,14 @@ pub(crate) struct Group {
 
 /// The position of a character.
 #[derive(Clone, Debug)]
-pub(crate) struct Position {
+pub struct Position {
     pub(super) group: Arc<Group>,
     pub(super) rank: i64,
 }
 
 /// A borrowed position.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct At<'a> {
+pub struct At<'a> {
     pub(super) group: &'a Arc<Group>,
     pub(super) rank: i64,
 }
@@ -124,7 +124,7 @@ impl fmt::Debug for Group {
 }
 
 impl Position {
-    pub(crate) fn at(&self) -> At<'_> {
+    pub fn at(&self) -> At<'_> {
         At {
             group: &self.group,
             rank: self.rank,
@@ -170,7 +170,7 @@ impl<'a> At<'a> {
         fork
     }
 
-    pub(crate) fn compare(self, other: Self) -> Ordering {
+    pub fn compare(self, other: Self) -> Ordering {
         let (own, theirs) = self.fork(other);
         own.compare(theirs)
     }

@@ -22,16 +22,16 @@ const FEWEST_SHARED: usize = 8;
 
 /// The payload of a text event, encoded against a character that is older than the event.
 #[derive(Debug)]
-pub(crate) struct Reference {
-    pub(crate) event: Dot,
-    pub(crate) neighbour: Dot,
-    pub(crate) bytes: Vec<u8>,
+pub struct Reference {
+    pub event: Dot,
+    pub neighbour: Dot,
+    pub bytes: Vec<u8>,
 }
 
 impl Texts {
     /// Encodes a text event that holds the characters `new`, which lie beyond `since`. Returns `None` if that saves
     /// nothing.
-    pub(crate) fn refer(
+    pub fn refer(
         &self,
         event: &LiveEvent,
         new: &Spans,
@@ -58,7 +58,7 @@ impl Texts {
 
     /// Reads a reference, and returns the payload. Returns `None` if the neighbour is not here, or if its dot belongs
     /// to a character at another position because a replica ID was reused.
-    pub(crate) fn resolve(
+    pub fn resolve(
         &self,
         path: &Path,
         neighbour: Dot,

@@ -12,12 +12,12 @@ use crate::Dot;
 
 /// The positions and dots of up to 255 bytes of text. The limit keeps every search within a run short.
 #[derive(Clone, Debug)]
-pub(crate) struct Run {
+pub struct Run {
     pub(super) group: Arc<Group>,
     /// The rank of the first character.
     pub(super) rank: i64,
     /// The dot of the first character. Counters rise along the run, or fall if it is in a left lane.
-    pub(crate) dot: Dot,
+    pub dot: Dot,
     /// The length in code points, in UTF-16 code units and in bytes.
     pub(super) chars: u8,
     pub(super) units: u8,
@@ -26,9 +26,9 @@ pub(crate) struct Run {
 
 /// A run with its characters.
 #[derive(Clone, Debug)]
-pub(crate) struct Piece {
-    pub(crate) run: Run,
-    pub(crate) text: Vec<u8>,
+pub struct Piece {
+    pub run: Run,
+    pub text: Vec<u8>,
 }
 
 impl Run {
@@ -78,7 +78,7 @@ impl Run {
             && self.units <= self.bytes
     }
 
-    pub(crate) fn at(&self, offset: u8) -> At<'_> {
+    pub fn at(&self, offset: u8) -> At<'_> {
         At {
             group: &self.group,
             rank: self.rank + i64::from(offset),
@@ -86,11 +86,12 @@ impl Run {
     }
 
     /// The length in UTF-16 code units.
-    pub(crate) fn len(&self) -> usize {
+    #[expect(clippy::len_without_is_empty, reason = "a run is never empty")]
+    pub fn len(&self) -> usize {
         self.units.into()
     }
 
-    pub(crate) fn last(&self) -> At<'_> {
+    pub fn last(&self) -> At<'_> {
         debug_assert!(self.chars > 0, "a stored run is not empty");
         self.at(self.chars - 1)
     }
@@ -100,7 +101,7 @@ impl Run {
         Dot::new(self.dot.replica, self.dot.counter.wrapping_add_signed(by))
     }
 
-    pub(crate) fn span(&self) -> Span {
+    pub fn span(&self) -> Span {
         let more = u64::from(self.chars - 1);
         let first = self
             .dot
@@ -114,7 +115,8 @@ impl Run {
     }
 
     /// The same positions under the dots from `first` on.
-    pub(crate) fn renumbered(mut self, first: Dot) -> Self {
+    #[must_use]
+    pub fn renumbered(mut self, first: Dot) -> Self {
         self.dot = first;
         if self.rank < 0 {
             self.dot.counter += u64::from(self.chars - 1);

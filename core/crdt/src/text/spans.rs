@@ -8,18 +8,18 @@ use crate::{Dot, ReplicaId, VersionVector};
 
 /// The dots of one replica from `first` to `last`, inclusive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Span {
-    pub(crate) replica: ReplicaId,
-    pub(crate) first: u64,
-    pub(crate) last: u64,
+pub struct Span {
+    pub replica: ReplicaId,
+    pub first: u64,
+    pub last: u64,
 }
 
 /// Sorted spans that neither overlap nor touch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Spans(Vec<Span>);
+pub struct Spans(Vec<Span>);
 
 impl Span {
-    pub(crate) fn of(Dot { replica, counter }: Dot) -> Self {
+    pub fn of(Dot { replica, counter }: Dot) -> Self {
         Self {
             replica,
             first: counter,
@@ -27,23 +27,23 @@ impl Span {
         }
     }
 
-    pub(crate) fn start(self) -> Dot {
+    pub fn start(self) -> Dot {
         Dot::new(self.replica, self.first)
     }
 
-    pub(crate) fn end(self) -> Dot {
+    pub fn end(self) -> Dot {
         Dot::new(self.replica, self.last)
     }
 }
 
 impl Spans {
     /// The union of spans in any order.
-    pub(crate) fn new(spans: &[Span]) -> Self {
+    pub fn new(spans: &[Span]) -> Self {
         Self::with_duplicate(spans).0
     }
 
     /// The union, and a dot that several of the spans contain.
-    pub(crate) fn with_duplicate(spans: &[Span]) -> (Self, Option<Dot>) {
+    pub fn with_duplicate(spans: &[Span]) -> (Self, Option<Dot>) {
         if let [only] = spans {
             return (Self(Vec::from([*only])), None);
         }
@@ -67,7 +67,7 @@ impl Spans {
     }
 
     /// The dots that `upto` contains and `since` does not.
-    pub(crate) fn between(since: &VersionVector, upto: &VersionVector) -> Self {
+    pub fn between(since: &VersionVector, upto: &VersionVector) -> Self {
         let mut spans = Vec::new();
         for (replica, known) in upto.beyond(since) {
             spans.push(Span {
@@ -80,17 +80,18 @@ impl Spans {
     }
 
     /// The spans that share a dot with `span`.
-    pub(crate) fn overlapping(&self, span: Span) -> &[Span] {
+    pub fn overlapping(&self, span: Span) -> &[Span] {
         let rest = &self[self.partition_point(|own| own.end() < span.start())..];
         let overlaps = |own: &&Span| own.first <= span.last && own.replica == span.replica;
         &rest[..rest.iter().take_while(overlaps).count()]
     }
 
-    pub(crate) fn has(&self, dot: Dot) -> bool {
+    pub fn has(&self, dot: Dot) -> bool {
         !self.overlapping(Span::of(dot)).is_empty()
     }
 
-    pub(crate) fn minus(&self, other: &Self) -> Self {
+    #[must_use]
+    pub fn minus(&self, other: &Self) -> Self {
         let mut rest = Vec::new();
         'spans: for mut span in self.iter().copied() {
             for hole in other.overlapping(span) {
@@ -109,7 +110,8 @@ impl Spans {
     }
 
     /// The dots that a version contains.
-    pub(crate) fn within(&self, version: &VersionVector) -> Self {
+    #[must_use]
+    pub fn within(&self, version: &VersionVector) -> Self {
         let mut spans = Vec::new();
         for span in self.by_replica() {
             let known = version.get(span[0].replica);
@@ -152,7 +154,7 @@ impl core::ops::Deref for Spans {
 }
 
 /// The indices of spans in the order of their first dots. Many are radix-sorted by counter, then by replica.
-pub(crate) fn order_of(spans: &[Span]) -> Vec<usize> {
+pub fn order_of(spans: &[Span]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..spans.len()).collect();
     if spans.len() <= 16 {
         for mut index in 1..spans.len() {

@@ -29,7 +29,7 @@ const LAST_LANE_START: i64 = -(1 << 10);
 
 /// Where an insertion goes among the concurrent ones between the same characters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Placement {
+pub enum Placement {
     Anywhere,
     /// Before those that go last. For whole lines.
     First,
@@ -39,8 +39,8 @@ pub(crate) enum Placement {
 
 /// The local state of one editing session. It is never stored.
 #[derive(Clone, Debug)]
-pub(crate) struct Writer {
-    pub(crate) replica: ReplicaId,
+pub struct Writer {
+    pub replica: ReplicaId,
     /// A generation above those of all known writers, and 32 random bits. It is not derived from the replica ID, so
     /// positions stay unique if an ID is reused.
     number: i64,
@@ -53,7 +53,7 @@ pub(crate) struct Writer {
 }
 
 impl Writer {
-    pub(crate) fn new(replica: ReplicaId, newest_writer: u64, random: u64) -> Self {
+    pub fn new(replica: ReplicaId, newest_writer: u64, random: u64) -> Self {
         let generation = ((newest_writer >> 32) + 1).min((LIMIT >> 32) - 1);
         Self {
             replica,
@@ -64,7 +64,7 @@ impl Writer {
     }
 
     /// A run between two adjacent characters for the start of `text`, which is removed from `text`.
-    pub(crate) fn write<'a>(
+    pub fn write<'a>(
         &mut self,
         path: &Path,
         (left, right): (Option<At<'_>>, Option<At<'_>>),
@@ -121,7 +121,7 @@ impl Writer {
 
     /// Remembers a deletion before the character `right`. Backspacing over what was just typed does not count, or every
     /// typo would lengthen the path.
-    pub(crate) fn note_deletion(&mut self, path: &Path, deleted: &[Piece], right: Option<At<'_>>) {
+    pub fn note_deletion(&mut self, path: &Path, deleted: &[Piece], right: Option<At<'_>>) {
         let first = deleted[0].run.at(0);
         if deleted
             .iter()

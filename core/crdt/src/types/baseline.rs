@@ -44,7 +44,7 @@ macro_rules! impl_row_counter {
         }
 
         impl $crate::Replicated for $counter {
-            $crate::types::standalone::store_accessors!();
+            $crate::store_accessors!();
             $crate::types::standalone::smaller_answers!();
 
             /// Recovers from a reused replica ID and continues under the new ID `replica`.

@@ -1,6 +1,6 @@
 //! The resettable counter that maps use.
 //!
-//! A counter that keeps one running total per replica (a [row](super::row)) cannot be reset. The reset would remove the
+//! A counter that keeps one running total per replica (a row) cannot be reset. The reset would remove the
 //! totals that it has seen, but a replica that counts concurrently would write its whole total again, including the
 //! increments from before the reset. In this module's counter, each increment is a separate event, which holds only its
 //! own amount and supersedes nothing. A reset therefore removes exactly the increments that it has seen.
@@ -17,7 +17,8 @@ use crate::{Event, Path, Store, StoreError, Write};
 /// Returns the value of the counter at `path`: the sum of its live increments. O(increments since the last reset).
 ///
 /// No store can hold enough 64-bit amounts to overflow the 128-bit sum.
-pub(crate) fn value(store: &Store, path: &Path) -> i128 {
+#[doc(hidden)]
+pub fn value(store: &Store, path: &Path) -> i128 {
     store
         .live_at(path)
         .filter_map(|live| parse(live.payload))
@@ -26,7 +27,8 @@ pub(crate) fn value(store: &Store, path: &Path) -> i128 {
 }
 
 /// Adds `by` to the counter at `path`. Makes no event if `by` is zero.
-pub(crate) fn increment(
+#[doc(hidden)]
+pub fn increment(
     store: &mut Store,
     now: Micros,
     path: &Path,

@@ -5,7 +5,7 @@
 //! the flag enabled.
 
 use super::layout::{Layout, is_root};
-use super::standalone::{impl_standalone, smaller_answers, store_accessors};
+use super::standalone::{impl_standalone, smaller_answers};
 use crate::Micros;
 use crate::{Event, Path, PathRef, Payload, ReplicaId, Replicated, Store, StoreError, Write};
 
@@ -69,7 +69,7 @@ impl EwFlag {
 impl_standalone!(EwFlag, SingleValue);
 
 impl Replicated for EwFlag {
-    store_accessors!();
+    crate::store_accessors!();
     smaller_answers!();
 }
 
@@ -87,21 +87,20 @@ impl Layout for EwFlag {
 }
 
 /// Returns whether the flag at `path` is enabled.
-pub(crate) fn is_enabled(store: &Store, path: &Path) -> bool {
+#[doc(hidden)]
+pub fn is_enabled(store: &Store, path: &Path) -> bool {
     store.live_at(path).next().is_some()
 }
 
 /// Enables the flag at `path`.
-pub(crate) fn enable(store: &mut Store, now: Micros, path: &Path) -> Result<Event, StoreError> {
+#[doc(hidden)]
+pub fn enable(store: &mut Store, now: Micros, path: &Path) -> Result<Event, StoreError> {
     let event = store.record(now, path, Write::Put(Payload::default()))?;
     Ok(event.expect("an enabling always changes something"))
 }
 
 /// Disables the flag at `path`. Returns `None` if it was already disabled.
-pub(crate) fn disable(
-    store: &mut Store,
-    now: Micros,
-    path: &Path,
-) -> Result<Option<Event>, StoreError> {
+#[doc(hidden)]
+pub fn disable(store: &mut Store, now: Micros, path: &Path) -> Result<Option<Event>, StoreError> {
     store.record(now, path, Write::Remove)
 }

@@ -14,7 +14,7 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 /// the row. If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts
 /// are lost.
 ///
-/// This counter cannot be reset. If you need that, use a counter in a [`Doc`](crate::doc::Doc) or an
+/// This counter cannot be reset. If you need that, use a counter in a `Doc` or an
 /// [`OrMap`](super::OrMap).
 ///
 /// ```

@@ -14,7 +14,8 @@ use crate::{
 };
 
 /// The error text ([`ForeignEvent::expected`]) for an event whose author does not [own](Layout::owner) its path.
-pub(crate) const OWN_EVENT: &str = "an event of the entry's owner";
+#[doc(hidden)]
+pub const OWN_EVENT: &str = "an event of the entry's owner";
 
 /// The rules for which events are valid for a CRDT type, used to check updates and saved states.
 pub trait Layout {
@@ -87,10 +88,8 @@ pub(crate) fn read<T: Layout + ?Sized>(bytes: &[u8]) -> Result<Store, LoadError>
 }
 
 /// Decodes a store, checks it against the layout of `T`, and continues under the new ID `replica`.
-pub(crate) fn load<T: Layout + ?Sized>(
-    bytes: &[u8],
-    replica: ReplicaId,
-) -> Result<Store, LoadError> {
+#[doc(hidden)]
+pub fn load<T: Layout + ?Sized>(bytes: &[u8], replica: ReplicaId) -> Result<Store, LoadError> {
     check_store::<T>(Store::load(bytes, replica).map_err(LoadError::Encoding)?)
 }
 

@@ -18,7 +18,7 @@ use core::marker::PhantomData;
 use super::element::{AsElement, Element};
 use super::hybrid_clock::{ClockExhausted, HybridClock, Stamp};
 use super::layout::{Layout, is_root};
-use super::standalone::{impl_standalone, smaller_answers, store_accessors};
+use super::standalone::{impl_standalone, smaller_answers};
 use crate::Micros;
 use crate::{
     Dot, Event, Live, LiveEvent, Path, PathRef, ReplicaId, Replicated, Rule, Store, StoreError,
@@ -140,7 +140,7 @@ impl<V: Element> LwwRegister<V> {
 impl_standalone!(LwwRegister<V>, SingleValue);
 
 impl<V: Element> Replicated for LwwRegister<V> {
-    store_accessors!();
+    crate::store_accessors!();
     smaller_answers!();
 
     fn observe(&mut self, live: &[LiveEvent]) {
@@ -190,12 +190,14 @@ pub fn newest_stamp(
 }
 
 /// Returns the value of the register at `path`, or `None` if the register is empty or its value is not a valid `V`.
-pub(crate) fn value<V: Element>(store: &Store, path: &Path) -> Option<V> {
+#[doc(hidden)]
+pub fn value<V: Element>(store: &Store, path: &Path) -> Option<V> {
     winner(store, path).and_then(|winner| V::from_bytes(winner.value))
 }
 
 /// Returns the winning write at `path`: the highest by timestamp, then by replica ID, then by value.
-pub(crate) fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Winner<&'a [u8]>> {
+#[doc(hidden)]
+pub fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Winner<&'a [u8]>> {
     store
         .live_at(path)
         .filter_map(parse)
@@ -203,7 +205,8 @@ pub(crate) fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Winner<&'a 
 }
 
 /// Writes to the register at `path`, with a timestamp later than that of every write that the register still holds.
-pub(crate) fn write(
+#[doc(hidden)]
+pub fn write(
     store: &mut Store,
     clock: &mut HybridClock,
     now: Micros,
@@ -232,7 +235,8 @@ pub(crate) fn write(
 }
 
 /// Advances the clock to the latest register timestamp among the events of a merged update.
-pub(crate) fn observe_events(
+#[doc(hidden)]
+pub fn observe_events(
     clock: &mut HybridClock,
     live: &[LiveEvent],
     is_register: impl Fn(PathRef<'_>) -> bool,

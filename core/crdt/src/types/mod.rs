@@ -20,15 +20,15 @@
 //!
 //! [`layout`] checks that an event is valid for a type.
 
-pub(super) mod counter;
-pub(super) mod ew_flag;
+pub mod counter;
+pub mod ew_flag;
 pub(super) mod g_counter;
 pub(super) mod hybrid_clock;
-pub(super) mod lww_register;
-pub(super) mod mv_register;
+pub mod lww_register;
+pub mod mv_register;
 pub(super) mod or_map;
 pub(super) mod or_set;
-pub(super) mod pn_counter;
+pub mod pn_counter;
 pub(super) mod standalone;
 
 mod baseline;

@@ -9,7 +9,7 @@ use core::marker::PhantomData;
 
 use super::element::{AsElement, Element};
 use super::layout::{Layout, is_root};
-use super::standalone::{impl_standalone, smaller_answers, store_accessors};
+use super::standalone::{impl_standalone, smaller_answers};
 use crate::Micros;
 use crate::{Dot, Event, Path, PathRef, ReplicaId, Replicated, Store, StoreError, Write};
 
@@ -103,7 +103,7 @@ impl<V: Element> MvRegister<V> {
 impl_standalone!(MvRegister<V>, SingleValue);
 
 impl<V: Element> Replicated for MvRegister<V> {
-    store_accessors!();
+    crate::store_accessors!();
     smaller_answers!();
 }
 
@@ -146,7 +146,8 @@ pub(crate) fn siblings<'a>(store: &'a Store, path: &'a Path) -> Vec<Sibling<&'a 
 }
 
 /// Returns the distinct values of the register at `path`, in byte order.
-pub(crate) fn values<V: Element>(store: &Store, path: &Path) -> Vec<V> {
+#[doc(hidden)]
+pub fn values<V: Element>(store: &Store, path: &Path) -> Vec<V> {
     let mut siblings = siblings(store, path);
     siblings.dedup_by_key(|sibling| sibling.value);
     siblings
@@ -156,7 +157,8 @@ pub(crate) fn values<V: Element>(store: &Store, path: &Path) -> Vec<V> {
 }
 
 /// Writes to the register at `path`.
-pub(crate) fn write(
+#[doc(hidden)]
+pub fn write(
     store: &mut Store,
     now: Micros,
     path: &Path,

@@ -21,7 +21,7 @@ use crate::{
 /// Metadata is O(elements + replicas), plus tombstones, which the set [prunes](Replicated#pruning) by itself. An
 /// element normally has one dot, and a removed element has none.
 ///
-/// For nested data or text, use a [`Doc`](crate::doc::Doc).
+/// For nested data or text, use a `Doc`.
 ///
 /// Pruning is safe even while another replica is offline. The removed element does not come back:
 ///
@@ -249,7 +249,8 @@ impl<E: Element> Layout for OrSet<E> {
 
 impl<'a, E: Element> SetRef<'a, E> {
     /// Creates a view of the set whose elements are the children of `path`.
-    pub(crate) fn new(store: &'a Store, path: Path) -> Self {
+    #[doc(hidden)]
+    pub fn new(store: &'a Store, path: Path) -> Self {
         Self {
             store,
             path,
@@ -272,7 +273,8 @@ impl<'a, E: Element> SetRef<'a, E> {
 
 impl<'a, E: Element> SetMut<'a, E> {
     /// Creates a handle for the set whose elements are the children of `path`. Its edits have the time `now`.
-    pub(crate) fn new(store: &'a mut Store, now: Micros, path: Path) -> Self {
+    #[doc(hidden)]
+    pub fn new(store: &'a mut Store, now: Micros, path: Path) -> Self {
         Self {
             store,
             now,

@@ -1,4 +1,4 @@
-//! The counter with increments and decrements. Each replica counts in its own entry, called a [row](super::row).
+//! The counter with increments and decrements. Each replica counts in its own entry, called a row.
 //!
 //! One signed total per row would be enough, because only its owner writes it. A row has separate totals of increments
 //! and decrements because they keep more information: they distinguish adding ten and subtracting ten from never having
@@ -19,7 +19,7 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, Write};
 /// the row. If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts
 /// are lost.
 ///
-/// This counter cannot be reset. If you need that, use a counter in a [`Doc`](crate::doc::Doc) or an
+/// This counter cannot be reset. If you need that, use a counter in a `Doc` or an
 /// [`OrMap`](super::OrMap).
 ///
 /// ```
@@ -101,7 +101,8 @@ impl Layout for PnCounter {
 }
 
 /// Returns the value of the counter at `path`: the sum of its rows.
-pub(crate) fn value(store: &Store, path: &Path) -> i128 {
+#[doc(hidden)]
+pub fn value(store: &Store, path: &Path) -> i128 {
     rows(store, path)
         .filter_map(Row::parse)
         .map(|row| i128::from(row.increments) - i128::from(row.decrements))
@@ -109,7 +110,8 @@ pub(crate) fn value(store: &Store, path: &Path) -> i128 {
 }
 
 /// Adds `by` to this replica's total of increments in the counter at `path`.
-pub(crate) fn increment(
+#[doc(hidden)]
+pub fn increment(
     store: &mut Store,
     now: Micros,
     path: &Path,
@@ -124,7 +126,8 @@ pub(crate) fn increment(
 }
 
 /// Adds `by` to this replica's total of decrements in the counter at `path`.
-pub(crate) fn decrement(
+#[doc(hidden)]
+pub fn decrement(
     store: &mut Store,
     now: Micros,
     path: &Path,

@@ -58,6 +58,8 @@ macro_rules! impl_standalone {
 }
 
 /// Implements `store` and `store_mut` of [`Replicated`](crate::Replicated).
+#[doc(hidden)]
+#[macro_export]
 macro_rules! store_accessors {
     () => {
         fn store(&self) -> &$crate::Store {
@@ -90,4 +92,4 @@ macro_rules! smaller_answers {
     };
 }
 
-pub(crate) use {impl_standalone, smaller_answers, store_accessors};
+pub(crate) use {impl_standalone, smaller_answers};

@@ -11,11 +11,9 @@ pub use std::prelude::v1::test;
 
 pub mod codec;
 pub mod differential;
-pub mod doc;
 pub mod epochs;
 pub mod hostile;
 pub mod identities;
-pub mod keyspace;
 pub mod membership;
 pub mod seed;
 pub mod sets;

@@ -1,12 +1,11 @@
 //! Passes the effects of a step to `replica/effects.js`, which makes the plain objects.
 
-use quorate_crdt::TagEffects;
-use wasm_bindgen::JsValue;
-use wasm_bindgen::prelude::wasm_bindgen;
-
+use quorate_replica::TagEffects;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::exact;
 use quorate_wasm::strings::Strings;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
 
 #[wasm_bindgen(raw_module = "./replica/effects.js")]
 extern "C" {

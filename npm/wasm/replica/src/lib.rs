@@ -1,10 +1,9 @@
-//! The module of the entry point `quorate/replica`: [`quorate_crdt::TagReplica`] with its values converted.
+//! The module of the entry point `quorate/replica`: [`quorate_replica::TagReplica`] with its values converted.
 
 mod effects;
 mod options;
 
 use quorate_base::{Micros, NodeId};
-use quorate_crdt as crdt;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -24,7 +23,7 @@ import type { Stability, TagEffects, TagInput, TagReplicaOptions } from "./repli
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct TagReplica {
-    inner: crdt::TagReplica,
+    inner: quorate_replica::TagReplica,
     /// The time of the last step, if the caller gave one. Edits then use it in place of the system clock.
     given_time: Option<Micros>,
 }

@@ -2,12 +2,11 @@
 
 use js_sys::Array;
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{ReplicaConfig, TagReplica};
-use wasm_bindgen::{JsCast, JsValue};
-
+use quorate_replica::{ReplicaConfig, TagReplica};
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::random::random_bytes;
+use wasm_bindgen::{JsCast, JsValue};
 
 const KNOWN: [&str; 5] = ["node", "members", "saved", "syncInterval", "maxTombstones"];
 /// A shorter interval was probably meant as milliseconds.

@@ -1,7 +1,7 @@
 //! Passes many strings to JavaScript. Decoding and parsing one JSON text is faster than decoding each string.
 
 use js_sys::{Array, JSON};
-use quorate_crdt::doc::Json;
+use quorate_base::json::put_string;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -19,21 +19,21 @@ extern "C" {
 pub struct Strings {
     array: Array,
     /// The strings that are not in the array yet, as a JSON array without its closing bracket.
-    batch: Json,
+    batch: String,
 }
 
 impl Strings {
     /// Appends a string.
     pub fn push(&mut self, string: &str) {
-        if self.batch.text.len() + string.len() > BATCH_BYTES {
+        if self.batch.len() + string.len() > BATCH_BYTES {
             // Escaping a huge string could exceed the limit too, so the string that fills a batch is passed by itself.
             self.flush();
             self.array.push(&string.into());
             return;
         }
-        let separator = if self.batch.text.is_empty() { '[' } else { ',' };
-        self.batch.text.push(separator);
-        self.batch.push_text(string);
+        let separator = if self.batch.is_empty() { '[' } else { ',' };
+        self.batch.push(separator);
+        put_string(&mut self.batch, string);
     }
 
     /// Returns the array.
@@ -43,13 +43,13 @@ impl Strings {
     }
 
     fn flush(&mut self) {
-        if self.batch.text.is_empty() {
+        if self.batch.is_empty() {
             return;
         }
-        self.batch.text.push(']');
-        let items = JSON::parse(&self.batch.text).ok();
+        self.batch.push(']');
+        let items = JSON::parse(&self.batch).ok();
         push_all(&self.array, &items.expect("the batch is valid JSON"));
-        self.batch.text.clear();
+        self.batch.clear();
     }
 }
 

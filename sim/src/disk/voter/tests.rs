@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use quorate::raft::{Config, Input, Raft};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Config, Input, Raft};
 
 use super::super::{SyncMode, Tearing};
 use super::*;

@@ -1,8 +1,8 @@
 //! A load that comes and goes, and a fleet that follows it.
 
-use quorate::autoscale::guard::{ChangeBudget, ChangeLimit, ChangeWindow, GuardSettings};
-use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::guard::{ChangeBudget, ChangeLimit, ChangeWindow, GuardSettings};
+use quorate_autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
+use quorate_base::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
 use super::{Generator, Meddling, SECOND, at, busy, random};

@@ -1,6 +1,6 @@
 //! Elections, leases, and who may lead: what one bad voter can do to the others.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::{Generator, Meddling, SECOND, at, busy, random};
 use crate::scenario::action::Action;

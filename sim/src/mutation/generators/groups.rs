@@ -1,6 +1,6 @@
 //! Groups that grow while leaders fall.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
 use super::crowds::crowd_policy;

@@ -11,7 +11,7 @@ mod groups;
 mod replicas;
 mod storage;
 
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 
 use crate::fuzz::{Model, long_swarm, swarm};
 use crate::scenario::Scenario;

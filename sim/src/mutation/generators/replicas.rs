@@ -1,6 +1,6 @@
 //! Replicas of the sets that are away for long: fenced, closed, and back.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::{Generator, Meddling, SECOND, at, busy, random};
 use crate::scenario::Scenario;

@@ -1,6 +1,6 @@
 //! Disks that are slower than leaders change: what was written, and what was not.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use super::{Generator, Meddling, SECOND, at, busy, random};
 use crate::scenario::Scenario;

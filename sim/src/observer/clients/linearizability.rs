@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use crate::observer::{Finding, Invariant, Ledger};
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use crate::observer::{Finding, Invariant, Ledger};
 
@@ -187,8 +187,8 @@ mod tests {
     #[cfg(feature = "mutants")]
     #[test]
     fn sessions_that_apply_repetitions_are_seen() {
-        use quorate::raft::Rule;
-        use quorate::raft::sessions::{Call, Command, Limits, Sessions};
+        use quorate_raft::Rule;
+        use quorate_raft::sessions::{Call, Command, Limits, Sessions};
 
         let broken = |mut sessions: Sessions| {
             let (mut executions, mut ledger) = (Executions::default(), Ledger::default());

@@ -8,9 +8,9 @@ mod stalls;
 
 use std::collections::{BTreeSet, VecDeque};
 
-use quorate::autoscale::guard::{ChangeLimit, ChangeWindow};
-use quorate::autoscale::{Bounds, Policy, Strategy};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::guard::{ChangeLimit, ChangeWindow};
+use quorate_autoscale::{Bounds, Policy, Strategy};
+use quorate_base::{Micros, NodeId};
 
 use self::stalls::Stalls;
 use super::{Finding, Invariant, Ledger};
@@ -239,8 +239,8 @@ fn limit_of(limit: ChangeLimit, base: u32) -> Option<u32> {
 mod tests {
     //! Every promise, broken once.
 
-    use quorate::autoscale::guard::{ChangeBudget, GuardSettings};
-    use quorate::autoscale::{Guards, Threshold, ThresholdSettings};
+    use quorate_autoscale::guard::{ChangeBudget, GuardSettings};
+    use quorate_autoscale::{Guards, Threshold, ThresholdSettings};
 
     use super::*;
 

@@ -3,9 +3,9 @@
 //! An autoscaler that does nothing breaks no limit. The size of the fleet comes from the log, and not from the
 //! controller, whose belief about that size is what a leader's crash can damage.
 
-use quorate::autoscale::guard::GuardNumbers;
-use quorate::autoscale::{Action, Bounds, Decision, StrategyRecord};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::guard::GuardNumbers;
+use quorate_autoscale::{Action, Bounds, Decision, StrategyRecord};
+use quorate_base::{Micros, NodeId};
 
 use crate::observer::{Finding, Invariant, Ledger};
 

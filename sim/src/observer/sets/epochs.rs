@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use quorate::NodeId;
-use quorate::crdt::{ReplicaId, Table};
+use quorate_base::NodeId;
+use quorate_crdt::{ReplicaId, Table};
 
 use super::{Finding, Invariant, Ledger, Seen, Sets};
 

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::crdt::{Dot, Path, Stamp, VersionVector};
+use quorate_crdt::{Dot, Path, Stamp, VersionVector};
 
 use super::facts::Facts;
 

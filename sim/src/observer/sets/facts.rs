@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::crdt::{Dot, Event, Path, Removes, ReplicaId, Stamp, VersionVector};
+use quorate_crdt::{Dot, Event, Path, Removes, ReplicaId, Stamp, VersionVector};
 
 use crate::values::is_register;
 

@@ -1,7 +1,7 @@
 //! What a replica remembers beside the sets: contexts, horizons, journals, and what it forgets.
 
-use quorate::NodeId;
-use quorate::crdt::{Dot, PruneCertificate, Store, VersionVector};
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, PruneCertificate, Store, VersionVector};
 
 use super::{Finding, Invariant, Ledger, Seen, Sets};
 

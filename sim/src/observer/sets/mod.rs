@@ -19,8 +19,9 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use quorate::crdt::{Dot, Epoch, Event, Path, ReplicaId, Store, SyncMessage, Table, VersionVector};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Dot, Epoch, Event, Path, ReplicaId, Store, Table, VersionVector};
+use quorate_replica::SyncMessage;
 
 use self::expected::Expected;
 use self::facts::Facts;

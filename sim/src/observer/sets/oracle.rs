@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use quorate::NodeId;
-use quorate::crdt::{Dot, Event, Path, ReplicaId, Store, VersionVector};
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, Event, Path, ReplicaId, Store, VersionVector};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::facts::stamp_of;

@@ -10,8 +10,8 @@
 
 use std::collections::BTreeSet;
 
-use quorate::Micros;
-use quorate::crdt::{Dot, VersionVector};
+use quorate_base::Micros;
+use quorate_crdt::{Dot, VersionVector};
 
 use super::expected::Expected;
 use super::facts::Fact;

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     Acks, Delta, Dot, Entry, Epoch, Event, Path, PruneCertificate, Removes, ReplicaId, Store,
-    SyncMessage, Table, VersionVector, Write,
+    Table, VersionVector, Write,
 };
-use quorate::{Micros, NodeId, Random};
+use quorate_replica::SyncMessage;
 
 use super::expected::Expected;
 use super::{Invariant, Ledger, Sets};

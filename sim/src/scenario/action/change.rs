@@ -1,6 +1,6 @@
 //! New settings for one link or one node's disks: only what changes is named.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]

@@ -1,6 +1,6 @@
 //! The load of the service after the actions that change it.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::{Action, TimedAction};
 

@@ -11,7 +11,7 @@ mod schema;
 mod target;
 mod text;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::Value;
 

@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 use std::fmt;
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use serde::de::{Error, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::{Action, DiskChange, LinkChange, Target};
 
@@ -183,7 +183,7 @@ fn list<N: Copy + fmt::Display + Into<Target>>(
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! What is done to the cluster from outside.
 
-use quorate::crdt::{self, PruneOptions};
-use quorate::raft::Input;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::PruneOptions;
+use quorate_raft::Input;
 
 use super::{World, reach};
 use crate::action_error::ActionError;
@@ -90,12 +90,15 @@ impl World {
                 self.clients.operate(env, *node, operation);
             }
             Action::Add { node, element } => {
-                self.step_replica(*node, crdt::Input::Mutate(values::add(element)));
+                self.step_replica(*node, quorate_replica::Input::Mutate(values::add(element)));
             }
             Action::Remove { node, element } => {
-                self.step_replica(*node, crdt::Input::Mutate(values::remove(element)));
+                self.step_replica(
+                    *node,
+                    quorate_replica::Input::Mutate(values::remove(element)),
+                );
             }
-            Action::Prune { node } => self.step_replica(*node, crdt::Input::Prune),
+            Action::Prune { node } => self.step_replica(*node, quorate_replica::Input::Prune),
             _ => change_network(env, action),
         }
         reach::note_disturbance(&mut self.env, &self.nodes);
@@ -172,7 +175,7 @@ impl World {
                 }
             };
             set_options(self, &forced);
-            self.step_replica(id, crdt::Input::Prune);
+            self.step_replica(id, quorate_replica::Input::Prune);
             set_options(self, &usual);
         }
         self.env.is_pruning_forced = false;

@@ -1,6 +1,6 @@
 //! A scenario while it is being edited, when its settings may still contradict each other.
 
-use quorate::autoscale::{Bounds, Policy, Strategy};
+use quorate_autoscale::{Bounds, Policy, Strategy};
 use quorate_sim::Scenario;
 use quorate_traces::LoadSpec;
 

@@ -10,7 +10,7 @@ mod settings;
 mod tests;
 mod unit;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Scenario, ScenarioError};
 
 use crate::format;

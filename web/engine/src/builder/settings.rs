@@ -1,6 +1,6 @@
 //! The table of the form's fields: label, unit, range, and the value that each one edits.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::ReadSpec;
 use quorate_traces::LoadSpec;
 

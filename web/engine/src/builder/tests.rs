@@ -1,7 +1,7 @@
 //! Tests of the settings form.
 
-use quorate::autoscale::Strategy;
-use quorate::{Micros, Random};
+use quorate_autoscale::Strategy;
+use quorate_base::{Micros, Random};
 use quorate_sim::{Recording, Scenario, World, presets};
 
 use super::draft::Draft;

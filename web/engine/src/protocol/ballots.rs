@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{History, LaneRole, wire_enum, wire_struct};
 
 use super::logs::{Arrow, Meter};

@@ -1,6 +1,6 @@
 //! The messages of the list of bugs.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::wire_struct;
 
 use crate::story::Step;

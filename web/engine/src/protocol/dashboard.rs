@@ -1,6 +1,6 @@
 //! The messages between the dashboard and its worker. Each [`Request`] is answered by one [`Frame`].
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{EventRow, wire_enum, wire_struct};
 
 use crate::subject::Subject;

@@ -1,6 +1,6 @@
 //! The recent history of the replicas that have a card, with a lane for each.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{wire_enum, wire_struct};
 
 /// What the picture History shows.

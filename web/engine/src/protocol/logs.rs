@@ -1,6 +1,6 @@
 //! What the table "Logs and votes" and the ring show beyond the logs themselves.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{wire_enum, wire_struct};
 
 /// What the Raft logs mean at this moment.

@@ -1,6 +1,6 @@
 //! One merge in detail: what each replica knew of each add.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{wire_enum, wire_struct};
 
 /// A merge, ready for display.

@@ -1,6 +1,6 @@
 //! The autoscaler's decisions, as the page shows them.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{wire_enum, wire_struct};
 
 /// The two settings that the visitor changes with sliders.

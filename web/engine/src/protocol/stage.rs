@@ -1,7 +1,7 @@
 //! The visitor's gestures on the stage, and the details that each subject's stage shows beyond the snapshot.
 
-use quorate::crdt::Dot;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::Dot;
 use quorate_sim::{Action, ReplicaView, wire_enum, wire_struct};
 
 use super::lanes::Lanes;

@@ -1,6 +1,6 @@
 //! The stories, as the engine describes them to the page.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{wire_enum, wire_struct};
 
 use crate::subject::Subject;

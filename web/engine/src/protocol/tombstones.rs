@@ -1,7 +1,7 @@
 //! The data of the subject Tombstones.
 
-use quorate::crdt::Dot;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::Dot;
 use quorate_sim::{wire_enum, wire_struct};
 
 /// A run that the panel can open.

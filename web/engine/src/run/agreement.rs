@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::NodeId;
-use quorate::crdt::Dot;
+use quorate_base::NodeId;
+use quorate_crdt::Dot;
 use quorate_sim::{Lab, ProcessState, ReplicaView, Snapshot};
 
 use crate::protocol::stage::ReplicaNote;

@@ -1,6 +1,6 @@
 //! The events and the time at which a run pauses by itself.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Lab, MarkKind, Progress};
 
 /// Where a running run pauses. A seek ignores them.

@@ -1,6 +1,6 @@
 //! Chooses the replicas that have a card and a lane.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{Lab, Snapshot};
 
 use super::merges;

@@ -7,9 +7,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use quorate::crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions};
-use quorate::crdt::{Compaction, Dot, ReplicaId, Store};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions};
+use quorate_crdt::{Compaction, Dot, ReplicaId, Store};
 use quorate_sim::watch::{Change, Cluster};
 
 use crate::protocol::merges::Knowledge;

@@ -1,6 +1,6 @@
 //! Where a run opens, so that what it is named for happens within seconds.
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::speed::Speed;
 use crate::subject::Subject;

@@ -1,6 +1,6 @@
 //! Two futures of one past: that of an action in the past, and the one that it replaced.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Difference, Divergence, Lab, LeaderTerm, NextEvent, Progress};
 
 use super::Engine;
@@ -130,7 +130,7 @@ fn table(differences: &[Difference]) -> Vec<Vec<String>> {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
     use quorate_sim::Action;
 
     use super::*;

@@ -1,7 +1,7 @@
 //! Carries out what a visitor does on the stage.
 
-use quorate::NodeId;
-use quorate::raft::Role;
+use quorate_base::NodeId;
+use quorate_raft::Role;
 use quorate_sim::{Action, ProcessState, Snapshot};
 
 use super::driver::{Hold, Mode};

@@ -32,7 +32,7 @@ pub(super) fn read(name: &str, text: &str) -> Option<Trace> {
 
 #[cfg(test)]
 mod tests {
-    use quorate::{Micros, Random};
+    use quorate_base::{Micros, Random};
 
     use super::*;
 

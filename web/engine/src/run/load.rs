@@ -5,8 +5,8 @@
 //! a dropped trace, whose numbers are given, gets nodes of a size that makes its peak need most of
 //! the fleet. What was fitted is written in the scenario like everything else.
 
-use quorate::Micros;
-use quorate::autoscale::{Bounds, Policy};
+use quorate_autoscale::{Bounds, Policy};
+use quorate_base::Micros;
 use quorate_sim::{Scenario, ScenarioError};
 use quorate_traces::{LoadSpec, Trace, TraceSpec};
 

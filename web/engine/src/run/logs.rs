@@ -1,7 +1,7 @@
 //! The notes of the table "Logs and votes": how many copies the latest writes have, and what has become of them.
 
-use quorate::NodeId;
-use quorate::raft::EntryKind;
+use quorate_base::NodeId;
+use quorate_raft::EntryKind;
 use quorate_sim::writes::{Write, letter};
 use quorate_sim::{Action, CellView, Lab, LogView, Safety};
 

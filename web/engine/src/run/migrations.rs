@@ -2,7 +2,7 @@
 //!
 //! It has the form `95500000.load.640,99000000.prune.0`, with times in microseconds.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Scenario, TimedAction};
 
 /// Adds the actions of a `&do=` to its link's scenario. Returns `None` if any part is damaged.

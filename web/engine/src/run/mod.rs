@@ -44,7 +44,8 @@ mod visits;
 
 use std::sync::Arc;
 
-use quorate::Micros;
+use futures::Other;
+use quorate_base::Micros;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{
     Action, DecisionView, FlightKind, Focus, HistoryCursor, Lab, Mutant, NodeView, ProcessState,
@@ -60,10 +61,8 @@ use crate::protocol::{Cadence, Direction, Link, Picture, Reply, Request, Run, Ru
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
-
 use cards::Cards;
 use driver::{COPIES, Driver, Hold, Mode, Stop};
-use futures::Other;
 use opening::Asked;
 use parking::Parked;
 use policies::Rivals;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::Action;
 use quorate_sim::watch::Cluster;
 

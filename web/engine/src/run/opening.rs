@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::presets::{self, Preset};
 use quorate_sim::{Lab, Mutant, Opened, Scenario, ScenarioError};
 use quorate_traces::{

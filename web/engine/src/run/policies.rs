@@ -3,9 +3,9 @@
 //! Their scores depend only on the run, so a link reproduces them, and selecting a policy shows the fleet that its
 //! score describes.
 
-use quorate::Micros;
-use quorate::autoscale::quorate::{Quorate, QuorateSettings};
-use quorate::autoscale::{Policy, Strategy, StrategyRecord};
+use quorate_autoscale::quorate::{Quorate, QuorateSettings};
+use quorate_autoscale::{Policy, Strategy, StrategyRecord};
+use quorate_base::Micros;
 use quorate_sim::{DecisionView, FleetSample, Recording, Scenario, Totals, World, load_at};
 use quorate_traces::LoadCurve;
 

@@ -5,8 +5,8 @@
 
 use std::cmp::Reverse;
 
-use quorate::NodeId;
-use quorate::crdt::Tombstone;
+use quorate_base::NodeId;
+use quorate_crdt::Tombstone;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{Lab, NodeView, ProcessState, Snapshot};

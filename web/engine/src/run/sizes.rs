@@ -1,13 +1,14 @@
 //! The clusters whose size the visitor chooses.
 
-use quorate::autoscale::Policy;
-use quorate::{Micros, NodeId};
+use quorate_autoscale::Policy;
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Mutant, Scenario, TimedAction, presets};
 use quorate_traces::LoadSpec;
 
+use super::Engine;
 use super::driver::Mode;
+use super::stories;
 use super::stories::script::{self, MILK, N1};
-use super::{Engine, stories};
 use crate::speed::Speed;
 use crate::subject::Subject;
 

@@ -1,6 +1,6 @@
 //! When time slows down, so that a visitor can follow a message that takes ten milliseconds.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Action, Lab};
 
 use super::ballots;

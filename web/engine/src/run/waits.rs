@@ -1,7 +1,7 @@
 //! The reasons why a fleet waits, from the autoscaler's decisions and their orders.
 
-use quorate::Micros;
-use quorate::autoscale::StrategyRecord;
+use quorate_autoscale::StrategyRecord;
+use quorate_base::Micros;
 use quorate_sim::{DecisionOutcome, DecisionView, Lab};
 
 /// The key of the [wait](crate::protocol::stage::WAITS) in the second from `at`, or an empty one.

@@ -1,6 +1,6 @@
 //! What the dashboard says when a visitor takes over.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{Condition, Control, Element, Purpose, Request, View};
 
 use crate::visit::{Visit, headline};

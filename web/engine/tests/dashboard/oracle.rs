@@ -2,9 +2,9 @@
 //!
 //! It shares no code with the dashboard. It reads the texts as a visitor does, and takes the truth from snapshots.
 
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{Address, Condition, Rank, View};
+use quorate_raft::Role;
 use quorate_sim::{Focus, Lab, NodeView, ProcessState, Scenario, Snapshot};
 
 use crate::visit::{headline, summary};

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{Cargo, Request, View};
 use quorate_engine::run::dashboard::Dashboard;
 use quorate_engine::subject::Subject;

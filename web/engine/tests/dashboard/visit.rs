@@ -1,6 +1,6 @@
 //! A visit to the dashboard, which keeps what the page would show.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{
     Address, Control, Flight, Node, Purpose, Request, Sentence, View,
 };

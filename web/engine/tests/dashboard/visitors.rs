@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 use quorate_engine::protocol::dashboard::{Control, Purpose, Request, View};
 use quorate_testing::{is_full, sweep};
 

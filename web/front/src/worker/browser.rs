@@ -2,8 +2,8 @@
 
 use quorate_base::Micros;
 use quorate_crdt::Dot;
-use quorate_crdt::doc::{Doc, DocError, Held, Json, Key, Place, Shape};
-use quorate_crdt::inspect;
+use quorate_doc::doc::{Doc, DocError, Held, Json, Key, Place, Shape};
+use quorate_doc::inspect;
 
 use super::example;
 use super::text::{count, number, shorten, slice};

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use quorate_base::Micros;
-use quorate_crdt::doc::{Doc, DocError, Held, Json, Key, Place, Shape};
+use quorate_doc::doc::{Doc, DocError, Held, Json, Key, Place, Shape};
 
 use crate::protocol::{Action, Device, Edit, Step};
 use crate::splice::Splice;

@@ -1,9 +1,9 @@
 //! The visitor's files: one document or the merge of two copies, with the report on it.
 
 use quorate_base::{NodeId, Random};
-use quorate_crdt::doc::Doc;
-use quorate_crdt::inspect::{self, Comparison, Edit, Inspection, Missing, Outcome, Page};
 use quorate_crdt::{ReplicaId, Replicated};
+use quorate_doc::doc::Doc;
+use quorate_doc::inspect::{self, Comparison, Edit, Inspection, Missing, Outcome, Page};
 
 use super::merges::what_happened;
 use super::text::{count, number, shorten};

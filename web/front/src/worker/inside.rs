@@ -1,8 +1,8 @@
 //! Describes one device's copy from the inside: its events, its tombstones, and who holds back pruning.
 
-use quorate_crdt::doc::Doc;
-use quorate_crdt::inspect;
 use quorate_crdt::{Dot, Replicated};
+use quorate_doc::doc::Doc;
+use quorate_doc::inspect;
 
 use super::session::Session;
 use super::text::{count, quote, shorten};

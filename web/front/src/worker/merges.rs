@@ -1,7 +1,7 @@
-//! Sentences about concurrent edits. The facts and the rules come from [`inspect::compare`](quorate_crdt::inspect).
+//! Sentences about concurrent edits. The facts and the rules come from [`inspect::compare`](quorate_doc::inspect).
 
 use quorate_crdt::Dot;
-use quorate_crdt::inspect::{Action, Comparison, Conflict, Edit, Outcome};
+use quorate_doc::inspect::{Action, Comparison, Conflict, Edit, Outcome};
 
 use super::example;
 use super::session::Session;

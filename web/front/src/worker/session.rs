@@ -3,12 +3,12 @@
 use std::cell::Cell;
 
 use quorate_base::Micros;
-use quorate_crdt::doc::{Doc, DocError, TextOp};
-use quorate_crdt::inspect::{self, CompareError};
-use quorate_crdt::sync::{
+use quorate_crdt::{PruneOptions, ReplicaId, Replicated, VersionVector};
+use quorate_doc::doc::{Doc, DocError, TextOp};
+use quorate_doc::inspect::{self, CompareError};
+use quorate_doc::sync::{
     Event, HistoryId, HistoryOptions, LinkId, LinkOptions, Origin, Role, SyncedDoc,
 };
-use quorate_crdt::{PruneOptions, ReplicaId, Replicated, VersionVector};
 
 use super::browser::Browser;
 use super::network::{Caption, Network, Packet};

@@ -2,8 +2,8 @@
 
 use quorate_base::{Micros, Random};
 use quorate_crdt::Replicated;
-use quorate_crdt::doc::{Doc, Held, Key, Place, Shape};
-use quorate_crdt::sync::{Origin, SyncedDoc};
+use quorate_doc::doc::{Doc, Held, Key, Place, Shape};
+use quorate_doc::sync::{Origin, SyncedDoc};
 
 use super::{Environment, Worker, example};
 use crate::protocol::{Action, Control, Device, Edit, Reply, Request, Screen, Step};

@@ -1,7 +1,7 @@
 //! Labels for tombstones. A document does not keep what it deleted, so the worker notes that at the time.
 
-use quorate_crdt::doc::{Cursor, Doc, Place, Stick};
 use quorate_crdt::{Dot, Replicated, VersionVector};
+use quorate_doc::doc::{Cursor, Doc, Place, Stick};
 
 /// The most characters that a label keeps.
 const LENGTH: usize = 40;

@@ -1,6 +1,6 @@
 //! The rows of a document's tree that the visitor has expanded.
 
-use quorate_crdt::inspect::{Inspection, NodeKind};
+use quorate_doc::inspect::{Inspection, NodeKind};
 
 use super::text::{count, number, shorten};
 use crate::protocol::Branch;

@@ -1,13 +1,12 @@
 //! The leader's view of its peers.
 
 use leptos::prelude::*;
-use quorate::Micros;
-use quorate::raft::ProgressState;
+use quorate_base::Micros;
+use quorate_raft::ProgressState;
 use quorate_sim::{ProgressView, Snapshot};
 
-use crate::format;
 use crate::state::LabState;
-use crate::turns;
+use crate::{format, turns};
 
 /// One row per peer of the leader.
 #[component]
@@ -137,7 +136,7 @@ fn leader_term(snapshot: &Snapshot) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
 
     use super::*;
 

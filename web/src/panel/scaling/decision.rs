@@ -1,7 +1,7 @@
 //! The details of the decision on the stage: its outcome, its steps, and the way to its neighbours.
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::first_pause::DECISIONS;
 use crate::icon::{Icon, IconName};

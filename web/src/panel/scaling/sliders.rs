@@ -1,7 +1,7 @@
 //! The two sliders of Scaling: the policy's main setting, and the time to boot a node.
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::protocol::Request;
 use crate::protocol::scaling::{Setting, Tuning};

@@ -2,7 +2,7 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::orders;
 use super::plot::{Plot, rounded_up, value_at};

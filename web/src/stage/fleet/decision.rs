@@ -1,7 +1,7 @@
 //! The decision card: one check of the autoscaler, from the measurement to the order.
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::format;
 use crate::protocol::Request;

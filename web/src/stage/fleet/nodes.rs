@@ -1,7 +1,7 @@
 //! The nodes of the selected policy, which boot, serve, queue and drain.
 
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{NodeView, ProcessState, Snapshot};
 
 use crate::arrows::move_focus;

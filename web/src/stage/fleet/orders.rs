@@ -1,7 +1,7 @@
 //! The decisions of the selected policy, as buttons on its line of capacity.
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::plot::{Plot, value_at};
 use crate::format;

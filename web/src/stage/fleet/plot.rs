@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{ProcessState, Snapshot};
 
 use crate::canvas::real;

@@ -1,7 +1,7 @@
 //! A tab for each policy, with its time overloaded and its cost under the same load.
 
 use leptos::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 
 use crate::format::{self, thousands};
 use crate::protocol::RunSource;

@@ -1,7 +1,7 @@
 //! The logs as data: which indexes have a column, and what each voter has there.
 
-use quorate::NodeId;
-use quorate::raft::{EntryKind, Role};
+use quorate_base::NodeId;
+use quorate_raft::{EntryKind, Role};
 use quorate_sim::writes::letter;
 use quorate_sim::{CellView, LogRow, LogView, Safety, Snapshot};
 

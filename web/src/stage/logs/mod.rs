@@ -5,7 +5,7 @@ mod meters;
 
 use leptos::html::Section;
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::Focus;
 use quorate_sim::writes::letter;
 
@@ -17,7 +17,6 @@ use crate::protocol::stage::Gesture;
 use crate::state::{LabState, Selection};
 use crate::subject::Subject;
 use crate::width;
-
 use grid::{Column, Entry, Grid};
 
 /// How many indexes the engine sends. The table has fewer columns, but one of them can stand for many.

@@ -3,8 +3,8 @@
 use leptos::ev::{MouseEvent, SubmitEvent};
 use leptos::html::Input;
 use leptos::prelude::*;
-use quorate::NodeId;
-use quorate::crdt::{Dot, ReplicaId};
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, ReplicaId};
 use quorate_sim::{Action, ProcessState, ReplicaView};
 
 use super::{colour, use_note};

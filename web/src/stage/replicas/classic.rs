@@ -1,7 +1,7 @@
 //! The classic OR-Set under each card, and what Quorate's set pays to do better.
 
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::card::{MOST_ELEMENTS, more, total};
 use super::{colour, use_note};

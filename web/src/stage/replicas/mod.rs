@@ -5,7 +5,7 @@ mod classic;
 mod history;
 
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::facts::node_button;
 use crate::arrows::move_focus;

@@ -90,7 +90,8 @@ impl Kind {
     }
 
     /// Parses the path segment that holds a field's kind.
-    pub(crate) fn of_segment(segment: &[u8]) -> Option<Self> {
+    #[doc(hidden)]
+    pub fn of_segment(segment: &[u8]) -> Option<Self> {
         let [byte] = *segment else {
             return None;
         };
@@ -98,7 +99,8 @@ impl Kind {
     }
 
     /// Returns the path of the field with this kind and `key`, in the map at `map`.
-    pub(crate) fn field<K>(self, map: &Path, key: &(impl AsElement<K> + ?Sized)) -> Path {
+    #[doc(hidden)]
+    pub fn field<K>(self, map: &Path, key: &(impl AsElement<K> + ?Sized)) -> Path {
         map.child(&key.element_bytes()).child(&[self as u8])
     }
 

@@ -19,7 +19,7 @@ use super::element::{AsElement, Element};
 use super::hybrid_clock::{HybridClock, Stamp};
 use super::layout::Layout;
 use super::lww_register::observe_events;
-use super::standalone::{impl_standalone, smaller_answers, store_accessors};
+use super::standalone::{impl_standalone, smaller_answers};
 use crate::Micros;
 use crate::store::CounterRules;
 use crate::{
@@ -36,7 +36,7 @@ pub use write::MapMut;
 /// everything under it that this replica has seen, at any depth. Concurrent writes survive. For example, a removed
 /// counter keeps only the concurrent increments.
 ///
-/// This is a low-level type. For application data, prefer a [`Doc`](crate::doc::Doc), which also has lists.
+/// This is a low-level type. For application data, prefer a `Doc`, which also has lists.
 ///
 /// ```
 /// use quorate::crdt::{OrMap, ReplicaId, Replicated};
@@ -124,7 +124,7 @@ impl<K: Element> OrMap<K> {
 impl_standalone!(OrMap<K>, Collection);
 
 impl<K: Element> Replicated for OrMap<K> {
-    store_accessors!();
+    crate::store_accessors!();
     smaller_answers!();
 
     fn observe(&mut self, live: &[LiveEvent]) {

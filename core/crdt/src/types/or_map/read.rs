@@ -22,7 +22,8 @@ pub struct MapRef<'a, K> {
 
 impl<'a, K: Element> MapRef<'a, K> {
     /// Creates a view of the map whose keys are the children of `path`.
-    pub(crate) fn new(store: &'a Store, path: Path) -> Self {
+    #[doc(hidden)]
+    pub fn new(store: &'a Store, path: Path) -> Self {
         Self {
             store,
             path,

@@ -28,12 +28,8 @@ pub struct MapMut<'a, K> {
 
 impl<'a, K: Element> MapMut<'a, K> {
     /// Creates a handle for the map whose keys are the children of `path`. Its edits have the time `now`.
-    pub(crate) fn new(
-        store: &'a mut Store,
-        clock: &'a mut HybridClock,
-        now: Micros,
-        path: Path,
-    ) -> Self {
+    #[doc(hidden)]
+    pub fn new(store: &'a mut Store, clock: &'a mut HybridClock, now: Micros, path: Path) -> Self {
         Self {
             store,
             clock,

@@ -9,8 +9,6 @@
 //! Seeds are fixed; a failure names its own.
 
 mod answers;
-mod document_input;
-mod documents;
 mod doors;
 mod extremes;
 mod images;
@@ -18,5 +16,3 @@ mod messages;
 mod mutation;
 mod rows;
 mod sound;
-
-use super::test;

@@ -1,7 +1,6 @@
 //! How scripts name containers, keys and items.
 
-use quorate_crdt::doc::{Key, Place, Shape};
-
+use quorate_doc::doc::{Key, Place, Shape};
 use quorate_wasm::error::QuorateError;
 
 pub(super) fn shape_of(letter: u8) -> Result<Shape, QuorateError> {

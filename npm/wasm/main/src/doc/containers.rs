@@ -1,15 +1,15 @@
 //! Reading and editing containers.
 
 use js_sys::{Array, Uint8Array};
-use quorate_crdt::doc::{DocError, Held, Key, Place, Shape};
+use quorate_doc::doc::{DocError, Held, Key, Place, Shape};
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::DocState;
 use super::address::{Name, id, read_id, read_place, shape_of};
 use super::json::show;
-use quorate_wasm::argument;
-use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

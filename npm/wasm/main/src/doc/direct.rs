@@ -4,14 +4,14 @@
 
 use std::cell::Cell;
 
-use quorate_crdt::doc::Held;
-use quorate_crdt::sync::LinkId;
+use quorate_doc::doc::Held;
+use quorate_doc::sync::LinkId;
+use quorate_wasm::error::QuorateError;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::address::shape_of;
 use super::{DocState, to_js};
-use quorate_wasm::error::QuorateError;
 
 /// `SIZE` in the script. Longer arguments take the generated calls.
 const SIZE: usize = 16 << 10;

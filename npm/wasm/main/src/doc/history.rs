@@ -2,13 +2,13 @@
 
 use js_sys::Array;
 use quorate_base::Micros;
-use quorate_crdt::sync::{HistoryId, HistoryOptions, Origin};
+use quorate_doc::sync::{HistoryId, HistoryOptions, Origin};
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::DocState;
 use super::address::read_place;
-use quorate_wasm::argument;
-use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

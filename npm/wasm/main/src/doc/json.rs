@@ -1,7 +1,7 @@
 //! Data and changes on their way to JavaScript, as JSON text.
 
 use js_sys::{Array, Uint8Array};
-use quorate_crdt::doc::{FormattedOp, Json, Patch, Place, Step, TextOp};
+use quorate_doc::doc::{FormattedOp, Json, Patch, Place, Step, TextOp};
 use wasm_bindgen::JsValue;
 
 use super::address::id;

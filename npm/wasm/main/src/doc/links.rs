@@ -1,11 +1,11 @@
 //! Connections and presence.
 
-use quorate_crdt::sync::{LinkId, LinkOptions, Origin, Role};
+use quorate_doc::sync::{LinkId, LinkOptions, Origin, Role};
+use quorate_wasm::error::QuorateError;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, number, to_js};
-use quorate_wasm::error::QuorateError;
 
 /// In the order of `ROLES` in `sync/link.js`.
 const ROLES: [Role; 5] = [

@@ -19,19 +19,17 @@ mod text;
 use js_sys::Uint8Array;
 use quorate_base::codec::{Frame, Kind, compact};
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::doc::{Doc, Interest, Json, Place};
-use quorate_crdt::sync::shared::SharedLog;
-use quorate_crdt::sync::{Event, Origin, SyncedDoc};
 use quorate_crdt::{Greeting, ReplicaId, Replicated};
-use wasm_bindgen::JsValue;
-use wasm_bindgen::prelude::wasm_bindgen;
-
-use quorate_wasm::argument;
+use quorate_doc::doc::{Doc, Interest, Json, Place};
+use quorate_doc::sync::shared::SharedLog;
+use quorate_doc::sync::{Event, Origin, SyncedDoc};
 use quorate_wasm::clock::clock;
 use quorate_wasm::error::QuorateError;
-use quorate_wasm::version;
+use quorate_wasm::{argument, version};
 use quorate_wasm_standalone::prune;
 use quorate_wasm_standalone::replica::{Draw, IDENTITY, chosen};
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
 
 /// A document with its links, stores and histories.
 #[wasm_bindgen]

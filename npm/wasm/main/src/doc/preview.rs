@@ -1,6 +1,6 @@
 //! Reading a saved document before it is loaded.
 
-use quorate_crdt::doc::Preview;
+use quorate_doc::doc::Preview;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 

@@ -1,10 +1,10 @@
 //! The server's calls: templates, permanent deletion, and the owners of presence.
 
-use quorate_crdt::sync::{Arrival, LinkId, Origin, SyncedDoc};
+use quorate_doc::sync::{Arrival, LinkId, Origin, SyncedDoc};
+use quorate_wasm::error::QuorateError;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, Draw};
-use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

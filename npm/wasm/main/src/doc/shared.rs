@@ -1,14 +1,14 @@
 //! The shared log of a document, behind `server/postgres/log.js`.
 
 use js_sys::Array;
-use quorate_crdt::sync::Origin;
-use quorate_crdt::sync::shared::{Cursor, Reply, Request, Row, SharedLog};
+use quorate_doc::sync::Origin;
+use quorate_doc::sync::shared::{Cursor, Reply, Request, Row, SharedLog};
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::{DocState, number, to_js};
-use quorate_wasm::argument;
-use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

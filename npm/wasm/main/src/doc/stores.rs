@@ -1,14 +1,14 @@
 //! Logs and records.
 
 use js_sys::{Array, Reflect};
-use quorate_crdt::sync::{Origin, StoreId, StoreLayout, SyncError, log, records};
+use quorate_doc::sync::{Origin, StoreId, StoreLayout, SyncError, log, records};
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
+use quorate_wasm_standalone::replica::Draw;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, number, to_js};
-use quorate_wasm::argument;
-use quorate_wasm::error::QuorateError;
-use quorate_wasm_standalone::replica::Draw;
 
 #[wasm_bindgen]
 impl DocState {

@@ -1,15 +1,15 @@
 //! Reading and editing text.
 
 use js_sys::Array;
-use quorate_crdt::doc::{Attributes, Cursor, Expand, FormattedOp, Json, Place, Stick, TextOp};
+use quorate_doc::doc::{Attributes, Cursor, Expand, FormattedOp, Json, Place, Stick, TextOp};
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::DocState;
 use super::address::{id, read_id, read_place};
 use super::json::put_delta;
-use quorate_wasm::argument;
-use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
 impl DocState {

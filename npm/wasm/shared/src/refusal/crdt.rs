@@ -1,10 +1,8 @@
 //! The error codes of the CRDTs.
 
-use quorate_crdt::doc::DocError;
-use quorate_crdt::sync::SyncError;
 use quorate_crdt::{
-    AnswerError, ApplyError, CounterError, EncodingError, LoadError, ReconcileError, ReplicaError,
-    StoreError, TagReplicaError, WriteError,
+    AnswerError, ApplyError, CounterError, EncodingError, LoadError, ReconcileError, StoreError,
+    WriteError,
 };
 
 use crate::error::{Code, QuorateError};
@@ -81,56 +79,5 @@ impl From<WriteError> for QuorateError {
             WriteError::Clock(_) => QuorateError::new(Code::Overflow, error.to_string()),
             WriteError::Store(error) => error.into(),
         }
-    }
-}
-
-impl From<DocError> for QuorateError {
-    fn from(error: DocError) -> Self {
-        let code = match error {
-            DocError::Deleted => Code::Deleted,
-            DocError::Occupied { .. } => Code::Occupied,
-            DocError::Overflow => Code::Overflow,
-            DocError::Store(_) => Code::ReplicaReused,
-            _ => Code::BadArgument,
-        };
-        Self::new(code, error.to_string())
-    }
-}
-
-impl From<SyncError> for QuorateError {
-    fn from(error: SyncError) -> Self {
-        let code = match error {
-            SyncError::Refused(error) => return error.into(),
-            SyncError::Reconcile(error) => return error.into(),
-            SyncError::TooLarge(_)
-            | SyncError::PresenceTooLarge
-            | SyncError::TooMuchPresence
-            | SyncError::TooManyReplicas
-            | SyncError::TooMuchMetadata => Code::TooLarge,
-            SyncError::Deleted => Code::Deleted,
-            SyncError::StorageFailed => Code::StorageFailed,
-            SyncError::Stuck => Code::SyncStuck,
-            _ => Code::BadBytes,
-        };
-        Self::new(code, error.to_string())
-    }
-}
-
-impl From<TagReplicaError> for QuorateError {
-    fn from(error: TagReplicaError) -> Self {
-        let code = match error {
-            TagReplicaError::Replica(ReplicaError::Apply(error)) => return error.into(),
-            TagReplicaError::NotMember(_)
-            | TagReplicaError::TooManyMembers
-            | TagReplicaError::TooLong
-            | TagReplicaError::OtherNode(_)
-            | TagReplicaError::UnknownWrite(_)
-            | TagReplicaError::Replica(ReplicaError::Keyspace(_)) => Code::BadArgument,
-            TagReplicaError::Diverged(_) => Code::ReplicaReused,
-            TagReplicaError::Log(_) | TagReplicaError::Message(_) | TagReplicaError::Replica(_) => {
-                Code::BadBytes
-            }
-        };
-        QuorateError::new(code, error.to_string())
     }
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::raft::{Body, Raft};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Body, Raft};
 use quorate_sim::watch::RaftEvent;
 
 use super::ballot::LogEnd;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use quorate::raft::{Membership, Raft, Verdict, VoteDecision};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Membership, Raft, Verdict, VoteDecision};
 use quorate_sim::watch::Obstacle;
 
 use crate::protocol::ballots::Answer;

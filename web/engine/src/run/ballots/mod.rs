@@ -12,7 +12,7 @@ mod text;
 
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::watch::Cluster;
 use quorate_sim::{Action, Lab};
 

@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use quorate::raft::{Body, Message, Raft, Role, RoleChangeReason, Verdict, VoteDecision};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Body, Message, Raft, Role, RoleChangeReason, Verdict, VoteDecision};
 use quorate_sim::watch::{ElectionWatcher, Obstacle, RaftEvent};
 
 use super::appends::Appends;

@@ -3,9 +3,9 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use quorate::NodeId;
-use quorate::raft::VoteDecision;
-use quorate::raft::quorum::majority as majority_of;
+use quorate_base::NodeId;
+use quorate_raft::VoteDecision;
+use quorate_raft::quorum::majority as majority_of;
 use quorate_sim::watch::Obstacle;
 use quorate_sim::writes::letter;
 

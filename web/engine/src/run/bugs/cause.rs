@@ -4,7 +4,7 @@
 //! before it has stored them does so from the first election on, but only the last such entry is lost in a crash. So
 //! each bug has a [`Sign`] that says what to look for.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Action, Lab, Mutant, Notice, NoticeKind, Recording, Scenario, World};
 
 use super::explanations::Explanation;
@@ -180,7 +180,7 @@ fn first_difference([with, without]: [&Lab; 2]) -> Option<Sighting> {
 
 #[cfg(test)]
 pub(super) mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
 
     use super::super::Trial;
     use super::super::cards::Card;

@@ -2,7 +2,7 @@
 //!
 //! `{node}` and `{detail}` are filled in from the run.
 
-use quorate::raft::Role;
+use quorate_raft::Role;
 use quorate_sim::{FlightKind, NoticeKind};
 
 use super::cause::Sign::{self, Before, Differs, LastViolation, StateDiffers, Violation};

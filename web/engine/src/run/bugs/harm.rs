@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::observer::Invariant;
 use quorate_sim::{
     Action, DecisionView, Focus, Lab, Operation, Performed, ProcessState, Progress, Reply, Snapshot,

@@ -13,7 +13,7 @@ mod scripts;
 mod table;
 mod trial;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Mutant, Scenario};
 
 pub(super) use cards::bugs;
@@ -71,7 +71,7 @@ impl Engine {
 
 #[cfg(test)]
 mod tests {
-    use quorate::NodeId;
+    use quorate_base::NodeId;
     use quorate_sim::Action;
 
     use super::*;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::NodeId;
-use quorate::raft::Role;
+use quorate_base::NodeId;
+use quorate_raft::Role;
 use quorate_sim::mutation::stored_value;
 use quorate_sim::{Lab, NodeView, Operation, ProcessState, Reply, Snapshot};
 

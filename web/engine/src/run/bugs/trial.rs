@@ -3,7 +3,7 @@
 //! Runs are deterministic, so the harm is found in advance, in a hidden run. The visible run then only
 //! has to pause at that time, however the user gets there.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Focus, Lab, Mutant, Scenario};
 
 use super::cards::Card;

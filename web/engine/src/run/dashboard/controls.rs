@@ -1,6 +1,6 @@
 //! What a visitor can do at each moment, and the change to the run that each control stands for.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::Action;
 
 use super::facts::Facts;

@@ -1,6 +1,6 @@
 //! What has happened between two readings, whether the tour or a visitor caused it.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::ProcessState;
 
 use super::facts::{Conflict, Facts};

@@ -1,7 +1,7 @@
 //! One reading of the cluster, from which everything that the dashboard says is derived.
 
-use quorate::crdt::Dot;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::Dot;
 use quorate_sim::sets::{Edit, Rule};
 use quorate_sim::{DecisionView, Focus, Lab, LoadPoint, NodeView, ScalingDecision, Snapshot};
 

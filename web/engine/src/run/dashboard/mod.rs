@@ -17,12 +17,11 @@ mod tiles;
 mod tombstones;
 mod traffic;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Lab, Scenario};
 
 use super::ballots;
 use crate::protocol::dashboard::{Address, Control, Frame, Purpose, Request, View};
-
 use facts::Facts;
 use log::Log;
 use narrator::Narrator;

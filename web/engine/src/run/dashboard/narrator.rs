@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use quorate::Micros;
+use quorate_base::Micros;
 
 use super::events::{self, Event};
 use super::facts::{Conflict, Facts};

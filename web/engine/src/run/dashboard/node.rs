@@ -1,8 +1,8 @@
 //! One reading of a node.
 
-use quorate::NodeId;
-use quorate::crdt::{Dot, Epoch, Path, Store, VersionVector};
-use quorate::raft::Role;
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, Epoch, Path, Store, VersionVector};
+use quorate_raft::Role;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{Lab, NodeView, ProcessState};

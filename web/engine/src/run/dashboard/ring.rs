@@ -1,11 +1,10 @@
 //! The nodes as the dashboard draws them, and the lines from the leader to its followers.
 
-use quorate::NodeId;
-use quorate::raft::Role;
+use quorate_base::NodeId;
+use quorate_raft::Role;
 
-use super::controls;
 use super::facts::Facts;
-use super::node;
+use super::{controls, node};
 use crate::protocol::dashboard::{Condition, Element, Item, Node, Rank};
 
 pub(super) fn nodes(facts: &Facts) -> Vec<Node> {

@@ -1,8 +1,8 @@
 //! The tile Scaling: the leader's latest decision with its reason, and the samples of the chart.
 
-use quorate::autoscale::threshold::{Proposal, ThresholdRecord, ThresholdRule, Verdict};
-use quorate::autoscale::{BindingRule, Decision, GuardReason, Resource, StrategyRecord};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::threshold::{Proposal, ThresholdRecord, ThresholdRule, Verdict};
+use quorate_autoscale::{BindingRule, Decision, GuardReason, Resource, StrategyRecord};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::watch::Cluster;
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, LoadPoint};
 

@@ -1,7 +1,7 @@
 //! The sentence for each event, written from the present facts.
 
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Role;
 use quorate_sim::ProcessState;
 
 use super::events::Event;

@@ -1,7 +1,8 @@
 //! The nodes for which each tombstone waits, according to the confirmations that its holders have received.
 
-use quorate::crdt::{self, Dot, Replica, ReplicaId};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Dot, ReplicaId};
+use quorate_replica::Replica;
 use quorate_sim::Lab;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::{Cluster, Payload};
@@ -27,7 +28,7 @@ pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
     let replicas: Vec<_> = replicas
         .filter(|(_, it)| it.store().retired().is_none())
         .collect();
-    let mut records: Vec<(&crdt::Tombstone, Vec<NodeId>)> = Vec::new();
+    let mut records: Vec<(&quorate_crdt::Tombstone, Vec<NodeId>)> = Vec::new();
     for (node, replica) in &replicas {
         for record in removals(replica.store()) {
             match records.binary_search_by_key(&age(record), |(it, _)| age(it)) {
@@ -36,7 +37,7 @@ pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
             }
         }
     }
-    let describe = |(record, holders): (&crdt::Tombstone, Vec<NodeId>)| {
+    let describe = |(record, holders): (&quorate_crdt::Tombstone, Vec<NodeId>)| {
         Some(Tombstone {
             element: Element::named(&record.path.last()?)?,
             dot: record.dot,
@@ -97,7 +98,7 @@ fn may_still_confirm(lab: &Lab, node: &Node, holder: NodeId, removal: Dot) -> bo
 }
 
 /// Orders the records from the oldest to the newest.
-fn age(record: &crdt::Tombstone) -> (Micros, Dot) {
+fn age(record: &quorate_crdt::Tombstone) -> (Micros, Dot) {
     (record.at, record.dot)
 }
 

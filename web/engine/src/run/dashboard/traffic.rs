@@ -1,7 +1,8 @@
 //! Chooses the messages to draw. The run has about a hundred a second, and most of them say nothing new.
 
-use quorate::crdt::{Dot, Path, Replica, SyncMessage};
-use quorate::raft::{Body, Verdict};
+use quorate_crdt::{Dot, Path};
+use quorate_raft::{Body, Verdict};
+use quorate_replica::{Replica, SyncMessage};
 use quorate_sim::Lab;
 use quorate_sim::watch::{Cluster, InFlight, Payload};
 

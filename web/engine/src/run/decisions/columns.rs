@@ -1,14 +1,14 @@
 //! Arranges the recorded numbers of a decision in the four columns of its card.
 
-use quorate::Micros;
-use quorate::autoscale::guard::GuardNumbers;
-use quorate::autoscale::hpa::{Basis, Course, HpaRecord, HpaRule, Outcome};
-use quorate::autoscale::kpa::{KpaRecord, KpaSettings, Mode, Tick};
-use quorate::autoscale::quorate::QuorateRecord;
-use quorate::autoscale::threshold::{ThresholdRecord, ThresholdRule};
-use quorate::autoscale::{
+use quorate_autoscale::guard::GuardNumbers;
+use quorate_autoscale::hpa::{Basis, Course, HpaRecord, HpaRule, Outcome};
+use quorate_autoscale::kpa::{KpaRecord, KpaSettings, Mode, Tick};
+use quorate_autoscale::quorate::QuorateRecord;
+use quorate_autoscale::threshold::{ThresholdRecord, ThresholdRule};
+use quorate_autoscale::{
     Action, Change, Decision, Resource, Signal, StepName, Strategy, StrategyRecord, StrategyRule,
 };
+use quorate_base::Micros;
 use quorate_sim::{DecisionOutcome, ScalingDecision, Scenario};
 
 use super::nodes;

@@ -3,8 +3,8 @@
 mod columns;
 mod reading;
 
-use quorate::autoscale::{Action, Change, Counterfactual, Decision, StrategyRecord};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::{Action, Change, Counterfactual, Decision, StrategyRecord};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision};
 
 use self::reading::Reading;
@@ -160,7 +160,7 @@ fn outcome(change: &ScalingDecision, end: Micros) -> (Status, String) {
 
 #[cfg(test)]
 mod tests {
-    use quorate::autoscale::{Policy, Strategy};
+    use quorate_autoscale::{Policy, Strategy};
     use quorate_sim::{Action, Focus, History, HistoryCursor, presets};
 
     use super::*;

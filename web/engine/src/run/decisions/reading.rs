@@ -2,9 +2,9 @@
 
 use std::cmp::Ordering;
 
-use quorate::autoscale::Resource;
-use quorate::autoscale::hpa::{Course, HpaMetric, HpaRecord, Outcome, ResourceName, Usage};
-use quorate::autoscale::threshold::{ThresholdRecord, ThresholdRule, Verdict};
+use quorate_autoscale::Resource;
+use quorate_autoscale::hpa::{Course, HpaMetric, HpaRecord, Outcome, ResourceName, Usage};
+use quorate_autoscale::threshold::{ThresholdRecord, ThresholdRule, Verdict};
 
 use crate::format;
 

@@ -9,8 +9,8 @@
 //!
 //! It knows no browser: the wall clock comes in as a function, so all of this is tested natively.
 
-use quorate::Micros;
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
+use quorate_base::Micros;
 use quorate_sim::{Action, ActionError, Focus, Lab, Progress, Snapshot};
 
 use super::ballots::Recorder;

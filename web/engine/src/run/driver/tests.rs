@@ -139,7 +139,7 @@ fn a_refused_action_changes_nothing() {
     assert!(
         driver
             .act(Action::Crash {
-                node: quorate::NodeId(99)
+                node: quorate_base::NodeId(99)
             })
             .is_err()
     );

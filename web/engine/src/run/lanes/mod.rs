@@ -8,7 +8,7 @@ mod tests;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId, crdt};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::watch::{Change, Cluster};
 use quorate_sim::{FlightKind, FlightView, Lab};
 
@@ -181,8 +181,9 @@ fn merge(change: &Change<'_>) -> Option<Kind> {
 }
 
 /// The add that a merged delta of one edit brings or removes.
-fn only_add(change: &Change<'_>) -> Option<crdt::Dot> {
-    let [crdt::Change::Delta(delta)] = &change.effects.persist.as_ref()?.changes[..] else {
+fn only_add(change: &Change<'_>) -> Option<quorate_crdt::Dot> {
+    let [quorate_replica::Change::Delta(delta)] = &change.effects.persist.as_ref()?.changes[..]
+    else {
         return None;
     };
     match (&delta.live[..], &delta.tombstones[..]) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::Random;
+use quorate_base::Random;
 use quorate_sim::Action;
 
 use super::*;

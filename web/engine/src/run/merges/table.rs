@@ -1,8 +1,8 @@
 //! A merge as a table. A column is one add, and a cell says what a replica knows of it.
 
-use quorate::Micros;
-use quorate::crdt::Dot;
-use quorate::crdt::seed::TombstoneOrSet;
+use quorate_base::Micros;
+use quorate_crdt::Dot;
+use quorate_crdt::seed::TombstoneOrSet;
 use quorate_sim::sets::{Merge, Operand, Outcome, Rule};
 
 use crate::format;

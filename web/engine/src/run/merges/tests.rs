@@ -1,6 +1,6 @@
 //! Merges as the page is told of them.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, FlightKind, Focus, Scenario, presets};
 
 use super::*;

@@ -1,6 +1,6 @@
 //! The headline of the subject Elections: the latest ballot or fault, or why the cluster makes no progress.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Lab, Mark, MarkKind, OutageCause, ProcessState, Snapshot};
 
 use super::{event, fault_since, logs, nodes_are};

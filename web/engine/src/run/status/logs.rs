@@ -1,6 +1,6 @@
 //! The headline about the visitor's write: what has become of it, and why.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::Snapshot;
 use quorate_sim::writes::{Write, letter};
 

@@ -9,7 +9,7 @@ mod sets;
 #[cfg(test)]
 mod tests;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Lab, Mark, MarkKind, Snapshot, Verdict};
 
 use super::driver::{Driver, Mode};

@@ -1,10 +1,10 @@
 //! The headline of the subject Scaling: what the fleet is doing now, and why it is or is not changing.
 
-use quorate::Micros;
-use quorate::autoscale::hpa::HpaRule;
-use quorate::autoscale::kpa::KpaRule;
-use quorate::autoscale::quorate::QuorateRule;
-use quorate::autoscale::{BindingRule, GuardReason, StrategyRule};
+use quorate_autoscale::hpa::HpaRule;
+use quorate_autoscale::kpa::KpaRule;
+use quorate_autoscale::quorate::QuorateRule;
+use quorate_autoscale::{BindingRule, GuardReason, StrategyRule};
+use quorate_base::Micros;
 use quorate_sim::{Action, DecisionView, Lab, MarkKind, ProcessState, ScalingView, Snapshot};
 
 use super::{elections, event, past_marks};

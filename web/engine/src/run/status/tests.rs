@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::Dot;
+use quorate_crdt::Dot;
 use quorate_sim::sets::Rule;
 use quorate_sim::{Action, Mutant, ReplicaView, Scenario, TimedAction, presets};
 

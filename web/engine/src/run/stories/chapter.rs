@@ -1,6 +1,6 @@
 //! The definition of a chapter, and a run's place in it.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Lab, Scenario, Target, TimedAction};
 
 use super::script::{N1, N2, N3, N4, N5, add, partition, remove};

@@ -1,6 +1,6 @@
 //! The chapters on elections: what a majority guarantees.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Action, Scenario};
 
 use super::chapter::{Chapter, Pause, Task};

@@ -14,7 +14,7 @@ mod tests;
 mod tombstones;
 mod turns;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{Action, Mutant, Scenario};
 
 use super::Engine;
@@ -24,7 +24,6 @@ use crate::protocol::scaling::Tuning;
 use crate::protocol::stories::{Listing, Phase, StoryView};
 use crate::speed::Speed;
 use crate::subject::Subject;
-
 use chapter::Chapter;
 use turns::{Solution, Turn};
 

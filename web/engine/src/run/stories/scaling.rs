@@ -1,6 +1,6 @@
 //! The chapters on scaling: why capacity lags behind the load.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::Scenario;
 use quorate_traces::LoadSpec;
 

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, LinkChange, Scenario, TimedAction};
 use quorate_traces::LoadSpec;
 

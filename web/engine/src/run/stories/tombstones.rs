@@ -1,6 +1,6 @@
 //! The chapters on tombstones: when they are pruned, and why that is safe.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::Scenario;
 
 use super::chapter::{Chapter, Pause, Task};

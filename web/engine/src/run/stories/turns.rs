@@ -2,8 +2,8 @@
 //!
 //! A goal is judged from the run alone, so every route to it counts, and a rewind or a link gives the same verdict.
 
-use quorate::Micros;
-use quorate::crdt::Store;
+use quorate_base::Micros;
+use quorate_crdt::Store;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
 use quorate_sim::writes::letter;

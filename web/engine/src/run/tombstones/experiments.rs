@@ -1,6 +1,6 @@
 //! The runs that the panel of tombstones opens. Each keeps the current pruning settings unless it replaces them.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::{PruneSpec, Scenario, presets};
 
 use crate::protocol::tombstones::Experiment;

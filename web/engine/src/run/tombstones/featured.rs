@@ -1,6 +1,6 @@
 //! The one tombstone that the headline and the card explain.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{ReplicaView, Snapshot};
 
 use crate::format;

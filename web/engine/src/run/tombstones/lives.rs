@@ -2,8 +2,8 @@
 
 use std::cell::LazyCell;
 
-use quorate::Micros;
-use quorate::crdt::PruneReport;
+use quorate_base::Micros;
+use quorate_crdt::PruneReport;
 use quorate_sim::watch::{Change, Cluster};
 
 use crate::protocol::tombstones::{Life, Pruned, Reason};

@@ -11,7 +11,7 @@ mod tests;
 
 use std::sync::Arc;
 
-use quorate::{Micros, NodeId, crdt};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::Lab;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::{Change, Cluster, SetWatcher};
@@ -52,9 +52,9 @@ impl SetWatcher for Tracker {
         let is_full = |it| {
             matches!(
                 it,
-                &crdt::Change::Full(_)
-                    | &crdt::Change::Partial(_)
-                    | &crdt::Change::Readmitted { .. }
+                &quorate_replica::Change::Full(_)
+                    | &quorate_replica::Change::Partial(_)
+                    | &quorate_replica::Change::Readmitted { .. }
             )
         };
         if change.sender.is_some() && persisted.any(is_full) {

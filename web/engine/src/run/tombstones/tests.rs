@@ -1,6 +1,6 @@
 //! The tracker and the experiments, driven through the engine's requests.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::{Action, wire};
 
 use super::*;

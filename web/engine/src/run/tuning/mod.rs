@@ -2,12 +2,12 @@
 //!
 //! The new run is simulated beside the one on the stage, and replaces it only when it has caught up.
 
-use quorate::Micros;
-use quorate::autoscale::hpa::{Hpa, HpaMetric};
-use quorate::autoscale::kpa::Kpa;
-use quorate::autoscale::quorate::Quorate;
-use quorate::autoscale::threshold::Threshold;
-use quorate::autoscale::{Policy, Strategy};
+use quorate_autoscale::hpa::{Hpa, HpaMetric};
+use quorate_autoscale::kpa::Kpa;
+use quorate_autoscale::quorate::Quorate;
+use quorate_autoscale::threshold::Threshold;
+use quorate_autoscale::{Policy, Strategy};
+use quorate_base::Micros;
 use quorate_sim::{Lab, Scenario};
 
 use super::Engine;

@@ -4,7 +4,7 @@ mod truth;
 
 use std::collections::BTreeSet;
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_sim::Action;
 use quorate_testing::scaled;
 

@@ -1,6 +1,6 @@
 //! Moments at which a sentence could contradict the picture beside it.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::Action;
 
 use super::{Visit, act, add, online, remove};
@@ -157,7 +157,7 @@ fn in_figure_8_an_entry_with_three_of_five_copies_is_not_committed() {
         "commits_own_term_only".into(),
     )));
     visit.ask(Request::RemoveBug);
-    visit.watch(Request::Visit(quorate::Micros::from_millis(4_590)));
+    visit.watch(Request::Visit(quorate_base::Micros::from_millis(4_590)));
     let meter = visit.engine.picture().stage.log.meters.pop().unwrap();
     assert_eq!(
         (meter.count, meter.voters, meter.verdict),

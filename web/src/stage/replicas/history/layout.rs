@@ -1,6 +1,6 @@
 //! Places the events of History from left to right, in their order and not by their times. Lengths are in em.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 use crate::canvas::real;
 use crate::protocol::lanes::{Event, Kind, Lanes, Presence, Transfer};

@@ -6,7 +6,7 @@ mod layout;
 
 use leptos::html::Section;
 use leptos::prelude::*;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::History;
 
 use super::colour;
@@ -16,7 +16,6 @@ use crate::protocol::Request;
 use crate::protocol::lanes::{Event, Kind, Presence};
 use crate::state::LabState;
 use crate::{format, width};
-
 use layout::{Absence, Layout, Mark, Spot, transfer};
 
 /// Arrowheads, which stop short of the dot that they point at.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::raft::{Body, Message, Raft, Verdict, VoteDecision};
+use quorate_raft::{Body, Message, Raft, Verdict, VoteDecision};
 use quorate_sim::watch::{ElectionWatcher, Obstacle, RaftEvent};
 use quorate_sim::{History, LaneRole, Scenario};
 

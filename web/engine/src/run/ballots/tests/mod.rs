@@ -4,7 +4,7 @@ mod audit;
 
 use std::collections::BTreeSet;
 
-use quorate::raft::Membership;
+use quorate_raft::Membership;
 use quorate_sim::{Action, Scenario, fuzz, presets};
 
 use super::*;
@@ -140,7 +140,7 @@ fn only_the_latest_of_many_elections_are_kept() {
 
 #[test]
 fn a_joint_configuration_needs_both_majorities() {
-    use quorate::raft::{MemberChange, MembershipChange, Transition};
+    use quorate_raft::{MemberChange, MembershipChange, Transition};
 
     let mut lab = watched(Scenario::quiet("", 5));
     lab.advance(Micros::from_secs(1), u64::MAX);

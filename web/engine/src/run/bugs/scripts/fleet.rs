@@ -1,7 +1,7 @@
 //! Scripts in which the load rises and falls, so that workers leave and return.
 
-use quorate::Micros;
-use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
+use quorate_autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
+use quorate_base::Micros;
 use quorate_sim::{Action, Scenario};
 use quorate_traces::LoadSpec;
 

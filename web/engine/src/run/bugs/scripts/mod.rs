@@ -6,7 +6,7 @@ pub(super) mod fleet;
 pub(super) mod raft;
 pub(super) mod sets;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, DiskChange, LinkChange, Scenario, TimedAction};
 
 /// The key that scripts write and read.

@@ -1,6 +1,6 @@
 //! Scripts for Raft, in which one client writes and reads one key.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::Action::{
     self, Campaign, Crash, Cut, CutOneWay, Drift, Heal, Isolate, Mend, MendDisk, Restart, Transfer,
 };

@@ -1,6 +1,6 @@
 //! Scripts in which three replicas edit a shopping list.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 use quorate_sim::Action::{self, Crash, Heal, Isolate, MendDisk, Prune, Restart};
 use quorate_sim::Scenario;
 

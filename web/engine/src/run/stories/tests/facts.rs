@@ -1,7 +1,7 @@
 //! The statements of the further chapters, paired with the conditions under which they are true.
 
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Role;
 use quorate_sim::{
     Action, FlightKind, Focus, Lab, Mark, MarkKind, MessageTrace, NodeView, ProcessState, RaftView,
     ReplicaView, Snapshot,

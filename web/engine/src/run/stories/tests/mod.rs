@@ -5,7 +5,7 @@ mod turns;
 
 use std::fmt::Write as _;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::writes::letter;
 use quorate_sim::{Action, FlightKind, Mutant, Safety, Scenario};
 use quorate_testing::sweep;

@@ -1,6 +1,6 @@
 //! Each goal is met by a route other than its solution, narrowly missed by another, and met by "Show me".
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::Action;
 use quorate_testing::sweep;
 

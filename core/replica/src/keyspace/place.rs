@@ -1,0 +1,30 @@
+//! Finding the part of a keyspace that a store path belongs to.
+
+use quorate_crdt::{Live, PathRef};
+
+use super::kind::KeyKind;
+use super::paths::is_reserved;
+use super::tags::{Fact, TagName};
+
+/// The path of the object in which a path lies, unless its key is reserved.
+pub(crate) fn object_at(mut path: PathRef<'_>) -> Option<PathRef<'_>> {
+    let (object, _) = path.split_first()?;
+    (!is_reserved(&path.take_segment()?)).then_some(object)
+}
+
+/// The last segment of a path, if the path is that of a tag.
+pub(super) fn tag_at(mut path: PathRef<'_>) -> Option<PathRef<'_>> {
+    let is_tag = !is_reserved(&path.take_segment()?)
+        && KeyKind::of_segment(&path.take_segment()?) == Some(KeyKind::Tags)
+        && TagName::check(core::str::from_utf8(&path.only()?).ok()?).is_ok();
+    is_tag.then_some(path)
+}
+
+pub(super) fn name_at(path: PathRef<'_>) -> Option<TagName> {
+    TagName::from_bytes(&tag_at(path)?.only()?)
+}
+
+/// The name of the tag at a path, and its fact.
+pub(super) fn fact_of(live: Live<'_>) -> Option<(TagName, Fact)> {
+    Some((name_at(live.path)?, Fact::of(live)?))
+}

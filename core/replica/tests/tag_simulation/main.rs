@@ -1,0 +1,13 @@
+//! The seeded simulation of tag stores.
+//!
+//! It is a program of its own, because `cargo xtask test` optimizes only the simulations.
+
+#![allow(
+    clippy::unwrap_used,
+    reason = "the helpers of tests may panic like the tests"
+)]
+
+pub use std::prelude::v1::test;
+
+pub mod tag_replicas;
+pub mod tags;

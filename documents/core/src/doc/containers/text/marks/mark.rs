@@ -1,0 +1,123 @@
+//! One mark, and its payload.
+//!
+//! ```text
+//! payload = 0, 0, 0, nonce (3 bytes), flags, name, value, overwritten IDs (4 bytes each), position…
+//! ```
+//!
+//! The zeros make it a binary value of a register. Name, value and IDs are each preceded by their length in bytes.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use quorate_base::Micros;
+use quorate_base::codec::{Reader, put_bytes};
+use quorate_crdt::text::{Position, Sequence};
+use quorate_crdt::{Dot, Live, Path};
+
+use super::attributes::NULL;
+use crate::doc::json::is_json;
+use crate::doc::paths::mark::{MarkId, mark_id};
+use crate::doc::{Cursor, Stick};
+
+/// The flags have these two bits for the start, and the next two for the end.
+const STICKS_RIGHT: u8 = 1;
+const HAS_POSITION: u8 = 2;
+const IS_ISOLATED: u8 = 16;
+
+/// An immutable event that sets or removes one attribute between two cursors.
+#[derive(Debug)]
+pub(super) struct Mark {
+    pub(super) id: MarkId,
+    pub(super) dot: Dot,
+    pub(super) at: Micros,
+    pub(super) name: String,
+    /// JSON text.
+    pub(super) value: String,
+    pub(super) start: Cursor,
+    pub(super) end: Cursor,
+    /// The overlapping marks of this name that its author saw and kept.
+    pub(super) overwrites: Vec<MarkId>,
+    /// Whether it belongs to one line end or embed, so that nothing inherits it.
+    pub(super) is_isolated: bool,
+}
+
+impl Mark {
+    /// Returns `None` if the mark is malformed. Every replica then ignores it.
+    pub(super) fn decode(text: &Path, event: Live<'_>) -> Option<Arc<Self>> {
+        let &[0, 0, 0, _, _, _, flags, ref rest @ ..] = event.payload else {
+            return None;
+        };
+        let mut reader = Reader::new(rest);
+        let name = str::from_utf8(reader.bytes().ok()?).ok()?;
+        let value = str::from_utf8(reader.bytes().ok()?).ok()?;
+        let (overwrites, []) = reader.bytes().ok()?.as_chunks() else {
+            return None;
+        };
+        let (first, last) = Position::decode_range(reader.ahead()).unzip();
+        let start = read_cursor(flags, first)?;
+        let end = read_cursor(flags >> 2, last)?;
+        if flags >= 2 * IS_ISOLATED || !is_json(value) || !start.precedes(&end) {
+            return None;
+        }
+        Some(Arc::new(Self {
+            id: mark_id(text, event.payload),
+            dot: event.dot,
+            at: event.at,
+            name: name.into(),
+            value: value.into(),
+            start,
+            end,
+            overwrites: overwrites.iter().copied().map(u32::from_le_bytes).collect(),
+            is_isolated: flags & IS_ISOLATED != 0,
+        }))
+    }
+
+    /// The nonce gives equal marks different IDs. Otherwise an edit that overwrites one would also hide the next.
+    pub(super) fn encode(&self, nonce: u64, overwritten: &[Arc<Self>]) -> Vec<u8> {
+        let [a, b, c, ..] = nonce.to_le_bytes();
+        let isolation = if self.is_isolated { IS_ISOLATED } else { 0 };
+        let flags = flags_of(&self.start) | flags_of(&self.end) << 2 | isolation;
+        let mut ids = Vec::new();
+        for mark in overwritten {
+            ids.extend_from_slice(&mark.id.to_le_bytes());
+        }
+        let mut payload = Vec::from([0, 0, 0, a, b, c, flags]);
+        put_bytes(&mut payload, self.name.as_bytes());
+        put_bytes(&mut payload, self.value.as_bytes());
+        put_bytes(&mut payload, &ids);
+        let (first, last) = (self.start.position.as_ref(), self.end.position.as_ref());
+        if let Some(first) = first.or(last) {
+            first.put_range(last.unwrap_or(first), &mut payload);
+        }
+        payload
+    }
+
+    pub(super) fn has_value(&self) -> bool {
+        self.value != NULL
+    }
+
+    /// The characters that it covers now.
+    pub(super) fn range(&self, characters: &Sequence) -> Range<usize> {
+        self.start.index(characters)..self.end.index(characters)
+    }
+}
+
+fn flags_of(cursor: &Cursor) -> u8 {
+    u8::from(cursor.stick == Stick::Right) * STICKS_RIGHT
+        + u8::from(cursor.position.is_some()) * HAS_POSITION
+}
+
+fn read_cursor(flags: u8, position: Option<Position>) -> Option<Cursor> {
+    Some(Cursor {
+        position: match flags & HAS_POSITION {
+            0 => None,
+            _ => Some(position?),
+        },
+        stick: match flags & STICKS_RIGHT {
+            0 => Stick::Left,
+            _ => Stick::Right,
+        },
+    })
+}

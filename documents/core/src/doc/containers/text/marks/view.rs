@@ -1,0 +1,298 @@
+//! Reading: which marks cover a character, which of them show, and which are no longer needed.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use quorate_crdt::text::{Gap, Piece, Sequence};
+
+use super::attributes::{Attributes, FormattedOp};
+use super::index::MarkIndex;
+use super::mark::Mark;
+use crate::doc::json::text;
+use crate::doc::{Cursor, Stick, TextOp};
+
+/// Characters with marks. Ranges count UTF-16 code units, and lie within the text.
+#[derive(Clone, Copy)]
+pub(super) struct View<'a> {
+    pub(super) characters: &'a Sequence,
+    pub(super) marks: &'a MarkIndex,
+}
+
+/// Adjacent characters that the same marks cover.
+#[derive(Default)]
+pub(super) struct Segment {
+    pub(super) range: Range<usize>,
+    /// The marks that no other mark here overwrites.
+    counting: Vec<Arc<Mark>>,
+    overwritten: Vec<Arc<Mark>>,
+}
+
+impl<'a> View<'a> {
+    /// The same characters with other marks.
+    pub(super) fn with(self, marks: &'a MarkIndex) -> Self {
+        Self { marks, ..self }
+    }
+
+    pub(super) fn cursor(self, index: usize, stick: Stick) -> Cursor {
+        Cursor::at(self.characters, self.gap(index), stick)
+    }
+
+    pub(super) fn pieces(self, range: &Range<usize>) -> Vec<Piece> {
+        self.characters
+            .range(self.gap(range.start), self.gap(range.end))
+    }
+
+    pub(super) fn string(self, range: &Range<usize>) -> String {
+        let mut string = String::new();
+        for piece in &self.pieces(range) {
+            string.push_str(text(&piece.text));
+        }
+        string
+    }
+
+    /// The marks from the first to the last character of a range.
+    pub(super) fn overlapping(self, range: &Range<usize>) -> Vec<Arc<Mark>> {
+        if self.marks.is_empty() || range.is_empty() {
+            return Vec::new();
+        }
+        let (start, end) = self.bounds(range);
+        self.marks.overlapping(&start, &end)
+    }
+
+    /// The marks that end at an index, and would expand over text that is typed there.
+    pub(super) fn ending_at(self, index: usize) -> Vec<Arc<Mark>> {
+        let end = self.cursor(index, Stick::Right);
+        let mut marks = self
+            .marks
+            .overlapping(&self.cursor(index, Stick::Left), &end);
+        marks.retain(|mark| !end.precedes(&mark.end));
+        marks
+    }
+
+    /// Divides a range wherever its attributes can change.
+    pub(super) fn segments(self, range: &Range<usize>) -> Vec<Segment> {
+        self.divide(range, false)
+    }
+
+    /// Divides a range wherever a mark starts or ends. Only `is_complete` keeps the marks that cancel each other.
+    fn divide(self, range: &Range<usize>, is_complete: bool) -> Vec<Segment> {
+        let mut segments = Vec::new();
+        if range.is_empty() {
+            return segments;
+        }
+        let (first, last) = self.bounds(range);
+        let marks = self.marks.overlapping(&first, &last);
+        // Finding a cursor in the text takes a dozen comparisons, and most lie outside a short range.
+        let clamp = |cursor: &Cursor| {
+            if !first.precedes(cursor) {
+                range.start
+            } else if cursor.precedes(&last) {
+                cursor.index(self.characters)
+            } else {
+                range.end
+            }
+        };
+        let mut waiting = marks
+            .iter()
+            .map(|mark| (mark, clamp(&mark.start)..clamp(&mark.end)));
+        let mut next = waiting.next();
+        let mut covering = Vec::new();
+        let mut start = range.start;
+        while start < range.end {
+            while let Some((mark, covered)) = next.take_if(|(_, covered)| covered.start <= start) {
+                if is_complete || !cancel(&mut covering, mark, covered.end) {
+                    covering.push((mark, covered.end));
+                }
+                next = waiting.next();
+            }
+            covering.retain(|&(_, end)| end > start);
+            let mut end = next
+                .as_ref()
+                .map_or(range.end, |(_, covered)| covered.start);
+            for &(_, mark_end) in &covering {
+                end = end.min(mark_end);
+            }
+            segments.push(Segment::new(start..end, &covering));
+            start = end;
+        }
+        segments
+    }
+
+    /// The marks of one character; none beyond the end of the text.
+    pub(super) fn at(self, index: usize) -> Segment {
+        let end = self.characters.len().min(index + 1);
+        self.segments(&(index..end)).pop().unwrap_or_default()
+    }
+
+    /// Appends a range as insertions.
+    pub(super) fn read(self, range: &Range<usize>, ops: &mut Vec<FormattedOp>) {
+        let string = self.string(range);
+        let mut rest = string.as_str();
+        for segment in &self.segments(range) {
+            let part = take(&mut rest, segment.range.len());
+            push(ops, TextOp::Insert(part.into()), segment.attributes());
+        }
+    }
+
+    /// Whether every character of a range shows this value.
+    pub(super) fn shows(self, range: &Range<usize>, name: &str, value: &str) -> bool {
+        let segments = self.segments(range);
+        segments
+            .iter()
+            .all(|segment| segment.attributes().value(name) == value)
+    }
+
+    /// Whether any character needs a mark. The search spreads from `near`, so that it reads little of a long one.
+    pub(super) fn needs(self, mark: &Mark, near: usize) -> bool {
+        let range = mark.range(self.characters);
+        let is_needed_in = |window: &Range<usize>| {
+            let segments = self.divide(window, true);
+            segments.iter().any(|segment| segment.needs(mark))
+        };
+        // In a stack of marks with one end, each is needed only at its start.
+        if !range.is_empty() && is_needed_in(&(range.start..range.start + 1)) {
+            return true;
+        }
+        let near = near.max(range.start).min(range.end);
+        let mut reach = 4_usize;
+        loop {
+            let window = near - reach.min(near - range.start)..near + reach.min(range.end - near);
+            if is_needed_in(&window) {
+                return true;
+            }
+            if window == range {
+                return false;
+            }
+            reach = reach.saturating_mul(8);
+        }
+    }
+
+    /// The cursors before the first and after the last character of a range, which must not be empty.
+    fn bounds(self, range: &Range<usize>) -> (Cursor, Cursor) {
+        let mut end = self.cursor(range.end - 1, Stick::Right);
+        end.stick = Stick::Left;
+        (self.cursor(range.start, Stick::Right), end)
+    }
+
+    /// An index inside a surrogate pair stands for the start of that pair.
+    fn gap(self, index: usize) -> Gap {
+        let exact = self.characters.seek(index);
+        exact
+            .or_else(|| self.characters.seek(index - 1))
+            .expect("the index is in the text")
+    }
+}
+
+impl Segment {
+    fn new(range: Range<usize>, covering: &[(&Arc<Mark>, usize)]) -> Self {
+        let mut overwritten = Vec::new();
+        // Inner marks overwrite the most, so the searches below end sooner.
+        for (mark, _) in covering.iter().rev() {
+            overwritten.extend_from_slice(&mark.overwrites);
+        }
+        let mut segment = Self {
+            range,
+            ..Self::default()
+        };
+        for &(mark, _) in covering {
+            if overwritten.contains(&mark.id) {
+                segment.overwritten.push(Arc::clone(mark));
+            } else {
+                segment.counting.push(Arc::clone(mark));
+            }
+        }
+        segment
+    }
+
+    /// For each name, the latest counting mark with a value. As in a map, a value wins over a concurrent removal.
+    pub(super) fn shown(&self) -> Vec<Arc<Mark>> {
+        let mut shown: Vec<Arc<Mark>> = Vec::new();
+        for mark in self.counting.iter().filter(|mark| mark.has_value()) {
+            match shown.binary_search_by(|other| other.name.cmp(&mark.name)) {
+                Err(index) => shown.insert(index, Arc::clone(mark)),
+                // The ID breaks a tie, because undo gives a mark another dot.
+                Ok(index) if (shown[index].at, shown[index].id) < (mark.at, mark.id) => {
+                    shown[index] = Arc::clone(mark);
+                }
+                Ok(_) => {}
+            }
+        }
+        shown
+    }
+
+    pub(super) fn attributes(&self) -> Attributes {
+        let mut attributes = Attributes::new();
+        for mark in &self.shown() {
+            attributes.set(&mark.name, &mark.value);
+        }
+        attributes
+    }
+
+    /// Whether an attribute belongs to this line end or embed alone.
+    pub(super) fn is_isolated(&self, name: &str) -> bool {
+        self.shown()
+            .iter()
+            .any(|mark| mark.is_isolated && mark.name == name)
+    }
+
+    /// Whether these characters need one of their marks.
+    ///
+    /// A counting mark is needed even if a concurrent one does the same, or two replicas could each remove one of them.
+    /// An overwritten mark is needed only for a value that no counting mark hides, as when undo has brought one back.
+    fn needs(&self, mark: &Mark) -> bool {
+        let counts = self.counting.iter().any(|other| other.id == mark.id);
+        let must_hide = |hidden: &Arc<Mark>| {
+            let hides = |other: &Mark| other.overwrites.contains(&hidden.id);
+            hidden.has_value()
+                && hides(mark)
+                && (counts || !self.counting.iter().any(|it| hides(it)))
+        };
+        counts && mark.has_value() || self.overwritten.iter().any(must_hide)
+    }
+}
+
+/// If a `null` only hides all that is left of one covering mark, drops that mark and returns `true`.
+///
+/// Version 0.4.0 left such a pair for every name in an appended text, and each segment would list them all.
+fn cancel(covering: &mut Vec<(&Arc<Mark>, usize)>, null: &Mark, end: usize) -> bool {
+    let count = covering.len();
+    if let ([id], false) = (&null.overwrites[..], null.has_value()) {
+        // An overwritten mark still hides those that it overwrites.
+        covering
+            .retain(|(mark, last)| mark.id != *id || *last > end || !mark.overwrites.is_empty());
+    }
+    covering.len() < count
+}
+
+/// Appends an operation, and joins it with an equal neighbour.
+pub(super) fn push(ops: &mut Vec<FormattedOp>, op: TextOp, attributes: Attributes) {
+    let last = ops.last_mut().filter(|last| last.attributes == attributes);
+    match (last.map(|last| &mut last.op), &op) {
+        (_, TextOp::Retain(0)) => {}
+        (Some(TextOp::Retain(length)), TextOp::Retain(more)) => *length += more,
+        (Some(TextOp::Insert(string)), TextOp::Insert(more)) => string.push_str(more),
+        _ => ops.push(FormattedOp::new(op, attributes)),
+    }
+}
+
+/// The length of a string in UTF-16 code units.
+pub(super) fn units(string: &str) -> usize {
+    string.chars().map(char::len_utf16).sum()
+}
+
+/// Removes so many UTF-16 code units from the start of a string, and returns them.
+fn take<'a>(string: &mut &'a str, length: usize) -> &'a str {
+    let bytes = string.as_bytes();
+    let (mut end, mut taken) = (0, 0);
+    while taken < length {
+        let width = bytes[end].leading_ones().max(1) as usize;
+        end += width;
+        // Four bytes make a surrogate pair.
+        taken += 1 + width / 4;
+    }
+    let (start, rest) = string.split_at_checked(end).unwrap_or_default();
+    *string = rest;
+    start
+}

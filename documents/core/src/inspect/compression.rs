@@ -1,0 +1,58 @@
+//! Estimates what each value takes in a compressed file, which stores repeated bytes only once.
+
+use alloc::vec;
+use alloc::vec::Vec;
+
+use quorate_crdt::internal::path::common_prefix;
+
+/// The shortest repetition, and about what a reference to an earlier occurrence takes.
+const WINDOW: usize = 4;
+const REFERENCE_BYTES: usize = 2;
+
+pub(super) struct Compression {
+    seen: Vec<u8>,
+    /// Where each window last occurred, by its hash.
+    starts: Vec<usize>,
+}
+
+impl Compression {
+    pub(super) fn new() -> Self {
+        Self {
+            seen: Vec::new(),
+            starts: vec![0; 1 << 16],
+        }
+    }
+
+    /// The compressed size of a key and a value that follow those of the earlier calls.
+    pub(super) fn size(&mut self, key: &[u8], value: &[u8]) -> usize {
+        let mut at = self.seen.len();
+        self.seen.extend_from_slice(key);
+        self.seen.extend_from_slice(value);
+        let mut literals = 0;
+        let mut references = 0;
+        while let Some(window) = self.seen[at..].first_chunk::<WINDOW>() {
+            let slot = u32::from_le_bytes(*window).wrapping_mul(0x9e37_79b1) >> 16;
+            let earlier = core::mem::replace(&mut self.starts[slot as usize], at);
+            let length = if earlier < at {
+                common_prefix(&self.seen[earlier..], &self.seen[at..])
+            } else {
+                0
+            };
+            if length >= WINDOW {
+                references += REFERENCE_BYTES;
+                at += length;
+            } else {
+                literals += 1;
+                at += 1;
+            }
+        }
+        literals += self.seen.len() - at;
+        // The entropy coder saves about a quarter of text.
+        references
+            + if value.is_ascii() {
+                literals - literals / 4
+            } else {
+                literals
+            }
+    }
+}

@@ -1,0 +1,202 @@
+//! The visible contents of a document, as a tree that is read page by page.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use quorate_base::Micros;
+use quorate_crdt::collections::integers::decimal;
+use quorate_crdt::{Dot, Replicated};
+
+use super::edit::{PREVIEW, preview, preview_value, push_key, time, utf8};
+use super::{Inspection, Page};
+use crate::doc::{Doc, Held, Place, RegisterWrite as _, Shape, kind_of};
+
+/// A visible value or container of a document.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Node {
+    /// The name of the top-level container, the map key, the list index in decimal, or the element of the set.
+    pub key: String,
+    /// The node's [path](super#paths).
+    pub path: String,
+    /// What the node holds.
+    pub kind: NodeKind,
+    /// The first 80 characters of the value, followed by `…` if there are more: JSON as it was written, bytes in
+    /// hexadecimal, the characters of a text or an element, or the value of a counter or a flag. Empty for a map, a
+    /// list and a set.
+    pub preview: String,
+    /// The number of keys, items or elements in a map, a list or a set. Otherwise 0.
+    pub children: usize,
+    /// The ID of the event that wrote the value or created the container. A top-level container has none.
+    pub dot: Option<Dot>,
+    /// The time of that event by its writer's clock.
+    pub at: Option<Micros>,
+    /// The [share of the document's size](Inspection#how-bytes-are-attributed) that the node and its children take.
+    pub bytes: usize,
+    /// The address of a container, with which you can read and edit it.
+    pub place: Option<Place>,
+    /// The sorted names of the attributes that a text shows, each up to its first `:`. Their marks count in `bytes`.
+    pub attributes: Vec<String>,
+}
+
+/// What a [`Node`] holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NodeKind {
+    /// A plain JSON value, which is stored and replaced as a whole.
+    Json,
+    /// A byte string.
+    Bytes,
+    /// An element of a set.
+    Element,
+    /// A container of this type.
+    Container(Shape),
+}
+
+impl NodeKind {
+    /// Returns a stable name: `json`, `bytes`, `element`, or the type of the container, such as `map`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Json => "json",
+            Self::Bytes => "bytes",
+            Self::Element => "element",
+            Self::Container(shape) => shape.name(),
+        }
+    }
+}
+
+impl Inspection {
+    /// Returns the node at a [path](super#paths), or `None` if nothing is visible there. The empty path has no node.
+    pub fn node(&self, path: &str) -> Option<Node> {
+        let id = self.find(path).filter(|&id| id > 0)?;
+        Some(self.describe(id))
+    }
+
+    /// Lists at most `limit` children of a [path](super#paths), starting at `offset`, in the order of
+    /// [`Doc::to_json`]. Returns `None` if nothing is visible at the path.
+    ///
+    /// The children of the empty path are the top-level containers.
+    pub fn children(&self, path: &str, offset: usize, limit: usize) -> Option<Page<Node>> {
+        let (children, mut items) = (self.index.children(self.find(path)?), Vec::new());
+        for &id in children.iter().skip(offset).take(limit) {
+            items.push(self.describe(id));
+        }
+        let total = children.len();
+        Some(Page { items, total })
+    }
+
+    pub(super) fn path_of(&self, id: usize) -> String {
+        if id == 0 {
+            return String::new();
+        }
+        let mut path = self.path_of(self.index.slots[id].parent);
+        push_key(&mut path, &self.key_of(id));
+        path
+    }
+
+    pub(super) fn find(&self, path: &str) -> Option<usize> {
+        let (mut keys, mut id) = (path.as_bytes().split(|&byte| byte == b'/'), 0);
+        keys.next().filter(|first| first.is_empty())?;
+        for key in keys {
+            let (key, children) = (unescape(key)?, self.index.children(id));
+            let own = |child: usize| self.key_of(child).into_bytes();
+            let index = match self.index.slots[id].shape {
+                // The suffixes of top-level names disturb their order.
+                None => children.iter().position(|&child| own(child) == key)?,
+                Some(Shape::List) => utf8(&key).parse().ok()?,
+                Some(_) => children.partition_point(|&child| own(child) < key),
+            };
+            id = *children.get(index).filter(|&&child| own(child) == key)?;
+        }
+        Some(id)
+    }
+
+    pub(super) fn key_of(&self, id: usize) -> String {
+        let slot = &self.index.slots[id];
+        match self.index.slots[slot.parent].shape {
+            None => self.doc.top_key(slot.path.as_ref(), slot.shape),
+            Some(Shape::List) => format!("{}", slot.index),
+            Some(_) => utf8(&slot.path.last().unwrap_or_default()).into(),
+        }
+    }
+
+    pub(super) fn describe(&self, id: usize) -> Node {
+        let (doc, slot, key) = (&self.doc, &self.index.slots[id], self.key_of(id));
+        let event = match self.index.slots[slot.parent].shape {
+            None => None,
+            Some(Shape::Set) => doc.store().live_under(&slot.path).next(),
+            Some(_) => doc.register(slot.path.as_ref()).winner,
+        };
+        let place = slot.shape.map(|shape| {
+            let outer = slot.path.as_ref().above(usize::from(slot.parent == 0));
+            Place::in_entry(&outer.to_path(), shape)
+        });
+        let (kind, preview) = match (&place, event.and_then(|event| event.held())) {
+            (Some(place), _) => (NodeKind::Container(place.shape()), preview_of(doc, place)),
+            (None, None) => (NodeKind::Element, preview(key.as_bytes())),
+            (None, held @ Some(Held::Bytes(_))) => (NodeKind::Bytes, preview_value(held)),
+            (None, held) => (NodeKind::Json, preview_value(held)),
+        };
+        Node {
+            key,
+            path: self.path_of(id),
+            kind,
+            preview,
+            children: slot.children,
+            dot: event.map(|event| event.dot),
+            at: event.and_then(|event| time(event.at)),
+            bytes: slot.bytes,
+            attributes: place
+                .as_ref()
+                .map_or_else(Vec::new, |place| attributes_of(doc, place)),
+            place,
+        }
+    }
+}
+
+/// The [preview](Node::preview) of a container.
+pub(super) fn preview_of(doc: &Doc, place: &Place) -> String {
+    match place.shape() {
+        Shape::Counter => decimal(doc.count(place)),
+        Shape::Flag => if doc.is_up(place) { "true" } else { "false" }.into(),
+        Shape::Text => {
+            let mut start = Vec::new();
+            // Each run has at least one character.
+            for (_, text) in doc.characters(place).iter().take(PREVIEW + 1) {
+                start.extend_from_slice(text);
+            }
+            preview(&start)
+        }
+        Shape::Map | Shape::List | Shape::Set => String::new(),
+    }
+}
+
+fn attributes_of(doc: &Doc, place: &Place) -> Vec<String> {
+    let mut kinds = Vec::<String>::new();
+    // Any other container has no delta.
+    let delta = doc.text_delta(place, 0, doc.characters(place).len());
+    for part in &delta.unwrap_or_default() {
+        for kind in part.attributes.iter().map(|(name, _)| kind_of(name)) {
+            if let Err(index) = kinds.binary_search_by(|other| (**other).cmp(kind)) {
+                kinds.insert(index, kind.into());
+            }
+        }
+    }
+    kinds
+}
+
+fn unescape(mut key: &[u8]) -> Option<Vec<u8>> {
+    let mut plain = Vec::new();
+    loop {
+        let byte;
+        (byte, key) = match key {
+            [] => return Some(plain),
+            [b'~', b'0', rest @ ..] => (b'~', rest),
+            [b'~', b'1', rest @ ..] => (b'/', rest),
+            [b'~', ..] => return None,
+            [byte, rest @ ..] => (*byte, rest),
+        };
+        plain.push(byte);
+    }
+}
