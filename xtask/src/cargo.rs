@@ -40,7 +40,7 @@ pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 /// The crates that only run as WebAssembly, and are therefore tested and linted for that target.
 pub(crate) const WASM_ONLY: [&str; 6] = [
     "quorate-engine",
-    "quorate-front",
+    "quorate-devices",
     "quorate-wasm*",
     "quorate-web",
     "quorate-workbench",
@@ -187,7 +187,7 @@ pub(crate) const fn front(profile: Profile) -> [&'static str; 5] {
         WASM,
         "--profile",
         profile.name(),
-        "--package=quorate-front",
+        "--package=quorate-devices",
     ]
 }
 
@@ -276,7 +276,7 @@ mod tests {
     fn the_pages_share_one_build_of_leptos_and_the_crdts_and_leave_out_the_advisor() {
         let crates =
             |selected: &[&str]| tree(&[&["--edges=no-dev", "--target", WASM], selected].concat());
-        let front = crates(&["--package=quorate-front"]);
+        let front = crates(&["--package=quorate-devices"]);
         let laboratory = crates(&["--package=quorate-web", "--features=mutants"]);
         for unused in ["quorate-advisor ", "quorate-manifests "] {
             assert!(
@@ -285,7 +285,7 @@ mod tests {
             );
         }
         let is_own = |line: &&String| {
-            ["quorate-front ", "postcard ", "cobs "]
+            ["quorate-devices ", "postcard ", "cobs "]
                 .iter()
                 .any(|it| line.starts_with(it))
         };

@@ -4,8 +4,8 @@ use js_sys::{Array, Uint8Array};
 use leptos::prelude::*;
 use quorate_advisor::study::Outcome;
 use quorate_engine::format::thousands;
-use quorate_web::download;
-use quorate_web::icon::IconName;
+use quorate_web::shared::download;
+use quorate_web::shared::icon::IconName;
 use web_sys::Blob;
 
 use super::controls::{button, live, row, table, with_code};

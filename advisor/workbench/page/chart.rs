@@ -3,8 +3,8 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 use quorate_advisor::report::value_marks;
-use quorate_web::icon::IconName;
-use quorate_web::width;
+use quorate_web::shared::icon::IconName;
+use quorate_web::shared::width;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::controls::{button, icon_button, mark, policy_name, selection_menu};

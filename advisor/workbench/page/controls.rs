@@ -3,7 +3,7 @@
 use leptos::html::Input;
 use leptos::prelude::*;
 use quorate_advisor::study::Basis;
-use quorate_web::icon::{Icon, IconName};
+use quorate_web::shared::icon::{Icon, IconName};
 use web_sys::{Event, HtmlInputElement};
 
 use super::state::State;

@@ -2,7 +2,7 @@
 
 use leptos::html::Section;
 use leptos::prelude::*;
-use quorate_web::icon::{Icon, IconName};
+use quorate_web::shared::icon::{Icon, IconName};
 
 use super::controls::{icon_button, policy_name};
 use super::state::{State, send};

@@ -1,8 +1,8 @@
 //! The selected policy as a manifest.
 
 use leptos::prelude::*;
-use quorate_web::download;
-use quorate_web::icon::IconName;
+use quorate_web::shared::download;
+use quorate_web::shared::icon::IconName;
 
 use super::controls::{button, notes, selection_menu};
 use super::state::{State, send};

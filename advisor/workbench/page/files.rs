@@ -4,8 +4,8 @@ use leptos::ev;
 use leptos::prelude::*;
 use quorate_advisor::Model;
 use quorate_advisor::report::duration_text;
-use quorate_web::files::carries_file;
-use quorate_web::icon::{Icon, IconName};
+use quorate_web::shared::drag::carries_file;
+use quorate_web::shared::icon::{Icon, IconName};
 use web_sys::FileList;
 
 use super::controls::{icon_button, notes, policy_menu, text_button, with_code};

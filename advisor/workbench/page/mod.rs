@@ -18,9 +18,9 @@ mod verdict;
 
 use leptos::prelude::*;
 use quorate_engine::failure;
-use quorate_web::icon::IconName;
-use quorate_web::masthead::masthead;
-use quorate_web::url;
+use quorate_web::shared::icon::IconName;
+use quorate_web::shared::masthead::{self, masthead};
+use quorate_web::shared::url;
 
 use controls::button;
 use state::State;
@@ -47,7 +47,7 @@ fn page(state: State) -> impl IntoView {
         };
     };
     view! {
-        {masthead(None)}
+        {masthead(masthead::Page::Workbench)}
         <main class="workbench page" class:stale=move || state.error.read().is_some()>
             <h1 class="sr">"Scaling workbench"</h1>
             <p class="intro">

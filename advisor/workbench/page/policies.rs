@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use quorate_manifests::Note;
-use quorate_web::icon::IconName;
+use quorate_web::shared::icon::IconName;
 
 use super::controls::{button, notes, policy_name, slider};
 use super::state::State;

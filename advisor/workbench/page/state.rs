@@ -2,7 +2,7 @@
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use quorate_web::{download, url};
+use quorate_web::shared::{download, url};
 use wasm_bindgen::prelude::*;
 use web_sys::{File, MessageEvent, Worker};
 

@@ -1,7 +1,7 @@
 //! The headline and the warnings.
 
 use leptos::prelude::*;
-use quorate_web::icon::{Icon, IconName};
+use quorate_web::shared::icon::{Icon, IconName};
 
 use super::controls::{live, text_button, with_code};
 use super::state::State;

@@ -13,7 +13,7 @@ use quorate_engine::speed::Speed;
 use quorate_engine::tab::Tab;
 use quorate_sim::Scenario;
 use quorate_traces::{LoadSpec, Trace, TraceSpec};
-use quorate_web::moment::Moment;
+use quorate_web::shared::moment::Moment;
 
 use super::recording::Recording;
 

@@ -5,8 +5,8 @@ use quorate_sim::EventRow;
 
 use super::parts::{fruit, redrawn, text};
 use super::session::Session;
-use crate::icon::{Icon, IconName};
 use crate::protocol::dashboard::{Request, Sentence};
+use crate::shared::icon::{Icon, IconName};
 
 pub(super) fn sentence(session: Session) -> AnyView {
     let is_taken_over = Memo::new(move |_| session.with(|it| it.is_taken_over));

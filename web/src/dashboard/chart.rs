@@ -7,9 +7,9 @@ use quorate_base::Micros;
 
 use super::parts::text;
 use super::session::Session;
-use crate::canvas::real;
 use crate::format;
 use crate::protocol::dashboard::{CHART_SPAN, Sample, Scaling};
+use crate::shared::canvas::real;
 
 /// The top of the scale in requests per second: a little more than the largest fleet serves.
 const TOP: f64 = 840.0;

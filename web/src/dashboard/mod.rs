@@ -18,10 +18,9 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 
-use crate::connection::Connection;
 use crate::protocol::dashboard::{Frame, Purpose, Request};
+use crate::shared::connection::Connection;
 use crate::subject::Subject;
-
 use session::Session;
 
 /// The dashboard's element, if this page has one.

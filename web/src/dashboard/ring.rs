@@ -9,8 +9,8 @@ use quorate_base::{Micros, NodeId};
 use super::member;
 use super::parts::{dynamic, icon, keyed, text};
 use super::session::Session;
-use crate::canvas::{Point, real};
 use crate::protocol::dashboard::{Cargo, Flight, View};
+use crate::shared::canvas::{Point, real};
 
 /// How long the nodes take to make room for another one, or to close a gap.
 const SLIDE: Micros = Micros::from_millis(600);

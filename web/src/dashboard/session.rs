@@ -8,8 +8,8 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, MediaQueryList};
 
 use super::cursor::Cursor;
-use crate::connection::Connection;
 use crate::protocol::dashboard::{Address, Control, Flight, Frame, Request, View};
+use crate::shared::connection::Connection;
 
 /// After a longer gap between two frames, as when the tab was hidden, the run goes on where it was.
 const LONGEST_STEP_MS: f64 = 100.0;

@@ -6,9 +6,9 @@ use quorate_base::NodeId;
 use super::chart;
 use super::parts::{buttons, fruit, icon, redrawn, text};
 use super::session::Session;
-use crate::icon::{Icon, IconName};
-use crate::moment::Moment;
 use crate::protocol::dashboard::{Element, Item, Purpose, Version, View};
+use crate::shared::icon::{Icon, IconName};
+use crate::shared::moment::Moment;
 use crate::speed::Speed;
 use crate::subject::Subject;
 

@@ -10,13 +10,18 @@ use crate::paths::{is_markdown, served_at};
 use crate::search;
 use crate::tree::Tree;
 
-const STYLES: [&str; 4] = ["tokens", "base", "masthead", "manual"];
+const STYLES: [&str; 4] = [
+    "web/src/shared/styles/tokens.css",
+    "web/src/shared/styles/base.css",
+    "web/src/shared/styles/masthead.css",
+    "xtask/manual/src/manual.css",
+];
 
 /// The name and the source of each script.
 const SCRIPTS: [(&str, &str); 3] = [
     ("manual.js", "xtask/manual/src/manual.js"),
     ("search.js", "xtask/manual/src/search.js"),
-    ("theme.js", "web/front/theme.js"),
+    ("theme.js", "web/src/shared/theme.js"),
 ];
 
 /// The grammars of highlight.js that `manual.js` names.
@@ -64,7 +69,7 @@ pub(crate) fn build(
     for (name, source) in SCRIPTS {
         files.insert(format!("manual/{name}"), read(checkout, source)?);
     }
-    let styles = STYLES.map(|name| read(checkout, &format!("web/styles/{name}.css")));
+    let styles = STYLES.map(|source| read(checkout, source));
     let styles: Vec<Vec<u8>> = styles.into_iter().collect::<Result<_, _>>()?;
     files.insert(STYLESHEET.to_owned(), styles.concat());
     let names: Vec<String> = files.keys().map(|name| format!("\"{name}\"")).collect();

@@ -171,7 +171,7 @@ pub(super) fn wasm_in_node(context: &Context) -> Ran {
         // This leaves the digests, the codecs and damaged input, where the width of `usize` matters.
         cargo.args(["--no-default-features", "--features=wasm-tests/serde"]);
         // The three devices' tests have their released links.
-        cargo.args(["--test=shared", "--bin=quorate-front"]);
+        cargo.args(["--test=shared", "--bin=quorate-devices"]);
         return counted(cargo.arg("--test=dashboard"));
     }
     counted(cargo.arg("--tests"))

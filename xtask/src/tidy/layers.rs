@@ -7,7 +7,7 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 17] = [
+const LAYERS: [(&str, &str); 18] = [
     ("cli/src", "decide inspect prometheus scale fuzz mutants"),
     ("client/src", "shared.rs disk net document.rs"),
     ("core/autoscale/src", "guard policy controller"),
@@ -38,10 +38,8 @@ const LAYERS: [(&str, &str); 17] = [
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("tags/src", "json http commands"),
-    (
-        "web/src",
-        "canvas dashboard runbar stage timeline panel builder",
-    ),
+    ("web/src", "shared dashboard lab"),
+    ("web/src/lab", "styles runbar stage timeline panel builder"),
     ("xtask/src", "tools tidy api bench test"),
 ];
 

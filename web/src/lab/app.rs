@@ -1,0 +1,126 @@
+//! The page as a whole.
+
+use leptos::ev;
+use leptos::prelude::*;
+
+use crate::lab::deferred::{self, Step};
+use crate::lab::embed::EmbedBar;
+use crate::lab::files::FileDoor;
+use crate::lab::help::HelpDialog;
+use crate::lab::lead::Lead;
+use crate::lab::live::LiveRegion;
+use crate::lab::notice_bar::NoticeBar;
+use crate::lab::panel::{Completed, Side, Story};
+use crate::lab::repaint;
+use crate::lab::share::{Caption, Writing};
+use crate::lab::stage::Stage;
+use crate::lab::state::LabState;
+use crate::lab::timeline::Timeline;
+use crate::lab::tip::Tip;
+use crate::lab::{animation, builder, keys};
+use crate::protocol::RunSource;
+use crate::shared::masthead::{Page, masthead};
+use crate::shared::moment::{self, Moment};
+use crate::shared::{theme, url};
+
+/// The laboratory.
+#[component]
+pub fn App() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    deferred::start();
+    repaint::watch(state);
+    animation::start(state);
+    provide_context(Completed::load());
+    provide_context(Writing(RwSignal::new(false)));
+    let (_, moment) = asked_for();
+    state.expect(moment);
+    // The browser's way back, or an address that was typed in.
+    window_event_listener(ev::hashchange, move |event| {
+        // The address bar may show the present run again by now: the page writes it every second.
+        let address = event.new_url();
+        if let Some((_, fragment)) = address.split_once('#')
+            && !fragment.is_empty()
+        {
+            state.open_link(fragment);
+        }
+    });
+    Effect::new(move |_| {
+        let run = state.run.read();
+        if !run.name.is_empty() {
+            document().set_title(&format!("{} · Quorate", run.name));
+        }
+    });
+
+    keys::listen(state);
+
+    let is_embedded = url::is_embedded();
+    let top = if is_embedded {
+        EmbedBar().into_any()
+    } else {
+        Step::Masthead.makes(move || {
+            masthead(Page::Laboratory {
+                subject: state.subject.read_only(),
+                theme_epoch: state.theme_epoch.read_only(),
+                on_theme_switch: Callback::new(move |()| repaint::request(state)),
+            })
+        })
+    };
+    view! {
+        <SkipLink />
+        <div
+            class="app"
+            class:embed=is_embedded
+            class:plain=move || !state.is_advanced.get()
+            class:turn=move || state.is_turn()
+            class:guided=move || state.is_guided()
+            data-parts=move || state.story.get().map(|it| it.parts)
+            data-focus=move || state.story.get().map(|it| it.focus)
+        >
+            {top}
+            <div class="notices">
+                {Step::Masthead.makes(|| view! { <Caption /><NoticeBar /> })}
+            </div>
+            <main class="page lab" id=MAIN_ID tabindex="-1">
+                {Step::Lead.makes(Lead)}
+                {Step::Side.makes(Story)}
+                {Step::Stage.makes(Stage)}
+                {(!is_embedded).then(|| Step::Side.makes(Side))}
+                {Step::Timeline.makes(|| view! { <Tip /> })}
+            </main>
+            {Step::Timeline.makes(Timeline)}
+        </div>
+        {Step::Side.makes(|| view! { <LiveRegion /><FileDoor /><HelpDialog /> })}
+        {Step::Side.makes(builder::dialog)}
+    }
+}
+
+/// The run that the address bar asks for, and the moment.
+pub fn asked_for() -> (RunSource, Moment) {
+    match url::fragment() {
+        Some(fragment) => moment::resumed(&fragment),
+        None => (RunSource::Default, Moment::default()),
+    }
+}
+
+/// The id of the main landmark.
+const MAIN_ID: &str = "main";
+
+/// Leads past the masthead. A plain fragment link would overwrite the run in the address.
+#[component]
+fn SkipLink() -> impl IntoView {
+    let skip = move |event: web_sys::MouseEvent| {
+        event.prevent_default();
+        let main = document().query_selector("main").ok().flatten();
+        if let Some(main) =
+            main.and_then(|main| wasm_bindgen::JsCast::dyn_into::<web_sys::HtmlElement>(main).ok())
+        {
+            // An element without focus is no worse off than before.
+            let _ = main.focus();
+        }
+    };
+    view! {
+        <a class="skip btn primary" href="#main" on:click=skip>
+            "Skip to the laboratory"
+        </a>
+    }
+}

@@ -1,0 +1,260 @@
+//! Charts of tombstones and metadata over time, for three ways to prune.
+//!
+//! The markup is built as text, which holds only numbers and constants. Positions are percentages, so the charts
+//! follow their box without being measured.
+
+use leptos::prelude::*;
+
+use crate::format;
+use crate::lab::state::LabState;
+use crate::lab::turns;
+use crate::protocol::RunSource;
+use crate::protocol::tombstones::{Cost, Experiment, Report, Sample};
+
+/// One line in each chart.
+struct Series {
+    name: &'static str,
+    class: &'static str,
+    /// How it is measured.
+    method: &'static str,
+    cost: fn(&Sample) -> Option<Cost>,
+}
+
+const NEVER_PRUNED: Series = Series {
+    name: "Without pruning",
+    class: "never",
+    method: "Quorate, had it kept every tombstone",
+    cost: |sample| Some(sample.never_pruned),
+};
+const CLASSIC: Series = Series {
+    name: "Classic OR-Set",
+    class: "by-age",
+    method: "pruned by age; synced instantly; bytes of its JSON form",
+    cost: |sample| sample.classic,
+};
+const PRUNED: Series = Series {
+    name: "With pruning",
+    class: "ours",
+    method: "Quorate's running replicas; bytes in memory",
+    cost: |sample| Some(sample.ours),
+};
+
+/// The quantity of one chart.
+struct Quantity {
+    title: &'static str,
+    value: fn(Cost) -> u64,
+}
+
+const QUANTITIES: [Quantity; 2] = [
+    Quantity {
+        title: "Tombstones",
+        value: |cost| cost.tombstones,
+    },
+    Quantity {
+        title: "Metadata bytes",
+        value: |cost| cost.bytes,
+    },
+];
+
+/// Both charts, and a legend with the current values.
+#[component]
+pub(crate) fn Charts() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    let removals = of_report(state, |report| match report.removals {
+        1 => String::from("1 removal so far"),
+        removals => format!("{} removals so far", format::thousands(removals)),
+    });
+    let churn = move |event: web_sys::MouseEvent| {
+        state.open(RunSource::Tombstones(Experiment::Churn));
+        // The charts are below their button, and in a low window out of sight.
+        event_target::<web_sys::Element>(&event).scroll_into_view();
+    };
+    view! {
+        <section class="sect costs">
+            <header>
+                <h2>"Cost over time"</h2>
+                <span class="sub">{removals}</span>
+                <span class="end">
+                    <button class="btn small" type="button" on:click=churn>"Run thousands of removals"</button>
+                </span>
+            </header>
+            {figure(state, &[NEVER_PRUNED, CLASSIC, PRUNED])}
+            <p class="sub">
+                "Each line shows the node with the highest cost. "
+                "Quorate's metadata also has version vectors, and records of repeated adds and of the counter."
+            </p>
+        </section>
+    }
+}
+
+/// The charts for the stage, without the classic set.
+pub(crate) fn with_and_without_pruning(state: LabState) -> AnyView {
+    let figure = figure(state, &[NEVER_PRUNED, PRUNED]);
+    view! { <section class="costs" aria-label="Cost over time" data-part="cost">{figure}</section> }
+        .into_any()
+}
+
+/// Derives a value from the engine's report, at the pace of text.
+pub(crate) fn of_report<T>(
+    state: LabState,
+    derive: impl Fn(&Report) -> T + Send + Sync + 'static,
+) -> Memo<T>
+where
+    T: Clone + Default + PartialEq + Send + Sync + 'static,
+{
+    turns::view(state, Signal::stored(false), move |_| {
+        let notes = state.notes.read_untracked();
+        let report = notes.tombstones.as_deref();
+        report.map_or_else(T::default, &derive)
+    })
+}
+
+fn figure(state: LabState, all: &'static [Series]) -> AnyView {
+    let charts = of_report(state, |report| {
+        let chart = |quantity| chart(quantity, all, &report.samples);
+        QUANTITIES.iter().map(chart).collect::<String>()
+    });
+    let legend = of_report(state, |report| legend(report, all));
+    view! {
+        <div class="plots" inner_html=charts></div>
+        <table class="table tight" aria-label="Current cost" data-part="cost.figures" inner_html=legend></table>
+    }
+    .into_any()
+}
+
+fn chart(quantity: &Quantity, all: &[Series], samples: &[Sample]) -> String {
+    let points = |series: &Series| -> Vec<(u64, u64)> {
+        let point = |it: &Sample| Some((it.at.as_millis(), (quantity.value)((series.cost)(it)?)));
+        samples.iter().filter_map(point).collect()
+    };
+    let lines: Vec<_> = all.iter().map(points).collect();
+    let peak = |line: &Vec<(u64, u64)>| line.iter().map(|(_, value)| *value).max().unwrap_or(0);
+    let values = Axis::of_values(lines.iter().map(peak).max().unwrap_or(0));
+    let time = Axis::of_seconds(
+        samples
+            .last()
+            .map_or(0, |it| it.at.as_millis().div_ceil(1_000)),
+    );
+
+    let mut parts = Vec::new();
+    for (value, percent) in values.ticks() {
+        let (y, label) = (100 - percent, short(value));
+        parts.push(format!(
+            "<line class=c-grid x2=100% y1={y}% y2={y}% /><text class='c-axis y' x=-5 y={y}% dy=4>{label}</text>"
+        ));
+    }
+    for (seconds, x) in time.ticks() {
+        let label = match seconds {
+            0 => String::from("0"),
+            _ => format::setting(quorate_base::Micros::from_secs(seconds)),
+        };
+        parts.push(format!(
+            "<line class=c-grid x1={x}% x2={x}% y2=100% /><text class='c-axis mid' x={x}% y=100% dy=14>{label}</text>"
+        ));
+    }
+    parts.push("<svg viewBox='0 0 1000 1000' preserveAspectRatio=none>".into());
+    let mut peaks = Vec::new();
+    for (series, line) in all.iter().zip(&lines) {
+        let place = |(millis, value): &(u64, u64)| {
+            format!(
+                "{},{}",
+                millis / time.end(),
+                1_000 - value * 1_000 / values.end()
+            )
+        };
+        let (class, line_points) = (series.class, line.iter().map(place).collect::<Vec<_>>());
+        parts.push(format!(
+            "<polyline class={class} points='{}' />",
+            line_points.join(" ")
+        ));
+        peaks.push(format!("{} {}", series.name, format::thousands(peak(line))));
+    }
+    let (title, peaks, parts) = (quantity.title, peaks.join(", "), parts.concat());
+    format!(
+        "<div><b>{title}</b><svg role=img aria-label='{title} over time. Peaks: {peaks}'>{parts}</svg></svg></div>"
+    )
+}
+
+fn legend(report: &Report, all: &[Series]) -> String {
+    let row = |series: &Series| {
+        let cost = report.samples.last().and_then(series.cost);
+        let [tombstones, bytes] = QUANTITIES.each_ref().map(|quantity| {
+            cost.map_or_else(|| "–".into(), |it| format::thousands((quantity.value)(it)))
+        });
+        let Series {
+            name,
+            class,
+            method,
+            ..
+        } = series;
+        format!(
+            "<tr><th scope=row><svg aria-hidden=true><polyline class={class} points='0,5 26,5' /></svg>{name} \
+             <small>{method}</small><td class=r>{tombstones}<td class=r>{bytes}"
+        )
+    };
+    let rows: String = all.iter().map(row).collect();
+    format!("<thead><tr><th>Now<th class=r>Tombstones<th class=r>Bytes<tbody>{rows}")
+}
+
+/// An axis from zero, in at most four round steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Axis {
+    step: u64,
+    steps: u64,
+}
+
+impl Axis {
+    fn of_values(most: u64) -> Self {
+        let steps = (0..18).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
+        Self::new(most.max(2), steps)
+    }
+
+    fn of_seconds(most: u64) -> Self {
+        let short = [5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800].into_iter();
+        Self::new(
+            most.max(10),
+            short.chain((0..32).map(|power| 3_600 << power)),
+        )
+    }
+
+    fn new(most: u64, mut round_steps: impl Iterator<Item = u64>) -> Self {
+        let step = round_steps.find(|step| most.div_ceil(*step) <= 4);
+        let step = step.unwrap_or(most);
+        Self {
+            step,
+            steps: most.div_ceil(step),
+        }
+    }
+
+    const fn end(self) -> u64 {
+        self.step * self.steps
+    }
+
+    /// The value of each tick, and its position in per cent.
+    fn ticks(self) -> impl Iterator<Item = (u64, u64)> {
+        (0..=self.steps).map(move |tick| (tick * self.step, tick * 100 / self.steps))
+    }
+}
+
+/// The label of a tick: `1,500`, `20k`.
+fn short(value: u64) -> String {
+    match value {
+        0..10_000 => format::thousands(value),
+        10_000..10_000_000 => format!("{}k", format::thousands(value / 1_000)),
+        _ => format!("{}M", value / 1_000_000),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_axis_has_round_ticks_and_covers_its_values() {
+        let ticks = |axis: Axis| axis.ticks().map(|(value, _)| value).collect::<Vec<_>>();
+        assert_eq!(ticks(Axis::of_values(0)), [0, 1, 2]);
+        assert_eq!(ticks(Axis::of_values(2_345)), [0, 1_000, 2_000, 3_000]);
+        assert_eq!(ticks(Axis::of_seconds(61)), [0, 20, 40, 60, 80]);
+        assert_eq!(Axis::of_seconds(86_400).end(), 86_400);
+    }
+}

@@ -1,0 +1,76 @@
+//! Moving through the course: what the story's buttons and the arrow keys do.
+
+use leptos::prelude::*;
+
+use crate::lab::state::LabState;
+use crate::protocol::stories::{Listing, Phase, StoryView};
+use crate::protocol::{Direction, Request, RunSource};
+use crate::shared::url;
+
+impl LabState {
+    /// The chapter before or after that of `story`. An embed shows only its own.
+    pub fn chapter_beside(self, story: &StoryView, direction: Direction) -> Option<Listing> {
+        let chapters = &self.run.read().chapters;
+        let index = chapters.iter().position(|it| *it == story.listing)?;
+        let beside = match direction {
+            Direction::Back => index.checked_sub(1)?,
+            Direction::Forward => index + 1,
+        };
+        chapters
+            .get(beside)
+            .copied()
+            .filter(|_| !url::is_embedded())
+    }
+
+    /// Goes to the pause of a chapter after `done` of its steps.
+    pub fn open_chapter(self, chapter: Listing, done: usize) {
+        self.open(RunSource::Chapter((chapter.slug, done)));
+    }
+
+    /// Starts the visitor's turn or the open chapter again, or else the one that introduces the subject.
+    pub fn start_over(self) {
+        let story = self.story.get_untracked();
+        if let Some(story) = story.as_ref().filter(|it| it.phase == Phase::Turn) {
+            return self.open_chapter(story.listing, story.done);
+        }
+        let open = story.map(|it| it.listing);
+        let mut chapters = self.run.get_untracked().chapters.into_iter();
+        if let Some(chapter) =
+            open.or_else(|| chapters.find(|it| it.subject == self.subject.get_untracked()))
+        {
+            self.open_chapter(chapter, 0);
+        }
+    }
+
+    /// Goes to the previous pause or plays the next step, also across chapters. A step that is playing is skipped.
+    pub fn turn_page(self, direction: Direction) {
+        let Some(story) = self.story.get_untracked() else {
+            return;
+        };
+        let (chapter, done) = (story.listing, story.done);
+        match (direction, story.phase) {
+            (_, Phase::Aside) => {}
+            (Direction::Forward, Phase::Playing) if self.running.get_untracked() => {
+                self.open_chapter(chapter, done + 1);
+            }
+            (Direction::Forward, Phase::Waiting | Phase::Playing) => self.ask(&Request::Continue),
+            (Direction::Forward, Phase::Ended) if story.has_turn && !url::is_embedded() => {
+                self.open_chapter(chapter, done + 1);
+            }
+            (Direction::Back, Phase::Playing) => self.open_chapter(chapter, done),
+            (Direction::Back, _) if done > 0 => self.open_chapter(chapter, done - 1),
+            _ => {
+                if let Some(beside) = untrack(|| self.chapter_beside(&story, direction)) {
+                    self.open_chapter(
+                        beside,
+                        if direction == Direction::Back {
+                            usize::MAX
+                        } else {
+                            0
+                        },
+                    );
+                }
+            }
+        }
+    }
+}

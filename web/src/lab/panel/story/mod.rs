@@ -1,0 +1,43 @@
+//! The stories: follow a few steps in a real run, predict the result, and read why.
+//!
+//! The engine has the text and knows the reader's place. The page adds the guess, which travels in the link, and the
+//! list of completed chapters, which stays in the browser.
+
+mod card;
+mod catalogue;
+mod goal;
+mod parts;
+
+use leptos::prelude::*;
+
+use crate::shared::preferences;
+
+pub use card::Story;
+
+const STORAGE_KEY: &str = "quorate.lessons";
+
+/// The slugs of the completed chapters, separated by spaces.
+#[derive(Clone, Copy, Debug)]
+pub struct Completed(RwSignal<String>);
+
+impl Completed {
+    /// Reads the list from the browser's storage.
+    pub fn load() -> Self {
+        Self(RwSignal::new(
+            preferences::read(STORAGE_KEY).unwrap_or_default(),
+        ))
+    }
+
+    fn contains(self, slug: &str) -> bool {
+        self.0.read().split(' ').any(|done| done == slug)
+    }
+
+    fn insert(self, slug: &str) {
+        if untrack(|| self.contains(slug)) {
+            return;
+        }
+        let slugs = format!("{} {slug}", self.0.get_untracked());
+        preferences::write(STORAGE_KEY, Some(&slugs));
+        self.0.set(slugs);
+    }
+}

@@ -1,0 +1,140 @@
+//! Sharing a moment: its link, a caption that travels with the link, and the code to embed it.
+
+use leptos::prelude::*;
+
+use crate::lab::embed;
+use crate::lab::state::LabState;
+use crate::notice::Notice;
+use crate::protocol::Request;
+use crate::shared::icon::{Icon, IconName};
+use crate::shared::moment::LONGEST_CAPTION;
+use crate::shared::url::{self, Entry};
+
+/// Whether the form for the caption and the embed code is open.
+#[derive(Clone, Copy, Debug)]
+pub struct Writing(pub RwSignal<bool>);
+
+/// Copies the link to this moment, and opens the form.
+#[component]
+pub fn ShareButton() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    let writing = expect_context::<Writing>();
+    let share = move |_| {
+        // The caption and the embed code are about the same moment.
+        if state.running.get_untracked() {
+            state.ask(&Request::ToggleRunning);
+        }
+        copy_link(state);
+        writing.0.set(true);
+    };
+    view! {
+        <button
+            class="btn small share"
+            type="button"
+            title="Copy a link to this exact moment, or embed it"
+            on:click=share
+        >
+            <Icon name=IconName::Share />
+            "Share"
+        </button>
+    }
+}
+
+fn copy_link(state: LabState) {
+    state.write_url(Entry::Same);
+    let (title, text) = match state.caption.get_untracked().trim() {
+        "" => ("Link copied.", url::link()),
+        caption => (
+            "Caption and link copied.",
+            format!("{caption}\n{}", url::link()),
+        ),
+    };
+    let detail = "It opens this exact moment.";
+    copy(state, text, title, detail);
+}
+
+fn copy_embed_code(state: LabState) {
+    let fragment = state.fragment().unwrap_or_default();
+    let subject = state.subject.get_untracked().title();
+    let code = embed::code(&url::page(), &fragment, subject);
+    let detail = "Paste it into your page's HTML to show this moment with a play button.";
+    copy(state, code, "Embed code copied.", detail);
+}
+
+/// Copies text to the clipboard, and says whether that worked.
+fn copy(state: LabState, text: String, title: &'static str, detail: &'static str) {
+    let trace = state
+        .run
+        .with_untracked(|run| match (&run.trace, &run.linked_load) {
+            (None, _) => "",
+            (_, Some(_)) => " It includes the name, times and counts of your traffic trace.",
+            (_, None) => " Your traffic trace is too large for a link, so share its file too.",
+        });
+    leptos::task::spawn_local(async move {
+        state.notice.set(Some(if url::copy(&text).await {
+            Notice::info(title, format!("{detail}{trace}"))
+        } else {
+            let remedy =
+                "Copy the link from the address bar. To embed it, insert ?embed before the #.";
+            Notice::told("The browser blocked the clipboard.", remedy)
+        }));
+    });
+}
+
+/// The caption that a link brought, or the form while it is open.
+#[component]
+pub fn Caption() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    let writing = expect_context::<Writing>();
+    move || {
+        if writing.0.get() {
+            return ShareForm().into_any();
+        }
+        let caption = state.caption.get();
+        let caption = (!caption.is_empty()).then(|| view! { <p class="caption">{caption}</p> });
+        caption.into_any()
+    }
+}
+
+#[component]
+fn ShareForm() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    let Writing(writing) = expect_context();
+    let write = move |event: web_sys::Event| {
+        state.caption.set(event_target_value(&event));
+        state.write_url(Entry::Same);
+    };
+    let done = move |event: web_sys::SubmitEvent| {
+        event.prevent_default();
+        copy_link(state);
+        writing.set(false);
+    };
+    view! {
+        <form class="caption" on:submit=done>
+            <label class="field">
+                <span>"Caption"</span>
+                <input
+                    class="input"
+                    maxlength=LONGEST_CAPTION.to_string()
+                    placeholder="Say what to look at"
+                    prop:value=state.caption
+                    on:input=write
+                />
+            </label>
+            <button class="btn primary small" type="submit">
+                "Copy link with caption"
+            </button>
+            <button class="btn small" type="button" on:click=move |_| copy_embed_code(state)>
+                "Copy embed code"
+            </button>
+            <button
+                class="btn ghost icon small"
+                type="button"
+                aria-label="Close"
+                on:click=move |_| writing.set(false)
+            >
+                <Icon name=IconName::Cross />
+            </button>
+        </form>
+    }
+}

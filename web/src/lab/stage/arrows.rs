@@ -1,0 +1,46 @@
+//! The messages that stay on the ring after they have arrived: the answers of a ballot, or the latest appends.
+
+use super::scene::Scene;
+use super::side;
+use crate::protocol::logs::Arrow;
+use crate::shared::canvas::{Align, Font, Pen, Point, Rect, Stroke, real};
+
+/// Draws the arrows.
+pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, arrows: &[Arrow]) {
+    let ring = &scene.ring;
+    let palette = pen.palette();
+    let mut taken: Vec<Rect> = ring.obstacles().collect();
+    taken.extend(scene.handles.iter().map(|at| Rect::around(*at, 8.0)));
+    taken.extend(side::caption_area(&scene.division));
+    for arrow in arrows {
+        let color = if arrow.is_refusal {
+            palette.bad
+        } else {
+            palette.accent
+        };
+        let (Some(sender), Some(receiver)) = (ring.place(arrow.from), ring.place(arrow.to)) else {
+            continue;
+        };
+        let (along, gap) = (sender.at.direction(receiver.at), ring.clearance() + 6.0);
+        let (from, to) = (sender.at.moved(along, gap), receiver.at.moved(along, -gap));
+        pen.lines(Stroke::solid(color, 1.75), |lines| {
+            lines.add(from, to);
+            for side in [-5.0, 5.0] {
+                lines.add(to.moved(along, -8.0).moved(along.right(), side), to);
+            }
+        });
+        let width = 14.0 + 6.5 * real(arrow.label.len() as u64);
+        let badge_at = |at: Point| Rect::new(at.x - width / 2.0, at.y - 10.0, width, 20.0);
+        let is_free = |at: &Point| !taken.iter().any(|it| it.overlaps(badge_at(*at)));
+        let spots = [0.52, 0.38, 0.66, 0.3, 0.74].map(|share| from.towards(to, share));
+        // The table has the same fact, so a label without room is left out.
+        if let Some(at) = spots.into_iter().find(is_free) {
+            let badge = badge_at(at);
+            taken.push(badge);
+            pen.fill_rect(badge, palette.surface.mix(color, 0.12));
+            pen.stroke_rect(badge, Stroke::solid(color, 1.0));
+            let baseline = Point::new(at.x, at.y + 4.0);
+            pen.text(Font::Role, Align::Middle, color, baseline, &arrow.label);
+        }
+    }
+}

@@ -1,0 +1,372 @@
+//! A node under the subject Elections: its shape, role, numbers and one remark.
+//!
+//! The canvas, the labels for screen readers and the table all take their text from here.
+
+use quorate_base::NodeId;
+use quorate_raft::Role;
+use quorate_sim::{CellView, NodeView, ProcessState, Safety, Snapshot};
+
+use super::ring::Density;
+use crate::shared::canvas::GlyphKind;
+
+/// Shown in place of a worker's term and log.
+const NO_VOTE: &str = "no vote";
+
+/// A node as it is drawn and read out.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Figure {
+    /// Who it is.
+    pub(super) node: NodeId,
+    /// Its name.
+    pub(super) name: String,
+    /// Its shape.
+    pub(super) kind: GlyphKind,
+    /// The term that colours it.
+    pub(super) term: u64,
+    /// Whether it has a vote.
+    pub(super) votes: bool,
+    /// Whether it has an election timer.
+    pub(super) timed: bool,
+    /// Its role in words.
+    pub(super) title: &'static str,
+    /// Its numbers, one line or two.
+    pub(super) numbers: [String; 2],
+    /// What is remarkable about it.
+    pub(super) remark: Option<Remark>,
+}
+
+/// One short line about a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Remark {
+    /// The line.
+    pub(super) text: String,
+    /// How it is meant.
+    pub(super) tone: Tone,
+}
+
+/// How a remark is meant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Tone {
+    /// For information.
+    Plain,
+    /// Something is wrong.
+    Bad,
+}
+
+/// What the remarks about all nodes need to know about the cluster.
+#[derive(Debug)]
+pub(super) struct Cluster<'a> {
+    snapshot: &'a Snapshot,
+    voters: usize,
+    last_index: u64,
+}
+
+impl<'a> Cluster<'a> {
+    /// Looks at `snapshot` once.
+    pub(super) fn new(snapshot: &'a Snapshot) -> Self {
+        let raft = |node: &'a NodeView| node.raft.as_ref();
+        let leader = snapshot
+            .nodes
+            .iter()
+            .find(|node| Some(node.id) == snapshot.leader);
+        Self {
+            snapshot,
+            voters: snapshot.log.voters.len(),
+            last_index: leader.and_then(raft).map_or(0, |raft| raft.last_index),
+        }
+    }
+
+    /// How many nodes vote.
+    pub(super) fn voters(&self) -> usize {
+        self.voters
+    }
+
+    /// What is said of `node` where there is room for `density`.
+    pub(super) fn figure(&self, node: &NodeView, density: Density) -> Figure {
+        let has_remark = matches!(density, Density::Stacked | Density::Full);
+        Figure {
+            node: node.id,
+            name: node.id.to_string(),
+            kind: kind(node),
+            term: node.raft.as_ref().map_or(0, |raft| raft.term),
+            votes: node.raft.is_some(),
+            timed: is_timed(node),
+            title: title(self.snapshot, node),
+            numbers: self.numbers(node, density),
+            remark: if has_remark { self.remark(node) } else { None },
+        }
+    }
+
+    fn numbers(&self, node: &NodeView, density: Density) -> [String; 2] {
+        let one = |line: String| [line, String::new()];
+        let title = title(self.snapshot, node);
+        match (density, &node.raft) {
+            (Density::Stacked | Density::Full | Density::Brief, Some(raft)) => {
+                one(format!("term {}", raft.term))
+            }
+            (Density::Stacked | Density::Full | Density::Brief | Density::Terse, None) => {
+                one(NO_VOTE.to_owned())
+            }
+            (Density::Narrow | Density::Terse, Some(raft)) => [
+                title.replace("Pre-candidate", "Pre-vote"),
+                format!("term {}", raft.term),
+            ],
+            (Density::Narrow, None) => [title.to_owned(), NO_VOTE.to_owned()],
+            (Density::Bare, Some(raft)) => one(format!("term {}", raft.term)),
+            (Density::Bare, None) | (Density::Silent, _) => one(String::new()),
+        }
+    }
+
+    fn remark(&self, node: &NodeView) -> Option<Remark> {
+        let bad = |text: String| {
+            Some(Remark {
+                text,
+                tone: Tone::Bad,
+            })
+        };
+        let plain = |text: String| {
+            Some(Remark {
+                text,
+                tone: Tone::Plain,
+            })
+        };
+        let raft = node.raft.as_ref()?;
+        // Only an injected bug or a faulty disk makes a node commit a conflicting entry. Raft never repairs that.
+        let is_lost = |cell: &CellView| cell.conflicting && cell.safety == Safety::Committed;
+        if raft.tail.iter().any(is_lost) {
+            return bad("lost a committed entry".into());
+        }
+        // A follower drops everything from its first conflict on.
+        let doomed = raft
+            .tail
+            .iter()
+            .skip_while(|cell| !cell.conflicting)
+            .count();
+        if doomed > 0 {
+            // Only the end of the log is shown here; there may be more before it.
+            let more = if doomed == raft.tail.len() { "+" } else { "" };
+            let entries = if doomed == 1 { "entry" } else { "entries" };
+            return bad(format!("{doomed}{more} {entries} will be overwritten"));
+        }
+        if node.process == ProcessState::Crashed {
+            return plain(format!("log on disk up to {}", raft.stable_index));
+        }
+        if let Some(reach) = self.reach_without_quorum(node.id) {
+            return bad(format!("reaches {reach} of {} voters", self.voters));
+        }
+        match (raft.role, raft.votes) {
+            (Role::PreCandidate, Some(votes)) => {
+                return plain(format!("pre-votes: {votes} of {}", self.voters));
+            }
+            (Role::Candidate, Some(votes)) => {
+                return plain(format!("votes: {votes} of {}", self.voters));
+            }
+            _ => {}
+        }
+        let behind = self.last_index.saturating_sub(raft.last_index);
+        if behind >= 5 {
+            return plain(format!("{behind} entries behind"));
+        }
+        None
+    }
+
+    fn quorum(&self) -> usize {
+        self.voters / 2 + 1
+    }
+
+    /// How many voters a node reaches, itself included, if they are no quorum.
+    fn reach_without_quorum(&self, node: NodeId) -> Option<usize> {
+        let side = self
+            .snapshot
+            .sides
+            .iter()
+            .find(|side| side.contains(&node))?;
+        (side.len() < self.quorum()).then_some(side.len())
+    }
+}
+
+/// The shape of a node.
+pub(super) fn kind(node: &NodeView) -> GlyphKind {
+    match (node.process, node.raft.as_ref().map(|raft| raft.role)) {
+        (ProcessState::Crashed, _) => GlyphKind::Crashed,
+        (_, Some(Role::Leader)) => GlyphKind::Leader,
+        (_, Some(Role::Follower)) => GlyphKind::Follower,
+        (_, Some(Role::Candidate)) => GlyphKind::Candidate,
+        (_, Some(Role::PreCandidate)) => GlyphKind::PreCandidate,
+        (ProcessState::Starting { .. }, None) => GlyphKind::Starting,
+        (ProcessState::Draining, None) => GlyphKind::Draining,
+        (ProcessState::Running | ProcessState::Paused, None) => GlyphKind::Worker,
+    }
+}
+
+/// The role of a node in words.
+pub(super) fn title(snapshot: &Snapshot, node: &NodeView) -> &'static str {
+    match kind(node) {
+        GlyphKind::Leader => "Leader",
+        GlyphKind::Candidate => "Candidate",
+        GlyphKind::PreCandidate => "Pre-candidate",
+        GlyphKind::Worker => "Worker",
+        GlyphKind::Starting => "Starting",
+        GlyphKind::Draining => "Draining",
+        GlyphKind::Crashed => "Crashed",
+        _ if snapshot.log.learners.contains(&node.id) => "Learner",
+        _ => "Follower",
+    }
+}
+
+/// Whether a node has an election timer that runs.
+pub(super) fn is_timed(node: &NodeView) -> bool {
+    node.process != ProcessState::Crashed
+        && node
+            .raft
+            .as_ref()
+            .is_some_and(|raft| raft.timer_permille.is_some())
+}
+
+/// A node in one sentence, for those who hear the page.
+pub(super) fn spoken(snapshot: &Snapshot, node: &NodeView) -> String {
+    match &node.raft {
+        Some(raft) => format!(
+            "{}, {}, term {}, commit {}",
+            node.id,
+            title(snapshot, node),
+            raft.term,
+            raft.commit_index
+        ),
+        None => format!("{}, {}, {NO_VOTE}", node.id, title(snapshot, node)),
+    }
+}
+
+/// Who a node is, in a few words.
+pub(super) fn standing(snapshot: &Snapshot, node: &NodeView) -> String {
+    match &node.raft {
+        Some(raft) => format!("{} · term {}", title(snapshot, node), raft.term),
+        None => title(snapshot, node).to_owned(),
+    }
+}
+
+/// The numbers of a node on one line.
+pub(super) fn facts(node: &NodeView) -> String {
+    match &node.raft {
+        Some(raft) => format!(
+            "last {} · on disk {} · commit {}",
+            raft.last_index, raft.stable_index, raft.commit_index
+        ),
+        None => "serves requests, and has no vote and no log".to_owned(),
+    }
+}
+
+/// How safe an entry is, as the shape of its cell says it.
+pub(super) const fn safety_word(safety: Safety) -> &'static str {
+    match safety {
+        Safety::Volatile => "in memory",
+        Safety::Durable => "on disk",
+        Safety::Committed => "committed",
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use quorate_raft::EntryKind;
+    use quorate_sim::{Focus, Lab, RaftView, presets};
+
+    use super::*;
+
+    /// A real snapshot of five fresh nodes.
+    pub(in crate::lab::stage) fn fresh() -> Snapshot {
+        let scenario = presets::all().remove(0).scenario;
+        Lab::new(scenario, None)
+            .unwrap()
+            .snapshot(&Focus::default())
+    }
+
+    fn raft(snapshot: &mut Snapshot, node: usize) -> &mut RaftView {
+        snapshot.nodes[node].raft.as_mut().unwrap()
+    }
+
+    fn remark(snapshot: &Snapshot, node: usize) -> Option<String> {
+        let figure = Cluster::new(snapshot).figure(&snapshot.nodes[node], Density::Full);
+        figure.remark.map(|remark| remark.text)
+    }
+
+    #[test]
+    fn a_crash_hides_the_role() {
+        let mut snapshot = fresh();
+        raft(&mut snapshot, 0).role = Role::Leader;
+        assert_eq!(kind(&snapshot.nodes[0]), GlyphKind::Leader);
+        snapshot.nodes[0].process = ProcessState::Crashed;
+        assert_eq!(kind(&snapshot.nodes[0]), GlyphKind::Crashed);
+        assert!(!is_timed(&snapshot.nodes[0]));
+        assert!(
+            remark(&snapshot, 0)
+                .unwrap()
+                .starts_with("log on disk up to")
+        );
+    }
+
+    #[test]
+    fn a_conflicting_entry_is_overwritten_only_if_it_is_not_committed() {
+        let mut snapshot = fresh();
+        for (safety, expected) in [
+            (Safety::Durable, "2 entries will be overwritten"),
+            (Safety::Committed, "lost a committed entry"),
+        ] {
+            let cell = |index| CellView {
+                index,
+                term: 1,
+                kind: EntryKind::Command,
+                safety,
+                conflicting: index == 2,
+            };
+            raft(&mut snapshot, 0).tail = vec![cell(1), cell(2), cell(3)];
+            assert_eq!(remark(&snapshot, 0).unwrap(), expected);
+        }
+    }
+
+    #[test]
+    fn candidates_count_votes_and_minorities_say_so() {
+        let mut snapshot = fresh();
+        raft(&mut snapshot, 1).role = Role::PreCandidate;
+        raft(&mut snapshot, 1).votes = Some(2);
+        assert_eq!(remark(&snapshot, 1).unwrap(), "pre-votes: 2 of 5");
+        let side = |ids: &[u64]| ids.iter().copied().map(NodeId).collect::<Vec<_>>();
+        snapshot.sides = vec![side(&[3, 4, 5]), side(&[1, 2])];
+        assert_eq!(remark(&snapshot, 1).unwrap(), "reaches 2 of 5 voters");
+        assert_eq!(remark(&snapshot, 2), None);
+    }
+
+    #[test]
+    fn every_density_says_something() {
+        let snapshot = fresh();
+        let cluster = Cluster::new(&snapshot);
+        for density in [
+            Density::Full,
+            Density::Brief,
+            Density::Narrow,
+            Density::Terse,
+            Density::Bare,
+        ] {
+            let figure = cluster.figure(&snapshot.nodes[0], density);
+            assert!(!figure.numbers[0].is_empty(), "{density:?}");
+        }
+    }
+
+    #[test]
+    fn load_does_not_displace_the_term() {
+        let mut snapshot = fresh();
+        snapshot.nodes[0].cpu_permille = 420;
+        let figure = Cluster::new(&snapshot).figure(&snapshot.nodes[0], Density::Brief);
+        assert_eq!(figure.numbers[0], "term 0");
+    }
+
+    #[test]
+    fn a_node_is_read_out_with_role_term_and_commit() {
+        let mut snapshot = fresh();
+        raft(&mut snapshot, 3).term = 5;
+        raft(&mut snapshot, 3).commit_index = 51;
+        assert_eq!(
+            spoken(&snapshot, &snapshot.nodes[3]),
+            "n4, Follower, term 5, commit 51"
+        );
+    }
+}

@@ -1,0 +1,143 @@
+//! The line under the stage while nothing is selected: the key of the ring, or the state of the other pictures.
+
+use leptos::prelude::*;
+use quorate_raft::Role;
+use quorate_sim::{LinkView, Snapshot};
+
+use super::hover::link_words;
+use super::{figure, motion};
+use crate::lab::state::LabState;
+use crate::shared::canvas::{Glyph, GlyphKind};
+use crate::subject::Subject;
+
+/// The most faulty links that are named.
+const MOST_LINKS: usize = 2;
+
+/// The line.
+#[component]
+pub(super) fn Key() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    move || match state.subject.get() {
+        Subject::Elections => glyphs(state),
+        subject => summary(state, subject),
+    }
+}
+
+fn glyphs(state: LabState) -> AnyView {
+    let newest = state.view(|picture| {
+        let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
+        rafts.map(|raft| raft.term).max().unwrap_or(0)
+    });
+    // During an election, the followers still have the colour of the old term.
+    let followed = state.view(|picture| {
+        let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
+        let followers = rafts.filter(|raft| raft.role == Role::Follower);
+        followers.map(|raft| raft.term).max().unwrap_or(0)
+    });
+    let kinds = state.view(on_stage);
+    let entry = move |kind: GlyphKind| {
+        let term = match kind {
+            GlyphKind::Worker => 0.into(),
+            GlyphKind::Follower => Signal::from(followed),
+            _ => Signal::from(newest),
+        };
+        view! { <span><Glyph kind term />{kind.name()}{(kind == GlyphKind::Worker).then_some(" (no vote)")}</span> }
+    };
+    view! {
+        <div class="key" role="note" aria-label="Stage legend">
+            <For each=move || kinds.get() key=|kind| kind.name() children=entry />
+        </div>
+    }
+    .into_any()
+}
+
+/// The shapes that the ring shows, with the short-lived ones last.
+fn on_stage(snapshot: &Snapshot) -> Vec<GlyphKind> {
+    let nodes = snapshot.nodes.iter().map(figure::kind);
+    // A partition is drawn as a border, without its links.
+    let is_drawn = |link: &&LinkView| snapshot.sides.is_empty() || !link.state.is_cut();
+    let links = snapshot.links.iter().filter(is_drawn).map(|link| {
+        if link.state.is_cut() {
+            GlyphKind::CutLink
+        } else {
+            GlyphKind::LossyLink
+        }
+    });
+    // These would otherwise blink with every heartbeat.
+    let regular = snapshot
+        .leader
+        .iter()
+        .flat_map(|_| [GlyphKind::Heartbeat, GlyphKind::Reply]);
+    let messages = snapshot.flights.iter().map(|it| {
+        if it.lost {
+            GlyphKind::Lost
+        } else {
+            motion::glyph(it.kind)
+        }
+    });
+    let mut kinds = Vec::new();
+    for kind in nodes
+        .chain([GlyphKind::Timer])
+        .chain(links)
+        .chain(regular)
+        .chain(messages)
+    {
+        if !kinds.contains(&kind) {
+            kinds.push(kind);
+        }
+    }
+    kinds
+}
+
+fn summary(state: LabState, subject: Subject) -> AnyView {
+    let agreement = Memo::new(move |_| {
+        let notes = &state.notes.read().stage;
+        (notes.agreement.clone(), notes.is_converged, notes.is_slowed)
+    });
+    let badges = move || {
+        let (text, is_converged, is_slowed) = agreement.get();
+        view! {
+            <b class=if is_converged { "badge ok" } else { "badge warn" }>{text}</b>
+            <b class="badge accent" hidden=!is_slowed>"Slow motion"</b>
+        }
+    };
+    let links = state.view(link_faults);
+    let has_tombstones = Memo::new(move |_| state.notes.read().stage.has_tombstones());
+    let hint = move || {
+        if subject.shows_sets() && has_tombstones.get() {
+            "Amber tombstone: some node has not confirmed it. Green: all have."
+        } else {
+            "Select a node to crash or isolate it."
+        }
+    };
+    view! {
+        <p class="summary" role="note" aria-label="Summary of the stage">
+            {subject.shows_sets().then_some(badges)}
+            <span>{move || links.get().unwrap_or_else(|| hint().into())}</span>
+        </p>
+    }
+    .into_any()
+}
+
+/// The faults of single links, which these pictures do not draw. A partition shows on the nodes.
+fn link_faults(snapshot: &Snapshot) -> Option<String> {
+    // A node without a vote is on no side.
+    let is_partitioned =
+        snapshot.sides.len() > 1 || snapshot.links.len() >= snapshot.nodes.len().max(10) - 1;
+    let faulty = snapshot
+        .links
+        .iter()
+        .filter(|link| !(is_partitioned && link.state.is_cut()));
+    let describe = |link: &LinkView| {
+        format!(
+            "{}–{}: {}.",
+            link.a,
+            link.b,
+            link_words(snapshot, (link.a, link.b))
+        )
+    };
+    let mut named: Vec<_> = faulty.clone().take(MOST_LINKS).map(describe).collect();
+    let more = faulty.count() - named.len();
+    named.extend((more > 0).then(|| format!("{more} more links are faulty.")));
+    (!named.is_empty()).then(|| named.join(" "))
+}

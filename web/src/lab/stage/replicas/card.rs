@@ -1,0 +1,284 @@
+//! The card of one replica: its elements, a field to add one, and its tombstones.
+
+use leptos::ev::{MouseEvent, SubmitEvent};
+use leptos::html::Input;
+use leptos::prelude::*;
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, ReplicaId};
+use quorate_sim::{Action, ProcessState, ReplicaView};
+
+use super::{colour, use_note};
+use crate::format;
+use crate::lab::stage::facts::{self, node_button};
+use crate::lab::state::LabState;
+use crate::notice::Notice;
+use crate::protocol::stage::{Gesture, MOST_CHIPS, ReplicaNote};
+use crate::shared::icon::{Icon, IconName};
+
+/// The most elements that a card lists.
+pub(super) const MOST_ELEMENTS: usize = 40;
+/// The most characters of an element that is typed in.
+const LONGEST_ELEMENT: &str = "40";
+
+/// The card. In a large cluster the roster has the buttons that select nodes, and the card has none.
+pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
+    let state = expect_context::<LabState>();
+    let details = use_note(state, node);
+    let is_offline = Memo::new(move |_| details.read().as_ref().is_some_and(|it| it.is_offline));
+    let process = state.view(move |snapshot| facts::find(snapshot, node).map(|it| it.process));
+    let is_running = Memo::new(move |_| process.get() == Some(ProcessState::Running));
+    let status = move || match process.get() {
+        Some(ProcessState::Running) if is_offline.get() => "Offline",
+        Some(ProcessState::Running) => "Online",
+        Some(ProcessState::Paused) => "Paused",
+        Some(ProcessState::Draining) => "Draining",
+        Some(ProcessState::Starting { .. }) => "Booting",
+        Some(ProcessState::Crashed) | None => "Crashed",
+    };
+    let badge = move || {
+        let name =
+            view! { <b class=format!("avatar {}", colour(node))>{node.to_string()}</b> }.into_any();
+        if has_roster.get() {
+            name
+        } else {
+            node_button(node, true.into(), name)
+        }
+    };
+    let count = of_replica(state, node, |it| it.elements.len());
+    let is_down = move || process.get() == Some(ProcessState::Crashed);
+    let input = NodeRef::<Input>::new();
+    view! {
+        <section
+            class="replica-card"
+            class:offline=is_offline
+            class:stopped=move || !is_running.get()
+            aria-label=format!("Card of {node}")
+        >
+            <header data-part=node.to_string()>
+                {badge}
+                <small>{move || total(count.get())}</small>
+                <span aria-hidden="true">{status}</span>
+                <button
+                    class="switch"
+                    type="button"
+                    role="switch"
+                    aria-label=format!("{node} is online")
+                    aria-checked=move || (!is_offline.get() && !is_down()).to_string()
+                    disabled=is_down
+                    on:click=move |_| state.gesture(Gesture::SetOnline { node, is_online: is_offline.get_untracked() })
+                ></button>
+            </header>
+            {elements(state, node, is_running, input)}
+            <p class="sub" hidden=move || !is_down()>"This is what its disk holds."</p>
+            {field(state, node, input)}
+            {metadata(state, node, details)}
+        </section>
+    }
+    .into_any()
+}
+
+/// Derives a value from a node's replica, or from its disk while it is down.
+fn of_replica<T>(state: LabState, node: NodeId, derive: fn(&ReplicaView) -> T) -> Memo<T>
+where
+    T: Default + PartialEq + Send + Sync + 'static,
+{
+    state.view(move |snapshot| {
+        let notes = state.notes.read_untracked();
+        let disks = notes.stage.replicas.iter().flat_map(|it| &it.stored);
+        let mut all = snapshot.sets.replicas.iter().chain(disks);
+        all.find(|it| it.node == node)
+            .map_or_else(T::default, derive)
+    })
+}
+
+/// The length of a list that may have to scroll. Two rows always fit.
+pub(super) fn total(count: usize) -> Option<String> {
+    (count > 2).then(|| format!("{count} elements"))
+}
+
+/// What follows the chips of a list of this length.
+pub(super) fn more(count: usize) -> String {
+    match count {
+        0 => "none".into(),
+        1..=MOST_CHIPS => String::new(),
+        _ => format!("+{}", count - MOST_CHIPS),
+    }
+}
+
+fn elements(
+    state: LabState,
+    node: NodeId,
+    is_running: Memo<bool>,
+    input: NodeRef<Input>,
+) -> AnyView {
+    let all = of_replica(state, node, |ReplicaView { elements, .. }| {
+        let listed = elements.iter().take(MOST_ELEMENTS);
+        let listed: Vec<_> = listed
+            .map(|it| (it.name.clone(), it.dots.clone()))
+            .collect();
+        (listed, elements.len().saturating_sub(MOST_ELEMENTS))
+    });
+    let row = move |(name, dots): (String, Vec<Dot>)| {
+        let (label, element) = (format!("Remove {name} at {node}"), name.clone());
+        let others = (dots.len() > 2).then(|| format!("+{}", dots.len() - 2));
+        let remove = move |event: MouseEvent| {
+            // This button is about to disappear. A pointer needs no new focus, which would open a phone's keyboard.
+            if let Some(input) = input.get_untracked().filter(|_| event.detail() == 0) {
+                let _ = input.focus();
+            }
+            let element = element.clone();
+            state.gesture(Gesture::Act(Action::Remove { node, element }));
+        };
+        let part = format!("{name} {node}.{name}");
+        view! {
+            <li data-part=part>
+                <span class="name">{name}</span>
+                {dots.into_iter().take(2).map(dot).collect_view()}
+                {others}
+                <button
+                    class="btn ghost icon small"
+                    type="button"
+                    aria-label=label
+                    disabled=move || !is_running.get()
+                    on:click=remove
+                >
+                    <Icon name=IconName::Cross />
+                </button>
+            </li>
+        }
+    };
+    let omitted = move || {
+        let omitted = all.read().1;
+        (omitted > 0).then(|| view! { <li class="sub">{format!("and {omitted} more")}</li> })
+    };
+    view! {
+        <ul class="elements" aria-label=format!("Elements of {node}")>
+            <For each=move || all.get().0 key=Clone::clone children=row />
+            {omitted}
+        </ul>
+    }
+    .into_any()
+}
+
+fn dot(dot: Dot) -> AnyView {
+    let title = format!("Added by edit number {} of {}", dot.counter, dot.replica);
+    view! { <code class=colour(dot.replica.node) title=title>{dot.to_string()}</code> }.into_any()
+}
+
+/// Adds up the sessions of each node, so that those of one node do not crowd out the other nodes.
+fn edits_by_node(version: impl Iterator<Item = (ReplicaId, u64)>) -> Vec<(NodeId, String)> {
+    let entry = |sessions: &[(ReplicaId, u64)]| {
+        let (node, edits) = (sessions[0].0.node, sessions.iter().map(|it| it.1).sum());
+        match sessions {
+            [(only, _)] => (node, format::seen(only, edits)),
+            _ => (node, format!("{edits} of {node}")),
+        }
+    };
+    let version: Vec<_> = version.collect();
+    let nodes = version.chunk_by(|a, b| a.0.node == b.0.node);
+    nodes.map(entry).collect()
+}
+
+/// The field is made once for the card, so nothing that happens in the run clears it.
+fn field(state: LabState, node: NodeId, input: NodeRef<Input>) -> AnyView {
+    // The engine answers with a changed run or with a refusal. After a refusal, the text returns for another try.
+    let sent = StoredValue::new(String::new());
+    Effect::new(move |_| {
+        state.run.track();
+        let is_refused = state.notice.read().as_ref().is_some_and(Notice::is_refusal);
+        let text = std::mem::take(&mut *sent.write_value());
+        if let Some(input) = input
+            .get_untracked()
+            .filter(|it| is_refused && it.value().is_empty())
+        {
+            input.set_value(&text);
+        }
+    });
+    let add = move |event: SubmitEvent| {
+        event.prevent_default();
+        let Some(input) = input.get_untracked() else {
+            return;
+        };
+        let element = input.value().trim().to_owned();
+        if element.is_empty() {
+            let _ = input.focus();
+            return;
+        }
+        sent.set_value(element.clone());
+        input.set_value("");
+        state.gesture(Gesture::Act(Action::Add { node, element }));
+    };
+    view! {
+        <form on:submit=add>
+            <input
+                class="input"
+                node_ref=input
+                placeholder="Add an element"
+                maxlength=LONGEST_ELEMENT
+                autocomplete="off"
+                autocapitalize="off"
+                aria-label=format!("Element at {node}")
+            />
+            <button class="btn icon" aria-label=format!("Add at {node}") title="Add (Enter)">
+                <Icon name=IconName::Plus />
+            </button>
+        </form>
+    }
+    .into_any()
+}
+
+/// The tombstones and the version vector.
+fn metadata(state: LabState, node: NodeId, details: Memo<Option<ReplicaNote>>) -> AnyView {
+    let seen = of_replica(state, node, |it| edits_by_node(it.context.iter()));
+    let tombstone = |((name, add), is_confirmed): ((String, Dot), bool)| {
+        let title = if is_confirmed {
+            "Every node has confirmed it"
+        } else {
+            "Not every node has confirmed it"
+        };
+        view! {
+            <span class="tomb" class:confirmed=is_confirmed title=title data-part="tombstone">
+                <s>{name}</s>" "{dot(add)}
+            </span>
+        }
+    };
+    let tombstones = move |note: ReplicaNote| {
+        let chips = note.tombstones.into_iter().map(tombstone).collect_view();
+        (chips, more(note.tombstone_count))
+    };
+    let entry =
+        |(author, text): (NodeId, String)| view! { <code class=colour(author)>{text}</code> };
+    view! {
+        <dl data-part=format!("tombstones {node}.tombstones")>
+            <dt>"Tombstones"</dt>
+            <dd>{move || details.get().map(tombstones)}</dd>
+        </dl>
+        <dl class="seen" data-part=format!("seen {node}.seen")>
+            <dt title="The version vector: the edits of each node that this replica has seen">"Has seen"</dt>
+            <dd>
+                {move || seen.get().into_iter().take(MOST_CHIPS).map(entry).collect_view()}
+                {move || more(seen.read().len())}
+            </dd>
+        </dl>
+    }
+    .into_any()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{NodeId, ReplicaId, edits_by_node};
+
+    #[test]
+    fn sessions_take_little_room_on_a_card() {
+        let [first, second] = [1, 2].map(|node| ReplicaId::first(NodeId(node)));
+        let session = ReplicaId {
+            incarnation: 1,
+            ..first
+        };
+        let version = [(first, 2), (session, 4), (second, 1)];
+        assert_eq!(
+            edits_by_node(version.into_iter()),
+            [(NodeId(1), "6 of n1".into()), (NodeId(2), "n2·1".into())]
+        );
+    }
+}

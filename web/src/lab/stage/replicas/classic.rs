@@ -1,0 +1,124 @@
+//! The classic OR-Set under each card, and what Quorate's set pays to do better.
+
+use leptos::prelude::*;
+use quorate_base::NodeId;
+
+use super::card::{MOST_ELEMENTS, more, total};
+use super::{colour, use_note};
+use crate::format;
+use crate::lab::state::LabState;
+use crate::protocol::stage::{Gesture, MOST_CHIPS};
+
+/// The heading above Quorate's cards.
+pub(super) fn heading() -> AnyView {
+    let state = expect_context::<LabState>();
+    view! {
+        <header>
+            <h2>"Quorate"</h2>
+            <button
+                class="btn small"
+                type="button"
+                title="Make both kinds of set drop all tombstones, even those that a node has not seen"
+                disabled=move || !state.notes.read().stage.has_tombstones()
+                on:click=move |_| state.gesture(Gesture::PruneAll)
+            >
+                "Prune anyway"
+            </button>
+        </header>
+    }
+    .into_any()
+}
+
+/// The comparison for the nodes that have a card.
+pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
+    let state = expect_context::<LabState>();
+    let cost = state.view(move |snapshot| {
+        let sample = *state
+            .notes
+            .read_untracked()
+            .tombstones
+            .as_ref()?
+            .samples
+            .last()?;
+        if sample.classic.is_none() {
+            return Some(
+                "The classic set has grown too large, so it is no longer simulated.".into(),
+            );
+        }
+        let sizes = snapshot.sets.replicas.iter().map(|it| it.bytes.context);
+        let vectors = format::bytes(sizes.max()?);
+        Some(format!(
+            "To keep deleted elements out, a Quorate replica pays {vectors} for version vectors."
+        ))
+    });
+    view! {
+        <section class="classic" aria-label="Classic OR-Set">
+            <header>
+                <h2>"Classic OR-Set"</h2>
+                <span class="sub">"same edits, its own sync"</span>
+            </header>
+            <div class="per-card replica-cards">
+                <For each=move || shown.get() key=|node| *node children=move |node| replica(state, node) />
+            </div>
+            <p class="sub" hidden=move || state.is_guided()>{cost}</p>
+        </section>
+    }
+    .into_any()
+}
+
+fn replica(state: LabState, node: NodeId) -> AnyView {
+    let contents = Memo::new(move |_| {
+        let notes = state.notes.read();
+        let report = notes.tombstones.as_ref()?;
+        let of_node = |all: &[(NodeId, Vec<String>)]| {
+            all.iter()
+                .find(|(it, _)| *it == node)
+                .map(|it| it.1.clone())
+        };
+        let back = of_node(&report.resurrected).unwrap_or_default();
+        Some((
+            of_node(&notes.classic)?,
+            back,
+            of_node(&report.classic_tombstones)?,
+        ))
+    });
+    let details = use_note(state, node);
+    let is_offline = Memo::new(move |_| details.read().as_ref().is_some_and(|it| it.is_offline));
+    let is_down = Memo::new(move |_| details.read().iter().any(|it| it.stored.is_some()));
+    let card = move || {
+        let status = is_down.get().then_some("Crashed");
+        let status = status.or(is_offline.get().then_some("Offline"));
+        let (elements, back, tombstones) = contents.get().unwrap_or_default();
+        let row = |name: &String| {
+            let is_back = back.contains(name);
+            view! {
+                <li class:back=is_back data-part=format!("classic.{name}")>
+                    <span class="name">{name.clone()}</span>{is_back.then_some(" is back")}
+                </li>
+            }
+        };
+        let omitted = elements.len().saturating_sub(MOST_ELEMENTS);
+        let chips = tombstones
+            .iter()
+            .take(MOST_CHIPS)
+            .map(|name| view! { <s class="tomb">{name.clone()}</s> });
+        view! {
+            <header>
+                <b class=format!("avatar {}", colour(node))>{node.to_string()}</b>
+                <small>{total(elements.len())}</small>
+                <span>{status}</span>
+            </header>
+            <ul class="elements" tabindex="0" aria-label=format!("Classic set of {node}")>
+                {elements.iter().take(MOST_ELEMENTS).map(row).collect_view()}
+                {(omitted > 0).then(|| view! { <li class="sub">{format!("and {omitted} more")}</li> })}
+            </ul>
+            <dl data-part="classic.tombstones">
+                <dt>"Tombstones"</dt>
+                <dd>{chips.collect_view()}{more(tombstones.len())}</dd>
+            </dl>
+            <dl class="seen" hidden=move || state.keeps_secret()><dt>"Has seen"</dt><dd>"no record"</dd></dl>
+        }
+    };
+    view! { <div class="replica-card" class:offline=is_offline class:stopped=is_down>{card}</div> }
+        .into_any()
+}

@@ -1,0 +1,216 @@
+//! The fault tools.
+//!
+//! They act on what is selected. With nothing selected they act on the leader, because that is
+//! the fault a visitor wants to see first; each button's tooltip says whom it will hit.
+
+use leptos::prelude::*;
+use quorate_base::NodeId;
+use quorate_sim::{Action, ProcessState, Snapshot};
+
+use crate::lab::state::{LabState, Selection};
+use crate::partition;
+use crate::shared::icon::{Icon, IconName};
+use crate::subject::Subject;
+
+/// What the tools would act on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Target {
+    /// The node.
+    node: NodeId,
+    /// Whether it is down.
+    is_down: bool,
+}
+
+/// The node that is selected, or else the last one that was crashed here, as long as it is down, or else the
+/// leader, or else the first node.
+fn target(snapshot: &Snapshot, selection: Selection, victim: Option<NodeId>) -> Option<Target> {
+    let is_down = |node: &NodeId| {
+        let mut nodes = snapshot.nodes.iter();
+        nodes.any(|view| view.id == *node && view.process == ProcessState::Crashed)
+    };
+    let wanted = match selection {
+        Selection::Node(node) | Selection::Link(node, _) => Some(node),
+        // Otherwise a second click would crash the next leader.
+        _ => victim.filter(is_down).or(snapshot.leader),
+    };
+    let nodes = &snapshot.nodes;
+    let view = nodes
+        .iter()
+        .find(|view| Some(view.id) == wanted)
+        .or_else(|| nodes.first())?;
+    Some(Target {
+        node: view.id,
+        is_down: view.process == ProcessState::Crashed,
+    })
+}
+
+/// The link that the link tool selects: from the target to the leader, or to the next node.
+fn link_of(snapshot: &Snapshot, target: NodeId) -> Option<(NodeId, NodeId)> {
+    let others = || {
+        snapshot
+            .nodes
+            .iter()
+            .map(|view| view.id)
+            .filter(|id| *id != target)
+    };
+    let other = snapshot.leader.filter(|leader| *leader != target);
+    let other = other
+        .or_else(|| others().find(|id| *id > target))
+        .or_else(|| others().next())?;
+    Some((target.min(other), target.max(other)))
+}
+
+/// The tools.
+#[component]
+pub(super) fn Tools() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    let victim = RwSignal::new(None);
+    let target =
+        Memo::new(move |_| target(&state.reading.read(), state.selection.get(), victim.get()));
+    view! {
+        <div class="faults" role="group" aria-label="Faults" data-part="faults">
+            <PartitionTool state target />
+            <CrashTool state target victim />
+            <LinkTool state target />
+        </div>
+    }
+}
+
+/// The name of the target, for tooltips.
+fn name(target: Memo<Option<Target>>) -> String {
+    target
+        .get()
+        .map_or_else(String::new, |target| target.node.to_string())
+}
+
+#[component]
+fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
+    let is_cut = state.view(|snapshot| snapshot.links.iter().any(|link| link.state.is_cut()));
+    let tip = move || {
+        if is_cut.get() {
+            "Restore all network links (P)".to_owned()
+        } else {
+            format!("Partition {} into a minority (P)", name(target))
+        }
+    };
+    let split = move |_| {
+        if is_cut.get_untracked() {
+            state.act(Action::Heal);
+        } else if let Some(Target { node, .. }) = target.get_untracked() {
+            let groups = partition::around(&state.frame.read_untracked(), node);
+            state.act(Action::Partition { groups });
+        }
+    };
+    view! {
+        <button
+            class="btn small"
+            class:advanced=move || state.subject.get() != Subject::Elections && (!is_cut.get() || state.is_guided())
+            type="button"
+            title=tip
+            on:click=split
+        >
+            <Icon name=IconName::Cut />
+            {move || if is_cut.get() { "Heal" } else { "Partition" }}
+        </button>
+    }
+}
+
+#[component]
+fn CrashTool(
+    state: LabState,
+    target: Memo<Option<Target>>,
+    victim: RwSignal<Option<NodeId>>,
+) -> impl IntoView {
+    let is_down = Memo::new(move |_| target.get().is_some_and(|target| target.is_down));
+    let word = move || if is_down.get() { "Restart" } else { "Crash" };
+    let key = move || if is_down.get() { 'R' } else { 'C' };
+    let crash = move |_| {
+        if let Some(Target { node, is_down }) = target.get_untracked() {
+            let action = if is_down {
+                Action::Restart { node }
+            } else {
+                victim.set(Some(node));
+                Action::Crash { node }
+            };
+            state.act(action);
+        }
+    };
+    view! {
+        <button
+            class="btn small"
+            type="button"
+            title=move || format!("{} {} ({})", word(), name(target), key())
+            on:click=crash
+        >
+            <Icon name=IconName::Bolt />
+            {word}
+        </button>
+    }
+}
+
+#[component]
+fn LinkTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
+    let is_chosen = Memo::new(move |_| matches!(state.selection.get(), Selection::Link(..)));
+    let choose = move |_| {
+        let frame = state.frame.get_untracked();
+        let link = target
+            .get_untracked()
+            .and_then(|target| link_of(&frame, target.node));
+        if let Some((a, b)) = link {
+            state.selection.set(Selection::Link(a, b));
+        }
+    };
+    view! {
+        <button
+            class="btn small advanced"
+            type="button"
+            aria-pressed=move || is_chosen.get().to_string()
+            title=move || format!("Select one of {}'s links to cut it or make it drop messages", name(target))
+            on:click=choose
+        >
+            <Icon name=IconName::Lossy />
+            "Link…"
+        </button>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::figure::tests::fresh;
+    use super::*;
+
+    #[test]
+    fn tools_act_on_the_selection_else_on_the_leader() {
+        let mut snapshot = fresh();
+        snapshot.leader = Some(NodeId(4));
+        let node = |selection| target(&snapshot, selection, None).unwrap().node;
+        assert_eq!(node(Selection::None), NodeId(4));
+        assert_eq!(node(Selection::Node(NodeId(2))), NodeId(2));
+        assert_eq!(
+            node(Selection::Node(NodeId(99))),
+            NodeId(1),
+            "it has left the stage"
+        );
+    }
+
+    #[test]
+    fn the_crash_button_keeps_its_victim_until_that_runs_again() {
+        let mut snapshot = fresh();
+        snapshot.leader = Some(NodeId(4));
+        let (victim, none) = (Some(NodeId(2)), Selection::None);
+        assert_eq!(target(&snapshot, none, victim).unwrap().node, NodeId(4));
+        snapshot.nodes[1].process = ProcessState::Crashed;
+        let kept = target(&snapshot, none, victim).unwrap();
+        assert_eq!((kept.node, kept.is_down), (NodeId(2), true));
+    }
+
+    #[test]
+    fn the_link_tool_starts_with_the_link_to_the_leader() {
+        let mut snapshot = fresh();
+        snapshot.leader = Some(NodeId(4));
+        assert_eq!(link_of(&snapshot, NodeId(5)), Some((NodeId(4), NodeId(5))));
+        assert_eq!(link_of(&snapshot, NodeId(4)), Some((NodeId(4), NodeId(5))));
+        snapshot.leader = Some(NodeId(5));
+        assert_eq!(link_of(&snapshot, NodeId(5)), Some((NodeId(1), NodeId(5))));
+    }
+}

@@ -1,0 +1,99 @@
+//! The one navigation, which the laboratory shares with every other page.
+
+use leptos::prelude::*;
+
+use crate::shared::icon::{Icon, IconName};
+use crate::shared::theme::{self, Theme};
+use crate::subject::Subject;
+
+/// The page that shows the masthead.
+#[derive(Clone, Copy, Debug)]
+pub enum Page {
+    /// The laboratory.
+    Laboratory {
+        /// The subject that it shows.
+        subject: ReadSignal<Subject>,
+        /// Changes when something other than the masthead's button switches the theme.
+        theme_epoch: ReadSignal<u32>,
+        /// Called after the button has switched the theme.
+        on_theme_switch: Callback<()>,
+    },
+    /// The workbench.
+    Workbench,
+}
+
+/// The masthead, with `page` marked as the current one.
+pub fn masthead(page: Page) -> impl IntoView {
+    // Within the laboratory a link changes only the fragment, so the page does not reload.
+    let (laboratory, current) = match page {
+        Page::Laboratory { subject, .. } => ("", Some(subject)),
+        Page::Workbench => ("lab.html", None),
+    };
+    let link = move |subject: Subject| {
+        let is_current = move || current.is_some_and(|current| current.get() == subject);
+        view! {
+            <a href=format!("{laboratory}#{}", subject.slug()) aria-current=move || is_current().then_some("page")>
+                {subject.title()}
+            </a>
+        }
+    };
+    let switches = RwSignal::new(0_u32);
+    let switch_theme = move || {
+        theme::switch();
+        if let Page::Laboratory {
+            on_theme_switch, ..
+        } = page
+        {
+            on_theme_switch.run(());
+        }
+        switches.update(|count| *count += 1);
+    };
+    let theme_icon = Signal::derive(move || {
+        switches.track();
+        if let Page::Laboratory { theme_epoch, .. } = page {
+            theme_epoch.track();
+        }
+        match Theme::current() {
+            Theme::Light => IconName::Moon,
+            Theme::Dark => IconName::Sun,
+        }
+    });
+    view! {
+        <header class="masthead">
+            <div class="page">
+                <a class="brand" href="./"><Emblem />"Quorate"</a>
+                <nav aria-label="Laboratory">
+                    <a class="home" href="./">"Dashboard"</a>
+                    {Subject::ALL.map(link).collect_view()}
+                    <a href="workbench.html" aria-current=matches!(page, Page::Workbench).then_some("page")>"Workbench"</a>
+                </nav>
+                <div class="end">
+                    <a class="manual" href="manual/index.html">"Manual"</a>
+                    <button
+                        type="button"
+                        aria-label="Switch between light and dark"
+                        title="Switch between light and dark"
+                        on:click=move |_| switch_theme()
+                    >
+                        <Icon name=theme_icon />
+                    </button>
+                </div>
+            </div>
+        </header>
+    }
+}
+
+/// Five nodes on a ring, three of them in agreement.
+#[component]
+fn Emblem() -> impl IntoView {
+    view! {
+        <svg class="emblem" viewBox="0 0 24 24" aria-hidden="true" focusable="false">
+            <circle class="ring" cx="12" cy="12" r="8" />
+            <circle class="yes" cx="12" cy="4" r="3.5" />
+            <circle class="yes" cx="19.6" cy="9.5" r="3.5" />
+            <circle class="no" cx="16.7" cy="18.5" r="3.5" />
+            <circle class="no" cx="7.3" cy="18.5" r="3.5" />
+            <circle class="yes" cx="4.4" cy="9.5" r="3.5" />
+        </svg>
+    }
+}

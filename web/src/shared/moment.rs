@@ -1,0 +1,240 @@
+//! A moment of a run as the end of a link: when, how fast, which panel, what is selected, and a line about it.
+//!
+//! A link is `#`, the scenario, and then what is known of the moment: `#v1.…&t=12.384&panel=raft&say=Look%20here`.
+//! Without a time the run starts from its beginning. The name of a subject alone, as in `#merges`, is a link too.
+
+use std::fmt::Write as _;
+
+use quorate_base::{Micros, NodeId};
+
+use crate::protocol::{Link, RunSource};
+use crate::shared::preferences;
+use crate::shared::selection::Selection;
+use crate::speed::Speed;
+use crate::subject::Subject;
+use crate::tab::Tab;
+
+/// A line about a moment has no more letters than this.
+pub const LONGEST_CAPTION: usize = 140;
+
+/// What a link says beside the scenario.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Moment {
+    /// When.
+    pub at: Option<Micros>,
+    /// How fast the run is to go on.
+    pub speed: Option<Speed>,
+    /// The open panel.
+    pub tab: Option<Tab>,
+    /// The subject. A link leaves it out if the panel implies it.
+    pub subject: Option<Subject>,
+    /// What is selected.
+    pub selection: Selection,
+    /// A line about it.
+    pub caption: String,
+    /// The reader's answer, if the run is a story.
+    pub guess: Option<usize>,
+    /// The time of the scaling decision that is shown, unless that is the latest.
+    pub decision: Option<Micros>,
+    /// The rule that the nodes of the run break.
+    pub rule: Option<String>,
+    /// The rows of its recorded load.
+    pub load: Option<String>,
+}
+
+/// The run that the part of an address after `#` asks for, and the moment.
+pub fn destination(fragment: &str) -> (RunSource, Moment) {
+    let (link, mut moment) = parse(fragment);
+    // Unlike `#merges`, this does not resume the last run. Earlier releases listed the chapters at `#lessons`.
+    if matches!(fragment, "course" | "lessons") {
+        return (RunSource::Chapter(("merges", 0)), moment);
+    }
+    if fragment == Tab::Bugs.slug() {
+        moment.tab = Some(Tab::Bugs);
+        return (RunSource::Subject(Subject::Merges), moment);
+    }
+    match Subject::named(&link.scenario) {
+        Some(subject) => (RunSource::Subject(subject), moment),
+        None => (RunSource::Link(link), moment),
+    }
+}
+
+/// The same, but the name of a subject leads to the run that the visitor last had there.
+pub fn resumed(fragment: &str) -> (RunSource, Moment) {
+    let (source, asked) = destination(fragment);
+    let RunSource::Subject(subject) = source else {
+        return (source, asked);
+    };
+    let Some((link, mut moment)) = preferences::last_run(subject).as_deref().map(parse) else {
+        return (source, asked);
+    };
+    moment.subject = Some(subject);
+    moment.tab = asked.tab.or(moment.tab);
+    (RunSource::Resume((subject, link)), moment)
+}
+
+/// The scenario and the moment of a link. What is not understood of the moment is left out.
+pub fn parse(fragment: &str) -> (Link, Moment) {
+    let mut parts = fragment.split('&');
+    let scenario = parts.next().unwrap_or_default().to_owned();
+    let mut moment = Moment::default();
+    let mut old_actions = None;
+    for (name, value) in parts.filter_map(|part| part.split_once('=')) {
+        match name {
+            "t" => moment.at = seconds(value),
+            "speed" => moment.speed = value.parse().ok().map(Speed::at),
+            // In links of earlier releases, this panel is all that names the subject.
+            "panel" if value == "sets" => moment.subject = Some(Subject::Merges),
+            "panel" => moment.tab = Tab::ALL.into_iter().find(|tab| tab.slug() == value),
+            "subject" => moment.subject = Subject::named(value),
+            "rule" => moment.rule = Some(value.to_owned()),
+            "load" => moment.load = Some(value.to_owned()),
+            "do" => old_actions = Some(value.to_owned()),
+            "guess" => moment.guess = value.parse().ok(),
+            "decision" => moment.decision = value.parse().ok().map(Micros),
+            "select" => moment.selection = selection(value),
+            "say" => {
+                let text = js_sys::decode_uri_component(value).map(String::from);
+                let text = text.unwrap_or_default();
+                moment.caption = text.chars().take(LONGEST_CAPTION).collect();
+            }
+            _ => {}
+        }
+    }
+    let link = Link {
+        scenario,
+        at: moment.at,
+        speed: moment.speed,
+        rule: moment.rule.clone(),
+        load: moment.load.clone(),
+        old_actions,
+    };
+    (link, moment)
+}
+
+impl Moment {
+    /// The end of the link.
+    pub fn write(&self) -> String {
+        let mut text = String::new();
+        let mut add = |name, value: &dyn std::fmt::Display| {
+            // Writing to a string cannot fail.
+            let _ = write!(text, "&{name}={value}");
+        };
+        if let Some(Micros(at)) = self.at {
+            let (seconds, micros) = (at / 1_000_000, at % 1_000_000);
+            let exact = format!("{seconds}.{micros:06}");
+            add("t", &exact.trim_end_matches('0').trim_end_matches('.'));
+        }
+        if let Some(speed) = self.speed {
+            add("speed", &speed.stop());
+        }
+        if let Some(tab) = self.tab {
+            add("panel", &tab.slug());
+        }
+        if let (Some(subject), None) = (self.subject, self.tab.and_then(Subject::of)) {
+            add("subject", &subject.slug());
+        }
+        if let Some(rule) = &self.rule {
+            add("rule", rule);
+        }
+        if let Some(guess) = self.guess {
+            add("guess", &guess);
+        }
+        if let Some(Micros(at)) = self.decision {
+            add("decision", &at);
+        }
+        match self.selection {
+            Selection::None => {}
+            Selection::Node(node) => add("select", &node),
+            Selection::Link(a, b) => add("select", &format_args!("{a}-{b}")),
+            Selection::Entry(index) => add("select", &format_args!("entry-{index}")),
+            Selection::Event(event) => add("select", &format_args!("event-{event}")),
+        }
+        if !self.caption.is_empty() {
+            add(
+                "say",
+                &String::from(js_sys::encode_uri_component(&self.caption)),
+            );
+        }
+        // Last, so that a link that was cut off has all else.
+        if let Some(load) = &self.load {
+            add("load", load);
+        }
+        text
+    }
+}
+
+fn seconds(text: &str) -> Option<Micros> {
+    let (whole, part) = text.split_once('.').unwrap_or((text, ""));
+    let micros: u64 = format!("{part:0<6}").get(..6)?.parse().ok()?;
+    Some(Micros::from_secs(whole.parse().ok()?) + Micros(micros))
+}
+
+fn selection(text: &str) -> Selection {
+    let node = |text: &str| text.strip_prefix('n')?.parse().ok().map(NodeId);
+    let number = |text: &str| text.parse().ok();
+    let found = match text.split_once('-') {
+        None => node(text).map(Selection::Node),
+        Some(("entry", index)) => number(index).map(Selection::Entry),
+        Some(("event", event)) => number(event).map(Selection::Event),
+        Some((a, b)) => node(a).zip(node(b)).map(|(a, b)| Selection::Link(a, b)),
+    };
+    found.unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_moment_survives_its_link() {
+        for selection in [
+            Selection::None,
+            Selection::Node(NodeId(3)),
+            Selection::Link(NodeId(1), NodeId(4)),
+            Selection::Entry(17),
+            Selection::Event(90_210),
+        ] {
+            let moment = Moment {
+                at: Some(Micros(12_384_050)),
+                speed: Some(Speed::REAL_TIME),
+                tab: Some(Tab::Events),
+                subject: Some(Subject::Tombstones),
+                selection,
+                caption: String::new(),
+                guess: Some(2),
+                decision: Some(Micros(45_000_000)),
+                rule: Some("vote_is_durable".into()),
+                load: Some("eJ-_".into()),
+            };
+            let (link, read) = parse(&format!("v1.abc&do=9.prune.0{}", moment.write()));
+            assert_eq!(link.old_actions.as_deref(), Some("9.prune.0"));
+            assert_eq!(read, moment);
+            assert_eq!((link.scenario.as_str(), link.at), ("v1.abc", moment.at));
+        }
+    }
+
+    #[test]
+    fn the_removed_panel_of_sets_still_selects_merges() {
+        let (_, moment) = parse("v1.abc&t=12&panel=sets");
+        assert_eq!((moment.subject, moment.tab), (Some(Subject::Merges), None));
+    }
+
+    #[test]
+    fn a_link_of_a_run_alone_starts_it() {
+        let (link, moment) = parse("v1.abc");
+        assert_eq!((link.at, link.speed), (None, None));
+        assert_eq!(moment.write(), "");
+    }
+
+    #[test]
+    fn whole_seconds_are_short_and_nonsense_is_left_out() {
+        let moment = Moment {
+            at: Some(Micros::from_secs(60)),
+            ..Moment::default()
+        };
+        assert_eq!(moment.write(), "&t=60");
+        let (_, moment) = parse("v1.abc&t=soon&panel=kitchen&select=n&speed=-1&colour=red");
+        assert_eq!(moment, Moment::default());
+    }
+}
