@@ -1,6 +1,7 @@
 // Compiles the workbench's module once, and starts it in a worker and in the page.
 import { keep, takeKept, takeOver } from "./handover.js";
 import init from "./quorate-workbench.js";
+import { storeOffline } from "./store-offline.js";
 
 const WORKER = "workbench-worker.js";
 const MAX_COPIED_BYTES = 32 << 20;
@@ -36,12 +37,4 @@ worker.addEventListener("message", ({ data }) => {
 await init({ module_or_path: module });
 if (kept) worker.postMessage(await convert(kept, unpack));
 document.getElementById("loading")?.remove();
-
-try {
-  await navigator.serviceWorker.register("offline.js");
-  const { active } = await navigator.serviceWorker.ready;
-  const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
-  active.postMessage([location.pathname, WORKER, ...loaded].map((name) => new URL(name, location).href));
-} catch {
-  // A browser without service workers needs the network for the next visit.
-}
+await storeOffline([WORKER]);

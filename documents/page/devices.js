@@ -1,6 +1,8 @@
-// The three devices' use of the browser: files, the address, the clipboard and the service worker. Trunk inlines it.
+// Starts the three devices, and connects them to the browser: files, the address and the service worker.
+import { routeFromDocuments, takeOver } from "./handover.js";
+import { storeOffline } from "./store-offline.js";
 
-const WORKER = "front-worker.js";
+const WORKER = "devices-worker.js";
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -27,27 +29,12 @@ addEventListener("change", ({ target }) => {
   target.value = "";
 });
 
-// A fragment would lead to the laboratory.
-byId("to-install").addEventListener("click", (event) => {
-  event.preventDefault();
-  reveal("install");
-  byId("install").focus({ preventScroll: true });
-});
-
-// A link to the devices scrolls before their module has loaded.
-if (location.hash) reveal("app");
-
-byId("copy").addEventListener("click", async () => {
-  const command = [...document.querySelectorAll(".command code")].find((code) => code.getClientRects().length > 0);
-  if (!command) return;
-  try {
-    await navigator.clipboard.writeText(command.textContent);
-    byId("copy").textContent = "Copied";
-    setTimeout(() => (byId("copy").textContent = "Copy"), 2_000);
-  } catch {
-    getSelection()?.selectAllChildren(command);
-  }
-});
+try {
+  const { default: init } = await import("./quorate-devices.js");
+  await init();
+} catch (error) {
+  fail(String(error));
+}
 
 /**
  * Passes the page's events to the module, and returns the worker.
@@ -59,14 +46,10 @@ byId("copy").addEventListener("click", async () => {
  */
 function attach(onStart, onSeen, onTouch, onFiles) {
   const start = () => {
-    if (window.quorateIsLaboratory()) return;
     onStart(location.hash.slice(1) || undefined, !matchMedia("(prefers-reduced-motion: reduce)").matches);
   };
   start();
-  addEventListener("hashchange", () => {
-    start();
-    if (location.hash) reveal("app");
-  });
+  addEventListener("hashchange", start);
   const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && onSeen(), {
     rootMargin: "0px 0px -30%",
   });
@@ -76,15 +59,14 @@ function attach(onStart, onSeen, onTouch, onFiles) {
     for (const id of ["demo", "inside"]) byId(id).addEventListener(type, onTouch, { capture: true });
   }
   openFiles = onFiles;
-  if (location.search === "?files") import("./handover.js").then(async (it) => onFiles(await it.takeOver(), false));
-  // Without service workers, the next visit needs the network.
-  worker.addEventListener("message", () => keepForOffline().catch(() => {}), { once: true });
+  takeOver().then((files) => onFiles(files, false));
+  worker.addEventListener("message", () => storeOffline([WORKER]), { once: true });
   return worker;
 }
 
 /** Opens documents here, and sends scenarios, recordings and policies to their pages. @param {File[]} files */
 async function route(files) {
-  const isSentOn = await import("./handover.js").then((it) => it.routeFromFront(files)).catch(() => false);
+  const isSentOn = await routeFromDocuments(files);
   if (!isSentOn) openFiles(files, false);
 }
 
@@ -119,17 +101,4 @@ function setLink(fragment) {
 function startOver() {
   if (location.hash) history.pushState(null, "", location.pathname);
   dispatchEvent(new Event("hashchange"));
-}
-
-/** Has the service worker store this page. It then stores the manual. */
-async function keepForOffline() {
-  // The service worker would download a module a second time if it were still in flight.
-  const dashboard = await window.quorateDashboardFiles;
-  await navigator.serviceWorker.register("offline.js");
-  const { active } = await navigator.serviceWorker.ready;
-  const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
-  // While the site is being built, the dashboard asks for this page. It belongs in the laboratory's cache.
-  const own = loaded.filter((name) => !name.endsWith("/lab.html"));
-  const files = ["./", WORKER, "quorate-front.js", "handover.js", ...own, ...dashboard];
-  active?.postMessage(files.map((name) => new URL(name, location.href).href));
 }

@@ -1,7 +1,6 @@
 // What the dashboard costs: its download, its frames, its memory over many loops, and its CPU while nobody looks.
 //
 //   cargo xtask build && cd web/e2e && npm ci && npm run measure-dashboard
-import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { chromium } from "@playwright/test";
 import { atRest, LAUNCH } from "./browser.mjs";
@@ -41,13 +40,12 @@ function countFrames(seconds) {
 }
 
 async function memory() {
-  const { script } = JSON.parse(await readFile(`${DIST}/lab-modules.json`, "utf8"));
   const wasmBytes = async (name) => (await (await import(`/${name}`)).default()).memory.buffer.byteLength;
   const engine = page.workers().find((it) => it.url().includes("quorate-engine"));
   await session.send("HeapProfiler.collectGarbage");
   const sizes = [
     await engine.evaluate(wasmBytes, "quorate-engine.js"),
-    await page.evaluate(wasmBytes, script),
+    await page.evaluate(wasmBytes, "quorate-web.js"),
     await metric("JSHeapUsedSize"),
   ];
   const [inEngine, inPage, inScripts] = sizes.map((bytes) => (bytes / 1e6).toFixed(2));

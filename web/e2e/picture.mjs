@@ -1,4 +1,4 @@
-// Makes the pictures of the site: the dashboard for README.md and link previews, and each subject for the manual.
+// Makes the pictures of the site: the dashboard for README.md, each subject for the manual, and the three devices.
 //
 //   cargo xtask build && cd web/e2e && npm ci && npm run picture
 import { chromium, expect } from "@playwright/test";
@@ -22,8 +22,17 @@ const dashboard = new Dashboard(await newPage(1366, 860));
 await dashboard.open(origin);
 await dashboard.advanceTo(MOMENT);
 await dashboard.page.mouse.move(0, 0);
-await save(dashboard.page, "laboratory.webp");
+await save(dashboard.page, "docs/laboratory.webp");
 await dashboard.page.close();
+
+for (const colorScheme of ["light", "dark"]) {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, colorScheme });
+  await page.goto(`${origin}/documents.html`);
+  await expect(page.getByText("both edits are kept")).toBeVisible({ timeout: 60_000 });
+  const { y } = await page.locator("#demo").boundingBox();
+  await save(page, `web/src/dashboard/devices-${colorScheme}.webp`, { x: 0, y: y - 16, width: 1280, height: 500 });
+  await page.close();
+}
 
 let images = "";
 for (const [subject, step] of Object.entries(STEPS)) {
@@ -32,13 +41,13 @@ for (const [subject, step] of Object.entries(STEPS)) {
   await lab.story.getByRole("button", { name: `Step ${step}:` }).click();
   await expect(lab.story.locator("[aria-current=step]")).toHaveText(String(step));
   await atRest(browser);
-  await save(lab.page, `${subject}.webp`, await lab.page.locator(".stage").boundingBox());
+  await save(lab.page, `docs/${subject}.webp`, await lab.page.locator(".stage").boundingBox());
   images += `<img width="900" src="data:image/png;base64,${(await lab.page.screenshot()).toString("base64")}">`;
   await lab.page.close();
 }
 const grid = await newPage(1804, 1024);
 await grid.setContent(`<body style="margin: 0; display: flex; flex-wrap: wrap; gap: 4px; background: #999">${images}`);
-await save(grid, "subjects.webp");
+await save(grid, "docs/subjects.webp");
 
 await browser.close();
 server.close();
@@ -54,6 +63,6 @@ async function save(page, name, box) {
   const session = await page.context().newCDPSession(page);
   const clip = box && { ...box, scale: 1 };
   const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 85, clip });
-  await writeFile(new URL(`../../docs/${name}`, import.meta.url), Buffer.from(data, "base64"));
-  console.log(`docs/${name}`);
+  await writeFile(new URL(`../../${name}`, import.meta.url), Buffer.from(data, "base64"));
+  console.log(name);
 }

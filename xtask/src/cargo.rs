@@ -95,7 +95,7 @@ impl Profile {
         }
     }
 
-    /// Its name in `Cargo.toml`, `index.html` and `web/lab.html`.
+    /// Its name in `Cargo.toml` and `index.html`.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Development => "wasm-dev",
@@ -180,18 +180,7 @@ pub(crate) fn has_public_data(workspace: &Workspace) -> bool {
         .all(|data| workspace.path("../shared/data").join(data).exists())
 }
 
-/// The arguments with which trunk builds the home page.
-pub(crate) const fn front(profile: Profile) -> [&'static str; 5] {
-    [
-        "--target",
-        WASM,
-        "--profile",
-        profile.name(),
-        "--package=quorate-devices",
-    ]
-}
-
-/// The arguments with which trunk builds the cluster laboratory.
+/// The arguments with which trunk builds the dashboard and its engine.
 ///
 /// A command that adds another `--package` to them reuses the page's build of the kernel and the simulator.
 pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
@@ -222,25 +211,14 @@ mod tests {
 
     #[test]
     fn trunk_builds_all_programs_with_the_same_profiles_and_features() {
-        let (front, laboratory) = (
-            include_str!("../../index.html"),
-            include_str!("../../web/lab.html"),
-        );
         for attribute in [
             format!("data-cargo-profile-dev=\"{}\"", Profile::Development.name()),
             format!("data-cargo-profile-release=\"{}\"", Profile::Release.name()),
+            "data-cargo-features=\"mutants\"".into(),
         ] {
-            assert_eq!(
-                [front, laboratory].map(|it| it.matches(&attribute).count()),
-                [1, 2]
-            );
+            let page = include_str!("../../index.html");
+            assert_eq!(page.matches(&attribute).count(), 2, "{attribute}");
         }
-        assert_eq!(
-            laboratory
-                .matches("data-cargo-features=\"mutants\"")
-                .count(),
-            2
-        );
     }
 
     /// Each crate that Cargo would build, with its features.
@@ -273,29 +251,19 @@ mod tests {
     }
 
     #[test]
-    fn the_pages_share_one_build_of_leptos_and_the_crdts_and_leave_out_the_advisor() {
-        let crates =
-            |selected: &[&str]| tree(&[&["--edges=no-dev", "--target", WASM], selected].concat());
-        let front = crates(&["--package=quorate-devices"]);
-        let laboratory = crates(&["--package=quorate-web", "--features=mutants"]);
-        for unused in ["quorate-advisor ", "quorate-manifests "] {
+    fn the_other_pages_reuse_the_build_of_the_dashboard() {
+        let crates = |page: &str| {
+            let dashboard = ["--package=quorate-web", "--features=quorate-web/mutants"];
+            tree(&[&["--edges=no-dev", "--target", WASM, page], &dashboard[..]].concat())
+        };
+        let dashboard = crates("--package=quorate-web");
+        for page in ["--package=quorate-devices", "--package=quorate-workbench"] {
+            let both = crates(page);
+            let again: Vec<_> = dashboard.difference(&both).collect();
             assert!(
-                !laboratory.iter().any(|it| it.starts_with(unused)),
-                "the laboratory compiles {unused}"
+                again.is_empty(),
+                "{page} gives these further features: {again:?}"
             );
         }
-        let is_own = |line: &&String| {
-            ["quorate-devices ", "postcard ", "cobs "]
-                .iter()
-                .any(|it| line.starts_with(it))
-        };
-        let again: Vec<_> = front
-            .difference(&laboratory)
-            .filter(|line| !is_own(line))
-            .collect();
-        assert!(
-            again.is_empty(),
-            "give these the laboratory's features in web/front/Cargo.toml: {again:?}"
-        );
     }
 }

@@ -127,7 +127,7 @@ const MODULES: [Module; 10] = [
 
 /// Otherwise `wasm-opt` puts every function that has one caller into it. The functions that come of
 /// that are so large that engines compile them badly: the simulator was a fifteenth slower, and larger
-/// after gzip. `index.html` and `web/lab.html` pass this option and the next two as well.
+/// after gzip. `index.html` passes this option and the next two as well.
 pub(crate) const INLINED_AT_MOST: &str = "--one-caller-inline-max-function-size=20";
 
 /// A repeated expression compresses better than a local that holds its value. Engines eliminate it anyway.
@@ -315,14 +315,15 @@ fn compile(
 ) -> Result<PathBuf, Error> {
     let mut cargo = cargo::command(workspace);
     let mut directory = workspace.target();
-    if contents == Contents::MainModule {
-        cargo.arg("build").args(cargo::front(profile));
-        cargo.args(["--package=quorate-wasm-main", "--lib"]);
-    } else if profile == Profile::Development {
+    if profile == Profile::Development {
         // The first call builds all modules, with the page's features, and so with the page's kernel.
         cargo.arg("build").args(cargo::page(profile));
         cargo.envs([cargo::OPTIMIZED_CRDTS]);
-        cargo.args(["--package=quorate-wasm-*", "--lib"]);
+        let packages = match contents {
+            Contents::MainModule => "--package=quorate-wasm-main",
+            Contents::Everything => "--package=quorate-wasm-*",
+        };
+        cargo.args([packages, "--lib"]);
     } else {
         // Cargo locks its directory, and the page is linked at the same time.
         directory.push("npm-build");

@@ -58,7 +58,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "on two cores, 1 to 4 minutes for the home page and as long again for the rest; seconds after an edit"
+            "about 2 minutes on two cores the first time, seconds after an edit"
         }
         Profile::Release => "over 10 minutes on two cores the first time, minutes after an edit",
     };
@@ -96,11 +96,11 @@ pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) ->
     process::run(trunk(workspace, tools, "build", profile).envs([cargo::OPTIMIZED_CRDTS]))
 }
 
-/// Builds only the home page into `dist/`, as `serve` does.
+/// Builds only the dashboard and the laboratory into `dist/`.
 pub(crate) fn build_first_screen(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     tools.require(self::tools(Profile::Development))?;
     let mut trunk = trunk(workspace, tools, "build", Profile::Development);
-    process::run(trunk.env(FIRST_SCREEN_ONLY, "1"))
+    process::run(trunk.envs([cargo::OPTIMIZED_CRDTS, (FIRST_SCREEN_ONLY, "1")]))
 }
 
 /// Installs the tools and compiles the page at the same time, because each alone leaves a core idle for long stretches.
@@ -110,9 +110,7 @@ fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<To
         scope.spawn(|| {
             process::label_output(Some("page"));
             let mut cargo = cargo::command(workspace);
-            cargo
-                .args(["build", "--locked"])
-                .args(cargo::front(profile));
+            cargo.args(["build", "--locked"]).args(cargo::page(profile));
             if profile == Profile::Release {
                 cargo::release_page(&mut cargo);
             }
@@ -136,7 +134,7 @@ fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile)
 }
 
 /// Gives trunk its action, and the options that all builds share.
-pub(crate) fn configure(trunk: &mut Command, action: &str, profile: Profile) {
+fn configure(trunk: &mut Command, action: &str, profile: Profile) {
     trunk.arg(action);
     if profile == Profile::Release {
         cargo::release_page(trunk.arg("--release"));

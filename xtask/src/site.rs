@@ -1,6 +1,7 @@
-//! Builds the pages behind the home page, as a hook of trunk: the manual, the cluster laboratory and the workbench.
+//! Completes the site after trunk has built the dashboard: the laboratory, the three devices, the workbench and the
+//! manual.
 //!
-//! They are not among the programs in `index.html`, because trunk serves nothing until all of those are built.
+//! Their modules are not linked in `index.html`, because trunk serves nothing until all linked modules are built.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -10,9 +11,10 @@ use clap::Args;
 
 use crate::cargo::{self, Profile};
 use crate::error::Error;
+use crate::other_pages::{LABORATORY, WITH_MODULES};
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
-use crate::{background, laboratory, pack, page, process, workbench};
+use crate::{background, pack, page, process};
 
 /// Part of the script for reloading, which only `trunk serve` adds to the page.
 const SERVED: &str = "__TRUNK_ADDRESS__";
@@ -20,7 +22,9 @@ const SERVED: &str = "__TRUNK_ADDRESS__";
 const REPOSITORY: &str = "QUORATE_REPOSITORY";
 /// The pages of the manual to which the home page links.
 const MANUAL: [&str; 2] = ["manual/index.html", "manual/install.html"];
-const PLACEHOLDER: &str = include_str!("../../web/building.html");
+const PLACEHOLDER: &str = include_str!("../../web/src/shared/building.html");
+/// The modules that trunk builds.
+const MODULES: [&str; 2] = ["quorate-web_bg.wasm", "quorate-engine_bg.wasm"];
 
 /// Where to put the pages.
 #[derive(Debug, Args)]
@@ -48,15 +52,14 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     if let Some(address) = repository()? {
         html = with_repository(&html, &address);
     }
-    if profile == Profile::Release {
-        pack::arrange(workspace, &staged.join("quorate-front_bg.wasm"))?;
-    }
     fs::write(&page, &html).map_err(Error::file(&page))?;
+    LABORATORY.build(workspace, profile, &staged)?;
+    finish_modules(workspace, profile, &staged)?;
     let is_alone = env::var_os(page::FIRST_SCREEN_ONLY).is_some();
     if !html.contains(SERVED) && !is_alone {
         return build(workspace, profile, &staged);
     }
-    write_pages(&staged, &[laboratory::PAGE, workbench::PAGE], PLACEHOLDER)?;
+    write_pages(&staged, &WITH_MODULES.map(|page| page.name), PLACEHOLDER)?;
     write_pages(&staged, &MANUAL, PLACEHOLDER)?;
     if is_alone {
         return Ok(());
@@ -67,6 +70,24 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     rest.arg(trunk_directory("TRUNK_DIST_DIR")?);
     // On Unix, `cargo run` replaces itself with this program, so trunk is the parent.
     background::start_for_parent(&mut rest)
+}
+
+/// Makes the modules of a release compress better, and tells the progress bars of both pages their total size.
+fn finish_modules(workspace: &Workspace, profile: Profile, site: &Path) -> Result<(), Error> {
+    let mut bytes = 0;
+    for module in MODULES.map(|name| site.join(name)) {
+        if profile == Profile::Release {
+            pack::arrange(workspace, &module)?;
+        }
+        bytes += fs::metadata(&module).map_err(Error::file(&module))?.len();
+    }
+    let attribute = format!(r#"data-module-bytes="{bytes}""#);
+    for page in ["index.html", LABORATORY.name].map(|name| site.join(name)) {
+        let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
+        let html = html.replacen(r#"data-module-bytes="""#, &attribute, 1);
+        fs::write(&page, html).map_err(Error::file(&page))?;
+    }
+    Ok(())
 }
 
 fn repository() -> Result<Option<String>, Error> {
@@ -132,15 +153,13 @@ fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) ->
                 build_manual(workspace, into)
             })
         });
-        let laboratory = publish(&own.join("laboratory"), site, &[laboratory::PAGE], |into| {
-            laboratory::build(workspace, profile, into)
+        let pages = WITH_MODULES.map(|page| {
+            publish(&own.join(page.name), site, &[page.name], |into| {
+                page.build(workspace, profile, into)
+            })
         });
-        let workbench = publish(&own.join("workbench"), site, &[workbench::PAGE], |into| {
-            workbench::build(workspace, profile, into)
-        });
-        laboratory
-            .and(workbench)
-            .and(manual.join().expect("no build panics"))
+        let manual = manual.join().expect("no build panics");
+        pages.into_iter().chain([manual]).collect()
     })
 }
 
@@ -154,40 +173,23 @@ fn publish(
     let result = empty_directory(directory)
         .and_then(|()| build(directory))
         .and_then(|()| {
-            // The page and the list of modules come last, because a waiting visitor loads their files at once.
-            let mut entries = Vec::new();
-            for name in [laboratory::MODULE_LIST, pages[0]] {
-                let file = directory.join(name);
-                if name == pages[0] || file.exists() {
-                    entries.push((name, fs::read_to_string(&file).map_err(Error::file(&file))?));
-                    fs::remove_file(&file).map_err(Error::file(&file))?;
-                }
-            }
+            // The page comes last, because a waiting visitor loads its files at once.
+            let page = directory.join(pages[0]);
+            let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
+            fs::remove_file(&page).map_err(Error::file(&page))?;
             copy_directory(directory, site)?;
-            let mut entries = entries.iter();
-            entries.try_for_each(|(name, text)| write_pages(site, &[name], text))
+            write_pages(site, &pages[..1], &html)
         })
         .inspect(|()| eprintln!("{} is built.", pages[0]));
     if let Err(error) = &result {
         eprintln!("error: {} was not built: {error}", pages[0]);
         let message = error.to_string();
-        let reason = html_escape::encode_double_quoted_attribute(&message);
+        let reason = html_escape::encode_text(&message);
         let text = format!(
             "This page failed to build: {reason}. Fix the error and save a source file to try again."
         );
-        write_pages(
-            site,
-            pages,
-            &PLACEHOLDER
-                .replace(
-                    "This page is still building, and opens here when it is ready.",
-                    &text,
-                )
-                .replace(
-                    r#"id="building""#,
-                    &format!(r#"id="building" data-error="{reason}""#),
-                ),
-        )?;
+        let waiting = "This page is still building, and opens here when it is ready.";
+        write_pages(site, pages, &PLACEHOLDER.replace(waiting, &text))?;
     }
     result
 }
@@ -233,7 +235,6 @@ mod tests {
         assert!(
             page.contains("failed to build: no &lt;npm&gt;") && !page.contains("still building")
         );
-        assert!(page.contains(r#"data-error="no &lt;npm&gt;""#));
     }
 
     #[test]

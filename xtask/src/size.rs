@@ -16,22 +16,25 @@ use crate::process;
 use crate::tools::Toolbox;
 use crate::workspace::Workspace;
 
-/// The picture that others show beside a link to the page.
-const PREVIEW: &str = "laboratory.webp";
-
-/// Whether the home page loads a file.
-fn is_front(name: &str) -> bool {
-    name.contains("front") || ["index.html", "offline.js"].contains(&name)
+/// Whether only the page of the three devices loads a file.
+fn is_devices(name: &str) -> bool {
+    name == "documents.html" || (name.contains("devices") && !is_picture(name))
 }
 
-/// Whether the cluster laboratory loads a file.
-fn is_laboratory(name: &str) -> bool {
-    !(is_front(name) || is_workbench(name) || [PREVIEW, "manual"].contains(&name))
-}
-
-/// Whether only the workbench loads a file. The laboratory's styles are inline.
+/// Whether only the workbench loads a file.
 fn is_workbench(name: &str) -> bool {
-    name.contains("workbench") || Path::new(name).extension() == Some(OsStr::new("css"))
+    name.contains("workbench")
+}
+
+/// Whether the laboratory loads a file. The dashboard loads the same modules, and has a smaller HTML file.
+fn is_laboratory(name: &str) -> bool {
+    let is_other = is_devices(name) || is_workbench(name) || is_picture(name);
+    !is_other && !["index.html", "manual"].contains(&name)
+}
+
+/// No page waits for a picture.
+fn is_picture(name: &str) -> bool {
+    Path::new(name).extension() == Some(OsStr::new("webp"))
 }
 
 /// What compresses as a server does.
@@ -130,9 +133,9 @@ const BUDGETS: [Budget; 14] = [
         bytes: 850_800,
     },
     Budget {
-        what: "home page",
+        what: "three devices",
         directory: "dist",
-        part: Part::Named(is_front),
+        part: Part::Named(is_devices),
         // One module serves as its page and as its worker.
         bytes: 417_400,
     },

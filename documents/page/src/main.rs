@@ -1,8 +1,7 @@
-//! Below the dashboard: three devices that share a document, and an inspector for the visitor's own documents.
+//! The page `documents.html`: three devices that share a document, and an inspector for the visitor's own documents.
 //!
 //! One WebAssembly module runs twice. The [`worker`] owns the documents, so a large one never blocks the [`page`],
-//! which only draws. They exchange the messages of [`protocol`]. This program depends on the CRDTs alone, so it
-//! builds and loads without the simulator.
+//! which only draws. They exchange the messages of [`protocol`].
 
 #[cfg(all(test, target_family = "wasm"))]
 #[macro_use(test)]

@@ -47,10 +47,12 @@ test("the laboratory does not download the dashboard's modules again", BOTH, asy
   }
 });
 
-test("the bar of the download counts towards the size that the program has", RELEASE, async () => {
-  const page = await readFile(join(DIST, "lab.html"), "utf8");
-  const [, file, bytes] = page.match(/'([^']+_bg\.wasm)', (\d+),/);
-  expect(Number(bytes)).toBe((await stat(join(DIST, file))).size);
+test("the bar of the download counts towards the size that the modules have", BOTH, async () => {
+  const sizeOf = async (name) => (await stat(join(DIST, `quorate-${name}_bg.wasm`))).size;
+  const bytes = (await sizeOf("web")) + (await sizeOf("engine"));
+  for (const page of ["index.html", "lab.html"]) {
+    expect(await readFile(join(DIST, page), "utf8")).toContain(`data-module-bytes="${bytes}"`);
+  }
 });
 
 test.describe(() => {

@@ -1,7 +1,7 @@
 // Tags that choose the tiers in which a test runs. An untagged test runs in the full tier, on the development build.
 
 /**
- * Runs in every tier, and on the release build. The quick tier builds only the home page, without the cluster.
+ * Runs in every tier, and on the release build. The quick tier builds only the dashboard and the laboratory.
  * @type {import("@playwright/test").TestDetails}
  */
 export const QUICK = { tag: ["@quick", "@both"] };

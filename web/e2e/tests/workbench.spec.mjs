@@ -449,7 +449,7 @@ test("the laboratory loads the workbench only when traffic or a manifest is drop
 });
 
 base("a workbench that is still building says so, and opens when it is ready", async ({ page }) => {
-  const path = fileURLToPath(new URL("../../building.html", import.meta.url));
+  const path = fileURLToPath(new URL("../../src/shared/building.html", import.meta.url));
   let isBuilt = false;
   // The route stays in place. Removing it while it answers one of the page's polls fails the test.
   await page.route("**/workbench.html", (route) => (isBuilt ? route.continue() : route.fulfill({ path })));

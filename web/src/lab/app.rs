@@ -21,7 +21,7 @@ use crate::lab::{animation, builder, keys};
 use crate::protocol::RunSource;
 use crate::shared::masthead::{Page, masthead};
 use crate::shared::moment::{self, Moment};
-use crate::shared::{theme, url};
+use crate::shared::url;
 
 /// The laboratory.
 #[component]

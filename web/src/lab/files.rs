@@ -3,9 +3,9 @@
 use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::wasm_bindgen;
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{DragEvent, File, FileList, HtmlInputElement};
+use web_sys::{File, FileList, HtmlInputElement};
 
 use crate::lab::keep;
 use crate::lab::state::LabState;

@@ -84,27 +84,6 @@ pub fn when(is_due: Signal<bool>, view: ViewFn) -> AnyView {
     (move || is_due.get().then(|| untrack(|| view.run()))).into_any()
 }
 
-/// How many of `count` rows are made: `step` at first, and as many more with each turn.
-pub fn growing(count: Memo<usize>, step: usize) -> Memo<usize> {
-    let room = RwSignal::new(step);
-    let lacks_room = Memo::new(move |_| (room.get() < count.get()).then(|| room.get()));
-    Effect::new(move |_| {
-        if let Some(before) = lacks_room.get() {
-            take(move || room.try_set(before + step).is_none());
-        }
-    });
-    Memo::new(move |_| count.get().min(room.get()))
-}
-
-/// The same text, a turn after each change, and empty until the first.
-pub fn text(source: Memo<String>) -> Memo<String> {
-    let had_turn = after(Signal::derive(move || source.with(|_| true)));
-    Memo::new(move |_| {
-        let text = had_turn.get().then(|| source.get_untracked());
-        text.unwrap_or_default()
-    })
-}
-
 /// Whether the text of a picture is too much for one frame.
 pub fn is_large(picture: &Snapshot) -> bool {
     picture.nodes.len() > FEW

@@ -1,6 +1,6 @@
 //! The connection to the engine's worker.
 //!
-//! `start-engine.js` starts the worker beside the page, so that both load at once.
+//! `start.js` starts the worker beside the page, so that both load at once.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -42,7 +42,7 @@ impl Connection {
     pub fn listen<M: Wire + 'static>(&self, take: impl Fn(M, f64) + 'static) {
         let (take, waiting) = (Rc::new(take), Rc::new(Cell::new(0_u32)));
         let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-            // Anything but bytes reports a panic, which `start-engine.js` shows.
+            // Anything but bytes reports a panic, which `start.js` shows.
             let Ok(bytes) = event.data().dyn_into::<Uint8Array>() else {
                 return;
             };

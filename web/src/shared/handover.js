@@ -1,5 +1,6 @@
 // Passes dropped files to the page that can open them. They stay in IndexedDB until that page has loaded.
 
+const DOCUMENTS = "documents.html";
 const WORKBENCH = "workbench.html";
 const KEPT = "quorate-workbench-files";
 const KEPT_MS = 24 * 3_600_000;
@@ -9,7 +10,7 @@ export async function routeDrop(files, awaitsTrace) {
   const kinds = await Promise.all(files.map(kindOf));
   // The laboratory takes one file, so several recordings go to the workbench, which asks what to do with them.
   const own = files.find((_, index) => kinds[index] === "scenario" || (awaitsTrace && String(kinds) === "trace"));
-  if (!own) return handOver(files, kinds.includes("document") ? "./" : WORKBENCH);
+  if (!own) return handOver(files, kinds.includes("document") ? DOCUMENTS : WORKBENCH);
   const transfer = new DataTransfer();
   transfer.items.add(own);
   const input = document.getElementById("file-input");
@@ -22,19 +23,26 @@ export async function routeChoice(files) {
   if (files.length > 0 && (await kindOf(files[0])) === "policy") await handOver(files, WORKBENCH);
 }
 
-/**
- * Passes on scenarios, recordings and policies that were dropped on the home page. Returns whether it did.
- *
- * @param {File[]} files
- */
-export async function routeFromFront(files) {
+/** Opens files that were dropped on the home page. @param {File[]} files */
+export async function routeFromHome(files) {
+  await handOver(files, await pageFor(files));
+}
+
+/** Passes on the files that the page of documents cannot open. Returns whether it did. @param {File[]} files */
+export async function routeFromDocuments(files) {
+  const page = await pageFor(files);
+  if (page !== DOCUMENTS) await handOver(files, page);
+  return page !== DOCUMENTS;
+}
+
+/** @param {File[]} files */
+async function pageFor(files) {
   const kinds = await Promise.all(files.map(kindOf));
-  // The home page explains what is wrong with any other file.
-  const isKnown = ({ name }, index) => kinds[index] === "policy" || /\.(csv|tsv|json)$/i.test(name);
-  const page = kinds.includes("scenario") ? "lab.html" : files.some(isKnown) && WORKBENCH;
-  if (!page || kinds.includes("document")) return false;
-  await handOver(files, page);
-  return true;
+  if (kinds.includes("document")) return DOCUMENTS;
+  if (kinds.includes("scenario")) return "lab.html";
+  // The page of documents explains what is wrong with any other file.
+  const isForWorkbench = ({ name }, index) => kinds[index] === "policy" || /\.(csv|tsv|json)$/i.test(name);
+  return files.some(isForWorkbench) ? WORKBENCH : DOCUMENTS;
 }
 
 /** Returns the files that were handed over, and deletes them. */

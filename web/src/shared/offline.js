@@ -33,7 +33,7 @@ self.addEventListener("fetch", (event) => {
  */
 function pageOf(address) {
   const path = address.slice(new URL(".", location.href).href.length);
-  return /^(?:quorate-engine_worker\.js\?)?(lab|workbench|manual)\b/.exec(path)?.[1];
+  return /^(?:quorate-engine_worker\.js\?)?(documents|lab|workbench|manual)\b/.exec(path)?.[1];
 }
 
 /** @param {string | undefined} page */
@@ -72,9 +72,9 @@ async function keep(name, addresses) {
 async function answer(request) {
   const url = new URL(request.url);
   await storing.get(url.href);
-  // These files have the same name in every version, so the HTTP cache could mix two versions.
-  const unversioned = /\/quorate-(engine|front)[^/]*$|(lab-modules|workbench[^/]*|manual\/.*)\.(js|json|wasm)$|\.css$/;
-  const download = unversioned.test(url.pathname) ? fetch(url, { cache: "no-cache" }) : fetch(request);
+  // Scripts and modules have the same name in every version, so the HTTP cache could mix two versions.
+  const isCode = /\.(css|js|json|wasm)$/.test(url.pathname);
+  const download = isCode ? fetch(url, { cache: "no-cache" }) : fetch(request);
   const response = await download.catch(() => undefined);
   if (response && response.status < 500) return response;
   // The home page and the laboratory both store the engine, and may have done so in different versions.

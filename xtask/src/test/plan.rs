@@ -20,7 +20,7 @@ pub(super) struct Plan {
 /// Which tests to run of the suites that several tiers share.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Selection {
-    /// The kernel, the main module of the npm package and the home page.
+    /// The kernel, the main module of the npm package and the dashboard.
     Quick,
     /// What CI adds to those.
     Ci,

@@ -20,7 +20,7 @@ const TASKS = {
     await page.draws("#ring", 250);
     await page.draws(".load-chart", 20);
   },
-  async "index.html#d1.AA"(page) {
+  async "documents.html#d1.AA"(page) {
     await page.click(named("Text on Phone"));
     await page.type("Noon");
     await until(() => page.run((it) => document.querySelector(it).value.includes("Noon"), named("Text on Laptop")));

@@ -1,10 +1,10 @@
-// The home page below the dashboard: three devices, links, and the visitor's own documents.
+// The page of documents: three devices, links, and the visitor's own documents.
 import { readFile } from "node:fs/promises";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { DIST, serve } from "../serve.mjs";
-import { BOTH, QUICK } from "./tags.mjs";
+import { BOTH, CI } from "./tags.mjs";
 
 const NOTE = "Meet at the lake Friday.";
 
@@ -12,7 +12,7 @@ const device = (page, name) => page.getByRole("region", { name, exact: true });
 const note = (page, name) => page.getByLabel(`Text on ${name}`);
 const choose = (page, ...files) => page.getByLabel("Drop a saved document").setInputFiles(files);
 
-/** Opens the example without its script, by a link that has no steps. */
+/** Opens the example without its script, by a released link that has no steps. */
 async function openUntouched(page) {
   await page.goto("/#d1.AA");
   await expect(note(page, "Tablet")).toHaveValue(NOTE);
@@ -37,7 +37,7 @@ async function save(page, name) {
 test("the script plays without the cluster's code, and ends with the rule that decided", BOTH, async ({ page }) => {
   await page.context().route(/quorate-(web|engine|workbench)/, (route) => route.abort());
   await page.goto("/");
-  await expect(page.getByRole("heading", { level: 1 })).toContainText(/Quorate is a library.*CRDT/);
+  await page.getByRole("link", { name: "Open the three devices" }).click();
   await note(page, "Tablet").scrollIntoViewIfNeeded();
   await expect(page.getByText("Tablet holds back pruning.")).toBeVisible();
   await expect(page.getByText("both edits are kept")).toBeVisible();
@@ -46,20 +46,7 @@ test("the script plays without the cluster's code, and ends with the rule that d
   expect(new URL(page.url()).hash).toBe("");
 });
 
-test("the script waits until the devices are in view", async ({ page }) => {
-  await page.context().route(/quorate-(web|engine|workbench)/, (route) => route.abort());
-  await page.setViewportSize({ width: 1366, height: 650 });
-  await page.clock.install();
-  await page.goto("/");
-  await expect(note(page, "Tablet")).toHaveValue(NOTE);
-  await page.clock.runFor(60_000);
-  const isOnline = page.getByRole("switch", { name: "Tablet is online" });
-  await expect(isOnline).toBeChecked();
-  await isOnline.scrollIntoViewIfNeeded();
-  await expect(isOnline).not.toBeChecked();
-});
-
-test("offline edits and an undo merge, by keyboard, and the link reproduces them", QUICK, async ({ page }) => {
+test("offline edits and an undo merge, by keyboard, and the link reproduces them", CI, async ({ page }) => {
   await openUntouched(page);
   await page.getByRole("switch", { name: "Tablet is online" }).press("Space");
   await typeAt(page, "Tablet", 0, "<b>😀 ");
@@ -145,8 +132,6 @@ test("two saved copies are compared, edited and saved, and their contents stay t
     await typeAt(page, "Phone", 0, text);
     copies.push(await save(page, name));
   }
-  // The dashboard's own downloads are over by then.
-  await page.evaluate(() => window.quorateDashboardFiles);
   const requests = [];
   page.on("request", (request) => requests.push(request.url()));
   await choose(page, ...copies);
@@ -195,18 +180,21 @@ test("on a phone, it fits and works by touch", async ({ browser }) => {
   await context.close();
 });
 
-test("the home page and the manual open without a network", BOTH, async ({ page }) => {
+test("the devices, the home page and the manual open without a network", BOTH, async ({ page }) => {
   const server = await serve(DIST, 0);
   try {
-    await page.goto(`http://127.0.0.1:${server.address().port}/#d1.AA`);
+    await page.goto(`http://127.0.0.1:${server.address().port}/documents.html#d1.AA`);
+    await expect.poll(() => page.evaluate(() => caches.match("quorate-devices_bg.wasm").then(Boolean))).toBe(true);
+    await page.getByRole("link", { name: "Dashboard" }).click();
     const [last] = JSON.parse(await readFile(`${DIST}/manual/files.json`, "utf8")).slice(-1);
     await expect.poll(() => page.evaluate(async (file) => Boolean(await caches.match(file)), last)).toBe(true);
   } finally {
     server.close();
     server.closeAllConnections();
   }
-  await page.reload();
+  await page.goto(new URL("#d1.AA", page.url()).href);
   await expect(note(page, "Tablet")).toHaveValue(NOTE);
+  await page.getByRole("link", { name: "Dashboard" }).click();
   await expect(page.getByRole("list", { name: "Nodes" }).getByRole("listitem")).toHaveCount(5);
   await page.getByRole("link", { name: "How to install" }).click();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("Installation");
