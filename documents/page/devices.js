@@ -1,8 +1,12 @@
 // Starts the three devices, and connects them to the browser: files, the address and the service worker.
+import { restoreDrafts, storeDrafts } from "./devices-drafts.js";
+import { keepFiles, keptFiles } from "./devices-files.js";
 import { routeFromDocuments, takeOver } from "./handover.js";
 import { storeOffline } from "./store-offline.js";
 
 const WORKER = "devices-worker.js";
+/** Starts a value that holds the steps on the visitor's own files. It never enters the address. */
+const WITH_FILES = "f1.";
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -15,7 +19,12 @@ worker.addEventListener("message", ({ data }) => typeof data === "string" && fai
 /** Opens files once the module has started. @type {(files: File[], isAdded: boolean) => void} */
 let openFiles = (...early) => worker.addEventListener("message", () => openFiles(...early), { once: true });
 
-window.quorate = { attach, download, fail, reveal, setLink, startOver };
+/** The page's value, once the worker has replied. @type {string | undefined} */
+let value;
+
+window.quorate = { attach, download, fail, keepFiles, reveal, setValue, startOver };
+
+addEventListener("pagehide", () => value !== undefined && storeDrafts(value));
 
 addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
 addEventListener("drop", (event) => {
@@ -42,14 +51,13 @@ try {
  * @param {(link: string | undefined, plays: boolean) => void} onStart
  * @param {() => void} onSeen
  * @param {() => void} onTouch
- * @param {(files: File[], isAdded: boolean) => void} onFiles
+ * @param {(files: File[], isAdded: boolean, value?: string) => void} onFiles
  */
 function attach(onStart, onSeen, onTouch, onFiles) {
-  const start = () => {
-    onStart(location.hash.slice(1) || undefined, !matchMedia("(prefers-reduced-motion: reduce)").matches);
-  };
-  start();
-  addEventListener("hashchange", start);
+  /** @param {string} link */
+  const start = (link) => onStart(link || undefined, !matchMedia("(prefers-reduced-motion: reduce)").matches);
+  restore(start, onFiles);
+  addEventListener("hashchange", () => start(location.hash.slice(1)));
   const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && onSeen(), {
     rootMargin: "0px 0px -30%",
   });
@@ -59,9 +67,22 @@ function attach(onStart, onSeen, onTouch, onFiles) {
     for (const id of ["demo", "inside"]) byId(id).addEventListener(type, onTouch, { capture: true });
   }
   openFiles = onFiles;
-  takeOver().then((files) => onFiles(files, false));
   worker.addEventListener("message", () => storeOffline([WORKER]), { once: true });
   return worker;
+}
+
+/**
+ * Opens what this tab last showed, or what its address names, and then any files that another page has passed on.
+ *
+ * @param {(link: string) => void} start
+ * @param {(files: File[], isAdded: boolean, value?: string) => void} onFiles
+ */
+async function restore(start, onFiles) {
+  const stored = window.quorateAddress.read();
+  const kept = stored.startsWith(WITH_FILES) ? await keptFiles() : [];
+  if (kept.length > 0) onFiles(kept, false, stored);
+  else start(stored.startsWith(WITH_FILES) ? "" : stored);
+  onFiles(await takeOver(), false);
 }
 
 /** Opens documents here, and sends scenarios, recordings and policies to their pages. @param {File[]} files */
@@ -92,13 +113,17 @@ function reveal(id) {
   byId(id).scrollIntoView();
 }
 
-/** @param {string} fragment */
-function setLink(fragment) {
-  history.replaceState(null, "", fragment ? `#${fragment}` : location.pathname);
+/** Takes the page's value after each reply of the worker. @param {string} latest */
+function setValue(latest) {
+  if (latest === value) return;
+  // The fields are drawn after this call.
+  if (value === undefined) setTimeout(() => restoreDrafts(latest));
+  value = latest;
+  window.quorateAddress.write(latest, latest.startsWith(WITH_FILES) ? "" : latest);
 }
 
 /** Opens the original note. The browser's Back button returns to the visitor's edits. */
 function startOver() {
-  if (location.hash) history.pushState(null, "", location.pathname);
+  window.quorateAddress.leave();
   dispatchEvent(new Event("hashchange"));
 }

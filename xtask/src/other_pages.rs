@@ -42,7 +42,12 @@ pub(crate) const WITH_MODULES: [Page; 2] = [
     Page {
         folder: "documents/page",
         name: "documents.html",
-        scripts: &["devices.js", "devices-worker.js"],
+        scripts: &[
+            "devices.js",
+            "devices-drafts.js",
+            "devices-files.js",
+            "devices-worker.js",
+        ],
         module: Some(Module {
             package: "quorate-devices",
             level: "-Oz",

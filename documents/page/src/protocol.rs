@@ -9,7 +9,7 @@ use crate::splice::Splice;
 
 /// The devices, in the order of the screen.
 pub(crate) const DEVICES: [&str; 3] = ["Phone", "Laptop", "Tablet"];
-/// The time that a message takes to cross the network. `front.css` animates it for as long.
+/// The time that a message takes to cross the network. `devices.css` animates it for as long.
 pub(crate) const LATENCY_MS: u32 = 900;
 /// How many conflicts of one merge are explained.
 pub(crate) const MOST_CONFLICTS: usize = 8;
@@ -28,12 +28,12 @@ pub(crate) enum Request {
     Advance,
     StopScript,
     Act(Step),
-    /// Selects the device whose copy is shown from the inside.
-    Inspect(Device),
     /// Opens the files that accompany the request, alone or beside the one that is open.
     Open {
         names: Vec<String>,
         is_added: bool,
+        /// After a reload, the [`Reply::value`] that these files last had.
+        value: Option<String>,
     },
     /// Expands or collapses a row of the tree, or shows more of its siblings.
     Toggle(usize),
@@ -60,6 +60,8 @@ pub(crate) enum Action {
     Leave,
     /// Shows the rows from this index on.
     Page(usize),
+    /// Selects the device whose copy is shown from the inside.
+    Inspect(Device),
 }
 
 /// A change to the container that the devices show. A number is the ID of a [`Row`].
@@ -84,8 +86,8 @@ pub(crate) struct Reply {
     pub(crate) incoming: [Vec<Splice>; 3],
     /// When to send [`Request::Advance`].
     pub(crate) wait_ms: Option<u32>,
-    /// The fragment of a link to this state. It is empty unless the visitor has changed the example document.
-    pub(crate) link: String,
+    /// The value from which the worker can restore this state. It is empty while the example is untouched.
+    pub(crate) value: String,
     /// Present if it has changed.
     pub(crate) report: Option<Report>,
     /// Why the files or the link could not be opened.

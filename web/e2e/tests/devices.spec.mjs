@@ -70,6 +70,40 @@ test("offline edits and an undo merge, by keyboard, and the link reproduces them
   }).toPass();
 });
 
+test("typed text survives a reload at any moment, and a visit to the dashboard", CI, async ({ page }) => {
+  await openUntouched(page);
+  await typeAt(page, "Phone", 0, "Two sentences. Typed without a pause. ");
+  await device(page, "Laptop").getByLabel("Add an item").fill("Half an it");
+  await page.reload();
+  await expectEverywhere(page, `Two sentences. Typed without a pause. ${NOTE}`);
+  await expect(device(page, "Laptop").getByLabel("Add an item")).toHaveValue("Half an it");
+
+  // The worker never sees this key, because the page reloads in the same task.
+  const loaded = page.waitForEvent("load");
+  await note(page, "Tablet").evaluate((field) => {
+    field.value += "!";
+    location.reload();
+  });
+  await loaded;
+  await expectEverywhere(page, `Two sentences. Typed without a pause. ${NOTE}!`);
+
+  await page.getByRole("link", { name: "Dashboard" }).click();
+  await page.getByRole("link", { name: "Open the three devices" }).click();
+  await expectEverywhere(page, `Two sentences. Typed without a pause. ${NOTE}!`);
+});
+
+test("a reload keeps an opened file and its edits, which never enter the address", async ({ page }) => {
+  await openUntouched(page);
+  await choose(page, await save(page, "trip"));
+  await device(page, "Phone").getByRole("button", { name: "Open text" }).click();
+  await typeAt(page, "Phone", 0, "Secret. ");
+  await expect(note(page, "Tablet")).toHaveValue(`Secret. ${NOTE}`);
+  await page.reload();
+  await expect(page.getByText("Opened trip")).toBeVisible();
+  await expectEverywhere(page, `Secret. ${NOTE}`);
+  expect(new URL(page.url()).hash).toBe("");
+});
+
 test("every device shows all of a long list, and Back undoes starting over", async ({ page }) => {
   await openUntouched(page);
   for (const item of ["Rope", "Lamp"]) {

@@ -16,14 +16,14 @@ use crate::protocol::{self, Action, Device, Edit, Reply, Report, Request, Step, 
 
 /// A longer pause changes nothing, and would only make links longer.
 const LONGEST_PAUSE_MS: f64 = 10_000.0;
-/// Browsers limit how often a page may change its address.
-const LINK_DELAY_MS: u32 = 400;
 
 // `devices.js` defines these.
 #[wasm_bindgen]
 extern "C" {
-    #[wasm_bindgen(js_namespace = quorate, js_name = setLink)]
-    fn set_link(fragment: &str);
+    #[wasm_bindgen(js_namespace = quorate, js_name = setValue)]
+    fn set_value(value: &str);
+    #[wasm_bindgen(js_namespace = quorate, js_name = keepFiles)]
+    fn keep_files(files: &Array, is_added: bool);
     #[wasm_bindgen(js_namespace = quorate)]
     fn download(name: &str, bytes: &Uint8Array);
     #[wasm_bindgen(js_namespace = quorate)]
@@ -54,8 +54,8 @@ struct Client {
     /// How long after `moved_at_ms` the worker has its next step.
     wait_ms: Option<u32>,
     next_advance: Option<Timeout>,
-    next_link: Option<Timeout>,
-    link: String,
+    /// The files of the request in flight, and whether they are added to the open one.
+    opening: Option<(Array, bool)>,
     epoch: u32,
 }
 
@@ -107,16 +107,25 @@ pub(super) fn edit(device: Device, edit: Edit) {
     act(Action::Edit(device, edit));
 }
 
-/// Opens an array of files, alone or beside the one that is open.
-pub(super) fn open(state: State, files: Array, is_added: bool) {
+/// Opens an array of files, alone or beside the one that is open. After a reload, `value` has their steps.
+pub(super) fn open(state: State, files: Array, is_added: bool, value: Option<String>) {
     let name = |file: JsValue| Reflect::get(&file, &"name".into()).ok()?.as_string();
     let names: Vec<String> = files.iter().filter_map(name).collect();
     if !names.is_empty() {
         state
             .notice
             .set(format!("Reading {}…", names.join(" and ")));
-        reveal("own");
-        send_with(Request::Open { names, is_added }, files);
+        if value.is_none() {
+            reveal("own");
+        }
+        send_with(
+            Request::Open {
+                names,
+                is_added,
+                value,
+            },
+            files,
+        );
     }
 }
 
@@ -165,11 +174,12 @@ impl Client {
         }
         self.wait_ms = reply.wait_ms;
         self.schedule_advance();
-        if self.link != reply.link {
-            self.link.clone_from(&reply.link);
-            let link = std::mem::take(&mut reply.link);
-            self.next_link = Some(Timeout::new(LINK_DELAY_MS, move || set_link(&link)));
+        if let Some((files, is_added)) = self.opening.take()
+            && reply.problem.is_none()
+        {
+            keep_files(&files, is_added);
         }
+        set_value(&reply.value);
     }
 
     fn schedule_advance(&mut self) {
@@ -204,8 +214,19 @@ impl Client {
             step.after_ms = self.elapsed_ms();
             self.is_clock_running = true;
         }
-        if let Request::Act(_) | Request::Advance | Request::Start { .. } = request {
+        if let Request::Act(_) | Request::Advance | Request::Start { .. } | Request::Open { .. } =
+            request
+        {
             self.moved_at_ms = Date::now();
+        }
+        // Files that come with a value were restored from the kept ones.
+        if let Request::Open {
+            is_added,
+            value: None,
+            ..
+        } = request
+        {
+            self.opening = Some((Array::from(&message), is_added));
         }
         message.unshift(&protocol::encode(&request));
         if let Some(worker) = &self.worker {

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 
-use super::client::{State, act, send};
+use super::client::{State, act};
 use super::{button, colour, label_if, sentence, text};
-use crate::protocol::{Action, Cell, DEVICES, Device, Inside, Request};
+use crate::protocol::{Action, Cell, DEVICES, Device, Inside};
 
 pub(super) fn view(state: State) -> AnyView {
     let inside = Memo::new(move |_| state.view.read().inside.clone());
@@ -18,7 +18,7 @@ pub(super) fn view(state: State) -> AnyView {
     });
     let select = |event| {
         let name = event_target_value(&event);
-        send(Request::Inspect(
+        act(Action::Inspect(
             DEVICES.iter().position(|it| *it == name).unwrap_or(0),
         ));
     };

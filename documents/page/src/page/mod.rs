@@ -49,12 +49,12 @@ pub(crate) fn start() {
     mount("inside", state, inside::view);
     mount("report", state, own::view);
     let on_start = |link, plays| client::send(Request::Start { link, plays });
-    let on_files = move |files, is_added| client::open(state, files, is_added);
+    let on_files = move |files, is_added, value| client::open(state, files, is_added, value);
     let worker = attach(
         &Closure::<dyn Fn(Option<String>, bool)>::new(on_start).into_js_value(),
         &Closure::<dyn Fn()>::new(client::start_clock).into_js_value(),
         &Closure::<dyn Fn()>::new(|| client::send(Request::StopScript)).into_js_value(),
-        &Closure::<dyn Fn(Array, bool)>::new(on_files).into_js_value(),
+        &Closure::<dyn Fn(Array, bool, Option<String>)>::new(on_files).into_js_value(),
     );
     client::connect(state, worker);
 }

@@ -20,6 +20,7 @@ use std::collections::VecDeque;
 
 use crate::protocol::{Action, Reply, Report, Request, Step};
 use files::Files;
+use link::Opening;
 use session::Session;
 pub(crate) use thread::start;
 
@@ -35,11 +36,13 @@ struct Environment {
 struct Worker {
     session: Session,
     files: Option<Files>,
+    /// How the files were opened.
+    opening: Opening,
     /// The rest of the script.
     script: VecDeque<Step>,
     /// When the script's last step was made.
     scripted_at_ms: u64,
-    /// Every step since the example was opened, and whether the visitor made any of them.
+    /// Every step since the example or the files were opened, and whether the visitor made any of them.
     steps: Vec<Step>,
     is_touched: bool,
 }
@@ -51,6 +54,7 @@ impl Worker {
             scripted_at_ms: session.now_ms,
             session,
             files: None,
+            opening: Opening::default(),
             script: VecDeque::new(),
             steps: Vec::new(),
             is_touched: false,
@@ -71,8 +75,11 @@ impl Worker {
                 self.is_touched = true;
                 self.step(step);
             }
-            Request::Inspect(device) => self.session.inspected = device,
-            Request::Open { names, is_added } => match self.open(names, is_added, environment) {
+            Request::Open {
+                names,
+                is_added,
+                value,
+            } => match self.open(names, is_added, value.as_deref(), environment) {
                 Ok(()) => reply.report = self.files.as_ref().map(Files::report),
                 Err(problem) => reply.problem = Some(problem),
             },
@@ -93,8 +100,10 @@ impl Worker {
         reply.view = self.session.view(!self.script.is_empty());
         reply.incoming = self.session.take_incoming();
         reply.wait_ms = self.next_step().map(|step| step.after_ms);
-        if self.is_touched && self.files.is_none() {
-            reply.link = link::write(&self.steps);
+        if self.files.is_some() {
+            reply.value = link::write_for_files(self.opening, &self.steps);
+        } else if self.is_touched {
+            reply.value = link::write(&self.steps);
         }
         reply
     }
@@ -125,11 +134,12 @@ impl Worker {
         None
     }
 
-    /// Replaces the devices' document, unless a file cannot be opened.
+    /// Replaces the devices' document, unless a file cannot be opened. Replays the steps of a `value`.
     fn open(
         &mut self,
         names: Vec<String>,
         is_added: bool,
+        value: Option<&str>,
         environment: &Environment,
     ) -> Result<(), String> {
         let mut sources = Vec::new();
@@ -142,10 +152,23 @@ impl Worker {
                 .map_err(|reason| format!("Cannot open {name}: {reason}."))?;
             sources.push((name, bytes));
         }
-        let files = Files::open(sources, environment.seed)?;
-        self.session = Session::of(files.doc(), environment, self.session.epoch + 1);
+        let fresh = Opening {
+            now_ms: environment.now_ms,
+            seed: environment.seed,
+        };
+        let (opening, steps) = value
+            .and_then(link::read_for_files)
+            .unwrap_or((fresh, Vec::new()));
+        let files = Files::open(sources, opening.seed)?;
+        self.session = Session::of(files.doc(), opening, self.session.epoch + 1);
         self.files = Some(files);
+        self.opening = opening;
         self.script.clear();
+        self.steps.clear();
+        for step in steps {
+            self.session.number_rows();
+            self.step(step);
+        }
         Ok(())
     }
 
@@ -185,8 +208,6 @@ impl Worker {
 
     fn step(&mut self, step: Step) {
         self.session.step(&step);
-        if self.files.is_none() {
-            self.steps.push(step);
-        }
+        self.steps.push(step);
     }
 }

@@ -11,11 +11,12 @@ use quorate_doc::sync::{
 };
 
 use super::browser::Browser;
+use super::link::Opening;
 use super::network::{Caption, Network, Packet};
 use super::text::{count, shorten, slice};
 use super::tombstones::Labels;
 use super::writers::Writers;
-use super::{Environment, example, files, inside, merges};
+use super::{example, files, inside, merges};
 use crate::protocol::{Action, DEVICES, Device, Edit, MOST_CONFLICTS, Sentence, Step, View};
 use crate::splice::Splice;
 
@@ -79,12 +80,12 @@ impl Session {
     }
 
     /// Gives each device a copy of a document, under a new replica ID.
-    pub(super) fn of(doc: &Doc, environment: &Environment, epoch: u32) -> Self {
-        let copy = |device| SyncedDoc::with_fresh_id(doc.clone(), environment.seed ^ device);
+    pub(super) fn of(doc: &Doc, opening: Opening, epoch: u32) -> Self {
+        let copy = |device| SyncedDoc::with_fresh_id(doc.clone(), opening.seed ^ device);
         Self::new(
             vec![copy(1), copy(2), copy(3)],
             Browser::of(doc),
-            environment.now_ms,
+            opening.now_ms,
             epoch,
         )
     }
@@ -146,10 +147,18 @@ impl Session {
             Action::Edit(device, ref edit) => self.edit(device, edit),
             Action::Connect(device, is_online) => self.connect(device, is_online),
             Action::Prune(device) => self.prune(device),
+            Action::Inspect(device) => self.inspected = device,
             Action::Enter(_) | Action::Leave | Action::Page(_) => {
                 self.browser.navigate(&step.action);
                 self.epoch += 1;
             }
+        }
+    }
+
+    /// Gives the shown rows their IDs, as a view does. Steps name rows by these IDs.
+    pub(super) fn number_rows(&mut self) {
+        for replica in &self.replicas {
+            self.browser.screen(replica.synced.doc(), &self.writers);
         }
     }
 

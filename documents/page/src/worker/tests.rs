@@ -6,7 +6,7 @@ use quorate_doc::doc::{Doc, Held, Key, Place, Shape};
 use quorate_doc::sync::{Origin, SyncedDoc};
 
 use super::{Environment, Worker, example};
-use crate::protocol::{Action, Control, Device, Edit, Reply, Request, Screen, Step};
+use crate::protocol::{Action, Control, Device, Edit, Reply, Request, Screen, Step, View};
 use crate::splice::Splice;
 
 const PHONE: Device = 0;
@@ -83,9 +83,29 @@ impl Visit {
             files: files.iter().map(|(_, bytes)| Ok(bytes.to_vec())).collect(),
         };
         let names = files.iter().map(|(name, _)| (*name).to_owned()).collect();
-        self.reply = self
-            .worker
-            .handle(Request::Open { names, is_added }, &environment);
+        self.reply = self.worker.handle(
+            Request::Open {
+                names,
+                is_added,
+                value: None,
+            },
+            &environment,
+        );
+    }
+
+    /// What a reload shows: a new worker, at another time and with another seed, opens the same file.
+    fn reloaded_with(&self, name: &str, bytes: &[u8]) -> Reply {
+        let environment = Environment {
+            now_ms: example::START_MS + 1_000_000,
+            seed: 8,
+            files: vec![Ok(bytes.to_vec())],
+        };
+        let request = Request::Open {
+            names: vec![name.to_owned()],
+            is_added: false,
+            value: Some(self.reply.value.clone()),
+        };
+        Worker::new(0).handle(request, &environment)
     }
 
     fn save(&mut self) -> Doc {
@@ -147,7 +167,7 @@ impl Visit {
             8 => self.edit(device, Edit::Redo),
             9 | 10 => self.act(Action::Connect(device, !self.screen(device).is_online)),
             11 => self.act(Action::Prune(device)),
-            12 => self.send(Request::Inspect(device)),
+            12 => self.act(Action::Inspect(device)),
             _ => self.send(Request::Advance),
         }
     }
@@ -218,7 +238,7 @@ fn the_script_ends_in_agreement_and_names_the_rule() {
         "Tablet typed “Bring a map.” while Phone typed “I drive.”: both edits are kept."
     );
     assert!(notice.rest.starts_with("Concurrent insertions"));
-    assert_eq!(visit.reply.link, "", "the visitor has done nothing");
+    assert_eq!(visit.reply.value, "", "the visitor has done nothing");
 }
 
 #[test]
@@ -319,11 +339,8 @@ fn random_visits_converge_tell_the_truth_and_replay_from_their_links() {
                 );
             }
         }
-        let replay = Visit::start(Some(&visit.reply.link), true);
-        assert_eq!(
-            replay.reply.view.screens, visit.reply.view.screens,
-            "seed {seed}"
-        );
+        let replay = Visit::start(Some(&visit.reply.value), true);
+        assert_eq!(replay.reply.view, visit.reply.view, "seed {seed}");
         for device in 0..3 {
             visit.act(Action::Connect(device, true));
         }
@@ -349,7 +366,7 @@ fn a_stored_link_still_opens_and_a_damaged_one_says_so() {
     visit.edit(PHONE, Edit::Redo);
     visit.settle();
     visit.act(Action::Prune(PHONE));
-    assert_eq!(visit.reply.link, link);
+    assert_eq!(visit.reply.value, link);
     assert_eq!(
         Visit::start(Some(link), true).text(LAPTOP),
         "Swim at the lake Friday."
@@ -369,7 +386,7 @@ fn a_stored_link_still_opens_and_a_damaged_one_says_so() {
 fn a_file_is_edited_and_saved_with_offline_edits_and_never_enters_the_link() {
     let mut visit = Visit::untouched();
     visit.type_on(PHONE, 0, 0, "Hi");
-    assert_ne!(visit.reply.link, "");
+    assert_ne!(visit.reply.value, "");
     visit.open(
         &[(
             "a",
@@ -383,7 +400,7 @@ fn a_file_is_edited_and_saved_with_offline_edits_and_never_enters_the_link() {
     visit.edit(PHONE, Edit::Set(visit.row("secret"), "not JSON".to_owned()));
     assert!(visit.reply.view.notices[0].lead.contains("Enter JSON"));
     visit.edit(PHONE, Edit::Remove(visit.row("secret")));
-    assert_eq!(visit.reply.link, "");
+    assert!(visit.reply.value.starts_with("f1."));
     assert_eq!(visit.save().to_json().text, r#"{"settings":{"volume":8}}"#);
 
     visit.open(&[("notes.txt", b"hello")], false);
@@ -396,6 +413,34 @@ fn a_file_is_edited_and_saved_with_offline_edits_and_never_enters_the_link() {
             .starts_with("Cannot open notes.txt: ")
     );
     assert_eq!(visit.save().to_json().text, r#"{"settings":{"volume":8}}"#);
+}
+
+#[test]
+fn a_reload_restores_random_edits_to_a_file() {
+    let file = Visit::untouched()
+        .worker
+        .session
+        .save(1)
+        .expect("the copies merge");
+    for seed in 0..10 {
+        let (mut visit, mut random) = (Visit::untouched(), Random::new(seed));
+        visit.open(&[("trip", &file)], false);
+        for _ in 0..40 {
+            let rows = &visit.screen(PHONE).rows;
+            match (
+                random.below(6),
+                rows.iter().rfind(|row| row.control == Control::Container),
+            ) {
+                (0, Some(row)) => visit.act(Action::Enter(row.id)),
+                (1, _) if visit.screen(PHONE).can_leave => visit.act(Action::Leave),
+                _ => visit.random_step(&mut random),
+            }
+        }
+        let reloaded = visit.reloaded_with("trip", &file).view;
+        // The epoch only counts the texts that this worker has shown.
+        let epoch = visit.reply.view.epoch;
+        assert_eq!(View { epoch, ..reloaded }, visit.reply.view, "seed {seed}");
+    }
 }
 
 #[test]

@@ -1,0 +1,44 @@
+// Keeps typed text that is not part of the page's value yet: the last keys, and an item that was not added.
+
+const KEY = "quorate.devices.drafts";
+
+const fields = () =>
+  /** @type {(HTMLInputElement | HTMLTextAreaElement)[]} */ ([
+    ...document.querySelectorAll("#demo :is(textarea, input:not([type]))"),
+  ]);
+
+/** A field in which an input method is composing. It lacks the edits that have arrived since. */
+let composing = /** @type {EventTarget | null} */ (null);
+addEventListener("compositionstart", ({ target }) => (composing = target));
+addEventListener("compositionend", () => (composing = null));
+
+/** @param {string} value The page's value, to which the drafts belong. */
+export function storeDrafts(value) {
+  // Restoring a field that lacks some edits would delete those.
+  const texts = fields().map((field) => (field === composing ? null : field.value));
+  try {
+    sessionStorage.setItem(KEY, JSON.stringify({ value, texts }));
+  } catch {
+    // Without storage, only the address survives.
+  }
+}
+
+/** Types the stored drafts again, if they belong to this value. @param {string} value */
+export function restoreDrafts(value) {
+  let stored;
+  try {
+    stored = JSON.parse(sessionStorage.getItem(KEY) ?? "");
+    sessionStorage.removeItem(KEY);
+  } catch {
+    return;
+  }
+  if (stored.value !== value) return;
+  for (const [index, field] of fields().entries()) {
+    const text = stored.texts[index];
+    // Without a value the script starts again, so the note has another text, and nobody has typed in it.
+    const isScripted = value === "" && field instanceof HTMLTextAreaElement;
+    if (typeof text !== "string" || text === field.value || isScripted) continue;
+    field.value = text;
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+}
