@@ -78,7 +78,7 @@
 //! - [`ChangeLog`] stores a [`Replica`] in one file, and an [`Alarm`] reports a problem that needs an operator.
 //! - [`Table`] and [`Entry`] describe cluster membership. [`Acks`] and [`PruneCertificate`] record which events
 //!   every member has.
-//! - [`Rule`] lists the correctness rules that tests can disable.
+//! - [`Bug`] lists the bugs that mutation tests can inject.
 //!
 //! # References
 //!

@@ -1,4 +1,4 @@
-//! An injected bug: one rule that every node of a run breaks.
+//! The bug that is injected into every node of a run.
 //!
 //! A checker that has never seen a violation may be checking nothing. It is no part of a scenario: a
 //! scenario describes a cluster, and this describes which program runs on it. Without the feature
@@ -6,25 +6,26 @@
 
 use std::fmt;
 
-use quorate_autoscale::Policy;
-use quorate_crdt::Store;
+use quorate_autoscale::{Bug as ScalingBug, Policy};
+use quorate_crdt::{Bug as SetBug, Store};
+use quorate_raft::Bug as RaftBug;
 use quorate_replica::ReplicaConfig;
 
 use crate::machine::StateMachine;
 use crate::scenario::Scenario;
 
-/// A bug injected into the simulated nodes by breaking one rule. The default injects no bug.
+/// A bug injected into the simulated nodes. The default injects no bug.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Mutant(Option<Broken>);
+pub struct Mutant(Option<Injected>);
 
-/// A rule of one part of the kernel, or of its host.
+/// A bug in one part of the kernel, or in its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Broken {
-    Consensus(quorate_raft::Rule),
-    Sets(quorate_crdt::Rule),
-    Scaling(quorate_autoscale::Rule),
+enum Injected {
+    Consensus(RaftBug),
+    Sets(SetBug),
+    Scaling(ScalingBug),
     Host(HostRule),
-    /// No rule is broken, but the replicas start without a session. It is the control for [`NEED_OWN_IDS`].
+    /// No bug is injected, but the replicas start without a session. It is the control for [`NEED_OWN_IDS`].
     OwnIds,
 }
 
@@ -39,32 +40,107 @@ pub(crate) enum HostRule {
     SuccessorFinishesRemovals,
 }
 
-const OF_HOSTS: [HostRule; 3] = [
-    HostRule::ReturningWorkerRejoins,
-    HostRule::OldLogIsNotMembership,
-    HostRule::SuccessorFinishesRemovals,
+// The tables below give each mutant its name, which is that of the rule that the bug breaks. Links, the command line
+// and stored seeds use these names, so do not change them.
+
+const OF_RAFT: [(RaftBug, &str); RaftBug::ALL.len()] = [
+    (RaftBug::CommitsOlderTerm, "commits_own_term_only"),
+    (RaftBug::StepDownForgetsVote, "vote_outlives_role"),
+    (RaftBug::VotesBeforeStoring, "vote_is_durable"),
+    (RaftBug::AcksBeforeStoring, "ack_is_durable"),
+    (RaftBug::CommitsWithoutQuorum, "commit_needs_quorum"),
+    (RaftBug::AllowsOverlappingChanges, "change_after_own_commit"),
+    (
+        RaftBug::CampaignsWithAppliedMembership,
+        "campaign_after_change",
+    ),
+    (RaftBug::TrustsStaleWrites, "stale_write_proves_nothing"),
+    (RaftBug::TruncatesWithoutConflict, "cut_only_conflicts"),
+    (RaftBug::CommitsBeyondMatch, "commit_within_match"),
+    (RaftBug::StoresHardStateFirst, "entries_before_hard_state"),
+    (RaftBug::PreVoteIgnoresLog, "pre_vote_checks_log"),
+    (RaftBug::LeadsWithoutQuorum, "leader_checks_quorum"),
+    (
+        RaftBug::RejectsSnapshotFromBeforeJoining,
+        "snapshot_from_before_joining",
+    ),
+    (RaftBug::TransferUsesPreVote, "transfer_skips_pre_vote"),
+    (RaftBug::LeaseLastsTooLong, "lease_allows_for_drift"),
+    (RaftBug::ExecutesDuplicates, "sessions_apply_once"),
 ];
 
-/// The rules of the autoscaler that a cluster depends on, whatever its policy. The others make a
-/// decision a good one, and are tested where decisions are.
-const OF_CLUSTERS: [quorate_autoscale::Rule; 5] = [
-    quorate_autoscale::Rule::BoundsHold,
-    quorate_autoscale::Rule::BudgetWindowSlides,
-    quorate_autoscale::Rule::CooldownHoldsBothDirections,
-    quorate_autoscale::Rule::OneOrderAtATime,
-    quorate_autoscale::Rule::BudgetShareIsOfTheStart,
+const OF_SETS: [(SetBug, &str); SetBug::ALL.len()] = [
+    (
+        SetBug::SupersedesWithoutTombstone,
+        "superseding_add_is_journalled",
+    ),
+    (SetBug::MergesDeltaAcrossGap, "delta_attaches"),
+    (SetBug::SendsDeltaBelowHorizon, "delta_stays_above_floor"),
+    (SetBug::IgnoresSenderHorizon, "floor_comes_with_full_state"),
+    (SetBug::FullStateOverwrites, "full_state_is_joined"),
+    (
+        SetBug::PrunesWithoutRaisingHorizon,
+        "forgetting_raises_floor",
+    ),
+    (SetBug::SplitsEventFromRemoval, "cut_keeps_killers"),
+    (SetBug::SendsBeforeStoring, "durable_before_shown"),
+    (SetBug::RestartRewindsCounter, "counter_outlives_events"),
+    (SetBug::ClosesWithUnequalCounts, "close_needs_equality"),
+    (SetBug::KeepsReportsAcrossEpochs, "reports_end_with_epoch"),
+    (SetBug::AssumesFenceIsStored, "freeze_is_durable"),
+    (SetBug::AcceptsFencedSender, "fenced_is_not_heard"),
+    (SetBug::ReadmissionReissuesEvents, "readmitted_keeps_dots"),
+    (SetBug::StampsWithWallClock, "stamps_are_hybrid"),
 ];
 
-/// The rules that protect events under a replica's own ID. Stored data and peers of 0.7.0 have such events. A replica
+/// The bugs of the autoscaler that affect a cluster, whatever its policy. The others only make decisions worse, and
+/// the autoscaler's own tests cover them.
+const OF_CLUSTERS: [(ScalingBug, &str); 5] = [
+    (ScalingBug::IgnoresBounds, "bounds_hold"),
+    (ScalingBug::BudgetUsesFixedPeriods, "budget_window_slides"),
+    (
+        ScalingBug::CooldownAllowsScaleIn,
+        "cooldown_holds_both_directions",
+    ),
+    (ScalingBug::IgnoresOpenOrder, "one_order_at_a_time"),
+    (
+        ScalingBug::BudgetShareUsesCurrentSize,
+        "budget_share_is_of_the_start",
+    ),
+];
+
+const OF_HOSTS: [(HostRule, &str); 3] = [
+    (HostRule::ReturningWorkerRejoins, "returning_worker_rejoins"),
+    (HostRule::OldLogIsNotMembership, "old_log_is_not_membership"),
+    (
+        HostRule::SuccessorFinishesRemovals,
+        "successor_finishes_removals",
+    ),
+];
+
+/// Returns every mutant with its name.
+fn named() -> impl Iterator<Item = (Injected, &'static str)> {
+    let consensus = OF_RAFT.map(|(bug, name)| (Injected::Consensus(bug), name));
+    let sets = OF_SETS.map(|(bug, name)| (Injected::Sets(bug), name));
+    let scaling = OF_CLUSTERS.map(|(bug, name)| (Injected::Scaling(bug), name));
+    let hosts = OF_HOSTS.map(|(rule, name)| (Injected::Host(rule), name));
+    consensus
+        .into_iter()
+        .chain(sets)
+        .chain(scaling)
+        .chain(hosts)
+}
+
+/// The bugs that affect events under a replica's own ID. Stored data and peers of 0.7.0 have such events. A replica
 /// in a session makes none, so these mutants also start their replicas without a session.
-const NEED_OWN_IDS: [quorate_crdt::Rule; 7] = [
-    quorate_crdt::Rule::DurableBeforeShown,
-    quorate_crdt::Rule::CounterOutlivesEvents,
-    quorate_crdt::Rule::CloseNeedsEquality,
-    quorate_crdt::Rule::ReportsEndWithEpoch,
-    quorate_crdt::Rule::FreezeIsDurable,
-    quorate_crdt::Rule::FencedIsNotHeard,
-    quorate_crdt::Rule::ReadmittedKeepsDots,
+const NEED_OWN_IDS: [SetBug; 7] = [
+    SetBug::SendsBeforeStoring,
+    SetBug::RestartRewindsCounter,
+    SetBug::ClosesWithUnequalCounts,
+    SetBug::KeepsReportsAcrossEpochs,
+    SetBug::AssumesFenceIsStored,
+    SetBug::AcceptsFencedSender,
+    SetBug::ReadmissionReissuesEvents,
 ];
 
 impl Mutant {
@@ -77,12 +153,7 @@ impl Mutant {
         if !cfg!(feature = "mutants") {
             return Vec::new();
         }
-        let consensus = quorate_raft::Rule::ALL.into_iter().map(Broken::Consensus);
-        let sets = quorate_crdt::Rule::ALL.into_iter().map(Broken::Sets);
-        let scaling = OF_CLUSTERS.into_iter().map(Broken::Scaling);
-        let hosts = OF_HOSTS.into_iter().map(Broken::Host);
-        let all = consensus.chain(sets).chain(scaling).chain(hosts);
-        all.map(|broken| Self(Some(broken))).collect()
+        named().map(|(bug, _)| Self(Some(bug))).collect()
     }
 
     /// Returns the mutant with this name, or `None` if this build has no such mutant.
@@ -90,84 +161,75 @@ impl Mutant {
         Self::all().into_iter().find(|mutant| mutant.name() == name)
     }
 
-    /// Returns the name of the broken rule in snake case, or `none` for the unmodified program.
+    /// Returns the name of the rule that the bug breaks, in snake case, or `none` for the unmodified program.
     pub fn name(self) -> String {
-        let rule = match self.0 {
-            None => return "none".into(),
-            Some(Broken::OwnIds) => return "own_ids".into(),
-            Some(Broken::Consensus(rule)) => format!("{rule:?}"),
-            Some(Broken::Sets(rule)) => format!("{rule:?}"),
-            Some(Broken::Scaling(rule)) => format!("{rule:?}"),
-            Some(Broken::Host(rule)) => format!("{rule:?}"),
-        };
-        let mut name = String::new();
-        for letter in rule.chars() {
-            if letter.is_uppercase() && !name.is_empty() {
-                name.push('_');
-            }
-            name.extend(letter.to_lowercase());
+        match self.0 {
+            None => "none".into(),
+            Some(Injected::OwnIds) => "own_ids".into(),
+            Some(injected) => named()
+                .find_map(|(bug, name)| (bug == injected).then(|| name.into()))
+                .expect("every mutant comes from `named`"),
         }
-        name
     }
 
-    /// Returns the program that differs from this one only in that it keeps the rule.
+    /// Returns the program that differs from this one only in that it lacks the bug.
     #[must_use]
     pub fn control(self) -> Self {
-        Self(self.writes_under_own_id().then_some(Broken::OwnIds))
+        Self(self.writes_under_own_id().then_some(Injected::OwnIds))
     }
 
     /// Whether the replicas write under their own IDs instead of in sessions.
     pub(crate) fn writes_under_own_id(self) -> bool {
         match self.0 {
-            Some(Broken::Sets(rule)) => NEED_OWN_IDS.contains(&rule),
-            Some(Broken::OwnIds) => true,
+            Some(Injected::Sets(bug)) => NEED_OWN_IDS.contains(&bug),
+            Some(Injected::OwnIds) => true,
             _ => false,
         }
     }
 
     /// Whether the nodes break this rule of the host.
     pub(crate) fn breaks(self, rule: HostRule) -> bool {
-        cfg!(feature = "mutants") && self.0 == Some(Broken::Host(rule))
+        cfg!(feature = "mutants") && self.0 == Some(Injected::Host(rule))
     }
 }
 
 #[cfg(feature = "mutants")]
 impl Mutant {
-    /// The state machine of a node, which breaks the rule if it is one of sessions.
+    /// Returns the state machine of a node, with the bug if it affects sessions.
     pub(crate) fn machine(self, scenario: &Scenario) -> StateMachine {
         match self.0 {
-            Some(Broken::Consensus(rule)) => StateMachine::breaking(scenario, rule),
+            Some(Injected::Consensus(bug)) => StateMachine::breaking(scenario, bug),
             _ => StateMachine::new(scenario),
         }
     }
 
-    /// Makes the rule one that a voter with this configuration breaks, if it is one of Raft.
+    /// Injects the bug into a voter's configuration, if it is a bug of Raft.
     pub(crate) fn break_raft(self, config: &mut quorate_raft::Config) {
-        if let Some(Broken::Consensus(rule)) = self.0 {
-            config.broken_rule = Some(rule);
+        if let Some(Injected::Consensus(bug)) = self.0 {
+            config.injected_bug = Some(bug);
         }
     }
 
-    /// Makes the rule one that a replica with this configuration breaks, if it is one of the sets.
+    /// Injects the bug into a replica's configuration, if it is a bug of the sets.
     pub(crate) fn break_replica(self, config: &mut ReplicaConfig) {
-        if let Some(Broken::Sets(rule)) = self.0 {
-            config.broken_rule = Some(rule);
+        if let Some(Injected::Sets(bug)) = self.0 {
+            config.injected_bug = Some(bug);
         }
     }
 
-    /// What is on a replica's disk, which breaks the rule if it is one of the sets: a host redoes on
-    /// it what the replica did.
+    /// Injects the bug into the store on a replica's disk, if it is a bug of the sets. The host replays the replica's
+    /// changes on that store.
     pub(crate) fn store(self, store: Store) -> Store {
         match self.0 {
-            Some(Broken::Sets(rule)) => store.breaking(rule),
+            Some(Injected::Sets(bug)) => store.with_bug(bug),
             _ => store,
         }
     }
 
-    /// The policy, which breaks the rule if it is one of scaling.
+    /// Injects the bug into a policy, if it is a bug of the autoscaler.
     pub(crate) fn policy(self, policy: Policy) -> Policy {
         match self.0 {
-            Some(Broken::Scaling(rule)) => policy.breaking(rule),
+            Some(Injected::Scaling(bug)) => policy.with_bug(bug),
             _ => policy,
         }
     }
@@ -210,6 +272,12 @@ impl fmt::Display for Mutant {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_bug_of_raft_and_of_the_sets_has_a_name() {
+        assert_eq!(OF_RAFT.map(|(bug, _)| bug), RaftBug::ALL);
+        assert_eq!(OF_SETS.map(|(bug, _)| bug), SetBug::ALL);
+    }
 
     #[test]
     fn every_mutant_is_found_by_its_name() {

@@ -28,7 +28,7 @@ const SELECTION: [&str; 10] = [
     "--file=core/replica/src/replica/**",
     "--file=documents/core/src/{sync,doc}/**",
     "--file=core/host/src/**",
-    "--exclude={check,text_checks,rules,broken,replay,laboratory}.rs",
+    "--exclude={check,text_checks,bugs,broken,replay,laboratory}.rs",
     "--exclude-re=check_invariants|is_sent_valid|measures",
 ];
 

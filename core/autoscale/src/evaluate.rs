@@ -80,7 +80,7 @@ fn propose_then<T>(
             interval: policy.evaluation_interval(),
             last_action,
             was_stopped,
-            rules: policy.rules(),
+            bugs: policy.bugs(),
         },
         // The offset from `now` to UTC, for strategies that scale on a schedule.
         policy.guards.settings().utc_at_zero,

@@ -67,6 +67,7 @@ pub mod guard;
 pub mod history;
 
 mod action;
+mod bugs;
 mod change;
 mod checked;
 mod counterfactual;
@@ -81,7 +82,6 @@ mod observation;
 mod ordered;
 mod policy;
 mod reasons;
-mod rules;
 #[cfg(feature = "serde")]
 mod saved;
 mod state;
@@ -91,6 +91,8 @@ mod validity;
 use quorate_base::{Micros, NodeId, Random};
 
 pub use action::Action;
+#[doc(hidden)]
+pub use bugs::Bug;
 pub use change::{Change, Counterfactual};
 pub use decision::{BindingRule, Chain, Decision, Evaluation};
 pub use evaluate::{evaluate, target};
@@ -109,8 +111,6 @@ pub use policy::{
 pub use policy::{
     application_scaling, hpa, keda, kpa, nomad, quorate, step_scaling, threshold, wpa,
 };
-#[doc(hidden)]
-pub use rules::Rule;
 #[cfg(feature = "serde")]
 pub use saved::{Saved, SavedError};
 pub use state::State;

@@ -10,7 +10,7 @@
 use alloc::borrow::Cow;
 
 use super::policy::quorate::{BACKLOG, SERVED};
-use super::{Metric, MetricName, NodeSample, Observation, Policy, Rule};
+use super::{Bug, Metric, MetricName, NodeSample, Observation, Policy};
 use crate::Micros;
 
 /// The age above which a sample is stale, unless the policy is evaluated even less often.
@@ -24,8 +24,7 @@ pub(super) fn screen<'a>(
     now: Micros,
 ) -> Cow<'a, Observation> {
     let is_untimely = |at: &Micros| {
-        // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
-        *at > now && policy.rules().enforces(Rule::ReadingsFromTheFutureAreStale)
+        *at > now && !policy.bugs().injects(Bug::TrustsFutureSamples)
             || now.since(*at) > MAX_AGE.max(policy.evaluation_interval())
     };
     let is_invalid = |sample: &NodeSample| {

@@ -23,6 +23,7 @@ pub mod internal;
 #[doc(hidden)]
 pub mod text;
 
+mod bugs;
 mod delta;
 mod dot;
 mod encoding;
@@ -32,7 +33,6 @@ mod membership;
 mod path;
 mod replicated;
 mod report;
-mod rules;
 mod stability;
 mod store;
 mod types;
@@ -43,6 +43,7 @@ pub mod seed;
 
 use quorate_base::{Micros, NodeId, Random, codec};
 
+pub use bugs::Bug;
 pub use delta::{ApplyError, Delta, FullState, LiveEvent};
 pub use dot::{Dot, ReplicaId};
 pub use encoding::{EncodingError, UpdateBytes};
@@ -52,7 +53,6 @@ pub use membership::*;
 pub use path::{Path, PathError, PathRef};
 pub use replicated::Replicated;
 pub use report::MergeReport;
-pub use rules::Rule;
 pub use stability::*;
 pub use store::{
     Compaction, EnterError, Entered, Explanation, PartialState, PruneOptions, PruneReport,

@@ -91,6 +91,7 @@ extern crate std;
 mod announcement;
 mod backup;
 mod bookmark;
+mod bugs;
 // `quorate inspect` and the simulation read entries. A driver has no need to.
 #[doc(hidden)]
 pub mod entry;
@@ -113,13 +114,14 @@ mod task;
 pub use announcement::{Announcement, Profile};
 pub use backup::Backup;
 pub use bookmark::Commit;
+pub use bugs::Bug;
 pub use error::{OpenError, Outdated, Stop, Warning};
 pub use events::{Divergence, Identity, Input, LinkId, Output};
 pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};
 pub use frame::{AuditKind, Frame, FrameError};
 pub use framing::Framing;
 pub use node::{Follower, Node, Status};
-pub use options::{Laboratory, Options, Rule};
+pub use options::{Laboratory, Options};
 pub use replicated::{ApplyError, Context, Execution, Replicated};
 pub use request::{Change, Refusal, Request, RequestError, RequestId, Uncertainty};
 pub use stored::Stored;

@@ -1,8 +1,10 @@
-//! The settings of a node, and the rules that a mutation test can make it break.
+//! The settings of a node.
 
 use quorate_base::{Micros, NodeId, Random};
 use quorate_raft::Config;
 
+#[cfg(feature = "mutants")]
+use crate::bugs::Bug;
 use crate::framing::Framing;
 
 /// The settings of a [`Node`](crate::Node).
@@ -41,9 +43,9 @@ pub struct Options {
     /// The settings with which `quorate-sim` runs the node.
     #[doc(hidden)]
     pub laboratory: Option<Laboratory>,
-    /// The rule that this node deliberately violates, for mutation tests.
+    /// The bug to inject into this node, for mutation tests.
     #[cfg(feature = "mutants")]
-    pub broken_rule: Option<Rule>,
+    pub injected_bug: Option<Bug>,
 }
 
 /// The settings of a node in `quorate-sim`. Such a node has no roster and proposes no checkpoints. It has a link to
@@ -83,7 +85,7 @@ impl Options {
             max_backlog_bytes: 64 << 20,
             laboratory: None,
             #[cfg(feature = "mutants")]
-            broken_rule: None,
+            injected_bug: None,
         };
         options.with_election_timeout(Micros::from_millis(500))
     }
@@ -95,82 +97,4 @@ impl Options {
         self.raft.heartbeat_interval = Micros(timeout.0.div_ceil(5));
         self
     }
-
-    #[cfg(feature = "mutants")]
-    pub(crate) fn keeps(&self, rule: Rule) -> bool {
-        self.broken_rule != Some(rule)
-    }
-
-    #[cfg(not(feature = "mutants"))]
-    #[expect(clippy::unused_self, reason = "only mutants break rules")]
-    pub(crate) const fn keeps(&self, _: Rule) -> bool {
-        true
-    }
-}
-
-/// A rule that a Raft host must keep, or it silently loses data. With the feature `mutants`, a node can violate one, to
-/// test the simulator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Rule {
-    /// The journal is synced before a write is reported as durable.
-    SyncsBeforeReporting,
-    /// The directory is synced after a rename.
-    SyncsDirectory,
-    /// A failed write or sync stops the node.
-    StopsOnFailure,
-    /// A node that returns with another disk is kept out of the group.
-    ExcludesLostDisks,
-    /// A snapshot from the leader is loaded into the state machine.
-    RestoresSnapshots,
-    /// Read IDs are unique across restarts.
-    UniqueReadIds,
-    /// A command whose outcome is unknown is retried only with its original session and sequence number.
-    RetriesInSession,
-    /// A node that is not a member cannot stop or exclude one.
-    IgnoresStrangers,
-    /// A group has a random ID, on which its session IDs depend.
-    RandomGroupId,
-    /// A learner becomes a voter only when its state machine has caught up.
-    PromotesAfterLoading,
-    /// A command is not proposed again after all of its callers have left.
-    AbandonsCommands,
-    /// A node stops before it uses data of a newer application version.
-    RefusesNewerVersions,
-    /// The application version rises only when all members have it.
-    RaisesVersionWithAll,
-    /// A leader stamps a time that a majority of the voters has reached.
-    StampsMajorityTime,
-    /// A restored group does not use the log indexes of the old one again.
-    SkipsIndexes,
-    /// A snapshot leaves free space for the journal.
-    ReservesDiskSpace,
-    /// A local read waits until the node is a member and has replayed its log.
-    ReadsAfterLoading,
-    /// A durable state is cleared only when the journal names the snapshot that replaces it.
-    ClearsAfterJournal,
-}
-
-impl Rule {
-    /// All rules, in declaration order.
-    pub const ALL: &[Self] = &[
-        Self::SyncsBeforeReporting,
-        Self::SyncsDirectory,
-        Self::StopsOnFailure,
-        Self::ExcludesLostDisks,
-        Self::RestoresSnapshots,
-        Self::UniqueReadIds,
-        Self::RetriesInSession,
-        Self::IgnoresStrangers,
-        Self::RandomGroupId,
-        Self::PromotesAfterLoading,
-        Self::AbandonsCommands,
-        Self::RefusesNewerVersions,
-        Self::RaisesVersionWithAll,
-        Self::StampsMajorityTime,
-        Self::SkipsIndexes,
-        Self::ReservesDiskSpace,
-        Self::ReadsAfterLoading,
-        Self::ClearsAfterJournal,
-    ];
 }

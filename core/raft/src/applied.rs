@@ -37,10 +37,10 @@
 //! and the most up-to-date candidate has the change, a majority of the new voters must be available too.
 
 use super::Raft;
+use super::bugs::Bug;
 use super::entry::{Entry, EntryKind};
 use super::error::ConfigError;
 use super::membership::{Membership, MembershipChange, Standing};
-use super::rules::Rule;
 
 impl Raft {
     /// Returns the membership that this node uses for quorums. A leader uses it to commit entries, and a candidate to
@@ -49,11 +49,10 @@ impl Raft {
         if let Some(index) = self.leader_membership_index() {
             return self.memberships.as_of(index);
         }
-        // `enforces` is always true, except in a mutation test that injects a bug by turning the rule off.
-        if self.enforces(Rule::CampaignAfterChange) {
-            self.memberships.newest().1
-        } else {
+        if self.injects(Bug::CampaignsWithAppliedMembership) {
             self.memberships.applied()
+        } else {
+            self.memberships.newest().1
         }
     }
 

@@ -3,19 +3,17 @@
 //! Taking a snapshot and dropping entries are separate inputs, so that the application can keep some entries that the
 //! snapshot covers. A follower that is slightly behind can then catch up from the log, which is much cheaper than
 //! receiving the snapshot.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use alloc::sync::Arc;
 
 use super::Raft;
+use super::bugs::Bug;
 use super::entry::Entry;
 use super::error::StepError;
 use super::log::Log;
 use super::membership::{History, Standing};
 use super::message::Body;
 use super::progress::ProgressState;
-use super::rules::Rule;
 use super::snapshot::Snapshot;
 use crate::NodeId;
 
@@ -105,11 +103,11 @@ impl Raft {
         // A snapshot from before this node joined does not list this node as a member. The node must accept such a
         // snapshot anyway, because otherwise it could not catch up until the leader takes a newer one.
         let lists_this_node = snapshot.membership.standing(self.config.id) != Standing::Outsider;
-        let is_acceptable = lists_this_node || self.enforces(Rule::SnapshotFromBeforeJoining);
+        let is_rejected = self.injects(Bug::RejectsSnapshotFromBeforeJoining) && !lists_this_node;
         // A snapshot at or below the commit index is stale, and could roll the state machine back. The exception is a
         // joining node that does not know the membership yet. It needs even the snapshot at index 0, which holds the
         // initial membership.
-        if (position.index > self.commit_index || self.lacks_membership) && is_acceptable {
+        if (position.index > self.commit_index || self.lacks_membership) && !is_rejected {
             // If the log already has the snapshot's last entry, it is enough to commit that entry. Installing the
             // snapshot would discard later entries that this node may have acknowledged.
             if self.log.term_at(position.index) == Some(position.term) && !self.lacks_membership {

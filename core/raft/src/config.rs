@@ -4,11 +4,11 @@
 //! protocol unsafe or stall it are rejected here, when the node is created. Other modules can therefore assume, for
 //! example, that the heartbeat interval is below the election timeout.
 
+#[cfg(feature = "mutants")]
+use super::bugs::Bug;
 use super::error::ConfigError;
 use super::limits::MAX_BATCH;
 use super::progress::InflightLimit;
-#[cfg(feature = "mutants")]
-use super::rules::Rule;
 use crate::{Micros, NodeId};
 
 /// The settings of one Raft node, such as its ID, its election timeout and its heartbeat interval. The defaults of
@@ -70,9 +70,9 @@ pub struct Config {
     /// The seed for the random election timeouts. The same seed and inputs give the same run. Give each node of a group
     /// a different seed.
     pub seed: u64,
-    /// The rule that this node deliberately violates, for mutation tests.
+    /// The bug to inject into this node, for mutation tests.
     #[cfg(feature = "mutants")]
-    pub broken_rule: Option<Rule>,
+    pub injected_bug: Option<Bug>,
 }
 
 /// The method by which a leader confirms its leadership before it serves a read.
@@ -149,7 +149,7 @@ impl Config {
             validation: Validation::Enforced,
             seed: id.0,
             #[cfg(feature = "mutants")]
-            broken_rule: None,
+            injected_bug: None,
         }
     }
 

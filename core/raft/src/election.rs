@@ -17,10 +17,9 @@
 //!
 //! **Voters.** A node answers vote requests even if its own log does not list it as a voter, because an entry that it
 //! has not received yet may have made it one. The candidate decides whose votes count.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use super::Raft;
+use super::bugs::Bug;
 use super::config::ReadPolicy;
 use super::effects::{Role, RoleChangeReason};
 use super::error::StepError;
@@ -28,7 +27,6 @@ use super::membership::Standing;
 use super::message::{Body, Cause, Message, Verdict};
 use super::quorum::Tally;
 use super::role::RoleState;
-use super::rules::Rule;
 use super::yielding::Rank;
 use crate::{Micros, NodeId, Random};
 
@@ -64,12 +62,12 @@ impl ElectionTimer {
 impl Raft {
     /// Returns whether this node may campaign. The module documentation gives the rules.
     pub(super) fn is_electable(&self) -> bool {
-        let may_campaign = if self.enforces(Rule::CampaignAfterChange) {
-            // `newest_standing` is this node's status in the newest membership in its log.
-            self.newest_standing == Standing::Voter || self.may_be_needed_to_commit_change()
-        } else {
+        let may_campaign = if self.injects(Bug::CampaignsWithAppliedMembership) {
             let is_behind = self.memberships.has_unapplied_change(self.commit_index);
             self.standing == Standing::Voter && !is_behind
+        } else {
+            // `newest_standing` is this node's status in the newest membership in its log.
+            self.newest_standing == Standing::Voter || self.may_be_needed_to_commit_change()
         };
         may_campaign && !self.storage.is_installing()
     }
@@ -134,10 +132,10 @@ impl Raft {
         if !self.is_electable() || self.role() != Role::Follower {
             return;
         }
-        if self.enforces(Rule::TransferSkipsPreVote) {
-            self.become_candidate(Cause::Transfer, RoleChangeReason::LeadershipOffered);
-        } else {
+        if self.injects(Bug::TransferUsesPreVote) {
             self.campaign(RoleChangeReason::LeadershipOffered);
+        } else {
+            self.become_candidate(Cause::Transfer, RoleChangeReason::LeadershipOffered);
         }
     }
 
@@ -158,7 +156,7 @@ impl Raft {
         self.change_role(RoleState::Candidate(campaign), reason);
         self.election_timer = self.new_election_timer();
         self.ask_voters();
-        if !self.enforces(Rule::VoteIsDurable) {
+        if self.injects(Bug::VotesBeforeStoring) {
             self.count_own_vote();
         }
     }
@@ -274,9 +272,10 @@ impl Raft {
 
     /// Becomes a follower without a leader in the current term.
     ///
-    /// The node keeps its vote. Otherwise it could vote twice in one term, and two leaders could be elected.
+    /// The vote must outlast the role. A node that forgot it could vote twice in one term, and two leaders could be
+    /// elected.
     pub(super) fn step_down(&mut self, reason: RoleChangeReason) {
-        if !self.enforces(Rule::VoteOutlivesRole) && self.role() != Role::Follower {
+        if self.injects(Bug::StepDownForgetsVote) && self.role() != Role::Follower {
             self.vote = None;
             self.storage.ballot_changed();
             self.term_leader = None;

@@ -6,14 +6,12 @@
 //!
 //! An append's *preceding entry* is the one at its `previous_index`. An entry's *prefix hash* is the hash of the log up
 //! to and including that entry.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use super::Raft;
+use super::bugs::Bug;
 use super::entry::{Entries, Entry, EntryKind};
 use super::error::StepError;
 use super::message::Body;
-use super::rules::Rule;
 use crate::NodeId;
 
 /// The result of looking up an append's preceding entry in the follower's log. `match_append` computes the result, and
@@ -138,12 +136,12 @@ impl Raft {
         let (previous_index, _) = previous;
         let match_index = previous_index + entries.len() as u64;
         self.extend(previous_index, entries, existing);
-        // Commit only up to `match_index`. Later entries may be left over from an earlier leader, and committing them
-        // could apply an entry that the current leader is about to overwrite.
-        if self.enforces(Rule::CommitWithinMatch) {
-            self.commit_to(commit_index.min(match_index));
-        } else {
+        if self.injects(Bug::CommitsBeyondMatch) {
             self.commit_to(commit_index.min(self.log.last_index()));
+        } else {
+            // Commit only up to `match_index`. Later entries may be left over from an earlier leader, and committing
+            // them could apply an entry that the current leader is about to overwrite.
+            self.commit_to(commit_index.min(match_index));
         }
         self.send_when_durable(from, Body::AppendAccepted { match_index });
     }
@@ -216,7 +214,7 @@ impl Raft {
     /// The slow path of `extend`: truncates the log at the first conflict, and appends the new entries.
     #[inline(never)]
     fn replace(&mut self, previous_index: u64, entries: &Entries, existing: usize) {
-        let always_truncates = !self.enforces(Rule::CutOnlyConflicts);
+        let always_truncates = self.injects(Bug::TruncatesWithoutConflict);
         // A delayed or duplicated append has no new entries, and must not remove the entries that follow it.
         if existing == entries.len() && !always_truncates {
             return;

@@ -146,6 +146,7 @@ extern crate alloc;
 
 mod applied;
 pub mod audit;
+mod bugs;
 mod compaction;
 mod config;
 mod effects;
@@ -169,7 +170,6 @@ mod receive;
 mod requests;
 mod role;
 pub mod roster;
-mod rules;
 pub mod sessions;
 mod snapshot;
 mod storage;
@@ -182,6 +182,7 @@ use quorate_base::{Micros, NodeId, Random, codec};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+pub use bugs::Bug;
 pub use config::{Config, Forwarding, ReadPolicy, RemovalPolicy, Validation};
 pub use effects::{
     Effects, HardState, Input, Persist, PersistPart, Read, Restored, Role, RoleChange,
@@ -197,7 +198,6 @@ pub use membership::{
 };
 pub use message::{Body, Cause, Message, Verdict};
 pub use progress::{Inflight, Progress, ProgressState};
-pub use rules::Rule;
 pub use snapshot::{Snapshot, SnapshotContent, SnapshotOutcome};
 pub use voting::VoteDecision;
 
@@ -365,7 +365,7 @@ impl Raft {
         };
         #[cfg(feature = "mutants")]
         {
-            raft.storage.trusts_stale_writes = !raft.enforces(rules::Rule::StaleWriteProvesNothing);
+            raft.storage.trusts_stale_writes = raft.injects(Bug::TrustsStaleWrites);
         }
         raft.restore_memberships(applied_index)?;
         Ok(raft)

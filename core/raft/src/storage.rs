@@ -19,18 +19,16 @@
 //! entry 5 of an old leader is being written when a new leader replaces that entry. When the write completes, the new
 //! entry 5 is not on disk yet. Acknowledging the new entry could commit it too early. So a truncation lowers the
 //! `covered_index` of each write in flight.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::Raft;
+use super::bugs::Bug;
 use super::effects::{HardState, Persist};
 use super::entry::Entries;
 use super::message::{Body, Message};
-use super::rules::Rule;
 use super::snapshot::Snapshot;
 use crate::NodeId;
 
@@ -68,8 +66,7 @@ pub(super) struct Storage {
     /// A summary of the messages at the end of `held` that the current step added. They become a group in `held_groups`
     /// at the end of the step, when the number of their write is known.
     held_in_step: HeldInStep,
-    /// Whether a stale write marks entries as durable. Only a mutation test that turns off
-    /// [`Rule::StaleWriteProvesNothing`] sets this.
+    /// Whether a stale write marks entries as durable. Only [`Bug::TrustsStaleWrites`] sets this.
     pub(super) trusts_stale_writes: bool,
 }
 
@@ -292,16 +289,16 @@ impl Raft {
     /// Only durable entries count. Otherwise a crash of the leader could leave a committed entry on less than a
     /// majority.
     pub(super) fn own_match_index(&self) -> u64 {
-        if self.enforces(Rule::AckIsDurable) {
-            self.storage.stable_index
-        } else {
+        if self.injects(Bug::AcksBeforeStoring) {
             self.log.last_index()
+        } else {
+            self.storage.stable_index
         }
     }
 
     /// Returns whether a candidate may count its own vote, which must be durable first.
     pub(super) fn may_count_own_vote(&self) -> bool {
-        self.storage.is_ballot_durable() || !self.enforces(Rule::VoteIsDurable)
+        self.storage.is_ballot_durable() || self.injects(Bug::VotesBeforeStoring)
     }
 
     /// Sends a message, or holds it until the state that it depends on is durable.
@@ -349,17 +346,17 @@ impl Raft {
     /// Returns the state that must be durable before `body` is sent.
     #[inline(always)]
     fn dependency(&self, body: &Body) -> Dependency {
-        let (dependency, rule) = match body {
-            Body::VoteReply { .. } => (Dependency::AllWrites, Some(Rule::VoteIsDurable)),
-            Body::AppendAccepted { .. } => (Dependency::AllWrites, Some(Rule::AckIsDurable)),
-            Body::AppendRejected { .. } => (Dependency::AllWrites, None),
-            Body::Vote { .. } => (Dependency::Ballot, Some(Rule::VoteIsDurable)),
-            _ => (Dependency::Ballot, None),
-        };
-        if rule.is_none_or(|rule| self.enforces(rule)) {
-            dependency
-        } else {
-            Dependency::Nothing
+        match body {
+            Body::Vote { .. } | Body::VoteReply { .. } if self.injects(Bug::VotesBeforeStoring) => {
+                Dependency::Nothing
+            }
+            Body::AppendAccepted { .. } if self.injects(Bug::AcksBeforeStoring) => {
+                Dependency::Nothing
+            }
+            Body::VoteReply { .. } | Body::AppendAccepted { .. } | Body::AppendRejected { .. } => {
+                Dependency::AllWrites
+            }
+            _ => Dependency::Ballot,
         }
     }
 
@@ -406,7 +403,7 @@ impl Raft {
         let last_index = self.log.last_index();
         let entries = self.batch_to_store(first_index, last_index);
         #[cfg(feature = "mutants")]
-        let hard_state_first = !self.enforces(Rule::EntriesBeforeHardState);
+        let hard_state_first = self.injects(Bug::StoresHardStateFirst);
         let storage = &mut self.storage;
         storage.requested_io += 1;
         let io = storage.requested_io;

@@ -1,10 +1,8 @@
 //! The rules by which a node grants or refuses a vote or pre-vote.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use super::Raft;
+use super::bugs::Bug;
 use super::message::{Body, Cause, Message, Verdict};
-use super::rules::Rule;
 use crate::{Micros, NodeId};
 
 /// The result of [`Raft::vote_decision`]: a node's answer to a vote or pre-vote request, with the reason.
@@ -109,7 +107,7 @@ impl Raft {
         // The election restriction (paper, section 5.4.1). Every committed entry is on a majority, so a candidate that
         // lacks one cannot get a majority of votes. If such a candidate won, it would overwrite the entry.
         let is_up_to_date = self.log.is_candidate_up_to_date(last_index, last_term)
-            || is_pre_vote && !self.enforces(Rule::PreVoteChecksLog);
+            || is_pre_vote && self.injects(Bug::PreVoteIgnoresLog);
         refusal.or(Some(if is_up_to_date {
             VoteDecision::Granted
         } else {

@@ -64,9 +64,9 @@ pub struct Setup {
     pub nodes: usize,
     /// The faults to inject.
     pub faults: Faults,
-    /// The rule that every node deliberately violates, for mutation tests.
+    /// The bug to inject into every node, for mutation tests.
     #[cfg(feature = "mutants")]
-    pub broken_rule: Option<quorate_host::Rule>,
+    pub injected_bug: Option<quorate_host::Bug>,
 }
 
 impl Setup {
@@ -79,7 +79,7 @@ impl Setup {
             nodes,
             faults: Faults::all(),
             #[cfg(feature = "mutants")]
-            broken_rule: None,
+            injected_bug: None,
         }
     }
 }

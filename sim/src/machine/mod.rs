@@ -122,9 +122,9 @@ impl StateMachine {
 
     /// A state machine that breaks a rule of the kernel, if it is one of sessions.
     #[cfg(feature = "mutants")]
-    pub(crate) fn breaking(scenario: &Scenario, rule: quorate_raft::Rule) -> Self {
+    pub(crate) fn breaking(scenario: &Scenario, rule: quorate_raft::Bug) -> Self {
         Self {
-            sessions: Sessions::breaking(SESSIONS, rule),
+            sessions: Sessions::with_bug(SESSIONS, rule),
             ..Self::new(scenario)
         }
     }

@@ -72,7 +72,7 @@ use self::order::{OpenOrder, Phase};
 use self::state::Settling;
 use super::history::History;
 use super::{
-    Action, Decision, Executed, Fleet, NodeState, Observation, Policy, Rule, State, decide,
+    Action, Bug, Decision, Executed, Fleet, NodeState, Observation, Policy, State, decide,
 };
 use crate::{Micros, NodeId};
 
@@ -281,8 +281,7 @@ impl Controller {
         self.effects.orders.extend(cancellations);
         match self.state.open.take() {
             Some(mut order) if order.id.term == term => {
-                // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
-                if !self.policy.rules().enforces(Rule::OrdersKeepTheirId) {
+                if self.policy.bugs().injects(Bug::RestartRenumbersOrder) {
                     self.state.orders += 1;
                     order.id.number = self.state.orders;
                 }
@@ -362,19 +361,19 @@ impl Controller {
     /// order is a scale-in that is still draining, and `decision` needs more nodes than would remain, cancels that
     /// order.
     fn act(&mut self, now: Micros, decision: Decision, observation: &Observation) {
-        let rules = self.policy.rules();
+        let bugs = self.policy.bugs();
         if let Some(order) = &self.state.open
-            && rules.enforces(Rule::OneOrderAtATime)
+            && !bugs.injects(Bug::IgnoresOpenOrder)
         {
             let needs_more_nodes = order.is_draining() && decision.target > order.to;
-            if needs_more_nodes && rules.enforces(Rule::ScaleOutOvertakesDrain) {
+            if needs_more_nodes && !bugs.injects(Bug::ScaleOutWaitsForDrain) {
                 self.close_order(|controller, order| {
                     controller.cancel(now, order, Failure::Overtaken);
                 });
             }
             return;
         }
-        if self.state.settling.is_some() && rules.enforces(Rule::OrdersSettle) {
+        if self.state.settling.is_some() && !bugs.injects(Bug::SkipsSettling) {
             return;
         }
         if decision.action == Action::In && cancellation::awaits_nodes(&decision, observation) {
@@ -394,8 +393,8 @@ impl Controller {
             term,
             number: self.state.orders,
         };
-        let rules = self.policy.rules();
-        let order = OpenOrder::new(id, &decision, observation, &self.settings, rules, now);
+        let bugs = self.policy.bugs();
+        let order = OpenOrder::new(id, &decision, observation, &self.settings, bugs, now);
         self.effects.orders.push(order.request());
         self.effects.events.push(order.started_event(decision));
         self.state.open = Some(order);
@@ -434,10 +433,10 @@ impl Controller {
                 size: order.to,
                 until: settle_until,
             });
-            if controller
+            if !controller
                 .policy
-                .rules()
-                .enforces(Rule::SuccessResetsBackoff)
+                .bugs()
+                .injects(Bug::KeepsBackoffAfterSuccess)
             {
                 controller.state.backoff_mut(order.action()).reset();
             }
@@ -466,7 +465,7 @@ impl Controller {
             return;
         }
         match &order.phase {
-            Phase::Draining { .. } if !self.policy.rules().enforces(Rule::LateDrainIsCalledOff) => {
+            Phase::Draining { .. } if self.policy.bugs().injects(Bug::RemovesAfterDrainTimeout) => {
                 order.phase = Phase::asked(now, self.settings.report_timeout);
                 self.effects.orders.push(order.request());
             }
@@ -490,11 +489,11 @@ impl Controller {
     /// late report on an earlier order could complete or fail the open one.
     fn reported_order(&mut self, id: OrderId) -> Option<&mut OpenOrder> {
         let leader_term = self.leader_term?;
-        let is_fenced = self.policy.rules().enforces(Rule::ReportsAreFenced);
+        let accepts_any = self.policy.bugs().injects(Bug::AcceptsStaleReports);
         self.state
             .open
             .as_mut()
-            .filter(|order| !is_fenced || order.id == id && id.term == leader_term)
+            .filter(|order| accepts_any || order.id == id && id.term == leader_term)
     }
 
     /// Removes the open order, if any, and passes it to `end`.
@@ -508,7 +507,7 @@ impl Controller {
     /// Abandons an order of an older term. Unless the order is still draining, the executor may already have resized
     /// the fleet, so the order is charged to the budgets.
     fn abandon(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
-        if !order.is_draining() && self.policy.rules().enforces(Rule::UnknownFateIsCharged) {
+        if !order.is_draining() && !self.policy.bugs().injects(Bug::AbandonedOrderIsFree) {
             self.charge(now, &order);
         }
         self.cancel(now, order, failure);
@@ -529,7 +528,7 @@ impl Controller {
     }
 
     fn back_off(&mut self, now: Micros, order: &OpenOrder) {
-        if !self.policy.rules().enforces(Rule::FailuresBackOff) {
+        if self.policy.bugs().injects(Bug::SkipsBackoff) {
             return;
         }
         let (settings, id) = (self.settings, order.id);

@@ -7,8 +7,8 @@ use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use super::{ControllerSettings, Effect, Event, Failure, OrderId};
-use crate::rules::Rules;
-use crate::{Action, Decision, NodeState, Observation, Rule};
+use crate::bugs::InjectedBugs;
+use crate::{Action, Bug, Decision, NodeState, Observation};
 use crate::{Micros, NodeId};
 
 /// The maximum number of nodes that one order removes. An order lists every node that it removes, so this limit bounds
@@ -69,20 +69,18 @@ impl OpenOrder {
         decision: &Decision,
         observation: &Observation,
         settings: &ControllerSettings,
-        rules: Rules,
+        bugs: InjectedBugs,
         now: Micros,
     ) -> Self {
         let from = decision.current;
         let to = decision.target.max(from.saturating_sub(MAX_REMOVED));
         let remove = choose_nodes_to_remove(observation, from.saturating_sub(to));
-        // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
         let phase = match settings.drain_timeout {
-            Some(timeout) if !remove.is_empty() && rules.enforces(Rule::DrainComesFirst) => {
-                Phase::Draining {
-                    waiting: remove.clone(),
-                    until: now + timeout,
-                }
-            }
+            _ if bugs.injects(Bug::SkipsDrain) => Phase::asked(now, settings.report_timeout),
+            Some(timeout) if !remove.is_empty() => Phase::Draining {
+                waiting: remove.clone(),
+                until: now + timeout,
+            },
             _ => Phase::asked(now, settings.report_timeout),
         };
         Self {

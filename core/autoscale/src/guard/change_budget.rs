@@ -13,9 +13,9 @@ use alloc::vec::Vec;
 use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
+use crate::bugs::InjectedBugs;
 use crate::checked::checked;
-use crate::rules::Rules;
-use crate::{Action, Executed, Rule};
+use crate::{Action, Bug, Executed};
 
 /// The maximum number of windows. It is limited because each evaluation scans the log once per window.
 const MAX_WINDOWS: usize = 8;
@@ -134,7 +134,7 @@ impl ChangeBudget {
         let request = ChangeRequest {
             direction,
             current,
-            rules: proposal.rules,
+            bugs: proposal.bugs,
         };
         let tightest = self
             .windows
@@ -205,7 +205,7 @@ struct ChangeRequest {
     direction: Action,
     /// The current fleet size.
     current: u32,
-    rules: Rules,
+    bugs: InjectedBugs,
 }
 
 /// The usage and the limit of one window in one direction, in nodes.
@@ -283,14 +283,13 @@ impl ChangeLog {
     }
 
     /// Returns the changes within the window that ends at `now`.
-    fn within(&self, window: Micros, now: Micros, rules: Rules) -> &[Change] {
-        // `enforces` is always true, except in mutation tests. The `else` branch is their injected bug: fixed periods.
-        let first = if rules.enforces(Rule::BudgetWindowSlides) {
-            self.changes
-                .partition_point(|change| now.since(change.at) >= window)
-        } else {
+    fn within(&self, window: Micros, now: Micros, bugs: InjectedBugs) -> &[Change] {
+        let first = if bugs.injects(Bug::BudgetUsesFixedPeriods) {
             let start = now.0 - now.0 % window.0;
             self.changes.partition_point(|change| change.at.0 < start)
+        } else {
+            self.changes
+                .partition_point(|change| now.since(change.at) >= window)
         };
         &self.changes[first..]
     }
@@ -302,10 +301,11 @@ impl ChangeLog {
         request: ChangeRequest,
         now: Micros,
     ) -> Option<Allowance> {
-        let within = self.within(window.window, now, request.rules);
+        let within = self.within(window.window, now, request.bugs);
         let size_at_start = match within.first() {
-            Some(change) if request.rules.enforces(Rule::BudgetShareIsOfTheStart) => change.from,
-            _ => request.current,
+            _ if request.bugs.injects(Bug::BudgetShareUsesCurrentSize) => request.current,
+            Some(change) => change.from,
+            None => request.current,
         };
         let limit = window
             .limit(request.direction)
@@ -328,7 +328,7 @@ impl ChangeLog {
         now: Micros,
         left: u32,
     ) -> Option<Micros> {
-        let within = self.within(window.window, now, request.rules);
+        let within = self.within(window.window, now, request.bugs);
         let mut used = within.iter().fold(0_u64, |sum, change| {
             sum + u64::from(change.nodes_changed(request.direction))
         });

@@ -19,9 +19,9 @@ use super::calendar::{Calendar, CostPeriod, DAY, HOUR};
 use super::proposal::Proposal;
 use super::{Bounds, GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
+use crate::bugs::InjectedBugs;
 use crate::checked::checked;
-use crate::rules::Rules;
-use crate::{Executed, Fleet, Rule};
+use crate::{Bug, Executed, Fleet};
 
 /// The price of a node, and the limits on what an autoscaled fleet may cost per hour and per day. Amounts are in
 /// thousandths of any currency unit.
@@ -111,11 +111,10 @@ impl CostCeiling {
             .map(|(period, ceiling)| (self.affordable(input, period, ceiling), period, ceiling))
             .min_by_key(|(nodes, ..)| *nodes)
             .expect("`CostCeiling::new` requires at least one ceiling");
-        // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
-        let min_nodes = if input.rules.enforces(Rule::CostLeavesMinNodes) {
-            input.bounds.min_nodes()
-        } else {
+        let min_nodes = if input.bugs.injects(Bug::CostIgnoresMinNodes) {
             0
+        } else {
+            input.bounds.min_nodes()
         };
         let after = proposal.target.min(affordable).max(min_nodes);
         let changes_target = after != proposal.target;
@@ -171,10 +170,10 @@ impl CostCeiling {
             min_fleet_usage + draining_next_period,
             removal_time,
         );
-        if input.rules.enforces(Rule::CostCoversTheNextPeriod) {
-            this_period.min(next_period)
-        } else {
+        if input.bugs.injects(Bug::CostIgnoresNextPeriod) {
             this_period
+        } else {
+            this_period.min(next_period)
         }
     }
 
@@ -226,7 +225,7 @@ pub(super) struct CostInput<'a> {
     pub(super) fleet: &'a Fleet,
     pub(super) bounds: Bounds,
     pub(super) calendar: Calendar,
-    pub(super) rules: Rules,
+    pub(super) bugs: InjectedBugs,
 }
 
 impl CostInput<'_> {
@@ -234,7 +233,7 @@ impl CostInput<'_> {
     /// This period ends after `remaining`. The nodes are assumed to be gone `removal_time` after the latest drain
     /// began.
     fn draining_usage(&self, removal_time: u64, remaining: u64) -> (u128, u128) {
-        if !self.rules.enforces(Rule::DrainingNodesCost) {
+        if self.bugs.injects(Bug::CostIgnoresDrainingNodes) {
             return (0, 0);
         }
         let since = self.calendar.now().since(self.spending.draining_since);

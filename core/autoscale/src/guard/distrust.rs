@@ -16,10 +16,10 @@ use super::doubt::Doubt;
 use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
+use crate::bugs::InjectedBugs;
 use crate::checked::checked;
 use crate::fixed::saturated;
-use crate::rules::Rules;
-use crate::{Metric, MetricName, NodeSample, NodeState, Observation, Resource, Rule};
+use crate::{Bug, Metric, MetricName, NodeSample, NodeState, Observation, Resource};
 
 /// The maximum number of metric pairs. It is limited because each evaluation computes a sum for every pair.
 const MAX_METRIC_PAIRS: usize = 16;
@@ -171,7 +171,7 @@ impl Distrust {
         proposal: Proposal,
         now: Micros,
     ) -> GuardVerdict {
-        let doubt = self.find_problem(readings, observation, now, proposal.rules);
+        let doubt = self.find_problem(readings, observation, now, proposal.bugs);
         let target_if_blocked = match self.settings.hold {
             DistrustHold::Removals => proposal.without_removal(),
             DistrustHold::Both => proposal.current,
@@ -191,21 +191,21 @@ impl Distrust {
         readings: &Readings,
         observation: &Observation,
         now: Micros,
-        rules: Rules,
+        bugs: InjectedBugs,
     ) -> Option<Doubt> {
-        self.check_stale(observation, rules)
-            .or_else(|| self.check_frozen(readings, observation, now, rules))
+        self.check_stale(observation, bugs)
+            .or_else(|| self.check_frozen(readings, observation, now, bugs))
             .or_else(|| self.check_disagreeing(observation))
     }
 
     /// Checks whether too few ready nodes have fresh metrics. A fleet without ready nodes passes, because no node could
     /// report any.
-    fn check_stale(&self, observation: &Observation, rules: Rules) -> Option<Doubt> {
+    fn check_stale(&self, observation: &Observation, bugs: InjectedBugs) -> Option<Doubt> {
         let permille = self.settings.min_fresh_permille?;
         let (mut ready, mut fresh) = (0_u32, 0_u32);
         for sample in ready_nodes(observation) {
             ready = ready.saturating_add(sample.count);
-            if has_fresh_values(sample, rules) {
+            if has_fresh_values(sample, bugs) {
                 fresh = fresh.saturating_add(sample.count);
             }
         }
@@ -224,7 +224,7 @@ impl Distrust {
         readings: &Readings,
         observation: &Observation,
         now: Micros,
-        rules: Rules,
+        bugs: InjectedBugs,
     ) -> Option<Doubt> {
         let unchanged_for = now.since(readings.since);
         let is_under_load = || {
@@ -236,9 +236,8 @@ impl Distrust {
                     || sample.queue.fresh().is_some_and(|queue| queue > 0)
             })
         };
-        // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
         (unchanged_for >= self.settings.frozen_after?
-            && (is_under_load() || !rules.enforces(Rule::IdleIsNotFrozen)))
+            && (is_under_load() || bugs.injects(Bug::IdleCountsAsFrozen)))
         .then_some(Doubt::Frozen { unchanged_for })
     }
 
@@ -276,9 +275,9 @@ fn all_metrics(sample: &NodeSample) -> impl Iterator<Item = Metric> {
         .chain(sample.custom.values().copied())
 }
 
-fn has_fresh_values(sample: &NodeSample, rules: Rules) -> bool {
+fn has_fresh_values(sample: &NodeSample, bugs: InjectedBugs) -> bool {
     let has_no_fresh_value = !all_metrics(sample).any(|value| value.fresh().is_some());
-    if has_no_fresh_value && rules.enforces(Rule::AbsentIsNotFresh) {
+    if has_no_fresh_value && !bugs.injects(Bug::AbsentCountsAsFresh) {
         return false;
     }
     !all_metrics(sample).any(|value| matches!(value, Metric::Stale { .. }))

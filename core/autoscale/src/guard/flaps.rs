@@ -15,7 +15,7 @@ use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;
-use crate::{Action, Executed, Rule};
+use crate::{Action, Bug, Executed};
 
 /// The largest valid `max_flaps`. A larger budget would hardly limit anything.
 const MAX_FLAPS: u32 = 64;
@@ -85,9 +85,8 @@ impl FlapBudget {
     /// Blocks a scale-in unless the budget covers both the scale-in and a scale-out that reverses it.
     pub(super) fn judge(&self, log: &FlapLog, proposal: Proposal, now: Micros) -> GuardVerdict {
         let is_scale_in = proposal.target < proposal.current;
-        // Reserve one flap for the scale-out. (`enforces` is always true, except in mutation tests, which turn off one
-        // rule to inject a bug.)
-        let reserved_flaps = u32::from(proposal.rules.enforces(Rule::RemovalPaysForTwoFlaps));
+        // Reserve one flap for the scale-out.
+        let reserved_flaps = u32::from(!proposal.bugs.injects(Bug::ReservesNoFlap));
         let is_blocked = is_scale_in && !self.allows_scale_in(log, now, reserved_flaps);
         GuardVerdict {
             reason: if is_blocked {

@@ -9,7 +9,7 @@ use super::freeze_direction::FreezeDirection;
 use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
-use crate::{Action, Rule};
+use crate::{Action, Bug};
 
 const DAY: u64 = 24 * 3_600_000_000;
 const WEEK: u64 = 7 * DAY;
@@ -163,10 +163,12 @@ pub(super) fn judge(
     } = proposal;
     let action = Action::between(current, target);
     let utc = calendar.utc_now();
-    // Always true, except in the mutation test that turns off this rule to inject a bug.
-    let also_blocks_scale_out = proposal.rules.enforces(Rule::FreezeHoldsBothDirections);
+    let blocks_only_scale_in = proposal.bugs.injects(Bug::FreezeAllowsScaleOut);
     let forbids_change = |each: &FreezeWindow| {
-        each.direction.forbids(action) && (also_blocks_scale_out || action == Action::In)
+        if blocks_only_scale_in && action != Action::In {
+            return false;
+        }
+        each.direction.forbids(action)
     };
     let blocking = latest_ending(windows, utc, forbids_change);
     // If no window blocks the change, the verdict still names an active window, for the explanation.

@@ -81,7 +81,7 @@ use alloc::vec::Vec;
 use self::calendar::Calendar;
 use self::cost::CostInput;
 use self::proposal::Proposal;
-use super::Rule;
+use super::Bug;
 
 impl Guards {
     /// Returns the same target as [`apply`](Self::apply), but skips building a record if the bounds are the only guard.
@@ -99,10 +99,9 @@ impl Guards {
             utc_at_zero: _,
         } = self.settings()
             && freeze.is_empty()
-            // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
-            && self.rules().enforces(Rule::BoundsHold)
+            && !self.bugs().injects(Bug::IgnoresBounds)
         {
-            state.advance_clock(input.now, self.rules());
+            state.advance_clock(input.now, self.bugs());
             return bounds.for_size(input.current).clamp(input.proposed);
         }
         self.apply(state, input).target()
@@ -119,13 +118,13 @@ impl Guards {
     /// bounds is set.
     pub fn apply(&self, state: &mut GuardState, input: &GuardInput<'_>) -> GuardRecord {
         let settings = self.settings();
-        let rules = self.rules();
-        let now = state.advance_clock(input.now, rules);
+        let bugs = self.bugs();
+        let now = state.advance_clock(input.now, bugs);
         let calendar = Calendar::new(now, settings.utc_at_zero);
         let mut proposal = Proposal {
             current: input.current,
             target: input.proposed,
-            rules,
+            bugs,
         };
 
         let mut before_bounds = Vec::new();
@@ -149,7 +148,7 @@ impl Guards {
                 fleet: input.fleet,
                 bounds,
                 calendar,
-                rules,
+                bugs,
             };
             after_bounds.push(proposal.accept(cost.judge(&cost_input, proposal)));
         }
@@ -161,8 +160,7 @@ impl Guards {
         }
         if let Some(budget) = &settings.change_budget {
             after_bounds.push(proposal.accept(budget.judge(&state.changes, proposal, now)));
-            if !rules.enforces(Rule::OnlyExecutedIsCharged) {
-                // Injected bug: charge the budget for a change that has only been proposed.
+            if bugs.injects(Bug::ChargesProposals) {
                 state.changes.executed(proposal.as_if_executed(now));
             }
         }

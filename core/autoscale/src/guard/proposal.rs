@@ -4,8 +4,8 @@
 
 use super::{Bounds, GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
-use crate::rules::Rules;
-use crate::{Action, Executed, Fleet, Observation, Rule};
+use crate::bugs::InjectedBugs;
+use crate::{Action, Bug, Executed, Fleet, Observation};
 
 /// The input to the guards: the observed fleet, the size that the strategy proposed, and the time.
 #[derive(Clone, Copy, Debug)]
@@ -27,8 +27,8 @@ pub struct GuardInput<'a> {
 pub(super) struct Proposal {
     pub(super) current: u32,
     pub(super) target: u32,
-    /// The correctness rules to enforce: all of them, unless a mutation test turns one off to inject a bug.
-    pub(super) rules: Rules,
+    /// The bug that a mutation test has injected, if any.
+    pub(super) bugs: InjectedBugs,
 }
 
 impl Proposal {
@@ -37,8 +37,7 @@ impl Proposal {
         self.target.max(self.current)
     }
 
-    /// Returns the proposal as if it had been executed. Only mutation tests use this, to inject the bug that violates
-    /// [`Rule::OnlyExecutedIsCharged`].
+    /// Returns the proposal as if it had been executed. Only [`Bug::ChargesProposals`] uses this.
     pub(super) const fn as_if_executed(self, at: Micros) -> Executed {
         Executed {
             from: self.current,
@@ -56,10 +55,10 @@ impl Proposal {
     /// Returns the verdict of the bounds guard, which clamps the target to `bounds`.
     pub(super) fn clamp_to(self, bounds: Bounds) -> GuardVerdict {
         let before = self.target;
-        let after = if self.rules.enforces(Rule::BoundsHold) {
-            bounds.clamp(before)
-        } else {
+        let after = if self.bugs.injects(Bug::IgnoresBounds) {
             before
+        } else {
+            bounds.clamp(before)
         };
         let reason = match Action::between(before, after) {
             Action::In => GuardReason::MaxNodes,

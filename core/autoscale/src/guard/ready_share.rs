@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::proposal::{GuardInput, Proposal};
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::NodeId;
-use crate::{NodeState, Observation, Rule};
+use crate::{Bug, NodeState, Observation};
 
 /// The maximum number of non-ready nodes that a verdict lists.
 const MAX_LISTED_NODES: usize = 8;
@@ -46,11 +46,10 @@ impl ReadyShare {
     /// Limits a scale-in so that enough of the remaining nodes are ready.
     pub(super) fn judge(self, input: &GuardInput<'_>, proposal: Proposal) -> GuardVerdict {
         let (ready, size) = (input.fleet.ready, proposal.current);
-        // `enforces` is always true, except in mutation tests. The `else` branch is their injected bug.
-        let removable = if proposal.rules.enforces(Rule::ReadyShareAssumesTheWorst) {
-            self.removable(ready, size)
-        } else {
+        let removable = if proposal.bugs.injects(Bug::AssumesUnreadyNodesAreRemoved) {
             size.saturating_sub(ready)
+        } else {
+            self.removable(ready, size)
         };
         // Keep at least `size - removable` nodes. A scale-out passes unchanged.
         let after = proposal.target.max(

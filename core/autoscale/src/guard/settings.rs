@@ -8,11 +8,11 @@ use super::{
     Bounds, ChangeBudget, CostCeiling, CostError, Distrust, FlapBudget, FreezeWindow, GuardReason,
     ReadyShare,
 };
-use crate::Micros;
 #[cfg(feature = "mutants")]
-use crate::Rule;
+use crate::Bug;
+use crate::Micros;
+use crate::bugs::InjectedBugs;
 use crate::checked::checked;
-use crate::rules::Rules;
 
 /// The maximum number of freeze windows. It is limited because each evaluation checks all of them.
 const MAX_FREEZE_WINDOWS: usize = 64;
@@ -64,9 +64,8 @@ pub struct Guards {
     /// Validated settings: the smallest allowed fleet stays under the cost ceiling, and there are at most
     /// [`MAX_FREEZE_WINDOWS`] freeze windows.
     settings: GuardSettings,
-    /// The correctness rules that the whole policy enforces: all of them, unless a mutation test turns one off to
-    /// inject a bug.
-    rules: Rules,
+    /// The bug that a mutation test has injected, if any. It applies to the whole policy.
+    bugs: InjectedBugs,
 }
 
 impl Guards {
@@ -86,7 +85,7 @@ impl Guards {
         }
         Ok(Self {
             settings,
-            rules: Rules::default(),
+            bugs: InjectedBugs::default(),
         })
     }
 
@@ -97,7 +96,7 @@ impl Guards {
                 bounds,
                 ..GuardSettings::default()
             },
-            rules: Rules::default(),
+            bugs: InjectedBugs::default(),
         }
     }
 
@@ -112,7 +111,7 @@ impl Guards {
             ..self.settings.clone()
         };
         Ok(Self {
-            rules: self.rules,
+            bugs: self.bugs,
             ..Self::new(settings)?
         })
     }
@@ -137,7 +136,7 @@ impl Guards {
         }
         Self {
             settings,
-            rules: self.rules,
+            bugs: self.bugs,
         }
     }
 
@@ -146,17 +145,17 @@ impl Guards {
         self.settings.bounds
     }
 
-    /// Returns these guards with an injected bug that violates `rule`, for mutation testing.
+    /// Returns these guards with `bug` injected, for mutation testing.
     #[cfg(feature = "mutants")]
     #[must_use]
-    pub const fn breaking(mut self, rule: Rule) -> Self {
-        self.rules = Rules::without(rule);
+    pub const fn with_bug(mut self, bug: Bug) -> Self {
+        self.bugs = InjectedBugs::only(bug);
         self
     }
 
-    /// Returns the correctness rules that are enforced.
-    pub(crate) const fn rules(&self) -> Rules {
-        self.rules
+    /// Returns the injected bug, if any.
+    pub(crate) const fn bugs(&self) -> InjectedBugs {
+        self.bugs
     }
 }
 

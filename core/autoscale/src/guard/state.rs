@@ -11,8 +11,8 @@ use super::cost::Spending;
 use super::distrust::Readings;
 use super::flaps::FlapLog;
 use crate::Micros;
-use crate::rules::Rules;
-use crate::{Executed, Rule};
+use crate::bugs::InjectedBugs;
+use crate::{Bug, Executed};
 
 /// The state that [`Guards`] keep between evaluations, such as recent size changes and spending.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,7 +44,7 @@ impl GuardState {
             return;
         }
         let settings = guards.settings();
-        let at = self.advance_clock(change.at, guards.rules());
+        let at = self.advance_clock(change.at, guards.bugs());
         let change = Executed { at, ..change };
         if settings.change_budget.is_some() {
             self.changes.executed(change);
@@ -70,9 +70,8 @@ impl GuardState {
 
     /// Advances the guards' clock to `now` and returns the clock's time. The clock never goes backwards, because
     /// `changes` and `flaps` must stay sorted by time.
-    pub(super) fn advance_clock(&mut self, now: Micros, rules: Rules) -> Micros {
-        // Only a mutation test takes this branch, to inject a bug.
-        if !rules.enforces(Rule::GuardClockNeverGoesBack) {
+    pub(super) fn advance_clock(&mut self, now: Micros, bugs: InjectedBugs) -> Micros {
+        if bugs.injects(Bug::GuardClockGoesBack) {
             return now;
         }
         self.clock = self.clock.max(now);

@@ -1,7 +1,7 @@
 //! The input to one evaluation of a strategy.
 
 use crate::Micros;
-use crate::rules::Rules;
+use crate::bugs::InjectedBugs;
 use crate::{Bounds, Executed, Fleet, Observation};
 
 /// The input to one evaluation of a strategy.
@@ -24,6 +24,6 @@ pub(crate) struct Input<'a> {
     pub(crate) last_action: Option<Executed>,
     /// Whether something other than the autoscaler has scaled the fleet to zero since the last evaluation.
     pub(crate) was_stopped: bool,
-    /// The correctness rules to enforce: all of them, unless a mutation test turns one off to inject a bug.
-    pub(crate) rules: Rules,
+    /// The bug that a mutation test has injected, if any.
+    pub(crate) bugs: InjectedBugs,
 }

@@ -50,8 +50,8 @@ pub(super) use state::StrategyState;
 
 use self::quorate::Quorate;
 #[cfg(feature = "mutants")]
-use super::Rule;
-use super::rules::Rules;
+use super::Bug;
+use super::bugs::InjectedBugs;
 use super::{Bounds, Guards};
 use crate::Micros;
 
@@ -148,18 +148,18 @@ impl Policy {
         matches!(&self.strategy, Strategy::Keda(keda) if !keda.settings().cron.is_empty())
     }
 
-    /// Returns this policy with an injected bug that violates `rule`, for mutation testing. The bug also affects a
-    /// controller that runs the policy.
+    /// Returns this policy with `bug` injected, for mutation testing. The bug also affects a controller that runs the
+    /// policy.
     #[cfg(feature = "mutants")]
     #[must_use]
-    pub fn breaking(mut self, rule: Rule) -> Self {
-        self.guards = self.guards.breaking(rule);
+    pub fn with_bug(mut self, bug: Bug) -> Self {
+        self.guards = self.guards.with_bug(bug);
         self
     }
 
-    /// Returns the correctness rules that are enforced: all of them, unless a mutation test turned one off.
-    pub(crate) const fn rules(&self) -> Rules {
-        self.guards.rules()
+    /// Returns the injected bug, if any.
+    pub(crate) const fn bugs(&self) -> InjectedBugs {
+        self.guards.bugs()
     }
 }
 

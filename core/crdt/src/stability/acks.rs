@@ -94,8 +94,8 @@ impl Acks {
         }
     }
 
-    /// Moves to the epoch of `table` but keeps the old acknowledgements. This is an injected bug, which breaks
-    /// [`Rule::ReportsEndWithEpoch`](crate::Rule::ReportsEndWithEpoch).
+    /// Moves to the epoch of `table` but keeps the old acknowledgements. This implements the injected bug
+    /// [`Bug::KeepsReportsAcrossEpochs`](crate::Bug::KeepsReportsAcrossEpochs).
     #[doc(hidden)]
     pub fn carry(&mut self, table: &Table) {
         self.epoch = self.epoch.max(table.epoch());

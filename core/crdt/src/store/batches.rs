@@ -14,14 +14,12 @@
 //!
 //! A cut is not causally consistent: it may include an event without everything that its author had seen. See
 //! [`ReplicaConfig::batch_events`](crate::ReplicaConfig::batch_events) for what a reader may observe.
-//!
-//! `enforces(rule)` is always true, except in a mutation test that disables the rule to inject a bug.
 
 use alloc::vec::Vec;
 
 use super::{Store, copy_sharing_paths};
 use crate::text::{Span, order_of};
-use crate::{Delta, Dot, Rule, Tombstone, VersionVector};
+use crate::{Bug, Delta, Dot, Tombstone, VersionVector};
 
 /// Listing up to this many removed events is cheap enough to repeat for every batch.
 const CHEAP_SCAN: u64 = 1_024;
@@ -75,16 +73,17 @@ impl Store {
 
     /// Returns a sorted list of `(removed event, removing event)` for the tombstones after `since`.
     fn removals_since(&self, since: &VersionVector) -> Vec<(Dot, Dot)> {
+        if self.injects(Bug::SplitsEventFromRemoval) {
+            return Vec::new();
+        }
         let mut removals = Vec::new();
-        if self.enforces(Rule::CutKeepsKillers) {
-            for tombstone in self.tombstones_beyond(since) {
-                removals.extend(
-                    tombstone
-                        .removes
-                        .iter()
-                        .map(|&removed| (removed, tombstone.dot)),
-                );
-            }
+        for tombstone in self.tombstones_beyond(since) {
+            removals.extend(
+                tombstone
+                    .removes
+                    .iter()
+                    .map(|&removed| (removed, tombstone.dot)),
+            );
         }
         // Sort by removed event. The sort is stable and the tombstones were in dot order, so ties stay sorted by
         // removing event.

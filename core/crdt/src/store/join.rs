@@ -6,8 +6,6 @@
 //!
 //! A full state has no such precondition. If the state's version vector includes an event that the state does not list
 //! as live, the event was removed.
-//!
-//! `enforces(rule)` is always true, except in a mutation test that disables the rule to inject a bug.
 
 use core::cmp::Ordering;
 
@@ -21,8 +19,8 @@ use crate::delta::validate_entries;
 use crate::event::live_list::LiveList;
 use crate::version_vector::Bounds;
 use crate::{
-    ApplyError, Delta, Dot, Epoch, FullState, LiveEvent, MergeReport, Path, Removes, ReplicaId,
-    Rule, Table, Tombstone, VersionVector,
+    ApplyError, Bug, Delta, Dot, Epoch, FullState, LiveEvent, MergeReport, Path, Removes,
+    ReplicaId, Table, Tombstone, VersionVector,
 };
 
 impl Store {
@@ -82,7 +80,7 @@ impl Store {
         self.check_own_events(&delta.upto)?;
         // Reject a delta that starts beyond this store's version vector. Merging it would mark the events in the gap as
         // seen, and this replica would never request them.
-        if !self.context.covers(&delta.since) && self.enforces(Rule::DeltaAttaches) {
+        if !self.context.covers(&delta.since) && !self.injects(Bug::MergesDeltaAcrossGap) {
             let since = delta.since.clone();
             return Err(ApplyError::Gap {
                 since,
@@ -184,7 +182,7 @@ impl Store {
         self.check_sender(full.sender, full.epoch)?;
         full.validate(&self.table)?;
         self.check_own_events(&full.context)?;
-        if !self.enforces(Rule::FullStateIsJoined) && !self.context.covers(&full.context) {
+        if self.injects(Bug::FullStateOverwrites) && !self.context.covers(&full.context) {
             return Ok(self.replaced_by(full));
         }
         let mut report = MergeReport::with_new_events(full.context.excess_over(&self.context));
@@ -194,7 +192,7 @@ impl Store {
         let tombstones = self.unseen(&full.tombstones, |tombstone| tombstone.dot);
         // Merge the version vector first, because `raise_horizon` caps the pruning horizon at it.
         self.context.join(&full.context);
-        if self.enforces(Rule::FloorComesWithFullState) {
+        if !self.injects(Bug::IgnoresSenderHorizon) {
             report.tombstones_pruned = self.raise_horizon(&full.horizon);
         }
         self.add_tombstones(&tombstones);

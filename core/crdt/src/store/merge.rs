@@ -10,9 +10,9 @@ use alloc::vec::Vec;
 
 use super::compare::compare;
 use super::{Live, Store};
+use crate::bugs::InjectedBugs;
 use crate::collections::stepwise::stepwise;
 use crate::delta::validate_entries;
-use crate::rules::Rules;
 use crate::version_vector::Bounds;
 use crate::{ApplyError, MergeReport, Path, ReplicaId, Tombstone, VersionVector};
 
@@ -35,10 +35,10 @@ impl Store {
     /// - Either store has collaborative text, which only a document can merge.
     pub fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         // The direct merge skips validation. That is unsafe if the membership tables differ, or if a mutation test has
-        // disabled a correctness rule. In those cases, merge a delta or a full state, which is validated.
-        let enforces_all_rules = [self.rules, other.rules] == [Rules::default(); 2];
+        // injected a bug. In those cases, merge a delta or a full state, which is validated.
+        let has_no_bugs = [self.bugs, other.bugs] == [InjectedBugs::default(); 2];
         if self.table == other.table
-            && enforces_all_rules
+            && has_no_bugs
             && self.texts.is_empty()
             && other.texts.is_empty()
         {

@@ -1,18 +1,18 @@
-//! Injected bugs that need more code than skipping the check of a [`Rule`].
+//! Injected bugs that need more code than a branch. [`Bug`] lists all bugs.
 //!
-//! Without the feature `mutants`, every rule is in force and none of these bugs can occur.
+//! Without the feature `mutants`, none of these bugs can occur.
 
 use alloc::vec::Vec;
 
 use super::Store;
 use super::tombstones::Tombstones;
 use crate::{
-    Epoch, FullState, LiveEvent, MergeReport, Path, ReplicaId, Rule, Table, Tombstone,
+    Bug, Epoch, FullState, LiveEvent, MergeReport, Path, ReplicaId, Table, Tombstone,
     VersionVector, Write,
 };
 
 impl Store {
-    /// Breaks [`Rule::FullStateIsJoined`]: overwrites the local state with `full` instead of merging the two.
+    /// Implements [`Bug::FullStateOverwrites`]: overwrites the local state with `full` instead of merging the two.
     pub(super) fn replaced_by(&mut self, full: &FullState) -> MergeReport {
         let report = MergeReport::with_new_events(full.context.excess_over(&self.context));
         let mut live = super::LiveSet::default();
@@ -27,7 +27,7 @@ impl Store {
         report
     }
 
-    /// Breaks [`Rule::CounterOutlivesEvents`]: resets this replica's event counter to its last live event.
+    /// Implements [`Bug::RestartRewindsCounter`]: resets this replica's event counter to its last live event.
     #[cfg(feature = "mutants")]
     #[doc(hidden)]
     pub fn reset_counter_to_last_live(&mut self) {
@@ -35,27 +35,27 @@ impl Store {
         self.truncate_events(self.replica, live.map_or(0, |live| live.dot.counter));
     }
 
-    /// Breaks [`Rule::FencedIsNotHeard`]: returns `true` even for a sender that is fenced (excluded from the cluster)
-    /// or in an older membership epoch. Always returns `false` if the rule is in force.
+    /// Implements [`Bug::AcceptsFencedSender`]: returns `true` even for a sender that is fenced (excluded from the
+    /// cluster) or in an older membership epoch. Always returns `false` without that bug.
     #[doc(hidden)]
     pub fn accepts_fenced_sender(&self, sender: ReplicaId, epoch: Epoch) -> bool {
-        !self.enforces(Rule::FencedIsNotHeard)
+        self.injects(Bug::AcceptsFencedSender)
             && epoch <= self.epoch()
             && self.table.is_open(sender)
     }
 
     /// Returns whether the store should verify the final event count that the members agreed on for a departed replica.
-    /// Returns `false` if a disabled rule can make that count wrong.
+    /// Returns `false` if an injected bug can make that count wrong.
     pub(super) fn checks_agreement(&self) -> bool {
-        Rule::AGREEMENT_RULES
+        !Bug::BREAKING_AGREEMENT
             .into_iter()
-            .all(|rule| self.enforces(rule))
+            .any(|bug| self.injects(bug))
     }
 
-    /// Breaks [`Rule::ReadmittedKeepsDots`]: removes and returns the live events of other authors that lie beyond the
-    /// event counts agreed in `table`. The caller passes them to `reissue`. Does nothing if the rule is in force.
+    /// Implements [`Bug::ReadmissionReissuesEvents`]: removes and returns the live events of other authors that lie
+    /// beyond the event counts agreed in `table`. The caller passes them to `reissue`. Does nothing without that bug.
     pub(super) fn remove_for_reissue(&mut self, table: &Table) -> Vec<LiveEvent> {
-        if self.enforces(Rule::ReadmittedKeepsDots) {
+        if !self.injects(Bug::ReadmissionReissuesEvents) {
             return Vec::new();
         }
         let seen = self.table.expand(&self.context);

@@ -62,7 +62,7 @@ impl Store {
     ) -> Result<Self, ReconcileError> {
         self.check_unused(replica, theirs)?;
         let mut result = Self::new(replica);
-        result.rules = self.rules;
+        result.bugs = self.bugs;
         result.auto_prune = self.auto_prune;
         result.apply_full_events(theirs)?;
         // A tombstone in `others_delta` can remove a value that is live in `theirs`. If an ID was reused, the tombstone

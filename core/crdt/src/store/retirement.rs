@@ -15,8 +15,6 @@
 //! together with a table that readmits it. It then removes the events that the members have seen and removed. Events
 //! that the members have not seen keep their dots, because writing them again under another ID would bring back
 //! elements that were removed in the meantime.
-//!
-//! `enforces(rule)` is always true, except in a mutation test that disables the rule to inject a bug.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -24,8 +22,8 @@ use alloc::vec::Vec;
 use super::join::check_sender;
 use super::{IdStatus, Store};
 use crate::{
-    ApplyError, Dot, Entry, EntryRefused, Epoch, Event, Expiry, FullState, Member, MergeReport,
-    Path, ReplicaId, Rule, StoreError, Table, VersionVector,
+    ApplyError, Bug, Dot, Entry, EntryRefused, Epoch, Event, Expiry, FullState, Member,
+    MergeReport, Path, ReplicaId, StoreError, Table, VersionVector,
 };
 
 /// The status of a store's replica after a membership change: active, newly retired, or still waiting for readmission.
@@ -268,12 +266,13 @@ impl Store {
     #[doc(hidden)]
     pub fn readmission_vector(&self) -> VersionVector {
         let seen = self.table.expand(&self.context);
-        if self.enforces(Rule::ReadmittedKeepsDots) {
-            return seen;
+        if self.injects(Bug::ReadmissionReissuesEvents) {
+            return seen
+                .iter()
+                .filter(|(author, _)| *author == self.replica)
+                .collect();
         }
-        seen.iter()
-            .filter(|(author, _)| *author == self.replica)
-            .collect()
+        seen
     }
 
     /// Rejoins the cluster by merging a member's full state, under a membership table that admits this replica.
@@ -331,7 +330,7 @@ impl Store {
         self.horizon = table.elide(&self.horizon);
         self.table = Arc::clone(table);
         self.retired = None;
-        if !self.enforces(Rule::ReadmittedKeepsDots) {
+        if self.injects(Bug::ReadmissionReissuesEvents) {
             self.reissue(to_reissue);
         }
         Ok(report)

@@ -9,7 +9,7 @@
 //! writes leaves a permanent entry in the version vector (`context`).
 
 use super::{IdStatus, Store, StoreError};
-use crate::{Delta, Dot, ReplicaId, Rule};
+use crate::{Bug, Delta, Dot, ReplicaId};
 
 impl Store {
     /// Writes under an unused session ID from now on. The ID is not saved with the store.
@@ -29,10 +29,9 @@ impl Store {
     /// [`ReplicaId::RESERVED`] as its session ID. No event has that ID, so this check rejects nothing.
     #[doc(hidden)]
     pub fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
-        // Only a mutation test disables this rule. Without the rule, a readmission (this replica rejoining a cluster
-        // that had excluded it) creates events. `replay` may repeat a readmission, so keep the current ID: those events
-        // must not get the reserved one.
-        if !self.enforces(Rule::ReadmittedKeepsDots) {
+        if self.injects(Bug::ReadmissionReissuesEvents) {
+            // With this bug, a readmission (this replica rejoining a cluster that had excluded it) creates events.
+            // `replay` may repeat a readmission, so keep the current ID: those events must not get the reserved one.
             return replay(self);
         }
         let session = self.session.replace(ReplicaId::RESERVED);

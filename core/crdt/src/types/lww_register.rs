@@ -21,7 +21,7 @@ use super::layout::{Layout, is_root};
 use super::standalone::{impl_standalone, smaller_answers};
 use crate::Micros;
 use crate::{
-    Dot, Event, Live, LiveEvent, Path, PathRef, ReplicaId, Replicated, Rule, Store, StoreError,
+    Bug, Dot, Event, Live, LiveEvent, Path, PathRef, ReplicaId, Replicated, Store, StoreError,
     Write,
 };
 
@@ -216,8 +216,7 @@ pub fn write(
     let mut ticked = *clock;
     observe_live_writes(&mut ticked, store, path);
     let mut stamp = ticked.tick(now).map_err(WriteError::Clock)?;
-    // `enforces` is always true, except in mutation tests (feature `mutants`), which inject this bug.
-    if !store.enforces(Rule::StampsAreHybrid) {
+    if store.injects(Bug::StampsWithWallClock) {
         stamp = Stamp {
             time: now,
             logical: 0,

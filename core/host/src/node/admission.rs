@@ -12,11 +12,11 @@ use quorate_raft::{Message, Standing};
 
 use super::Node;
 use super::peers::{Link, Sender};
+use crate::bugs::Bug;
 use crate::entry::is_restored;
 use crate::error::{Stop, Warning};
 use crate::events::{Identity, LinkId, Output};
 use crate::frame::Frame;
-use crate::options::Rule;
 
 impl Node {
     pub(super) fn connect(&mut self, id: LinkId, peer: Identity) {
@@ -164,7 +164,7 @@ impl Node {
     fn is_member(&self, link: &Link) -> bool {
         let is_listed = self.raft.membership().standing(link.sender.id) != Standing::Outsider;
         match self.group.id {
-            _ if !self.options.keeps(Rule::IgnoresStrangers) => true,
+            _ if self.options.injects(Bug::TrustsStrangers) => true,
             // Only members learn the ID. This node may not have heard yet that the peer was added.
             Some(id) if link.group() == Some(id) => true,
             // Every member announces itself first. A peer that does not is left over from a group of an old release.

@@ -8,10 +8,10 @@ use quorate_raft::{self as raft, EntryKind};
 use super::Node;
 use super::snapshots::ENTRY_OVERHEAD;
 use super::version::{check_version, required_version};
+use crate::bugs::Bug;
 use crate::error::{Outdated, Stop};
 use crate::events::Output;
 use crate::frame::AuditKind;
-use crate::options::Rule;
 use crate::task::{Batch, Report, Task};
 
 /// Limits a batch, so that a long backlog is reported in steps.
@@ -59,7 +59,7 @@ impl Node {
         // The old journal continues from the durable state, so a crash would leave the node with neither.
         if self.durable.is_enabled
             && self.storage.is_open
-            && self.options.keeps(Rule::ClearsAfterJournal)
+            && !self.options.injects(Bug::ClearsBeforeJournal)
         {
             self.applier.awaited_write = Some(self.storage.io);
         } else {
@@ -79,11 +79,11 @@ impl Node {
 
     pub(super) fn load_snapshot(&mut self) {
         let index = self.applier.restoring;
-        if self.options.keeps(Rule::RestoresSnapshots) || !self.storage.is_open {
+        if self.options.injects(Bug::SkipsSnapshotRestore) && self.storage.is_open {
+            self.applier.applied = index;
+        } else {
             self.outputs
                 .push_back(Output::Task(Task::Restore { index }));
-        } else {
-            self.applier.applied = index;
         }
         self.check_loaded_version(index);
     }

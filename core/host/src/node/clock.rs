@@ -11,10 +11,10 @@ use quorate_raft::Role;
 
 use super::Node;
 use super::peers::Link;
+use crate::bugs::Bug;
 use crate::entry;
 use crate::error::Warning;
 use crate::events::{LinkId, Output};
-use crate::options::Rule;
 
 /// Clocks that differ by no more than this agree.
 const TOLERANCE: Micros = Micros::from_secs(1);
@@ -166,7 +166,7 @@ impl Node {
         let voters = self.raft.membership().voters();
         let mut clocks = Vec::with_capacity(voters.len());
         for voter in &voters {
-            if *voter == self.identity.id || !self.options.keeps(Rule::StampsMajorityTime) {
+            if *voter == self.identity.id || self.options.injects(Bug::StampsOwnTime) {
                 clocks.push(own);
             } else if let Some(link) = self.peers.heard(*voter) {
                 clocks.extend(link.clock.reading.map(|it| it.advanced_to(self.now)));

@@ -15,9 +15,9 @@ use quorate_raft::sessions::{Call, Command, Outcome, SessionError};
 
 use super::Node;
 use super::requests::Requests;
+use crate::bugs::Bug;
 use crate::entry;
 use crate::events::Output;
-use crate::options::Rule;
 use crate::replicated::FIRST_SCRAMBLED;
 use crate::request::{RequestId, Uncertainty};
 use crate::task::Applied;
@@ -178,6 +178,9 @@ impl Node {
     ///
     /// A session allows no gap, so it is closed. That also keeps a delayed copy of the call from being executed later.
     pub(super) fn abandon_call(&mut self) {
+        if self.options.injects(Bug::RetriesAbandonedCommands) {
+            return;
+        }
         let is_abandoned = |waiter: &Waiter| match waiter {
             Waiter::OwnCall(proposals) => {
                 !proposals.iter().any(|(id, _)| self.requests.is_open(*id))
@@ -185,11 +188,10 @@ impl Node {
             _ => false,
         };
         let commands = &mut self.commands;
-        if self.options.keeps(Rule::AbandonsCommands)
-            && let Some((&mark, _)) = commands
-                .submitted
-                .iter()
-                .find(|(_, it)| is_abandoned(&it.waiter))
+        if let Some((&mark, _)) = commands
+            .submitted
+            .iter()
+            .find(|(_, it)| is_abandoned(&it.waiter))
             && let Some((session, _)) = commands.session.take()
         {
             commands.remove(mark);
@@ -271,10 +273,12 @@ impl Node {
         self.ask_again();
         for mark in self.commands.submitted.keys().copied().collect::<Vec<_>>() {
             let is_call = matches!(self.commands.submitted[&mark].waiter, Waiter::OwnCall(_));
-            if self.options.keeps(Rule::RetriesInSession) || !is_call {
+            if self.options.injects(Bug::RetriesAsNewCommand) && is_call {
+                if let Some(Waiter::OwnCall(proposals)) = self.commands.remove(mark) {
+                    self.requeue(proposals);
+                }
+            } else {
                 self.propose(mark, FIRST_WAIT);
-            } else if let Some(Waiter::OwnCall(proposals)) = self.commands.remove(mark) {
-                self.requeue(proposals);
             }
         }
     }

@@ -11,10 +11,10 @@ use quorate_raft::{self as raft, Role};
 
 use super::Node;
 use crate::announcement::{Announcement, Profile};
+use crate::bugs::Bug;
 use crate::entry::encode_founding;
 use crate::events::Output;
 use crate::frame::Frame;
-use crate::options::Rule;
 
 /// The longest time until a follower reports a new applied index.
 const REPORT_INTERVAL: Micros = Micros::from_millis(50);
@@ -109,10 +109,12 @@ impl Node {
     }
 
     pub(super) fn propose_group_id(&mut self) {
+        if self.options.injects(Bug::OmitsGroupId) {
+            return;
+        }
         if self.group.id.is_none()
             && self.raft.role() == Role::Leader
             && self.group.proposed_in_term != self.raft.term()
-            && self.options.keeps(Rule::RandomGroupId)
         {
             let payload = encode_founding(self.group.candidate);
             if self.step(raft::Input::Propose { payload }).is_ok() {
@@ -124,14 +126,15 @@ impl Node {
     /// Returns whether commands have to wait. Before the ID, they would get no time, and session IDs that another group
     /// also uses.
     pub(super) fn awaits_group_id(&self) -> bool {
+        if self.options.injects(Bug::OmitsGroupId) {
+            return false;
+        }
         // A leader with Quorate 0.7.0 gives a stored group no ID while a member is down, however long that lasts.
         let is_postponed = |leader| {
             let announced = self.peers.heard(leader).and_then(|link| link.announced);
             announced.is_some_and(|it| it.postpones_group_id)
         };
-        self.group.id.is_none()
-            && self.options.keeps(Rule::RandomGroupId)
-            && !self.raft.leader().is_some_and(is_postponed)
+        self.group.id.is_none() && !self.raft.leader().is_some_and(is_postponed)
     }
 
     pub(super) fn announcement(&self) -> Announcement {

@@ -9,8 +9,8 @@ use quorate_base::{Micros, NodeId};
 use quorate_raft::{self as raft, MemberChange, MembershipChange, Role, Standing, StepError};
 
 use super::Node;
+use crate::bugs::Bug;
 use crate::events::Output;
-use crate::options::Rule;
 use crate::request::{Change, Refusal, RequestError, RequestId, Uncertainty};
 
 #[derive(Clone, Copy, Debug)]
@@ -229,7 +229,7 @@ impl Node {
     /// A voter that cannot load the state stops, and may take the majority with it.
     fn has_applied(&self, node: NodeId, index: u64) -> bool {
         match self.peers.heard(node) {
-            _ if !self.options.keeps(Rule::PromotesAfterLoading) => true,
+            _ if self.options.injects(Bug::PromotesBeforeLoading) => true,
             Some(link) => link.announced.is_some_and(|it| it.applied >= index),
             None => false,
         }

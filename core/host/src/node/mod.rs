@@ -60,9 +60,10 @@ use self::storage::Storage;
 use self::throttle::Throttle;
 use self::version::Version;
 use crate::backup::Backup;
+use crate::bugs::Bug;
 use crate::error::{OpenError, Stop};
 use crate::events::{Identity, Input, Output};
-use crate::options::{Options, Rule};
+use crate::options::Options;
 use crate::roster_file::short_hash;
 use crate::stored::{State, Stored};
 
@@ -170,14 +171,19 @@ impl Node {
             Some(file) => (file.disk, founded),
             // The members of the group from which this one was restored may not compare random IDs yet.
             None if random_id.is_some() => (DiskId(new_disk), random_id),
-            None if options.keeps(Rule::ExcludesLostDisks) => (DiskId(new_disk), founded),
-            None => (DiskId(id.0), founded),
+            None if options.injects(Bug::AdmitsLostDisks) => (DiskId(id.0), founded),
+            None => (DiskId(new_disk), founded),
         };
         let raft = Raft::new(options.raft.clone(), stored.restored, now)?;
         let mut roster = Roster::new(&raft, disk);
         let mut version = Version::recover(&raft, &options)?;
         version.previous = stored.last_version;
-        let reads = Reads::new(read * u64::from(options.keeps(Rule::UniqueReadIds)), &raft);
+        let first_read = if options.injects(Bug::ReusesReadIds) {
+            0
+        } else {
+            read
+        };
+        let reads = Reads::new(first_read, &raft);
         let mut profiles = Vec::new();
         if let Some(file) = stored.roster {
             profiles = file.profiles;

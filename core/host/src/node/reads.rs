@@ -10,8 +10,8 @@ use quorate_raft::{self as raft, EntryKind, Raft, Standing};
 
 use super::requests::Requests;
 use super::{Node, Phase};
+use crate::bugs::Bug;
 use crate::events::Output;
-use crate::options::Rule;
 use crate::request::RequestId;
 use crate::task::Task;
 
@@ -90,7 +90,7 @@ impl Node {
 
     fn serve_local_reads(&mut self) {
         if !self.reads.local.is_empty()
-            && (self.is_loaded() || !self.options.keeps(Rule::ReadsAfterLoading))
+            && (self.is_loaded() || self.options.injects(Bug::ReadsBeforeLoading))
         {
             let waiting = core::mem::take(&mut self.reads.local).into_iter();
             let requests = waiting.filter(|id| self.requests.close(*id)).collect();

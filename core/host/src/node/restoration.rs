@@ -11,9 +11,9 @@ use quorate_base::Micros;
 use quorate_raft::{Boundary, Entry, EntryKind, HardState, Raft, Restored, Snapshot};
 
 use super::Node;
+use crate::bugs::Bug;
 use crate::entry;
 use crate::events::Output;
-use crate::options::Rule;
 use crate::task::{Batch, Task};
 
 /// More entries than a group appends after its last backup.
@@ -62,10 +62,10 @@ impl Node {
         {
             *founding = entry::stamp(founding, time);
         }
-        let index = if self.options.keeps(Rule::SkipsIndexes) {
-            unused_index(last_index, time.unwrap_or_default())
-        } else {
+        let index = if self.options.injects(Bug::RestoreReusesIndexes) {
             last_index
+        } else {
+            unused_index(last_index, time.unwrap_or_default())
         };
         self.applier.skip_to(index);
         let batch = Batch {

@@ -10,11 +10,11 @@ use quorate_raft::{self as raft, Message, Persist};
 use super::Node;
 use super::peers::Sender;
 use super::rewrite::Rewrite;
+use crate::bugs::Bug;
 use crate::error::Stop;
 use crate::events::Output;
 use crate::files::{File, Job, JobId, Operation};
 use crate::journal;
-use crate::options::Rule;
 use crate::roster_file::RosterFile;
 
 /// The free space that a snapshot leaves even on an idle node.
@@ -101,7 +101,7 @@ impl Node {
     /// Returns the free disk space that the journal needs. Fail a snapshot, whether it is this node's or an incoming
     /// one, before it leaves less: a failed snapshot is retried, but a failed journal write stops the node.
     pub fn disk_reserve(&self) -> u64 {
-        if !self.options.keeps(Rule::ReservesDiskSpace) {
+        if self.options.injects(Bug::ReservesNoDiskSpace) {
             return 0;
         }
         // The entries after a snapshot are copied to a new journal before any file is removed.
@@ -151,10 +151,10 @@ impl Node {
             self.replace_journal(operations, size);
         } else if !storage.records.is_empty() {
             let bytes = core::mem::take(&mut storage.records);
-            let operations = if self.options.keeps(Rule::SyncsBeforeReporting) {
-                vec![Operation::Append { file, bytes }, Operation::Sync(file)]
-            } else {
+            let operations = if self.options.injects(Bug::SkipsJournalSync) {
                 vec![Operation::Append { file, bytes }]
+            } else {
+                vec![Operation::Append { file, bytes }, Operation::Sync(file)]
             };
             self.write_journal(operations, None);
         }
@@ -233,9 +233,10 @@ impl Node {
 
     fn rename_file(&self, from: File, to: File) -> Vec<Operation> {
         let mut operations = vec![Operation::Rename { from, to }];
-        if self.options.keeps(Rule::SyncsDirectory) || !self.storage.is_open {
-            operations.push(Operation::SyncDirectory);
+        if self.options.injects(Bug::SkipsDirectorySync) && self.storage.is_open {
+            return operations;
         }
+        operations.push(Operation::SyncDirectory);
         operations
     }
 
@@ -255,10 +256,10 @@ impl Node {
             // Nothing refers to that file yet.
             self.storage.jobs.remove(&job);
             self.abandon_snapshot(self.now, reason);
-        } else if self.options.keeps(Rule::StopsOnFailure) {
-            self.stop(Stop::Storage(reason));
-        } else {
+        } else if self.options.injects(Bug::IgnoresStorageFailure) {
             self.finish_job(job);
+        } else {
+            self.stop(Stop::Storage(reason));
         }
     }
 

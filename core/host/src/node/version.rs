@@ -8,10 +8,11 @@ use quorate_raft::{self as raft, EntryKind, Raft, Role};
 
 use super::Node;
 use super::commands::Waiter;
+use crate::bugs::Bug;
 use crate::entry::{self, Contents, Entry};
 use crate::error::{Outdated, Warning};
 use crate::events::Output;
-use crate::options::{Options, Rule};
+use crate::options::Options;
 use crate::request::RequestId;
 use crate::task::Applied;
 
@@ -61,7 +62,7 @@ pub(super) fn required_version(entry: &raft::Entry) -> Option<u32> {
 
 pub(super) fn check_version(required: u32, options: &Options) -> Result<(), Outdated> {
     let own = options.version;
-    if own < required && options.keeps(Rule::RefusesNewerVersions) {
+    if own < required && !options.injects(Bug::AcceptsNewerVersions) {
         return Err(Outdated { own, required });
     }
     Ok(())
@@ -149,7 +150,7 @@ impl Node {
         self.group.id?;
         let members = self.raft.membership().members();
         let versions = members.iter().map(|id| {
-            if *id == self.identity.id || !self.options.keeps(Rule::RaisesVersionWithAll) {
+            if *id == self.identity.id || self.options.injects(Bug::RaisesVersionAlone) {
                 return Some(self.options.version);
             }
             Some(self.peers.heard(*id)?.announced?.version)

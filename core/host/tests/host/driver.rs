@@ -102,7 +102,7 @@ impl Driver {
     /// The leader of a group of one that has no ID, like a group that Quorate 0.2.0 has stored.
     #[cfg(feature = "mutants")]
     pub(crate) fn without_group_id(mut options: Options) -> Self {
-        options.broken_rule = Some(quorate_host::Rule::RandomGroupId);
+        options.injected_bug = Some(quorate_host::Bug::OmitsGroupId);
         Self::leader(options)
     }
 

@@ -207,7 +207,7 @@ fn commands_wait_for_a_proposed_group_id() {
 #[test]
 fn a_stored_group_without_an_id_gets_one_although_a_member_is_down() {
     let mut old =
-        Group::new(|options| options.broken_rule = Some(quorate_host::Rule::RandomGroupId));
+        Group::new(|options| options.injected_bug = Some(quorate_host::Bug::OmitsGroupId));
     old.write(1, 3);
     assert_eq!(old.nodes[0].node.status().group, None);
 

@@ -6,14 +6,12 @@
 //!
 //! That is why a new leader appends a no-op. Without it, the entries of earlier terms would stay uncommitted until a
 //! client proposes a command.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use super::Raft;
 use super::leadership::Member;
+use crate::bugs::Bug;
 use crate::entry::Entry;
 use crate::role::RoleState;
-use crate::rules::Rule;
 
 impl Raft {
     /// Updates the leader's own match index after a write became durable, and advances the commit index. Does nothing
@@ -51,7 +49,7 @@ impl Raft {
         }
         // A quorum is not enough for an entry of an earlier term: a later leader could still overwrite it.
         let is_current_term = self.log.term_at(reached) == Some(self.term);
-        if is_current_term || !self.enforces(Rule::CommitsOwnTermOnly) {
+        if is_current_term || self.injects(Bug::CommitsOlderTerm) {
             self.commit_as_leader(reached);
         }
     }
@@ -64,7 +62,7 @@ impl Raft {
     /// - If a quorum has `new_match_index`, that is the result.
     /// - If no quorum has the first uncommitted entry, nothing new can be committed.
     fn quorum_index(&self, new_match_index: u64) -> u64 {
-        if !self.enforces(Rule::CommitNeedsQuorum) {
+        if self.injects(Bug::CommitsWithoutQuorum) {
             return self.highest_match_index();
         }
         let Some(leadership) = self.leadership() else {
@@ -109,8 +107,7 @@ impl Raft {
         self.log.term_at(self.commit_index) == Some(self.term)
     }
 
-    /// Returns the highest match index of any single member. Only a mutation test that turns off
-    /// [`Rule::CommitNeedsQuorum`] uses this function.
+    /// Returns the highest match index of any single member. Only [`Bug::CommitsWithoutQuorum`] uses this function.
     fn highest_match_index(&self) -> u64 {
         let Some(leadership) = self.leadership() else {
             return 0;

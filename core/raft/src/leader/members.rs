@@ -5,20 +5,18 @@
 //! that it has applied. The two differ only while the log holds an unapplied change from before the leader's election.
 //!
 //! A *witness* is a voter that has no state machine and never leads. A *full voter* is any other voter.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use alloc::vec::Vec;
 
 use super::Raft;
 use super::leadership::Member;
 use crate::NodeId;
+use crate::bugs::Bug;
 use crate::config::{RemovalPolicy, Validation};
 use crate::effects::RoleChangeReason;
 use crate::error::StepError;
 use crate::membership::{MembershipChange, Standing};
 use crate::progress::Progress;
-use crate::rules::Rule;
 
 impl Raft {
     /// Creates the leader's record of member `id`, with no replication history.
@@ -65,7 +63,7 @@ impl Raft {
             return Ok(());
         }
         let pending_index = self.pending_membership_index().unwrap_or_default();
-        if pending_index > self.applied_index && self.enforces(Rule::ChangeAfterOwnCommit) {
+        if pending_index > self.applied_index && !self.injects(Bug::AllowsOverlappingChanges) {
             return Err(StepError::MembershipPending {
                 pending_index,
                 applied_index: self.applied_index,

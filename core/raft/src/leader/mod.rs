@@ -2,8 +2,6 @@
 //!
 //! The leader sends entries to its followers while its own disk write is still in flight. That is safe because it
 //! counts itself toward a quorum only for entries that are durable on its own disk.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 mod commit;
 mod health;
@@ -21,24 +19,24 @@ pub(super) use leadership::Leadership;
 use self::leadership::Member;
 use self::reads::LeaderReads;
 use super::Raft;
+use super::bugs::Bug;
 use super::effects::RoleChangeReason;
 use super::entry::{Entries, Entry, EntryKind};
 use super::message::Body;
 use super::progress::Progress;
 use super::quorum::{VoterValues, reached_by_both};
 use super::role::RoleState;
-use super::rules::Rule;
 use crate::{Micros, NodeId};
 
 impl Raft {
     /// Becomes the leader of the current term.
     pub(super) fn become_leader(&mut self) {
         let last_index = self.log.last_index();
-        // The leader keeps using the membership that elected it, which is the newest one in its log.
-        let membership_index = if self.enforces(Rule::CampaignAfterChange) {
-            last_index
-        } else {
+        let membership_index = if self.injects(Bug::CampaignsWithAppliedMembership) {
             self.applied_index
+        } else {
+            // The leader keeps using the membership that elected it, which is the newest one in its log.
+            last_index
         };
         let leadership = Leadership {
             members: Vec::new(),
@@ -167,7 +165,9 @@ impl Raft {
             return true;
         }
         let own = self.config.id;
-        let quorum_last_heard = if self.enforces(Rule::LeaderChecksQuorum) {
+        let quorum_last_heard = if self.injects(Bug::LeadsWithoutQuorum) {
+            now.0
+        } else {
             self.quorum_value(|member| {
                 if member.id == own {
                     now.0
@@ -175,8 +175,6 @@ impl Raft {
                     member.progress.last_heard.0
                 }
             })
-        } else {
-            now.0
         };
         let deadline = Micros(quorum_last_heard) + election_timeout;
         if let Some(leadership) = self.leadership_mut() {

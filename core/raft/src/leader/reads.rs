@@ -6,16 +6,14 @@
 //!
 //! With a lease, the read does not wait. A quorum that has acknowledged a heartbeat elects no other leader for one
 //! election timeout after that heartbeat was *sent*.
-//!
-//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::Raft;
+use crate::bugs::Bug;
 use crate::effects::Read;
 use crate::message::Body;
-use crate::rules::Rule;
 use crate::{Micros, NodeId};
 
 /// The reads that wait to be confirmed.
@@ -170,16 +168,16 @@ impl Raft {
             return false;
         }
         let own = self.config.id;
-        let allows_for_drift = self.enforces(Rule::LeaseAllowsForDrift);
-        if !allows_for_drift {
+        let lasts_too_long = self.injects(Bug::LeaseLastsTooLong);
+        if lasts_too_long {
             lease = self.config.election_timeout;
         }
         // The lease runs from the time at which the heartbeat was sent. Counting from the arrival of the reply would
         // add the network delay, and the lease could outlast the follower's promise.
         let promised_at = self.quorum_value(|member| match member.id == own {
             true => self.now.0,
-            false if allows_for_drift => member.progress.acked_sent_at.0,
-            false => member.progress.last_heard.0,
+            false if lasts_too_long => member.progress.last_heard.0,
+            false => member.progress.acked_sent_at.0,
         });
         self.now < Micros(promised_at) + lease
     }

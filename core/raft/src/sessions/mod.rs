@@ -78,8 +78,8 @@ pub struct Sessions {
     by_last_use: BTreeMap<u64, u64>,
     /// The total size of the stored replies of all sessions.
     reply_bytes: u64,
-    /// Whether duplicates are executed again. Mutation tests set this to break
-    /// [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
+    /// Whether duplicates are executed again. Only [`Bug::ExecutesDuplicates`](crate::Bug::ExecutesDuplicates) sets
+    /// this.
     #[cfg(feature = "mutants")]
     executes_duplicates: bool,
 }
@@ -194,12 +194,12 @@ impl Sessions {
         }
     }
 
-    /// Creates a session table for mutation tests. If `rule` is `SessionsApplyOnce`, the table has an injected bug: it
-    /// executes retried commands again.
+    /// Creates a session table for mutation tests. If `bug` is `ExecutesDuplicates`, the table executes retried
+    /// commands again. Other bugs do not affect it.
     #[cfg(feature = "mutants")]
-    pub fn breaking(limits: Limits, rule: crate::Rule) -> Self {
+    pub fn with_bug(limits: Limits, bug: crate::Bug) -> Self {
         Self {
-            executes_duplicates: rule == crate::Rule::SessionsApplyOnce,
+            executes_duplicates: bug == crate::Bug::ExecutesDuplicates,
             ..Self::new(limits)
         }
     }

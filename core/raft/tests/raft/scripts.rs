@@ -1,7 +1,7 @@
 //! The scenario scripts, a test each; and under the feature `mutants` the proof that they see
-//! something: every rule of the gallery is broken once, and some script has to notice.
+//! something: every bug is injected once, and some script has to notice.
 
-use super::script::{BrokenRule, play};
+use super::script::{InjectedBug, play};
 use super::test;
 
 /// The scripts of this folder, and a test for each.
@@ -21,7 +21,7 @@ macro_rules! scripts {
 
 /// Plays a script; fails with everything that is not as the script says.
 fn passes(name: &str, text: &str) {
-    if let Err(failure) = play(name, text, BrokenRule::default()) {
+    if let Err(failure) = play(name, text, InjectedBug::default()) {
         panic!("{failure}");
     }
 }
@@ -119,7 +119,7 @@ scripts! {
 fn a_script_that_is_wrong_is_told_so_line_by_line() {
     let finding = |text: &str| {
         let text = format!("group n1 n2 n3\n{text}");
-        play("wrong", &text, BrokenRule::default())
+        play("wrong", &text, InjectedBug::default())
             .map_err(|failure| failure.to_string())
             .expect_err("the script is wrong")
     };
@@ -153,29 +153,25 @@ fn a_script_that_is_wrong_is_told_so_line_by_line() {
     );
 }
 
-/// Breaks one rule after the other on all nodes, shows which scripts notice, and insists that some
-/// do.
+/// Injects each bug into all nodes, prints which scripts detect it, and requires that at least one does.
 #[cfg(feature = "mutants")]
 #[test]
-fn every_broken_rule_is_noticed_by_a_script() {
-    use quorate::raft::Rule;
+fn every_injected_bug_is_noticed_by_a_script() {
+    use quorate::raft::Bug;
 
     let mut unnoticed = Vec::new();
-    for rule in Rule::ALL {
-        // A kernel that breaks its rules may also trip over its own assertions.
+    for bug in Bug::ALL {
+        // A kernel with an injected bug may also trip over its own assertions.
         let notices = |(name, text): &(&'static str, &'static str)| {
-            let outcome = std::panic::catch_unwind(|| play(name, text, Some(rule)));
+            let outcome = std::panic::catch_unwind(|| play(name, text, Some(bug)));
             (!matches!(outcome, Ok(Ok(())))).then_some(*name)
         };
         let noticed_by: Vec<&str> = SCRIPTS.iter().filter_map(notices).collect();
-        println!("{rule:?}: {} of {}", noticed_by.len(), SCRIPTS.len());
+        println!("{bug:?}: {} of {}", noticed_by.len(), SCRIPTS.len());
         println!("    {}", noticed_by.join(" "));
         if noticed_by.is_empty() {
-            unnoticed.push(rule);
+            unnoticed.push(bug);
         }
     }
-    assert!(
-        unnoticed.is_empty(),
-        "no script notices that {unnoticed:?} is broken"
-    );
+    assert!(unnoticed.is_empty(), "no script detects {unnoticed:?}");
 }

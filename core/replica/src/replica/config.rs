@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use quorate_base::Micros;
 #[cfg(feature = "mutants")]
-use quorate_crdt::Rule;
+use quorate_crdt::Bug;
 use quorate_crdt::{PruneOptions, ReplicaId, Store};
 
 use crate::keyspace::Registry;
@@ -59,9 +59,9 @@ pub struct ReplicaConfig {
     pub contacts: Vec<ReplicaId>,
     /// The random seed for choosing peers and sync intervals.
     pub seed: u64,
-    /// The correctness rule to disable for mutation testing, if any. Disable it in your durable copy of the store too.
+    /// The bug to inject for mutation testing, if any. Inject it into your durable copy of the store too.
     #[cfg(feature = "mutants")]
-    pub broken_rule: Option<Rule>,
+    pub injected_bug: Option<Bug>,
 }
 
 impl Default for ReplicaConfig {
@@ -80,20 +80,20 @@ impl Default for ReplicaConfig {
             contacts: Vec::new(),
             seed: 0,
             #[cfg(feature = "mutants")]
-            broken_rule: None,
+            injected_bug: None,
         }
     }
 }
 
 impl ReplicaConfig {
-    /// The state that a replica begins with: what is durable, unless a rule is broken.
+    /// The state that a replica begins with: what is durable, with the injected bug, if any.
     #[cfg(feature = "mutants")]
     pub(super) fn started(&self, durable: Store) -> Store {
-        let Some(rule) = self.broken_rule else {
+        let Some(bug) = self.injected_bug else {
             return durable;
         };
-        let mut store = durable.breaking(rule);
-        if rule == Rule::CounterOutlivesEvents {
+        let mut store = durable.with_bug(bug);
+        if bug == Bug::RestartRewindsCounter {
             store.reset_counter_to_last_live();
         }
         store

@@ -3,7 +3,7 @@
 use alloc::sync::Arc;
 
 use quorate_crdt::{
-    EnterError, Entered, Entry, EntryRefused, Epoch, NotClosable, ReplicaId, Rule, Store,
+    Bug, EnterError, Entered, Entry, EntryRefused, Epoch, NotClosable, ReplicaId, Store,
 };
 
 use super::peers::Peers;
@@ -15,10 +15,10 @@ impl Replica {
         let entered = enter(&mut self.store, index, &entry)?;
         match entered {
             Entered::Table => {
-                if self.store.enforces(Rule::ReportsEndWithEpoch) {
-                    self.acks.enter(self.store.table());
-                } else {
+                if self.store.injects(Bug::KeepsReportsAcrossEpochs) {
                     self.acks.carry(self.store.table());
+                } else {
+                    self.acks.enter(self.store.table());
                 }
                 self.forget_conversations();
             }
@@ -35,7 +35,7 @@ impl Replica {
         if is_new {
             self.persist(Change::Entered { index, entry });
         }
-        if !self.store.enforces(Rule::FreezeIsDurable) {
+        if self.store.injects(Bug::AssumesFenceIsStored) {
             self.believe_durable();
         }
         Ok(())
@@ -61,9 +61,10 @@ impl Replica {
     fn agreed(&self, replica: ReplicaId) -> Option<u64> {
         match self.acks.closable(self.store.table(), replica) {
             Ok(at) => Some(at),
-            Err(NotClosable::Unequal { highest, .. }) => {
-                (!self.store.enforces(Rule::CloseNeedsEquality)).then_some(highest)
-            }
+            Err(NotClosable::Unequal { highest, .. }) => self
+                .store
+                .injects(Bug::ClosesWithUnequalCounts)
+                .then_some(highest),
             Err(_) => None,
         }
     }

@@ -62,7 +62,7 @@ pub use tag_store::{
 
 use quorate_base::{Micros, Random};
 use quorate_crdt::{
-    Acks, Entry, Epoch, Event, HybridClock, PruneTrigger, ReplicaId, Rule, Store, Table,
+    Acks, Bug, Entry, Epoch, Event, HybridClock, PruneTrigger, ReplicaId, Store, Table,
     VersionVector,
 };
 
@@ -509,7 +509,7 @@ impl Replica {
         }
     }
 
-    /// Breaks [`Rule::FreezeIsDurable`]: takes what is here for durable before the host says so.
+    /// Implements [`Bug::AssumesFenceIsStored`]: treats the current state as durable before the host confirms it.
     fn believe_durable(&mut self) {
         self.unpersisted.clear();
         self.durable = Durable::of(&self.store);
@@ -529,7 +529,7 @@ impl Replica {
     /// Sends as soon as everything it may cover is durable.
     fn send_held(&mut self, to: ReplicaId, message: SyncMessage) {
         let envelope = Envelope { to, message };
-        if self.unpersisted.is_empty() || !self.store.enforces(Rule::DurableBeforeShown) {
+        if self.unpersisted.is_empty() || self.store.injects(Bug::SendsBeforeStoring) {
             self.effects.send.push(envelope);
         } else {
             self.held.push_back((self.last_io, envelope));

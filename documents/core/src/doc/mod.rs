@@ -50,6 +50,7 @@
 //! and [`TextOp`] count UTF-16 code units like JavaScript.
 
 mod api;
+mod bugs;
 mod check;
 mod containers;
 mod error;
@@ -61,7 +62,6 @@ mod migrations;
 mod notes;
 mod paths;
 mod place;
-mod rules;
 mod shape;
 pub(crate) mod template;
 
@@ -75,6 +75,7 @@ pub(crate) use api::levels::{Level, Register};
 pub use api::structs::Draft;
 #[cfg(feature = "serde")]
 pub use api::typed::{Item, List, Map};
+pub use bugs::DocBug;
 #[cfg(feature = "serde")]
 pub use containers::counter::handle::CounterMut;
 pub(crate) use containers::counter::label::Label;
@@ -110,7 +111,6 @@ pub(crate) use paths::layout::register_path;
 pub(crate) use paths::mark::{is_mark, marked_text, unmarked_text};
 pub(crate) use paths::register::RegisterWrite;
 pub use place::{Key, Place};
-pub use rules::DocRule;
 pub use shape::Shape;
 
 use alloc::string::String;
@@ -193,7 +193,7 @@ pub struct Doc {
     /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
     pub(super) is_template: bool,
     #[cfg(feature = "mutants")]
-    broken: Option<DocRule>,
+    injected_bug: Option<DocBug>,
 }
 
 /// What saves repeated work. It can be dropped at any time.
@@ -260,7 +260,7 @@ impl Doc {
             undone: Undone::default(),
             is_template: false,
             #[cfg(feature = "mutants")]
-            broken: None,
+            injected_bug: None,
         };
         doc.build_indexes();
         doc

@@ -14,7 +14,7 @@ use super::migrations::{is_labelled, is_repair};
 use super::paths::layout::{is_container, item_entry};
 use super::paths::mark::{marked_text, may_be_mark};
 use super::paths::register::{REGISTER, UNSTAMPED, is_stand_in};
-use super::{Doc, DocError, DocRule};
+use super::{Doc, DocBug, DocError};
 
 /// An event that became live, or stopped being live.
 #[derive(Clone, Debug)]
@@ -156,7 +156,7 @@ impl Doc {
     ) -> Result<bool, DocError> {
         let texts = &self.store.texts;
         if !texts.is_empty() && texts.under(entry).next().is_some()
-            || !self.keeps(DocRule::LaterWriteWins)
+            || self.injects(DocBug::WriteInheritsLatestTime)
         {
             return Ok(false);
         }
@@ -246,7 +246,7 @@ impl Doc {
     }
 
     pub(super) fn note(&mut self, live: Live<'_>, is_added: bool, is_local: bool) {
-        let is_local = is_local || !self.keeps(DocRule::UndoIsLocal);
+        let is_local = is_local || self.injects(DocBug::UndoRevertsRemoteEdits);
         if let Some(notes) = &mut self.notes {
             notes.push(Note::of(live, is_added, is_local));
         }
@@ -257,7 +257,7 @@ impl Doc {
         if may_be_mark(event.path.as_ref()) {
             return self.note(Live::from(&event), is_added, is_local);
         }
-        let is_local = is_local || !self.keeps(DocRule::UndoIsLocal);
+        let is_local = is_local || self.injects(DocBug::UndoRevertsRemoteEdits);
         if let Some(notes) = &mut self.notes {
             let is_local = is_local && !is_repair(Live::from(&event));
             notes.push(Note {

@@ -11,7 +11,7 @@ use super::message::{DECLINED, HELLO, PRESENCE, PROBE, STORED, weight};
 use super::offer;
 use super::outbox::{CHUNK_BYTES, Outbox};
 use super::stream::{Outgoing, Stream};
-use crate::doc::{Doc, DocRule};
+use crate::doc::{Doc, DocBug};
 
 /// After this many sync requests in a row that changed nothing, a link gives up.
 const MOST_REQUESTS: u8 = 32;
@@ -170,7 +170,7 @@ impl Link {
     }
 
     pub(super) fn ignores_updates(&self, doc: &Doc) -> bool {
-        self.options.is_read_only && doc.keeps(DocRule::ReadersCannotWrite)
+        self.options.is_read_only && !doc.injects(DocBug::AcceptsReadOnlyUpdates)
     }
 
     /// Notes that an update has arrived, which may be the sync response that the other side owes.
@@ -327,7 +327,7 @@ impl Link {
         }
         self.firm_ticks = self.firm_ticks.saturating_sub(1);
         if self.options.role.is_reliable()
-            || !doc.keeps(DocRule::LinksRetry)
+            || doc.injects(DocBug::LinkNeverRetries)
             || !self.outbox.is_empty()
         {
             return;

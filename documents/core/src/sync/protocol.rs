@@ -18,7 +18,7 @@ use super::message::{
 };
 use super::stream::Incoming;
 use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc, copies, offer};
-use crate::doc::DocRule;
+use crate::doc::DocBug;
 
 impl SyncedDoc {
     /// Adds a connection to another replica. Call [`start`](Self::start) when it is open.
@@ -88,7 +88,8 @@ impl SyncedDoc {
     pub fn next_message(&mut self, link: LinkId) -> Option<Vec<u8>> {
         let index = self.link_index(link)?;
         let link = &mut self.links[index];
-        let waits = link.options.role == Role::Server && self.doc.keeps(DocRule::StoreBeforeSend);
+        let waits =
+            link.options.role == Role::Server && !self.doc.injects(DocBug::SendsBeforeStoring);
         let stored = self.writers.iter().map(|writer| writer.stored);
         let limit = stored.min().filter(|_| waits).unwrap_or(u64::MAX);
         link.outbox.next(&self.doc, limit)
@@ -294,7 +295,7 @@ impl SyncedDoc {
             link.stream_failures = link.stream_failures.saturating_add(1);
             return link.request_missing(doc);
         };
-        if lacks_path || lacks_text && doc.keeps(DocRule::UnresolvedTextIsRequested) {
+        if lacks_path || lacks_text && !doc.injects(DocBug::MergesUnresolvedText) {
             let is_needed = !link.ignores_updates(doc) && !doc.context().covers(&delta.upto);
             // A sync response has whole paths and positions.
             return if is_needed {

@@ -29,7 +29,7 @@ use quorate_crdt::{
 use super::message::{Received, encode_update};
 use super::storage::is_slow_to_load;
 use super::{Origin, StoreId, SyncError, SyncedDoc};
-use crate::doc::{DocRule, can_remove};
+use crate::doc::{DocBug, can_remove};
 
 /// The approximate cost of a row in the database, apart from its update.
 const ROW_OVERHEAD: usize = 128;
@@ -261,7 +261,7 @@ impl SharedLog {
             (State::Broken, _) => self.state = State::Broken,
             (State::Reading, Reply::Tail(rows)) => return self.read(doc, now, &rows, origin),
             (State::Reading, Reply::Whole(rows)) => {
-                if doc.doc.keeps(DocRule::LostRowsAreAppendedAgain) {
+                if !doc.doc.injects(DocBug::IgnoresLostRows) {
                     self.version = VersionVector::new();
                 }
                 // A later whole read follows another process's compaction. Answering it with one could go on for ever.
@@ -283,14 +283,16 @@ impl SharedLog {
                 doc.set_stored(self.store, revision);
                 let is_next = number == self.cursor.number + 1;
                 self.advance_purge(doc, is_next);
-                if is_next || !doc.doc.keeps(DocRule::NoRowIsSkipped) {
+                if is_next || doc.doc.injects(DocBug::SkipsUnreadRows) {
                     (self.cursor, self.version) = (Cursor { number, stamp }, version);
                     // The new row has the removals, and this process does not read it.
                     self.unexplained = Spans::default();
                     self.state = State::Current;
                 }
             }
-            (State::Appending { revision, .. }, _) if !doc.doc.keeps(DocRule::OnlyCommitsCount) => {
+            (State::Appending { revision, .. }, _)
+                if doc.doc.injects(DocBug::FailedAppendCountsAsStored) =>
+            {
                 doc.set_stored(self.store, revision);
             }
             _ => {}
@@ -328,7 +330,7 @@ impl SharedLog {
         };
         let SyncedDoc { doc, random, .. } = synced;
         let mut authors = Vec::new();
-        if doc.keeps(DocRule::AuthorsConflict) {
+        if !doc.injects(DocBug::AppendsWithoutAuthorCheck) {
             let new = doc.context().beyond(&self.version);
             authors.extend(new.map(|(replica, _)| author(replica)));
         }

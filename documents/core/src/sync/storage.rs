@@ -14,7 +14,7 @@ use quorate_crdt::{ApplyError, Replicated, Update, VersionVector};
 use super::identity::writer_of;
 use super::message::{Received, encode_update};
 use super::{FEW_TOMBSTONES, Origin, StoreId, SyncError, SyncedDoc, TOMBSTONES, log};
-use crate::doc::{Doc, DocRule};
+use crate::doc::{Doc, DocBug};
 
 /// A log is rewritten when it is this many times as large as its snapshot or its document, and at least this large.
 const GROWTH: usize = 4;
@@ -184,7 +184,7 @@ impl SyncedDoc {
         origin: Origin,
     ) -> Result<usize, SyncError> {
         let intact = self.load_closed_log(now, store, bytes, origin)?;
-        let rewrites = self.doc.keeps(DocRule::LoadedLogIsRewritten);
+        let rewrites = !self.doc.injects(DocBug::TrustsUnclosedLog);
         if let Some(writer) = self.writer(store).filter(|_| rewrites && intact > 0) {
             writer.rewrite();
             writer.stored = 0;
@@ -207,7 +207,7 @@ impl SyncedDoc {
         bytes: &[u8],
         origin: Origin,
     ) -> Result<usize, SyncError> {
-        let contents = log::read(bytes, self.doc.keeps(DocRule::DamageIsReported))?;
+        let contents = log::read(bytes, !self.doc.injects(DocBug::TreatsDamageAsTornWrite))?;
         let is_slow = is_slow_to_load(
             contents.updates.len(),
             contents.intact,
@@ -352,7 +352,7 @@ impl SyncedDoc {
     /// A failed rewrite after [`prune_all`](Self::prune_all) that held no new edit is retried too, but does not count
     /// as a failure here: a server keeps serving the document.
     pub fn finish_write(&mut self, store: StoreId, is_durable: bool) -> bool {
-        let rewrites = self.doc.keeps(DocRule::RewriteAfterFailure);
+        let rewrites = !self.doc.injects(DocBug::AppendsAfterFailure);
         let Some(writer) = self.writer(store) else {
             return false;
         };

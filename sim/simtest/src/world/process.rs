@@ -360,7 +360,7 @@ impl World {
         options.raft.max_append_entries = [1, 4, 1024][self.random.index(3)];
         #[cfg(feature = "mutants")]
         {
-            options.broken_rule = self.setup.broken_rule;
+            options.injected_bug = self.setup.injected_bug;
         }
         options
     }

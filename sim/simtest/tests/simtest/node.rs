@@ -70,26 +70,26 @@ fn a_group_without_faults_keeps_its_first_leader_and_loses_no_write() {
 
 #[cfg(feature = "mutants")]
 #[test]
-fn every_broken_rule_is_caught() {
-    use quorate_host::Rule;
+fn every_injected_bug_is_caught() {
+    use quorate_host::Bug;
 
-    for rule in Rule::ALL {
+    for bug in Bug::ALL {
         let mut setup = Setup::new(3);
-        setup.broken_rule = Some(*rule);
-        let recorded = match rule {
-            Rule::UniqueReadIds | Rule::RetriesInSession | Rule::StampsMajorityTime => 1,
-            Rule::IgnoresStrangers | Rule::PromotesAfterLoading => 2,
-            Rule::StopsOnFailure | Rule::ExcludesLostDisks | Rule::RaisesVersionWithAll => 5,
-            Rule::ClearsAfterJournal => 9,
-            Rule::ReservesDiskSpace => 11,
-            Rule::AbandonsCommands => 12,
+        setup.injected_bug = Some(*bug);
+        let recorded = match bug {
+            Bug::ReusesReadIds | Bug::RetriesAsNewCommand | Bug::StampsOwnTime => 1,
+            Bug::TrustsStrangers | Bug::PromotesBeforeLoading => 2,
+            Bug::IgnoresStorageFailure | Bug::AdmitsLostDisks | Bug::RaisesVersionAlone => 5,
+            Bug::ClearsBeforeJournal => 9,
+            Bug::ReservesNoDiskSpace => 11,
+            Bug::RetriesAbandonedCommands => 12,
             _ => 0,
         };
-        let caught = quorate_testing::catch_bug(rule, recorded, 0..10 * SEEDS, |seed| {
+        let caught = quorate_testing::catch_bug(bug, recorded, 0..10 * SEEDS, |seed| {
             Some((seed, simulate(setup, seed).err()?))
         });
-        let (seed, violation) = caught.unwrap_or_else(|| panic!("{rule:?} is not caught"));
-        println!("{rule:?}, seed {seed}: {violation}");
+        let (seed, violation) = caught.unwrap_or_else(|| panic!("{bug:?} is not caught"));
+        println!("{bug:?}, seed {seed}: {violation}");
         assert!(simulate(Setup::new(3), seed).is_ok());
     }
 }

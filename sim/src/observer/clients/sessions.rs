@@ -187,7 +187,7 @@ mod tests {
     #[cfg(feature = "mutants")]
     #[test]
     fn sessions_that_apply_repetitions_are_seen() {
-        use quorate_raft::Rule;
+        use quorate_raft::Bug;
         use quorate_raft::sessions::{Call, Command, Limits, Sessions};
 
         let broken = |mut sessions: Sessions| {
@@ -217,7 +217,7 @@ mod tests {
         };
         let limits = Limits::default();
         assert_eq!(broken(Sessions::new(limits)), []);
-        let mutant = Sessions::breaking(limits, Rule::SessionsApplyOnce);
+        let mutant = Sessions::with_bug(limits, Bug::ExecutesDuplicates);
         assert_eq!(broken(mutant), [Invariant::ExactlyOnce]);
     }
 }

@@ -3,8 +3,6 @@
 //! Each node is treated as a pod that requests the node's whole capacity, 1,000 thousandths of CPU and of memory.
 //! Utilization is therefore the share of the node that is in use. A starting node maps to a pending pod, and a draining
 //! node to a pod that is being deleted. An absent or stale sample counts as missing, not as zero.
-//!
-//! `rules.enforces(..)` is always true, except in mutation tests, which turn off one rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -19,7 +17,7 @@ use super::settings::{Hpa, HpaMetric};
 use super::sums::PodSums;
 use crate::Micros;
 use crate::policy::Input;
-use crate::{Executed, Metric, MetricName, NodeSample, NodeState, Rule};
+use crate::{Bug, Executed, Metric, MetricName, NodeSample, NodeState};
 
 /// The CPU and memory request of every node: its whole capacity, in thousandths.
 const NODE_REQUEST: i64 = 1_000;
@@ -62,12 +60,12 @@ impl Hpa {
                 record.unwrap_or_else(|| self.evaluate_metric(metric, input))
             };
             metrics = indexed_metrics.map(record_of).collect();
-            let keep_failures = input.rules.enforces(Rule::HpaFailedMetricHolds);
+            let ignores_failures = input.bugs.injects(Bug::HpaIgnoresFailedMetric);
             let proposals = metrics
                 .iter()
                 .map(MetricRecord::source_and_replicas)
-                .filter(|(_, proposal)| keep_failures || proposal.is_ok());
-            if !input.rules.enforces(Rule::HpaStabilizes) {
+                .filter(|(_, proposal)| !(ignores_failures && proposal.is_err()));
+            if input.bugs.injects(Bug::HpaSkipsStabilization) {
                 state.recommendations = None;
             }
             decide_from_proposals(&self.spec, state, target, proposals, input.now)
@@ -139,7 +137,7 @@ impl Hpa {
     ) -> PodSums {
         for node in input.observation.nodes() {
             let mut value = metric_of(node).fresh();
-            if !input.rules.enforces(Rule::HpaMissingIsNotZero) {
+            if input.bugs.injects(Bug::HpaMissingCountsAsIdle) {
                 value = value.or(Some(0));
             }
             let class = classify(node, resource, value, &self.start_up, input.now);
@@ -274,7 +272,7 @@ mod tests {
             interval: Micros::from_secs(15),
             last_action: None,
             was_stopped: false,
-            rules: crate::rules::Rules::default(),
+            bugs: crate::bugs::InjectedBugs::default(),
         };
         hpa.evaluate(state, &input)
     }

@@ -3,15 +3,13 @@
 //! Knative scrapes its pods every second and sums the samples in time buckets. This strategy samples the fleet once per
 //! evaluation, so a bucket is as wide as the evaluation interval. Each sample fills all buckets since the previous
 //! evaluation, so a late or repeated evaluation does not distort the average.
-//!
-//! `rules.enforces(..)` is always true, except in mutation tests, which turn off one rule to inject a bug.
 
 use libm::floor;
 
 use super::record::{KpaRecord, Reading, Sleep};
 use super::{Activity, AverageWindow, Kpa, Load, State, ZeroDecision};
+use crate::Bug;
 use crate::Micros;
-use crate::Rule;
 use crate::policy::Input;
 use crate::policy::double::{from_i64, to_i64};
 use crate::policy::signal::Seen;
@@ -59,23 +57,25 @@ impl Kpa {
             sleep: None,
             nodes: input.current,
         };
-        let zero_load = Load {
-            ready_pods: input.fleet.ready,
-            stable: 0.0,
-            panic: 0.0,
+        let load = if input.bugs.injects(Bug::KpaMissingCountsAsIdle) {
+            load.or(Some(Load {
+                ready_pods: input.fleet.ready,
+                stable: 0.0,
+                panic: 0.0,
+            }))
+        } else {
+            load
         };
-        // Without load data, the fleet keeps its size. Only a mutation test uses `zero_load` instead.
-        let Some(load) =
-            load.or((!input.rules.enforces(Rule::KpaSilenceHolds)).then_some(zero_load))
-        else {
+        // Without load data, the fleet keeps its size.
+        let Some(load) = load else {
             return record;
         };
-        // A decider that starts with several pods begins in panic mode, so it removes no pods until it has new
-        // averages.
-        let initial_pods = if input.rules.enforces(Rule::KpaStartsInPanic) {
-            load.ready_pods
-        } else {
+        let initial_pods = if input.bugs.injects(Bug::KpaStartsWithoutPanic) {
             0
+        } else {
+            // A decider that starts with several pods begins in panic mode, so it removes no pods until it has new
+            // averages.
+            load.ready_pods
         };
         let decider_state = state
             .decider

@@ -2,8 +2,6 @@
 //!
 //! A *check* is a metric and a strategy, and its *vote* is the scaling action that it proposes. A [`Tier`] is the
 //! strategy of a `threshold` check, which acts when enough samples lie within its bounds.
-//!
-//! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -15,7 +13,7 @@ use super::{
 use crate::Micros;
 use crate::policy::Input;
 use crate::policy::double::from_i64;
-use crate::{Executed, Rule};
+use crate::{Bug, Executed};
 
 /// The maximum number of samples stored per check. Older ones are dropped.
 const MAX_SAMPLES: usize = 64;
@@ -71,7 +69,7 @@ impl Nomad {
             checks: records,
             nodes: input.current,
         };
-        if record.failed.is_some() && input.rules.enforces(Rule::NomadFailedCheckHolds) {
+        if record.failed.is_some() && !input.bugs.injects(Bug::NomadIgnoresFailedCheck) {
             return record;
         }
         record.winner = winner(checks.len(), |index| Vote {
@@ -83,7 +81,7 @@ impl Nomad {
             record.offer = state.handler.offer(action, input.now);
             // With either response, the handler has queued the action: no cooldown or running action blocks it.
             let is_allowed = matches!(record.offer, Offer::RequestSlot | Offer::Waiting);
-            if is_allowed || !input.rules.enforces(Rule::NomadCooldownHolds) {
+            if is_allowed || input.bugs.injects(Bug::NomadIgnoresCooldown) {
                 record.nodes = count;
             }
         }

@@ -71,8 +71,8 @@ pub use state::QuorateState;
 pub use tick::Tick;
 
 use self::resize::Limits;
+use crate::bugs::InjectedBugs;
 use crate::checked::checked;
-use crate::rules::Rules;
 use crate::{Executed, Micros};
 
 /// The default strategy, which keeps the fleet within a band around a forecast of the demand.
@@ -96,7 +96,7 @@ struct Context {
     is_partial: bool,
     /// Whether the bounds allow an empty fleet, and a metric would show work that arrives at one.
     may_be_empty: bool,
-    rules: Rules,
+    bugs: InjectedBugs,
 }
 
 impl Quorate {
@@ -158,7 +158,7 @@ impl Quorate {
             state.scores.start(sample.demand, error);
         }
         let forecasts = state.forecasts.predict(&sample, state.scores.mean_peak());
-        let forecast = state.scores.blend(&sample, &forecasts, context.rules);
+        let forecast = state.scores.blend(&sample, &forecasts, context.bugs);
         let rise = state.ramp.rise(&sample, forecast.error);
         let is_idle = context.may_be_empty && sample.idle >= settings.hold.max(band::IDLE_TIME);
         let band = if is_idle {

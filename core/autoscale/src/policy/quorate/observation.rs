@@ -9,14 +9,12 @@
 //!
 //! If neither source is available for the queued work, the amount is reported as unknown. An estimate based on the
 //! served work could add demand that does not exist.
-//!
-//! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
 use super::{Context, Quorate, QuorateRecord, QuorateState, Tick};
 use crate::Micros;
 use crate::fixed::{scaled, signed};
 use crate::policy::Input;
-use crate::{Executed, Fleet, Level, Observation, Rule};
+use crate::{Bug, Executed, Fleet, Level, Observation};
 
 /// The name of the fleet-wide metric for the average number of busy nodes during the interval, in thousandths.
 ///
@@ -37,11 +35,14 @@ impl Quorate {
         let Some(served) = served(input.observation, fleet) else {
             return QuorateRecord::without_data(input.current, fleet.ready, input.now);
         };
+        let queue_milli = if input.bugs.injects(Bug::QuorateIgnoresQueue) {
+            None
+        } else {
+            self.queued_work(input.observation, fleet, input.interval)
+        };
         let tick = Tick {
             served_milli: served.milli,
-            queue_milli: self
-                .queued_work(input.observation, fleet, input.interval)
-                .filter(|_| input.rules.enforces(Rule::QuorateQueueIsDemand)),
+            queue_milli,
             ready: fleet.ready,
             current: input.current,
             interval: input.interval,
@@ -49,15 +50,14 @@ impl Quorate {
         let context = Context {
             // Such an evaluation removes no node, because the nodes that did not report may be overloaded.
             is_partial: !served.is_complete
-                && input.rules.enforces(Rule::QuorateSilenceRemovesNothing),
+                && !input.bugs.injects(Bug::QuorateScalesInOnPartialData),
             // An empty fleet has no CPU usage and no queues of its own, so nothing else could wake it.
             may_be_empty: input.bounds.min_nodes() == 0
                 && input.observation.metric(BACKLOG).fresh().is_some(),
-            rules: input.rules,
+            bugs: input.bugs,
         };
         let record = self.run_stages(state, &tick, context, input.now);
-        // An injected bug for mutation tests: the proposal is recorded as if it had been executed.
-        if !input.rules.enforces(Rule::QuorateRegretsWhatWasDone) {
+        if input.bugs.injects(Bug::QuorateAssumesExecution) {
             let change = Executed {
                 from: input.current,
                 to: record.nodes,

@@ -12,9 +12,9 @@
 
 use super::demand::Sample;
 use super::forecasts::{COUNT, Pattern, SPEEDS};
+use crate::bugs::InjectedBugs;
 use crate::fixed::{per_mille, scaled, signed, smoothed};
-use crate::rules::Rules;
-use crate::{Micros, Rule};
+use crate::{Bug, Micros};
 
 /// The whole scale.
 pub(super) const WHOLE: i64 = 1_000_000_000;
@@ -111,7 +111,7 @@ impl Scores {
         &mut self,
         sample: &Sample,
         forecasts: &[i64; COUNT],
-        rules: Rules,
+        bugs: InjectedBugs,
     ) -> Forecast {
         // What the load did during a gap is unknown, so that round says nothing about the forecasts.
         self.round.take_if(|_| sample.follows_gap);
@@ -121,7 +121,7 @@ impl Scores {
         if let Some(round) = self.round.take_if(|round| round.ends <= sample.age) {
             self.score(&round, sample.horizon);
         }
-        if !rules.enforces(Rule::QuorateSeasonEarnsTrust) {
+        if bugs.injects(Bug::QuorateTrustsAllForecasts) {
             self.weights = [1; COUNT];
         }
         let demand = self.weighted_mean(forecasts).unwrap_or(sample.demand);

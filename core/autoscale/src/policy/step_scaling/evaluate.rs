@@ -1,8 +1,6 @@
 //! One step scaling evaluation: checks each policy's alarm against the fleet, and picks the largest resulting capacity.
 //!
 //! A node of the fleet is an *instance* in AWS's terms, and the *capacity* is the number of instances.
-//!
-//! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -10,7 +8,7 @@ use super::record::{PolicyRecord, StepScalingRecord};
 use super::{AlarmState, Capacity, Group, StepPolicy, StepScaling, WarmUp};
 use crate::Micros;
 use crate::policy::Input;
-use crate::{Executed, Rule};
+use crate::{Bug, Executed};
 
 /// The state that a [`StepScaling`] strategy keeps between evaluations. Its size depends only on the settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -70,7 +68,7 @@ impl StepScaling {
             nodes: input.current,
         };
         let may_scale =
-            cooldown_left == Micros::ZERO || !input.rules.enforces(Rule::StepCooldownHolds);
+            cooldown_left == Micros::ZERO || input.bugs.injects(Bug::StepIgnoresCooldown);
         if let Some(step) = record.winning_step().filter(|_| may_scale) {
             record.nodes = step.desired;
         }
@@ -136,13 +134,13 @@ fn index_of_largest(policies: &[PolicyRecord]) -> Option<usize> {
 fn capacity(warm_up: &mut WarmUp, input: &Input<'_>) -> Capacity {
     let fleet = input.fleet;
     let started = fleet.ready.saturating_add(fleet.unready);
-    let warming = if input.rules.enforces(Rule::StepWarmUpCounts) {
+    let warming = if input.bugs.injects(Bug::StepIgnoresWarmUp) {
+        0
+    } else {
         warm_up
             .warming(input.now)
             .max(input.current.saturating_sub(started))
             .min(input.current)
-    } else {
-        0
     };
     Capacity {
         desired: input.current,

@@ -9,16 +9,14 @@
 //! 2. If any resource is high, `max(1, ceil(current / 2))` nodes are added.
 //! 3. If all resources are low, one node is removed.
 //! 4. Otherwise, the size stays the same.
-//!
-//! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
 use core::fmt;
 
 use super::{Band, Threshold};
 use crate::Micros;
+use crate::bugs::InjectedBugs;
 use crate::policy::Input;
-use crate::rules::Rules;
-use crate::{Fleet, Level, Resource, Rule};
+use crate::{Bug, Fleet, Level, Resource};
 
 /// The input of the threshold rule: fleet size, resource levels and the time since the last action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -185,7 +183,7 @@ impl Cooldown {
 impl Threshold {
     /// Applies the threshold rule to `reading` and returns the proposed size with its reasons. O(1), no allocation.
     pub fn evaluate(&self, reading: &Reading) -> ThresholdRecord {
-        self.evaluate_with_rules(reading, Rules::default())
+        self.evaluate_with_bugs(reading, InjectedBugs::default())
     }
 
     /// Applies the threshold rule to the observed fleet.
@@ -194,11 +192,11 @@ impl Threshold {
             current: input.current,
             ..Reading::of(input.fleet, since_last_action(input))
         };
-        self.evaluate_with_rules(&reading, input.rules)
+        self.evaluate_with_bugs(&reading, input.bugs)
     }
 
-    /// Applies the threshold rule. Mutation tests use `rules` to inject a bug.
-    fn evaluate_with_rules(&self, reading: &Reading, rules: Rules) -> ThresholdRecord {
+    /// Applies the threshold rule. Only mutation tests pass any `bugs`.
+    fn evaluate_with_bugs(&self, reading: &Reading, bugs: InjectedBugs) -> ThresholdRecord {
         let settings = self.settings();
         let current = reading.current;
         let proposals = Resource::ALL.map(|resource| {
@@ -207,17 +205,16 @@ impl Threshold {
                 reading.level(resource),
                 settings.band(resource),
                 current,
-                rules,
+                bugs,
             )
         });
-        let winner = winner(&proposals, current, rules);
+        let winner = winner(&proposals, current, bugs);
         let cooldown = Cooldown {
             length: settings.cooldown,
             since_last_action: reading.since_last_action,
         };
-        let cooldown_applies =
-            winner.nodes > current || rules.enforces(Rule::CooldownHoldsBothDirections);
-        let (nodes, rule) = if cooldown.is_active() && cooldown_applies {
+        let skips_cooldown = bugs.injects(Bug::CooldownAllowsScaleIn) && winner.nodes <= current;
+        let (nodes, rule) = if cooldown.is_active() && !skips_cooldown {
             (current, ThresholdRule::Cooldown)
         } else {
             (winner.nodes, winner.rule)
@@ -238,7 +235,13 @@ fn since_last_action(input: &Input<'_>) -> Option<Micros> {
 }
 
 /// Compares `level` with the thresholds in `band`, and returns the fleet size that `resource` alone asks for.
-fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Rules) -> Proposal {
+fn propose(
+    resource: Resource,
+    level: Level,
+    band: Band,
+    current: u32,
+    bugs: InjectedBugs,
+) -> Proposal {
     let Band { up, down } = band;
     let verdict = match level {
         Level::Partial(value) | Level::Complete(value) if value >= up => Verdict::High,
@@ -247,7 +250,7 @@ fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Ru
         Level::Partial(_) | Level::Unknown => Verdict::Unproven,
     };
     let nodes = match verdict {
-        Verdict::High => grown_by_half(current, rules),
+        Verdict::High => grown_by_half(current, bugs),
         Verdict::Low => current.saturating_sub(1),
         Verdict::Between | Verdict::Unproven => current,
     };
@@ -262,34 +265,34 @@ fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Ru
 }
 
 /// Returns `current` plus 50%, rounded up. The result is at least `current + 1`.
-fn grown_by_half(current: u32, rules: Rules) -> u32 {
-    let half = if rules.enforces(Rule::HalfIsRoundedUp) {
-        current.div_ceil(2)
-    } else {
+fn grown_by_half(current: u32, bugs: InjectedBugs) -> u32 {
+    let half = if bugs.injects(Bug::RoundsHalfDown) {
         current / 2
+    } else {
+        current.div_ceil(2)
     };
     current.saturating_add(half.max(1))
 }
 
 /// Combines the proposals. One high resource is enough to scale out, but all resources must be low to scale in.
-fn winner(proposals: &[Proposal], current: u32, rules: Rules) -> Winner {
+fn winner(proposals: &[Proposal], current: u32, bugs: InjectedBugs) -> Winner {
     let any_verdict_is = |verdict| proposals.iter().any(|proposal| proposal.verdict == verdict);
     let is_high = |proposal: &&Proposal| proposal.verdict == Verdict::High;
-    let may_scale_out =
-        rules.enforces(Rule::AnyHighResourceAdds) || proposals.iter().all(|each| is_high(&each));
-    if let Some(high) = proposals.iter().find(is_high).filter(|_| may_scale_out) {
+    let skips_scale_out =
+        bugs.injects(Bug::ScaleOutNeedsAllHigh) && !proposals.iter().all(|each| is_high(&each));
+    if let Some(high) = proposals.iter().find(is_high).filter(|_| !skips_scale_out) {
         Winner {
             nodes: high.nodes,
             rule: ThresholdRule::UpThreshold(high.resource),
         }
-    } else if any_verdict_is(Verdict::Low) && !rules.enforces(Rule::AllMustBeLowToRemove) {
+    } else if any_verdict_is(Verdict::Low) && bugs.injects(Bug::ScalesInOnAnyLow) {
         remove_one(current)
     } else if any_verdict_is(Verdict::Between) {
         Winner {
             nodes: current,
             rule: ThresholdRule::WithinRange,
         }
-    } else if any_verdict_is(Verdict::Unproven) && rules.enforces(Rule::MissingDataRemovesNothing) {
+    } else if any_verdict_is(Verdict::Unproven) && !bugs.injects(Bug::ScalesInOnMissingData) {
         Winner {
             nodes: current,
             rule: ThresholdRule::MissingData,

@@ -2,8 +2,6 @@
 //!
 //! Each metric is compared with its low and high thresholds (watermarks), and proposes a size. `reconcile` then
 //! applies the size limits and waiting times to the largest proposal.
-//!
-//! `rules.enforces(..)` is always true, except in mutation tests, which turn off one rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -11,9 +9,9 @@ use super::record::{MetricRecord, Outcome, WpaRecord};
 use super::{
     Availability, Outside, Position, Regime, Scale, Status, Usage, Wpa, WpaMetric, reconcile,
 };
+use crate::bugs::InjectedBugs;
 use crate::policy::Input;
-use crate::rules::Rules;
-use crate::{Executed, Rule};
+use crate::{Bug, Executed};
 
 /// The state that a [`Wpa`] strategy keeps between evaluations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -43,10 +41,10 @@ impl Wpa {
         };
         let available = availability.check(self.settings().min_available_replica_percentage);
         // If too few nodes are ready, count none as ready, so that no metric makes a proposal.
-        let ready = available.unwrap_or(if input.rules.enforces(Rule::WpaWaitsForReadiness) {
-            0
-        } else {
+        let ready = available.unwrap_or(if input.bugs.injects(Bug::WpaIgnoresReadiness) {
             fleet.ready
+        } else {
+            0
         });
         let metrics: Vec<MetricRecord> = self
             .settings()
@@ -62,12 +60,12 @@ impl Wpa {
             nodes: input.current,
         };
         if let Err(reason) = available
-            && input.rules.enforces(Rule::WpaWaitsForReadiness)
+            && !input.bugs.injects(Bug::WpaIgnoresReadiness)
         {
             record.outcome = Outcome::NotAvailable(reason);
             return record;
         }
-        let Some((proposed, outside)) = record.combine_proposals(input.rules) else {
+        let Some((proposed, outside)) = record.combine_proposals(input.bugs) else {
             return record;
         };
         state.status.observe(outside, input.now);
@@ -123,10 +121,10 @@ impl WpaMetric {
 
 impl WpaRecord {
     /// Returns the largest proposal and which watermarks were crossed, or `None` if any metric is missing.
-    fn combine_proposals(&self, rules: Rules) -> Option<(u32, Outside)> {
+    fn combine_proposals(&self, bugs: InjectedBugs) -> Option<(u32, Outside)> {
         let (mut replicas, mut outside) = (0, Outside::default());
         for metric in &self.metrics {
-            if metric.proposal.is_none() && !rules.enforces(Rule::WpaMissingMetricHolds) {
+            if metric.proposal.is_none() && bugs.injects(Bug::WpaIgnoresMissingMetric) {
                 continue;
             }
             let proposal = metric.proposal?;

@@ -13,12 +13,12 @@ use crate::breakages::subject::{Check, Finding, Subject, checks, ensure};
 use crate::controller::laws::started;
 
 pub(crate) const CHECKS: &[Check] = checks! {
-    a_burst_is_answered_once: OrdersSettle;
-    only_drained_nodes_are_removed: DrainComesFirst LateDrainIsCalledOff;
-    a_burst_does_not_wait: ScaleOutOvertakesDrain;
-    waits_double_until_a_success: FailuresBackOff SuccessResetsBackoff;
-    a_restart_gives_no_order_twice: OrdersKeepTheirId;
-    leaders_share_a_budget: UnknownFateIsCharged;
+    a_burst_is_answered_once: SkipsSettling;
+    only_drained_nodes_are_removed: SkipsDrain RemovesAfterDrainTimeout;
+    a_burst_does_not_wait: ScaleOutWaitsForDrain;
+    waits_double_until_a_success: SkipsBackoff KeepsBackoffAfterSuccess;
+    a_restart_gives_no_order_twice: RestartRenumbersOrder;
+    leaders_share_a_budget: AbandonedOrderIsFree;
 };
 
 /// A controller of `subject` that leads in term 1.

@@ -10,11 +10,11 @@ use crate::breakages::fleet::{Bench, budget, nodes, secs};
 use crate::breakages::subject::{Check, Finding, Subject, checks, ensure};
 
 pub(crate) const CHECKS: &[Check] = checks! {
-    asking_costs_nothing: OnlyExecutedIsCharged;
-    ceilings_hold: CostCoversTheNextPeriod DrainingNodesCost;
-    ceilings_leave_min_nodes: CostLeavesMinNodes;
-    silence_is_not_idleness: AbsentIsNotFresh IdleIsNotFrozen;
-    flap_budgets_hold: RemovalPaysForTwoFlaps;
+    asking_costs_nothing: ChargesProposals;
+    ceilings_hold: CostIgnoresNextPeriod CostIgnoresDrainingNodes;
+    ceilings_leave_min_nodes: CostIgnoresMinNodes;
+    silence_is_not_idleness: AbsentCountsAsFresh IdleCountsAsFrozen;
+    flap_budgets_hold: ReservesNoFlap;
 };
 
 /// An action that was carried out.

@@ -1,6 +1,6 @@
-//! Every rule of the autoscaler is broken once, and the check that it belongs to has to notice.
+//! Every bug of the autoscaler is injected once, and the check that it belongs to has to notice.
 //!
-//! The checks are laws, stated without regard to how the code keeps them. The unbroken code passes
+//! The checks are laws, stated without regard to how the code keeps them. The correct code passes
 //! all of them.
 mod controller;
 mod guards;
@@ -8,7 +8,7 @@ mod strategies;
 pub(crate) mod subject;
 mod threshold;
 
-use quorate::autoscale::Rule;
+use quorate::autoscale::Bug;
 
 use super::controller::bench;
 use super::guards::fleet;
@@ -29,37 +29,34 @@ fn checks() -> Vec<Check> {
 }
 
 #[test]
-fn the_unbroken_code_passes_every_check() {
+fn the_correct_code_passes_every_check() {
     for check in checks() {
-        if let Err(noticed) = check.run(Subject::Unbroken) {
-            panic!("{} fails without a broken rule: {noticed}", check.name);
+        if let Err(noticed) = check.run(Subject::Correct) {
+            panic!("{} fails without an injected bug: {noticed}", check.name);
         }
     }
 }
 
 #[cfg(feature = "mutants")]
 #[test]
-fn every_broken_rule_is_noticed_by_the_check_it_belongs_to() {
+fn every_injected_bug_is_noticed_by_the_check_it_belongs_to() {
     let checks = checks();
-    let is_noticed = |rule| {
-        let mut belonging = checks.iter().filter(|check| check.rules.contains(&rule));
-        belonging.any(|check| check.run(Subject::Breaking(rule)).is_err())
+    let is_noticed = |bug| {
+        let mut belonging = checks.iter().filter(|check| check.bugs.contains(&bug));
+        belonging.any(|check| check.run(Subject::WithBug(bug)).is_err())
     };
-    let unnoticed: Vec<Rule> = Rule::ALL
+    let unnoticed: Vec<Bug> = Bug::ALL
         .into_iter()
-        .filter(|rule| !is_noticed(*rule))
+        .filter(|bug| !is_noticed(*bug))
         .collect();
-    assert!(
-        unnoticed.is_empty(),
-        "nothing notices that {unnoticed:?} is broken"
-    );
+    assert!(unnoticed.is_empty(), "nothing detects {unnoticed:?}");
 }
 
 #[test]
-fn there_are_enough_rules_and_each_is_named_once() {
-    let mut rules = Rule::ALL.to_vec();
-    rules.sort_unstable();
-    rules.dedup();
-    assert_eq!(rules.len(), Rule::ALL.len());
-    assert!(rules.len() >= 25);
+fn there_are_enough_bugs_and_each_is_named_once() {
+    let mut bugs = Bug::ALL.to_vec();
+    bugs.sort_unstable();
+    bugs.dedup();
+    assert_eq!(bugs.len(), Bug::ALL.len());
+    assert!(bugs.len() >= 25);
 }

@@ -20,21 +20,21 @@ use crate::breakages::subject::{Check, Finding, Subject, checks, ensure};
 use crate::fleet::{busy, silent};
 
 pub(crate) const CHECKS: &[Check] = checks! {
-    hpa_keeps_silent_pods: HpaMissingIsNotZero;
-    hpa_holds_on_failure: HpaFailedMetricHolds;
-    hpa_stabilizes: HpaStabilizes;
-    kpa_starts_in_panic: KpaStartsInPanic;
-    kpa_holds_in_silence: KpaSilenceHolds;
-    nomad_holds_on_failure: NomadFailedCheckHolds;
-    nomad_cools_down: NomadCooldownHolds;
-    wpa_holds_on_missing: WpaMissingMetricHolds;
-    wpa_waits_for_readiness: WpaWaitsForReadiness;
-    steps_warm_up: StepWarmUpCounts;
-    steps_cool_down: StepCooldownHolds;
-    quorate_keeps_silent_nodes: QuorateSilenceRemovesNothing;
-    quorate_sees_queues: QuorateQueueIsDemand;
-    quorate_regrets_what_was_done: QuorateRegretsWhatWasDone;
-    quorate_distrusts_a_wrong_forecast: QuorateSeasonEarnsTrust;
+    hpa_keeps_silent_pods: HpaMissingCountsAsIdle;
+    hpa_holds_on_failure: HpaIgnoresFailedMetric;
+    hpa_stabilizes: HpaSkipsStabilization;
+    kpa_starts_in_panic: KpaStartsWithoutPanic;
+    kpa_holds_in_silence: KpaMissingCountsAsIdle;
+    nomad_holds_on_failure: NomadIgnoresFailedCheck;
+    nomad_cools_down: NomadIgnoresCooldown;
+    wpa_holds_on_missing: WpaIgnoresMissingMetric;
+    wpa_waits_for_readiness: WpaIgnoresReadiness;
+    steps_warm_up: StepIgnoresWarmUp;
+    steps_cool_down: StepIgnoresCooldown;
+    quorate_keeps_silent_nodes: QuorateScalesInOnPartialData;
+    quorate_sees_queues: QuorateIgnoresQueue;
+    quorate_regrets_what_was_done: QuorateAssumesExecution;
+    quorate_distrusts_a_wrong_forecast: QuorateTrustsAllForecasts;
 };
 
 const INTERVAL: u64 = 15;

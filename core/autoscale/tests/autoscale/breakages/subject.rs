@@ -1,4 +1,4 @@
-//! What is checked: the code as it is, or with one rule broken.
+//! What is checked: the code as it is, or with one injected bug.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -7,7 +7,7 @@ use proptest::test_runner::{Config, TestRunner};
 #[cfg(feature = "mutants")]
 use proptest::test_runner::{RngAlgorithm, TestRng};
 use quorate::autoscale::guard::{GuardSettings, GuardState, Guards};
-use quorate::autoscale::{Policy, Rule};
+use quorate::autoscale::{Bug, Policy};
 
 use crate::breakages::fleet::Bench;
 
@@ -15,10 +15,10 @@ use crate::breakages::fleet::Bench;
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Subject {
     /// As it is.
-    Unbroken,
-    /// With this rule broken.
+    Correct,
+    /// With this bug injected.
     #[cfg(feature = "mutants")]
-    Breaking(Rule),
+    WithBug(Bug),
 }
 
 impl Subject {
@@ -27,15 +27,15 @@ impl Subject {
         let guards = Guards::new(settings).unwrap();
         Bench {
             guards: match self {
-                Self::Unbroken => guards,
+                Self::Correct => guards,
                 #[cfg(feature = "mutants")]
-                Self::Breaking(rule) => guards.breaking(rule),
+                Self::WithBug(bug) => guards.with_bug(bug),
             },
             state: GuardState::new(),
         }
     }
 
-    /// Whether `law` holds for so many random inputs: new ones each time, but for a broken rule always the same.
+    /// Whether `law` holds for so many random inputs: new ones each time, but for an injected bug always the same.
     pub(crate) fn holds<S: Strategy>(
         self,
         cases: u32,
@@ -49,9 +49,9 @@ impl Subject {
             ..Config::default()
         };
         let mut runner = match self {
-            Self::Unbroken => TestRunner::new(config),
+            Self::Correct => TestRunner::new(config),
             #[cfg(feature = "mutants")]
-            Self::Breaking(_) => {
+            Self::WithBug(_) => {
                 TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha))
             }
         };
@@ -60,12 +60,12 @@ impl Subject {
             .map_err(|failure| failure.to_string())
     }
 
-    /// A policy, which then breaks the rule.
+    /// Returns `policy` with the bug injected, if there is one.
     pub(crate) fn policy(self, policy: Policy) -> Policy {
         match self {
-            Self::Unbroken => policy,
+            Self::Correct => policy,
             #[cfg(feature = "mutants")]
-            Self::Breaking(rule) => policy.breaking(rule),
+            Self::WithBug(bug) => policy.with_bug(bug),
         }
     }
 }
@@ -73,12 +73,12 @@ impl Subject {
 /// What a check found; the words say what.
 pub(crate) type Finding = Result<(), String>;
 
-/// Checks by the names of their laws, each with the rules that it guards.
+/// Checks by the names of their laws, each with the bugs that it detects.
 macro_rules! checks {
-    ($($law:ident: $($rule:ident)*;)+) => {
+    ($($law:ident: $($bug:ident)*;)+) => {
         &[$(Check {
             name: stringify!($law),
-            rules: &[$(quorate::autoscale::Rule::$rule),*],
+            bugs: &[$(quorate::autoscale::Bug::$bug),*],
             law: $law,
         }),+]
     };
@@ -86,17 +86,20 @@ macro_rules! checks {
 
 pub(crate) use checks;
 
-/// A law, and the rules that it guards.
+/// A law, and the bugs that it detects.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Check {
     pub(crate) name: &'static str,
-    #[cfg_attr(not(feature = "mutants"), allow(dead_code, reason = "none is broken"))]
-    pub(crate) rules: &'static [Rule],
+    #[cfg_attr(
+        not(feature = "mutants"),
+        allow(dead_code, reason = "no bug is injected")
+    )]
+    pub(crate) bugs: &'static [Bug],
     pub(crate) law: fn(Subject) -> Finding,
 }
 
 impl Check {
-    /// Whether the law holds. Code that breaks its rules may also trip over its own assertions.
+    /// Whether the law holds. Code with an injected bug may also trip over its own assertions.
     pub(crate) fn run(&self, subject: Subject) -> Finding {
         catch_unwind(AssertUnwindSafe(|| (self.law)(subject)))
             .unwrap_or_else(|_| Err(String::from("it panics")))

@@ -12,8 +12,8 @@ use crate::laws::original;
 
 pub(crate) const CHECKS: &[Check] = checks! {
     thresholds_decide_as_written:
-        AnyHighResourceAdds AllMustBeLowToRemove MissingDataRemovesNothing HalfIsRoundedUp CooldownHoldsBothDirections;
-    the_future_is_not_believed: ReadingsFromTheFutureAreStale;
+        ScaleOutNeedsAllHigh ScalesInOnAnyLow ScalesInOnMissingData RoundsHalfDown CooldownAllowsScaleIn;
+    the_future_is_not_believed: TrustsFutureSamples;
 };
 
 fn policy(subject: Subject) -> Policy {

@@ -14,12 +14,12 @@ use crate::breakages::subject::{Check, Finding, Subject, checks};
 use crate::controller::bench::{SETTINGS, order, policy, ready, secs};
 use crate::guards::fleet::budget;
 
-/// The laws of the controller, with the rules that each of them rests on.
+/// The laws of the controller, with the bugs that each of them detects.
 pub(crate) const CHECKS: &[Check] = checks! {
-    at_most_one_order_is_open: OneOrderAtATime;
+    at_most_one_order_is_open: IgnoresOpenOrder;
     budgets_hold_for_what_was_carried_out:;
     a_restart_is_no_restart:;
-    a_late_report_changes_nothing: ReportsAreFenced;
+    a_late_report_changes_nothing: AcceptsStaleReports;
     the_order_of_nodes_changes_nothing:;
 };
 

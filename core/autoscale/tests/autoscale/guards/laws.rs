@@ -11,13 +11,13 @@ use quorate::autoscale::{Action, Bounds, Metric, NodeSample, NodeState, Observat
 use crate::breakages::subject::{Check, Finding, Subject, checks};
 use crate::guards::fleet::{Bench, nodes, secs};
 
-/// The laws of the guards, with the rules that each of them rests on.
+/// The laws of the guards, with the bugs that each of them detects.
 pub(crate) const CHECKS: &[Check] = checks! {
-    bounds_are_never_broken: BoundsHold;
-    a_change_budget_is_never_broken: BudgetWindowSlides BudgetShareIsOfTheStart;
-    a_freeze_is_never_broken: FreezeHoldsBothDirections;
-    a_ready_share_is_never_broken: ReadyShareAssumesTheWorst;
-    going_back_in_time_is_standing_still: GuardClockNeverGoesBack;
+    bounds_are_never_broken: IgnoresBounds;
+    a_change_budget_is_never_broken: BudgetUsesFixedPeriods BudgetShareUsesCurrentSize;
+    a_freeze_is_never_broken: FreezeAllowsScaleOut;
+    a_ready_share_is_never_broken: AssumesUnreadyNodesAreRemoved;
+    going_back_in_time_is_standing_still: GuardClockGoesBack;
     a_budget_frees_when_it_says:;
     the_order_of_nodes_changes_nothing:;
 };

@@ -392,25 +392,25 @@ fn a_second_fence_voids_what_was_reported() {
 /// A search that finds nothing says little until it has found something.
 #[cfg(feature = "mutants")]
 #[test]
-fn broken_rules_are_found() {
-    use quorate::crdt::Rule;
+fn injected_bugs_are_found() {
+    use quorate::crdt::Bug;
 
-    for (rule, left) in [
-        (Rule::SupersedingAddIsJournalled, FORGETFUL),
-        (Rule::DeltaAttaches, LATE),
-        (Rule::DeltaStaysAboveFloor, FORGETFUL),
-        (Rule::FloorComesWithFullState, FORGETFUL),
-        (Rule::FullStateIsJoined, LATE),
-        (Rule::ForgettingRaisesFloor, FORGETFUL),
-        (Rule::CutKeepsKillers, LATE),
-        (Rule::FencedIsNotHeard, ONE_RETURN),
+    for (bug, left) in [
+        (Bug::SupersedesWithoutTombstone, FORGETFUL),
+        (Bug::MergesDeltaAcrossGap, LATE),
+        (Bug::SendsDeltaBelowHorizon, FORGETFUL),
+        (Bug::IgnoresSenderHorizon, FORGETFUL),
+        (Bug::FullStateOverwrites, LATE),
+        (Bug::PrunesWithoutRaisingHorizon, FORGETFUL),
+        (Bug::SplitsEventFromRemoval, LATE),
+        (Bug::AcceptsFencedSender, ONE_RETURN),
     ] {
         let mut start = Moment::start(Crashes::EndTheId, ELEMENT, left);
         for at in 0..REPLICAS {
             let machine = start.world.cluster.machine(at);
-            machine.now = machine.now.clone().breaking(rule);
+            machine.now = machine.now.clone().with_bug(bug);
         }
-        let found = explore(start, usize::MAX).expect_err(&format!("{rule:?}"));
-        println!("{rule:?}: {found}");
+        let found = explore(start, usize::MAX).expect_err(&format!("{bug:?}"));
+        println!("{bug:?}: {found}");
     }
 }

@@ -33,7 +33,7 @@ fn config(random: &mut Random) -> ReplicaConfig {
         contacts: vec![mutation::replica(random)],
         seed: mutation::number(random),
         #[cfg(feature = "mutants")]
-        broken_rule: None,
+        injected_bug: None,
     }
 }
 

@@ -190,7 +190,7 @@ impl World {
     }
 
     fn add_node(&mut self, id: NodeId, restored: Restored) -> Result<(), Stop> {
-        let mut config = default_config(id, self.broken);
+        let mut config = default_config(id, self.bug);
         for (of, setting) in &self.settings {
             if of.is_none_or(|of| of == id) {
                 set(&mut config, &mut Words::of(setting))?;

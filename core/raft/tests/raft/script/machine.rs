@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate::raft::sessions::{Command, Limits, Outcome, Sessions};
 
-use super::settings::BrokenRule;
+use super::settings::InjectedBug;
 
 /// What the commands led to.
 #[derive(Clone, Debug)]
@@ -17,10 +17,10 @@ pub(super) struct Machine {
 }
 
 impl Machine {
-    pub(super) fn new(broken: BrokenRule) -> Self {
+    pub(super) fn new(bug: InjectedBug) -> Self {
         Self {
             commands: Vec::new(),
-            sessions: sessions(broken),
+            sessions: sessions(bug),
             outcome: "none".to_owned(),
         }
     }
@@ -49,14 +49,14 @@ impl Machine {
 }
 
 #[cfg(feature = "mutants")]
-fn sessions(broken: BrokenRule) -> Sessions {
-    match broken {
-        Some(rule) => Sessions::breaking(Limits::default(), rule),
+fn sessions(bug: InjectedBug) -> Sessions {
+    match bug {
+        Some(bug) => Sessions::with_bug(Limits::default(), bug),
         None => Sessions::new(Limits::default()),
     }
 }
 
 #[cfg(not(feature = "mutants"))]
-fn sessions(BrokenRule::None: BrokenRule) -> Sessions {
+fn sessions(InjectedBug::None: InjectedBug) -> Sessions {
     Sessions::new(Limits::default())
 }

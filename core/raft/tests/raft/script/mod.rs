@@ -42,7 +42,7 @@ mod words;
 mod world;
 
 pub(crate) use player::play;
-pub(crate) use settings::BrokenRule;
+pub(crate) use settings::InjectedBug;
 
 /// Why a command came to nothing.
 #[derive(Debug)]

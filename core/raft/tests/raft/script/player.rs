@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use super::Stop;
 use super::expectations::check;
-use super::settings::BrokenRule;
+use super::settings::InjectedBug;
 use super::words::Words;
 use super::world::World;
 
@@ -27,9 +27,9 @@ impl fmt::Display for Failure {
 
 /// Plays a script. Expectations that fail are collected, so that all are seen at once; anything
 /// else ends the script.
-pub(crate) fn play(name: &str, text: &str, broken: BrokenRule) -> Result<(), Failure> {
+pub(crate) fn play(name: &str, text: &str, bug: InjectedBug) -> Result<(), Failure> {
     let mut player = Player {
-        world: World::new(broken),
+        world: World::new(bug),
         findings: Vec::new(),
         stopped: None,
     };

@@ -6,36 +6,36 @@ use quorate::{Micros, NodeId};
 use super::Stop;
 use super::words::{Words, senseless};
 
-/// The rule that every node breaks, if any can be broken at all.
+/// The bug injected into every node, if any.
 #[cfg(feature = "mutants")]
-pub(crate) type BrokenRule = Option<quorate::raft::Rule>;
-/// The rule that every node breaks: none, without the feature.
+pub(crate) type InjectedBug = Option<quorate::raft::Bug>;
+/// Without the feature `mutants`, no bug can be injected.
 #[cfg(not(feature = "mutants"))]
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) enum BrokenRule {
+pub(crate) enum InjectedBug {
     #[default]
     None,
 }
 
 /// Round numbers, so that stories can be followed in the head: a heartbeat every 20 ms, elections
 /// after 100 to 200 ms.
-pub(super) fn default_config(id: NodeId, broken: BrokenRule) -> Config {
+pub(super) fn default_config(id: NodeId, bug: InjectedBug) -> Config {
     let config = Config {
         election_timeout: Micros::from_millis(100),
         heartbeat_interval: Micros::from_millis(20),
         ..Config::new(id)
     };
-    breaking(config, broken)
+    with_bug(config, bug)
 }
 
 #[cfg(feature = "mutants")]
-fn breaking(mut config: Config, broken_rule: BrokenRule) -> Config {
-    config.broken_rule = broken_rule;
+fn with_bug(mut config: Config, injected_bug: InjectedBug) -> Config {
+    config.injected_bug = injected_bug;
     config
 }
 
 #[cfg(not(feature = "mutants"))]
-fn breaking(config: Config, BrokenRule::None: BrokenRule) -> Config {
+fn with_bug(config: Config, InjectedBug::None: InjectedBug) -> Config {
     config
 }
 

@@ -6,23 +6,23 @@ use quorate_testkit::{Cluster, Node};
 
 use super::Stop;
 use super::machine::Machine;
-use super::settings::BrokenRule;
+use super::settings::InjectedBug;
 use super::words::senseless;
 
 /// Everything there is.
 #[derive(Debug)]
 pub(super) struct World {
     pub(super) cluster: Cluster,
-    pub(super) broken: BrokenRule,
+    pub(super) bug: InjectedBug,
     /// Settings that were made before there were nodes: for one or for all.
     pub(super) settings: Vec<(Option<NodeId>, String)>,
 }
 
 impl World {
-    pub(super) fn new(broken: BrokenRule) -> Self {
+    pub(super) fn new(bug: InjectedBug) -> Self {
         Self {
             cluster: group(Membership::default()),
-            broken,
+            bug,
             settings: Vec::new(),
         }
     }
@@ -35,7 +35,7 @@ impl World {
 
     /// What the commands that a node has applied led to. A witness has no state machine.
     pub(super) fn state(&self, id: NodeId) -> Machine {
-        let mut state = Machine::new(self.broken);
+        let mut state = Machine::new(self.bug);
         if self.cluster.raft(id).standing() != Standing::Witness {
             for (index, entry) in self.cluster.applied(id) {
                 if entry.kind() == EntryKind::Command {

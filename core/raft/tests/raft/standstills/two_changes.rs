@@ -3,13 +3,13 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate::Micros;
-use quorate::raft::{Body, Input, MemberChange, MembershipChange, Role, Rule};
+use quorate::raft::{Body, Bug, Input, MemberChange, MembershipChange, Role};
 use quorate_testkit::{Cluster, n};
 
 /// Makes two changes. Node 3 has the first, and does not know that it is committed.
-fn changed_twice(broken_rule: Option<Rule>) -> Cluster {
+fn changed_twice(injected_bug: Option<Bug>) -> Cluster {
     let mut cluster = Cluster::with(3, 2, |_| {});
-    cluster.node(n(3)).config.broken_rule = broken_rule;
+    cluster.node(n(3)).config.injected_bug = injected_bug;
     for id in [1, 2, 3, 4, 5].map(n) {
         cluster.restart(id);
     }
@@ -45,7 +45,7 @@ fn counting_by_the_applied_membership_elects_two_leaders() {
     assert_eq!(cluster.leaders(), [n(1)]);
     assert_ne!(cluster.raft(n(3)).role(), Role::Leader);
     let broken = catch_unwind(AssertUnwindSafe(|| {
-        changed_twice(Some(Rule::CampaignAfterChange))
+        changed_twice(Some(Bug::CampaignsWithAppliedMembership))
     }));
     let message = broken.unwrap_err();
     let message = message.downcast_ref::<String>().unwrap();

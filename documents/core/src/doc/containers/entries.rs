@@ -11,7 +11,7 @@ use crate::doc::notes::ALL;
 use crate::doc::paths::layout::{moved_path, register_path, shape_of_key};
 use crate::doc::paths::mark::is_mark;
 use crate::doc::paths::register::{REGISTER, compete, latest_time, payload};
-use crate::doc::{Doc, DocError, DocRule, Held, Json, Key, Place, RegisterWrite as _, Shape};
+use crate::doc::{Doc, DocBug, DocError, Held, Json, Key, Place, RegisterWrite as _, Shape};
 
 /// Reading this many events takes about as long as a search that skips them.
 const WORTH_A_SEARCH: usize = 8;
@@ -155,10 +155,10 @@ impl Doc {
         path: &Path,
         value: &[u8],
     ) -> Result<(), DocError> {
-        let later = if self.keeps(DocRule::LaterWriteWins) {
-            Micros::ZERO
-        } else {
+        let later = if self.injects(DocBug::WriteInheritsLatestTime) {
             latest_time(&self.store).since(now)
+        } else {
+            Micros::ZERO
         };
         let mut payload = payload(later, value);
         // With a stamp of all zeros, `correct_revivals` would take this counter for the mistake of release 0.2.0.

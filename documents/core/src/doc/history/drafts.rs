@@ -6,7 +6,7 @@ use quorate_crdt::Path;
 use quorate_crdt::internal::path::order_of;
 
 use crate::doc::containers::list::sequence::Sequence;
-use crate::doc::{Doc, DocRule, Json, Patch, Shape};
+use crate::doc::{Doc, DocBug, Json, Patch, Shape};
 
 /// A patch before it is put in order.
 pub(super) struct Draft {
@@ -57,7 +57,7 @@ impl Doc {
             for (_, old, new) in splices.clone() {
                 entering.extend(new.as_deref());
                 if let (Some(old), Some(_)) = (old, new)
-                    && self.keeps(DocRule::IndicesAreSequential)
+                    && !self.injects(DocBug::IndicesIgnorePendingMoves)
                 {
                     leaving.place(old, Some(old));
                 }

@@ -15,7 +15,7 @@ use crate::doc::containers::text::text_diff::TextDiff;
 use crate::doc::notes::{ALL, NONE, Note, events, net};
 use crate::doc::paths::layout::{self, Held, is_container};
 use crate::doc::paths::register::{Written, is_stand_in, value_at, value_of};
-use crate::doc::{Cursor, Doc, DocError, DocRule, Place, RegisterWrite as _};
+use crate::doc::{Cursor, Doc, DocBug, DocError, Place, RegisterWrite as _};
 
 /// The data needed to revert the local edits of one step (transaction). See [`Doc::undo`].
 #[derive(Clone, Debug, Default)]
@@ -218,7 +218,7 @@ impl Doc {
                     continue;
                 }
             };
-            if !self.keeps(DocRule::UndoKeepsOthersEdits) {
+            if self.injects(DocBug::UndoRemovesSharedContainer) {
                 self.record(now, &entry, None, ALL)?;
             }
             if !self.has_contents(&Place::in_entry(&entry, shape))

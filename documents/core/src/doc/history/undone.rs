@@ -15,7 +15,7 @@ use crate::doc::containers::counter::index::MARKERS;
 use crate::doc::containers::counter::label::Label;
 use crate::doc::paths::layout::{Held, entries_around, parent, part_of, register_path, row_path};
 use crate::doc::paths::register::{is_register, payload, value_at};
-use crate::doc::{Doc, DocError, DocRule, Place, Shape};
+use crate::doc::{Doc, DocBug, DocError, Place, Shape};
 
 /// An index of the entries with a marker. It is derived from the store.
 #[derive(Clone, Debug, Default)]
@@ -81,9 +81,10 @@ impl Doc {
         entry: &Path,
         shape: Shape,
     ) -> Result<(), DocError> {
-        if self.keeps(DocRule::UndoneContainerReturns) {
-            self.mark(entry, Label::Undone(shape))?;
+        if self.injects(DocBug::UndoneContainerStaysHidden) {
+            return Ok(());
         }
+        self.mark(entry, Label::Undone(shape))?;
         Ok(())
     }
 

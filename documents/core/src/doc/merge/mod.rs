@@ -19,7 +19,7 @@ use crate::doc::migrations::{can_remove, is_labelled};
 use crate::doc::notes::{Note, text_listener};
 use crate::doc::paths::layout;
 use crate::doc::paths::register::check_times;
-use crate::doc::{Doc, DocRule};
+use crate::doc::{Doc, DocBug};
 
 type Merge<'a> = &'a dyn Fn(&mut Store, Listener<'_>) -> Result<MergeReport, ApplyError>;
 
@@ -81,7 +81,7 @@ impl Replicated for Doc {
         self.build_indexes();
         self.untracked(|doc| {
             for texts in [&their_texts, &before.texts] {
-                if doc.keeps(DocRule::ReconciliationKeepsText) {
+                if !doc.injects(DocBug::ReconciliationDropsText) {
                     texts.each(&mut |path, run, text| {
                         _ = doc.restore_text(path, run, text);
                         doc.undone.touch(path.as_ref());
@@ -275,7 +275,7 @@ impl Doc {
             .store
             .removed_by_state(full, self.store.table(), &|_| false);
         let removed = self.copies(&dots);
-        let deletes = self.keeps(DocRule::FullStateDeletesText);
+        let deletes = !self.injects(DocBug::FullStateKeepsDeletedText);
         let report = self
             .merge_text(&|store, listener| store.apply_full_with_text(full, deletes, listener))?;
         self.merged(&report, &removed);
@@ -284,7 +284,7 @@ impl Doc {
 
     /// Runs a merge, and follows up on what it does to texts.
     fn merge_text(&mut self, merge: Merge<'_>) -> Result<MergeReport, ApplyError> {
-        let (is_local, mut changed) = (!self.keeps(DocRule::TextUndoIsLocal), Vec::new());
+        let (is_local, mut changed) = (self.injects(DocBug::UndoRevertsRemoteText), Vec::new());
         let report = {
             let mut note = text_listener(&mut self.notes, is_local);
             merge(&mut self.store, &mut |path, run, text, is_added| {
@@ -314,21 +314,20 @@ impl Doc {
                 continue;
             }
             let path = event.path.as_ref();
-            if layout::item_entry(path).is_some()
-                && (self.keeps(DocRule::OrderFollowsMerges)
-                    || layout::part_of(path) != Some(layout::Part::Moved))
-            {
+            let skips_move = self.injects(DocBug::MergeLeavesStaleOrder)
+                && layout::part_of(path) == Some(layout::Part::Moved);
+            if layout::item_entry(path).is_some() && !skips_move {
                 items.push(event.path.clone());
             }
             self.cache.existing.update(&self.store, event.into());
             self.note_copy(event.clone(), false, false);
             self.counters.touch(event.into());
-            if self.keeps(DocRule::MarksFollowMerges) {
+            if !self.injects(DocBug::MergeLeavesStaleMarks) {
                 self.marks.follow(event.into(), false);
             }
             self.undone.touch_event(event.into());
         }
-        let is_local = !self.keeps(DocRule::UndoIsLocal);
+        let is_local = self.injects(DocBug::UndoRevertsRemoteEdits);
         for &dot in &report.inserted {
             let Some(live) = self.store.get(dot) else {
                 continue;

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use quorate::crdt::doc::{Doc, DocRule};
+use quorate::crdt::doc::{Doc, DocBug};
 use quorate::crdt::sync::shared::{Reply, Request, SharedLog};
 use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError};
 use quorate::crdt::{Dot, ReplicaId, Replicated, Update, VersionVector};
@@ -71,7 +71,7 @@ struct Socket {
 
 pub(super) struct Cluster {
     random: Random,
-    mutant: Option<DocRule>,
+    mutant: Option<DocBug>,
     now: Micros,
     database: Database,
     /// An earlier state of the database, in the runs with asynchronous replication.
@@ -91,7 +91,7 @@ pub(super) struct Cluster {
 }
 
 impl Cluster {
-    pub(super) fn new(seed: u64, mutant: Option<DocRule>) -> Self {
+    pub(super) fn new(seed: u64, mutant: Option<DocBug>) -> Self {
         let mut random = Random::new(seed);
         let mut oracle = Oracle::default();
         oracle.reuses_ids = random.chance(250);

@@ -46,7 +46,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate::Micros;
 use quorate::crdt::Replicated;
-use quorate::crdt::doc::{Doc, DocRule, Held, Key, Place, Shape};
+use quorate::crdt::doc::{Doc, DocBug, Held, Key, Place, Shape};
 use serde_json::Value;
 
 use super::test;
@@ -55,7 +55,7 @@ use oracle::{Losses, Oracle, Property, Verdict, Violation};
 use users::top as place;
 use world::World;
 
-type Topology = fn(u64, Option<DocRule>) -> (Verdict<Losses>, Oracle);
+type Topology = fn(u64, Option<DocBug>) -> (Verdict<Losses>, Oracle);
 
 /// With this many seeds, every theme has its share.
 const SEEDS: u64 = 240;
@@ -73,12 +73,12 @@ fn json(doc: &Doc) -> Value {
     mirror::parse(&doc.to_json())
 }
 
-fn one_server(seed: u64, mutant: Option<DocRule>) -> (Verdict<Losses>, Oracle) {
+fn one_server(seed: u64, mutant: Option<DocBug>) -> (Verdict<Losses>, Oracle) {
     let mut world = World::new(seed, mutant);
     (without_panic(|| world.run()), world.oracle)
 }
 
-fn many_servers(seed: u64, mutant: Option<DocRule>) -> (Verdict<Losses>, Oracle) {
+fn many_servers(seed: u64, mutant: Option<DocBug>) -> (Verdict<Losses>, Oracle) {
     let mut cluster = Cluster::new(seed, mutant);
     (without_panic(|| cluster.run()), cluster.oracle)
 }
@@ -168,7 +168,7 @@ fn every_public_operation_is_drawn_and_every_edit_at_every_kind_of_place() {
         "quorate::crdt::sync::shared::SharedLog",
     ]);
     // It injects the bugs of the next test.
-    expected.remove("Doc::break_rule");
+    expected.remove("Doc::inject_bug");
     expected.extend(users::roaming::edits_everywhere());
     quorate_testing::assert_all_drawn(expected, 10 * SEEDS, |seed| {
         // The large runs draw nothing else.
@@ -215,67 +215,67 @@ fn sweep(topology: Topology, expected: &[&str]) {
 #[test]
 fn every_mutant_violates_its_property() {
     let mut survivors = Vec::new();
-    for &rule in DocRule::ALL {
-        let property = match rule {
-            DocRule::OrderFollowsMerges => Property::Convergence,
-            DocRule::FullStateDeletesText
-            | DocRule::LaterWriteWins
-            | DocRule::UnresolvedTextIsRequested => Property::Merge,
-            DocRule::UndoIsLocal
-            | DocRule::RestoredMarksKeepTheirTime
-            | DocRule::TextUndoIsLocal
-            | DocRule::UndoKeepsOthersEdits => Property::OwnUndo,
-            DocRule::UndoneContainerReturns => Property::Conflicts,
-            DocRule::TextReturnsToItsPosition => Property::TextOrder,
-            DocRule::IndicesAreSequential => Property::ChangeEvents,
-            DocRule::MarksFollowMerges => Property::Formatting,
-            DocRule::LinksRetry => Property::Liveness,
-            DocRule::ReadersCannotWrite => Property::Access,
+    for &bug in DocBug::ALL {
+        let property = match bug {
+            DocBug::MergeLeavesStaleOrder => Property::Convergence,
+            DocBug::FullStateKeepsDeletedText
+            | DocBug::WriteInheritsLatestTime
+            | DocBug::MergesUnresolvedText => Property::Merge,
+            DocBug::UndoRevertsRemoteEdits
+            | DocBug::RestoredMarkGetsNewTime
+            | DocBug::UndoRevertsRemoteText
+            | DocBug::UndoRemovesSharedContainer => Property::OwnUndo,
+            DocBug::UndoneContainerStaysHidden => Property::Conflicts,
+            DocBug::RestoresTextAtNewPosition => Property::TextOrder,
+            DocBug::IndicesIgnorePendingMoves => Property::ChangeEvents,
+            DocBug::MergeLeavesStaleMarks => Property::Formatting,
+            DocBug::LinkNeverRetries => Property::Liveness,
+            DocBug::AcceptsReadOnlyUpdates => Property::Access,
             _ => Property::Durability,
         };
-        let topology: Topology = match rule {
-            DocRule::ReadersCannotWrite
-            | DocRule::OnlyCommitsCount
-            | DocRule::NoRowIsSkipped
-            | DocRule::AuthorsConflict
-            | DocRule::LostRowsAreAppendedAgain => many_servers,
+        let topology: Topology = match bug {
+            DocBug::AcceptsReadOnlyUpdates
+            | DocBug::FailedAppendCountsAsStored
+            | DocBug::SkipsUnreadRows
+            | DocBug::AppendsWithoutAuthorCheck
+            | DocBug::IgnoresLostRows => many_servers,
             _ => one_server,
         };
         let kills = |seed| {
-            topology(seed, Some(rule))
+            topology(seed, Some(bug))
                 .0
                 .err()
                 .filter(|found| found.property == property)
         };
-        let theme = match rule {
-            DocRule::UnresolvedTextIsRequested => bulk::Theme::Text,
+        let theme = match bug {
+            DocBug::MergesUnresolvedText => bulk::Theme::Text,
             _ => bulk::Theme::Small,
         };
         let has_theme = |&seed: &u64| bulk::Theme::of(seed) == theme;
-        let recorded = match rule {
-            DocRule::OrderFollowsMerges => 54,
-            DocRule::UnresolvedTextIsRequested => 120,
-            DocRule::UndoKeepsOthersEdits => 117,
-            DocRule::LaterWriteWins => 21,
-            DocRule::LoadedLogIsRewritten => 80,
-            DocRule::MarksFollowMerges => 25,
-            DocRule::LostRowsAreAppendedAgain => 17,
-            DocRule::IndicesAreSequential => 24,
-            DocRule::LinksRetry => 16,
-            DocRule::RestoredMarksKeepTheirTime => 13,
-            DocRule::FullStateDeletesText => 7,
-            DocRule::OnlyCommitsCount | DocRule::DamageIsReported => 6,
-            DocRule::StoreBeforeSend
-            | DocRule::RewriteAfterFailure
-            | DocRule::AuthorsConflict
-            | DocRule::TextReturnsToItsPosition
-            | DocRule::ReconciliationKeepsText
-            | DocRule::TextUndoIsLocal => 3,
+        let recorded = match bug {
+            DocBug::MergeLeavesStaleOrder => 54,
+            DocBug::MergesUnresolvedText => 120,
+            DocBug::UndoRemovesSharedContainer => 117,
+            DocBug::WriteInheritsLatestTime => 21,
+            DocBug::TrustsUnclosedLog => 80,
+            DocBug::MergeLeavesStaleMarks => 25,
+            DocBug::IgnoresLostRows => 17,
+            DocBug::IndicesIgnorePendingMoves => 24,
+            DocBug::LinkNeverRetries => 16,
+            DocBug::RestoredMarkGetsNewTime => 13,
+            DocBug::FullStateKeepsDeletedText => 7,
+            DocBug::FailedAppendCountsAsStored | DocBug::TreatsDamageAsTornWrite => 6,
+            DocBug::SendsBeforeStoring
+            | DocBug::AppendsAfterFailure
+            | DocBug::AppendsWithoutAuthorCheck
+            | DocBug::RestoresTextAtNewPosition
+            | DocBug::ReconciliationDropsText
+            | DocBug::UndoRevertsRemoteText => 3,
             _ => 2,
         };
         let others = (0..).filter(has_theme).zip(0..4 * SEEDS).map(|it| it.0);
-        if quorate_testing::catch_bug(rule, recorded, others, kills).is_none() {
-            survivors.push(rule);
+        if quorate_testing::catch_bug(bug, recorded, others, kills).is_none() {
+            survivors.push(bug);
         }
     }
     assert_eq!(survivors, []);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate::crdt::Replicated;
-use quorate::crdt::doc::{Doc, DocError, DocRule, FormattedOp, Place, Preview, TextOp};
+use quorate::crdt::doc::{Doc, DocBug, DocError, FormattedOp, Place, Preview, TextOp};
 use quorate::crdt::sync::{Event, HistoryId, HistoryOptions, LinkId, Origin, SyncError, SyncedDoc};
 use quorate::{Micros, Random};
 use quorate_testing::op;
@@ -36,13 +36,13 @@ impl Session {
     pub(super) fn new(
         oracle: &mut Oracle,
         seed: u64,
-        mutant: Option<DocRule>,
+        mutant: Option<DocBug>,
         prunes: bool,
     ) -> Self {
         let (mut doc, mut random) = (SyncedDoc::new(seed), Random::new(!seed));
         #[cfg(feature = "mutants")]
-        if let Some(rule) = mutant {
-            doc.transact(Micros::ZERO, Origin::NONE, |doc| doc.break_rule(rule));
+        if let Some(bug) = mutant {
+            doc.transact(Micros::ZERO, Origin::NONE, |doc| doc.inject_bug(bug));
         }
         assert!(mutant.is_none() || cfg!(feature = "mutants"));
         if prunes {

@@ -245,26 +245,26 @@ fn no_seed_needs_an_entry_in_the_log_for_a_restored_member_to_return() {
     });
 }
 
-/// Rules that a replica keeps beyond those of its store. Broken, each of them shows in such histories.
+/// These bugs are in the replica rather than in its store. Random histories detect each of them.
 #[cfg(feature = "mutants")]
 #[test]
-fn broken_rules_of_replicas_are_found() {
-    use quorate::crdt::Rule;
+fn injected_bugs_of_replicas_are_found() {
+    use quorate::crdt::Bug;
 
-    let rules = [
-        Rule::CounterOutlivesEvents,
-        Rule::DurableBeforeShown,
-        Rule::FencedIsNotHeard,
-        Rule::FreezeIsDurable,
-        Rule::ReportsEndWithEpoch,
+    let bugs = [
+        Bug::RestartRewindsCounter,
+        Bug::SendsBeforeStoring,
+        Bug::AcceptsFencedSender,
+        Bug::AssumesFenceIsStored,
+        Bug::KeepsReportsAcrossEpochs,
     ];
-    let is_missed = |rule: &Rule| {
+    let is_missed = |bug: &Bug| {
         let config = ReplicaConfig {
-            broken_rule: Some(*rule),
+            injected_bug: Some(*bug),
             ..config("")
         };
         std::panic::catch_unwind(|| (0..100).for_each(|seed| _ = run(seed, &config))).is_ok()
     };
-    let missed: Vec<Rule> = rules.into_iter().filter(is_missed).collect();
+    let missed: Vec<Bug> = bugs.into_iter().filter(is_missed).collect();
     assert_eq!(missed, []);
 }

@@ -17,7 +17,7 @@ use quorate_crdt::Path;
 use quorate_crdt::text::{Gap, Parts, Piece, Placement, Run, Sequence, Writer};
 
 use crate::doc::notes::{Filter, text_listener};
-use crate::doc::{Doc, DocError, DocRule, Json, Place, Shape};
+use crate::doc::{Doc, DocBug, DocError, Json, Place, Shape};
 
 impl Doc {
     /// Inserts a string into a text at a UTF-16 index, as editors on the web count.
@@ -198,7 +198,7 @@ impl Doc {
         while let Some(part) = parts.next_in(self.store.texts.visible(path)) {
             match part.present {
                 Some(present) if present.text == part.text => {}
-                None if self.keeps(DocRule::TextReturnsToItsPosition) => {
+                None if !self.injects(DocBug::RestoresTextAtNewPosition) => {
                     let run = part.run.renumbered(self.store.next_text_dot(text.len())?);
                     self.put_run(path, part.gap, &run, part.text);
                 }

@@ -4,7 +4,7 @@ mod links;
 mod rare;
 mod stores;
 
-use quorate::crdt::doc::DocRule;
+use quorate::crdt::doc::DocBug;
 use quorate::crdt::sync::{Event, Origin, Role};
 use quorate::crdt::{Dot, Replicated};
 use quorate::{Micros, Random};
@@ -71,7 +71,7 @@ struct Process {
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 struct Setting {
     theme: Theme,
-    mutant: Option<DocRule>,
+    mutant: Option<DocBug>,
     prunes: bool,
     /// See [`is_varied`].
     is_varied: bool,
@@ -112,7 +112,7 @@ fn device(process: usize) -> usize {
 }
 
 impl World {
-    pub(super) fn new(seed: u64, mutant: Option<DocRule>) -> Self {
+    pub(super) fn new(seed: u64, mutant: Option<DocBug>) -> Self {
         let (mut random, theme) = (Random::new(seed), Theme::of(seed));
         let setting = Setting {
             theme,

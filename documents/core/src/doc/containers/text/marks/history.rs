@@ -12,7 +12,7 @@ use super::mark::Mark;
 use super::view::{View, push, units};
 use crate::doc::notes::Note;
 use crate::doc::paths::mark::mark_id;
-use crate::doc::{Doc, DocError, DocRule, TextOp};
+use crate::doc::{Doc, DocBug, DocError, TextOp};
 
 /// The marks that a step added to one text and removed from it.
 #[derive(Default)]
@@ -88,10 +88,10 @@ impl Doc {
     /// Removes the mark that a note has added, or stores the one that it has removed. The copy keeps its ID and time.
     pub(in crate::doc) fn revert_mark(&mut self, now: Micros, note: &Note) -> Result<(), DocError> {
         let event = &note.event;
-        let at = if self.keeps(DocRule::RestoredMarksKeepTheirTime) {
-            event.at
-        } else {
+        let at = if self.injects(DocBug::RestoredMarkGetsNewTime) {
             now
+        } else {
+            event.at
         };
         let mut formatter = self.formatter(now, &event.path);
         if note.is_added {
