@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate_base::{Micros, NodeId};
-use quorate_raft::{Body, Raft};
+use quorate_raft::Body;
 use quorate_sim::watch::RaftEvent;
 
 use super::ballot::LogEnd;
@@ -14,32 +14,48 @@ pub(super) struct Append {
     pub(super) at: Micros,
     pub(super) from: NodeId,
     pub(super) to: NodeId,
-    /// The term and the index of the receiver's last entry afterwards.
-    pub(super) last: (u64, u64),
+    /// The end of the receiver's log after the append.
+    pub(super) log_end: LogEnd,
 }
 
+/// An append with entries that a node is about to process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Arriving {
+    from: NodeId,
+    log_end_before: LogEnd,
+}
+
+/// The latest append of each receiver, not counting appends that left its log unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Appends {
     by_receiver: BTreeMap<NodeId, Append>,
-    /// The sender of the append that the next step processes, and the end of the receiver's log before that step.
-    arriving: Option<(NodeId, (u64, u64))>,
+    /// The append that the next Raft step processes.
+    arriving: Option<Arriving>,
 }
 
 impl Appends {
     pub(super) fn observe(&mut self, now: Micros, event: &RaftEvent<'_>) {
-        let end = |raft: &Raft| LogEnd::of(raft).position();
         match event {
             RaftEvent::Receiving { raft, message, .. } => {
                 let has_entries =
                     matches!(&message.body, Body::Append { entries, .. } if !entries.is_empty());
-                self.arriving = has_entries.then(|| (message.from, end(raft)));
+                self.arriving = has_entries.then(|| Arriving {
+                    from: message.from,
+                    log_end_before: LogEnd::of(raft),
+                });
             }
             RaftEvent::Stepped(raft) => {
-                if let Some((from, before)) = self.arriving.take()
-                    && before != end(raft)
+                let log_end = LogEnd::of(raft);
+                if let Some(arriving) = self.arriving.take()
+                    && arriving.log_end_before != log_end
                 {
-                    let (at, to, last) = (now, raft.id(), end(raft));
-                    self.by_receiver.insert(to, Append { at, from, to, last });
+                    let append = Append {
+                        at: now,
+                        from: arriving.from,
+                        to: raft.id(),
+                        log_end,
+                    };
+                    self.by_receiver.insert(append.to, append);
                 }
             }
             _ => {}

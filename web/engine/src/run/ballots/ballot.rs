@@ -11,19 +11,21 @@ use crate::protocol::ballots::Answer;
 /// One candidate's request for votes or pre-votes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Ballot {
-    /// Counts the ballots of a run.
+    /// Its sequence number among the ballots of the run.
     pub(super) number: u64,
     pub(super) candidate: NodeId,
     /// The term that the candidate wants to lead.
     pub(super) term: u64,
     pub(super) is_pre_vote: bool,
     pub(super) trigger: Trigger,
+    /// The end of the candidate's log.
     pub(super) log: LogEnd,
-    /// The membership by which the candidate counts.
+    /// The membership against which the candidate counts votes.
     pub(super) membership: Membership,
     /// One for each voter, including the candidate if it is one.
     pub(super) votes: Vec<Vote>,
     pub(super) began: Micros,
+    /// When and why the ballot ended. `None` while it is open.
     pub(super) end: Option<(Micros, Ending)>,
 }
 
@@ -35,73 +37,75 @@ pub(super) enum Trigger {
     Transfer,
 }
 
-/// Why a candidate stopped counting.
+/// Why a candidate stopped counting votes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ending {
     Won,
     /// Too many voters refused.
     Refused,
-    /// It left the election to this node, whose pre-vote crossed its own.
+    /// The candidate yielded to this node, which held a pre-vote at the same time.
     Yielded(NodeId),
-    /// It started another campaign.
+    /// The candidate started another campaign.
     Retried,
-    /// It learned of a leader or of a later term.
+    /// The candidate learned of a leader or of a later term.
     Superseded,
-    /// It crashed or was switched off.
+    /// The candidate crashed or was switched off.
     Stopped,
 }
 
 /// The last entry of a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct LogEnd {
-    index: u64,
+    pub(super) index: u64,
     /// Zero if the log is empty.
-    term: u64,
+    pub(super) term: u64,
 }
 
 /// One voter's part in a ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Vote {
     pub(super) voter: NodeId,
-    pub(super) request: Leg,
+    pub(super) request: Delivery,
+    /// `None` until the request has reached the voter.
     pub(super) choice: Option<Choice>,
-    pub(super) reply: Leg,
+    pub(super) reply: Delivery,
 }
 
 /// What a voter decided when the request reached it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Choice {
     pub(super) decision: VoteDecision,
+    /// The end of the voter's log at that time.
     pub(super) log: LogEnd,
     /// The term that its reply carries.
     pub(super) reply_term: u64,
 }
 
-/// The way of a request to the voter, or of its reply back.
+/// The delivery of one request or reply. Retransmission and duplication can create several copies of it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Leg {
-    pub(super) fate: Fate,
+pub(super) struct Delivery {
+    pub(super) state: DeliveryState,
     /// How many copies of the message may still be processed.
     pub(super) copies: u32,
 }
 
-/// What has become of a message.
+/// How far a message has got.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Fate {
-    /// It waits for the sender's disk.
+pub(super) enum DeliveryState {
+    /// The sender holds the message back until its state is on disk.
     #[default]
     Unsent,
-    /// The sender stopped or entered a later term before its disk was done.
+    /// The sender stopped or entered a later term before its state was on disk.
     Withdrawn,
     InFlight,
     Blocked(Obstacle),
     Arrived,
-    /// It arrived after the candidate had stopped counting.
+    /// The message arrived after the candidate had stopped counting.
     Late,
 }
 
 impl Ballot {
-    /// The term that its requests carry.
+    /// The term that the requests carry. A pre-candidate has not entered the term that it wants to lead.
     pub(super) fn request_term(&self) -> u64 {
         self.term - u64::from(self.is_pre_vote)
     }
@@ -118,21 +122,25 @@ impl Ballot {
         }
     }
 
-    /// Whether the candidate still counts, and a reply may still come.
+    /// Whether the ballot is open and a reply may still arrive.
     pub(super) fn is_pending(&self) -> bool {
         self.end.is_none() && self.count(Answer::Waiting) > 0
     }
 
+    /// The number of voters with this answer.
     pub(super) fn count(&self, answer: Answer) -> usize {
-        self.votes.iter().filter(|it| it.answer() == answer).count()
+        self.votes
+            .iter()
+            .filter(|vote| vote.answer() == answer)
+            .count()
     }
 }
 
 /// The elections of a term, without its pre-votes.
 pub(super) fn elections_of(all: &[Arc<Ballot>], term: u64) -> Vec<&Ballot> {
-    let ballots = all.iter().map(|it| &**it);
-    ballots
-        .filter(|it| !it.is_pre_vote && it.term == term)
+    all.iter()
+        .map(Arc::as_ref)
+        .filter(|ballot| !ballot.is_pre_vote && ballot.term == term)
         .collect()
 }
 
@@ -155,6 +163,7 @@ impl Vote {
         self.choice?.decision.verdict()
     }
 
+    /// The voter's answer from the candidate's point of view: a verdict counts only once its reply has arrived.
     pub(super) fn answer(&self) -> Answer {
         match self.verdict() {
             Some(Verdict::Granted) if self.reply.has_arrived() => Answer::Yes,
@@ -166,23 +175,28 @@ impl Vote {
     }
 }
 
-impl Leg {
+impl Delivery {
     pub(super) const fn has_arrived(self) -> bool {
-        matches!(self.fate, Fate::Arrived | Fate::Late)
+        matches!(self.state, DeliveryState::Arrived | DeliveryState::Late)
     }
 
     const fn may_arrive(self) -> bool {
         matches!(
-            self.fate,
-            Fate::Unsent | Fate::InFlight | Fate::Blocked(Obstacle::Paused)
+            self.state,
+            DeliveryState::Unsent
+                | DeliveryState::InFlight
+                | DeliveryState::Blocked(Obstacle::Paused)
         )
     }
 
-    /// Takes the fate of one copy. It is that of the message, unless another copy has arrived or still may.
-    pub(super) fn update(&mut self, fate: Fate) {
-        let is_lost = matches!(fate, Fate::Blocked(obstacle) if obstacle != Obstacle::Paused);
-        if !(self.has_arrived() || is_lost && self.copies > 0) {
-            self.fate = fate;
+    /// Records the state of one copy. It becomes the state of the message, unless another copy has already arrived, or
+    /// this copy is lost while another may still arrive.
+    pub(super) fn update(&mut self, state: DeliveryState) {
+        let is_lost =
+            matches!(state, DeliveryState::Blocked(obstacle) if obstacle != Obstacle::Paused);
+        let awaits_other_copy = is_lost && self.copies > 0;
+        if !self.has_arrived() && !awaits_other_copy {
+            self.state = state;
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A ballot for every election and pre-vote: who answered what, and why.
+//! Explains elections to the page. A ballot is the record of one election or pre-vote: who answered what, and why.
 //!
 //! The `recorder` runs inside the simulation and takes each reason from the kernel's own decision. This file chooses
 //! the ballot to show, and `text` describes it.
@@ -19,14 +19,14 @@ use quorate_sim::{Action, Lab};
 pub(super) use recorder::Recorder;
 
 use self::appends::Append;
-use self::ballot::{Ballot, Fate, Trigger, Vote, elections_of};
+use self::ballot::{Ballot, DeliveryState, Trigger, Vote, elections_of};
 use crate::protocol::ballots::{Answer, BallotView, VoteRow};
 use crate::protocol::logs::{Arrow, Meter, Verdict};
 
 /// How long the answers stay on the stage after a ballot has ended.
 const ON_STAGE: Micros = Micros::from_millis(500);
 
-/// What a ballot has led to.
+/// The outcome of a ballot, as the page's headline.
 #[derive(Debug)]
 pub(super) struct Headline {
     /// Two sentences, on a line each.
@@ -35,53 +35,66 @@ pub(super) struct Headline {
     pub(super) ended: Option<Micros>,
 }
 
-/// The count of one ballot.
+/// The vote count of one ballot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Tally {
     pub(super) candidate: NodeId,
     pub(super) term: u64,
     pub(super) is_pre_vote: bool,
-    /// The voters whose consent has reached the candidate.
+    /// The voters whose granted vote has reached the candidate.
     pub(super) yes: Vec<NodeId>,
 }
 
 impl Tally {
     fn of(ballot: &Ballot) -> Self {
-        let yes = ballot.votes.iter().filter(|it| it.answer() == Answer::Yes);
+        let granted = ballot
+            .votes
+            .iter()
+            .filter(|vote| vote.answer() == Answer::Yes);
         Self {
             candidate: ballot.candidate,
             term: ballot.term,
             is_pre_vote: ballot.is_pre_vote,
-            yes: yes.map(|it| it.voter).collect(),
+            yes: granted.map(|vote| vote.voter).collect(),
         }
     }
 }
 
 /// The election that was won in this term.
 pub(super) fn won_in(lab: &Lab, term: u64) -> Option<Tally> {
-    let mut elections = elections_of(recorded(lab), term).into_iter();
-    elections.find(|it| it.is_won()).map(Tally::of)
+    elections_of(recorded(lab), term)
+        .into_iter()
+        .find(|ballot| ballot.is_won())
+        .map(Tally::of)
 }
 
 /// The ballots whose candidates are still counting, oldest first.
 pub(super) fn open(lab: &Lab) -> impl Iterator<Item = Tally> {
-    let open = recorded(lab).iter().filter(|it| it.end.is_none());
-    open.map(|it| Tally::of(it))
+    recorded(lab)
+        .iter()
+        .filter(|ballot| ballot.end.is_none())
+        .map(Arc::as_ref)
+        .map(Tally::of)
 }
 
 /// The nodes that have yielded to `rival` since it last began a pre-vote, in ascending order.
 pub(super) fn yielded_to(lab: &Lab, rival: NodeId) -> Vec<NodeId> {
     let all = recorded(lab);
-    let Some(own) = all
+    let Some(rival_pre_vote) = all
         .iter()
-        .rfind(|it| it.is_pre_vote && it.candidate == rival)
+        .rfind(|ballot| ballot.is_pre_vote && ballot.candidate == rival)
     else {
         return Vec::new();
     };
-    let crossed = |ballot: &&Arc<Ballot>| {
-        ballot.rival() == Some(rival) && ballot.end.is_some_and(|(at, _)| at >= own.began)
+    let has_yielded = |ballot: &&Arc<Ballot>| {
+        ballot.rival() == Some(rival)
+            && ballot.end.is_some_and(|(at, _)| at >= rival_pre_vote.began)
     };
-    let mut nodes: Vec<_> = all.iter().filter(crossed).map(|it| it.candidate).collect();
+    let mut nodes: Vec<_> = all
+        .iter()
+        .filter(has_yielded)
+        .map(|ballot| ballot.candidate)
+        .collect();
     nodes.sort_unstable();
     nodes
 }
@@ -89,10 +102,12 @@ pub(super) fn yielded_to(lab: &Lab, rival: NodeId) -> Vec<NodeId> {
 /// The latest term with an election, if it had several candidates and none of them can win it any more.
 pub(super) fn split_term(lab: &Lab) -> Option<u64> {
     let all = recorded(lab);
-    let elections = all.iter().filter(|it| !it.is_pre_vote);
-    let term = elections.map(|it| it.term).max()?;
+    let elections = all.iter().filter(|ballot| !ballot.is_pre_vote);
+    let term = elections.map(|ballot| ballot.term).max()?;
     let rivals = elections_of(all, term);
-    let is_undecided = rivals.iter().all(|it| !it.is_won() && !it.is_pending());
+    let is_undecided = rivals
+        .iter()
+        .all(|ballot| !ballot.is_won() && !ballot.is_pending());
     (rivals.len() > 1 && is_undecided).then_some(term)
 }
 
@@ -107,29 +122,39 @@ pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
 
 /// Whether the messages of the shown ballot are in flight, or it was won less than `hold` ago.
 pub(super) fn is_being_decided(lab: &Lab, hold: Micros) -> bool {
-    let is_moving = |vote: &Vote| [vote.request.fate, vote.reply.fate].contains(&Fate::InFlight);
+    let is_in_flight =
+        |vote: &Vote| [vote.request.state, vote.reply.state].contains(&DeliveryState::InFlight);
     shown(lab, None).is_some_and(|(_, ballot)| match ballot.end {
         Some((at, _)) => ballot.is_won() && lab.now().since(at) < hold,
-        None => ballot.votes.iter().any(is_moving),
+        None => ballot.votes.iter().any(is_in_flight),
     })
 }
 
-/// The same ballot for the page.
+/// The table and the arrows of the ballot that [`headline`] describes.
 pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
     let (all, ballot) = shown(lab, chosen)?;
-    let numbers = || all.iter().map(|it| it.number);
+    let numbers = || all.iter().map(|ballot| ballot.number);
     // Beside a later write or action, the arrows would look like answers to that.
     let has_write = lab
         .world()
         .latest_write()
-        .is_some_and(|it| it.term >= ballot.term);
+        .is_some_and(|write| write.term >= ballot.term);
     let is_recent = !has_write && ballot.end.is_none_or(|(at, _)| is_on_stage(lab, at));
     // The stage shows the present, where the answers of another term would mislead.
-    let is_current = || shown(lab, None).is_some_and(|(_, it)| it.term == ballot.term);
-    let drawn = match chosen.map_or(is_recent, |_| is_current()) {
-        false => Vec::new(),
-        true if ballot.is_pre_vote || ballot.is_won() => vec![ballot],
-        true => elections_of(all, ballot.term),
+    let is_current_term =
+        || shown(lab, None).is_some_and(|(_, featured)| featured.term == ballot.term);
+    let has_arrows = if chosen.is_some() {
+        is_current_term()
+    } else {
+        is_recent
+    };
+    let drawn = if !has_arrows {
+        Vec::new()
+    } else if ballot.is_pre_vote || ballot.is_won() {
+        vec![ballot]
+    } else {
+        // The rivals' arrows show where the missing votes went.
+        elections_of(all, ballot.term)
     };
     let row = |vote: &Vote| VoteRow {
         node: vote.voter,
@@ -141,44 +166,49 @@ pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
         rows: ballot.votes.iter().map(row).collect(),
         meter: meter(ballot),
         note: text::note(ballot),
-        arrows: drawn.into_iter().flat_map(answers).collect(),
-        earlier: numbers().rfind(|it| *it < ballot.number),
-        later: numbers().find(|it| *it > ballot.number),
+        arrows: drawn.into_iter().flat_map(answer_arrows).collect(),
+        earlier: numbers().rfind(|number| *number < ballot.number),
+        later: numbers().find(|number| *number > ballot.number),
     })
 }
 
-/// The latest append that changed a log, and those sent with it, for as long as nothing else has happened.
+/// Arrows for the leader's latest append that changed a log, and for those sent with it, while they are recent.
 pub(super) fn latest_appends(lab: &Lab) -> Vec<Arrow> {
     let recorder = Cluster(lab.world()).election_watcher::<Recorder>();
-    let all = recorder.into_iter().flat_map(|it| it.appends.all());
+    let all = recorder
+        .into_iter()
+        .flat_map(|recorder| recorder.appends.all());
     let is_current =
-        |it: &&Append| Some(it.from) == lab.world().leader() && is_on_stage(lab, it.at);
+        |append: &&Append| Some(append.from) == lab.world().leader() && is_on_stage(lab, append.at);
     let recent: Vec<_> = all.filter(is_current).collect();
-    let Some(newest) = recent.iter().max_by_key(|it| it.at) else {
+    let Some(newest) = recent.iter().max_by_key(|append| append.at) else {
         return Vec::new();
     };
     // Appends that were sent together arrive within this time.
     let spread = lab.scenario().network.latency_max;
-    let arrow = |it: &&Append| Arrow {
-        from: it.from,
-        to: it.to,
-        label: format!("Entry {}", it.last.1),
+    let arrow = |append: &&Append| Arrow {
+        from: append.from,
+        to: append.to,
+        label: format!("Entry {}", append.log_end.index),
         is_refusal: false,
     };
-    let latest = recent
+    recent
         .iter()
-        .filter(|it| it.last == newest.last && newest.at.since(it.at) <= spread);
-    latest.map(arrow).collect()
+        .filter(|append| append.log_end == newest.log_end && newest.at.since(append.at) <= spread)
+        .map(arrow)
+        .collect()
 }
 
-/// Whether something that happened at this time is recent, and no action has come after it.
+/// Whether something that happened at this time is recent, and only minor actions have followed it.
 fn is_on_stage(lab: &Lab, at: Micros) -> bool {
-    let is_minor =
-        |it: &Action| it.sets_timer() || it.changes_load() || matches!(it, Action::Write { .. });
+    let is_minor = |action: &Action| {
+        action.sets_timer() || action.changes_load() || matches!(action, Action::Write { .. })
+    };
     let mut past = lab.world().past_actions().iter();
     lab.now().since(at) < ON_STAGE && past.all(|(time, action)| *time <= at || is_minor(action))
 }
 
+/// The bar that shows how many votes the candidate has.
 fn meter(ballot: &Ballot) -> Meter {
     Meter {
         label: format!("Votes for {}", ballot.candidate),
@@ -194,7 +224,7 @@ fn meter(ballot: &Ballot) -> Meter {
 }
 
 /// An arrow for each answer that has reached the candidate.
-fn answers(ballot: &Ballot) -> impl Iterator<Item = Arrow> {
+fn answer_arrows(ballot: &Ballot) -> impl Iterator<Item = Arrow> {
     let has_answered = |vote: &&Vote| {
         vote.voter != ballot.candidate && matches!(vote.answer(), Answer::Yes | Answer::No)
     };
@@ -206,36 +236,59 @@ fn answers(ballot: &Ballot) -> impl Iterator<Item = Arrow> {
     })
 }
 
+/// The recent ballots, oldest first.
 fn recorded(lab: &Lab) -> &[Arc<Ballot>] {
     let recorder = Cluster(lab.world()).election_watcher::<Recorder>();
-    recorder.map_or(&[], |it| &it.ballots)
+    recorder.map_or(&[], |recorder| &recorder.ballots)
 }
 
+/// All recorded ballots, and the one to show: the one with the number `chosen`, or else the featured one.
 fn shown(lab: &Lab, chosen: Option<u64>) -> Option<(&[Arc<Ballot>], &Ballot)> {
     let all = recorded(lab);
-    let chosen = all.iter().find(|it| Some(it.number) == chosen);
-    let ballot = chosen.map(|it| &**it);
-    Some((all, ballot.or_else(|| featured(all, lab.world().leader()))?))
+    let ballot = all
+        .iter()
+        .find(|ballot| Some(ballot.number) == chosen)
+        .map(Arc::as_ref)
+        .or_else(|| featured(all, lab.world().leader()))?;
+    Some((all, ballot))
 }
 
-/// The leading ballot of the highest term, unless a later pre-vote says more about this moment.
+/// The ballot to show by default: the most successful election of the highest term, unless a later pre-vote explains
+/// the current state better.
 fn featured(all: &[Arc<Ballot>], leader: Option<NodeId>) -> Option<&Ballot> {
-    let ballots = || all.iter().map(|it| &**it);
-    let rank = |it: &&Ballot| (it.term, it.is_won(), it.is_pending(), it.count(Answer::Yes));
-    let election = ballots().filter(|it| !it.is_pre_vote).max_by_key(rank);
-    let later =
-        || ballots().filter(|it| it.is_pre_vote && Some(it.number) > election.map(|it| it.number));
-    let has_candidate = |term| elections_of(all, term).iter().any(|it| it.end.is_none());
+    let ballots = || all.iter().map(Arc::as_ref);
+    let rank = |ballot: &&Ballot| {
+        (
+            ballot.term,
+            ballot.is_won(),
+            ballot.is_pending(),
+            ballot.count(Answer::Yes),
+        )
+    };
+    let election = ballots()
+        .filter(|ballot| !ballot.is_pre_vote)
+        .max_by_key(rank);
+    let election_number = election.map(|election| election.number);
+    let later_pre_votes =
+        || ballots().filter(|ballot| ballot.is_pre_vote && Some(ballot.number) > election_number);
+    let has_candidate = |term| {
+        elections_of(all, term)
+            .iter()
+            .any(|ballot| ballot.end.is_none())
+    };
     let pre_vote = match election {
-        // A term keeps the view for as long as it has a candidate, like its band on the timeline.
+        // An undecided election stays in view while its term has a candidate, as its band does on the timeline.
         Some(election) if !election.is_won() && has_candidate(election.term) => None,
-        // An isolated node's pre-votes do not disturb a leader. One that the user asked for deserves an answer.
+        // An isolated node's pre-votes do not disturb a leader. Show only one that the user caused.
         Some(election) if election.is_won() && leader == Some(election.candidate) => {
-            later().rfind(|it| it.trigger != Trigger::Timeout)
+            later_pre_votes().rfind(|ballot| ballot.trigger != Trigger::Timeout)
         }
         // A failure stays in view while the next attempt is pending.
-        Some(election) if !election.is_won() => later().rfind(|it| !it.is_pending()),
-        _ => later().max_by_key(|it| !it.is_pending()),
+        Some(election) if !election.is_won() => {
+            later_pre_votes().rfind(|ballot| !ballot.is_pending())
+        }
+        // The winner no longer leads, or there was no election yet. Prefer the latest pre-vote that has a result.
+        _ => later_pre_votes().max_by_key(|ballot| !ballot.is_pending()),
     };
     pre_vote.or(election)
 }

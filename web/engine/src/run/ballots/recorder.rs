@@ -1,6 +1,6 @@
-//! Follows the Raft nodes of a run and their messages, and keeps the recent ballots.
+//! Records the recent ballots of a run by observing its Raft nodes and their messages.
 //!
-//! A message does not name its ballot, and each new pre-vote and each repeat sends the same messages again. So a
+//! A message does not name its ballot, and retransmissions and successive pre-votes send identical messages. So a
 //! message is attributed to the oldest ballot that expects it. As in Raft itself, a reply to an earlier request counts
 //! for the ballot that is open when it arrives.
 
@@ -11,7 +11,7 @@ use quorate_raft::{Body, Message, Raft, Role, RoleChangeReason, Verdict, VoteDec
 use quorate_sim::watch::{ElectionWatcher, Obstacle, RaftEvent};
 
 use super::appends::Appends;
-use super::ballot::{Ballot, Choice, Ending, Fate, Leg, LogEnd, Trigger, Vote};
+use super::ballot::{Ballot, Choice, Delivery, DeliveryState, Ending, LogEnd, Trigger, Vote};
 
 /// How many ballots are kept. Rewinding brings back older ones.
 pub(super) const KEPT: usize = 96;
@@ -24,47 +24,45 @@ pub(in crate::run) struct Recorder {
     /// Oldest first.
     pub(super) ballots: Vec<Arc<Ballot>>,
     pub(super) appends: Appends,
-    /// Indexed by node ID.
-    nodes: Vec<Seen>,
+    /// The state of each node after its last step, indexed by node ID.
+    nodes: Vec<NodeState>,
     /// Whether the next step answers a vote request, which may restart a timer without starting a campaign.
     is_voting: bool,
 }
 
-/// A node after its last step.
+/// The part of a node's state that reveals when a campaign starts or ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Seen {
+struct NodeState {
     term: u64,
-    /// The role and the election deadline, while it campaigns.
-    campaign: Option<(Role, Option<Micros>)>,
+    /// `None` unless the node is a candidate or a pre-candidate.
+    campaign: Option<Campaign>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Campaign {
+    role: Role,
+    election_deadline: Option<Micros>,
 }
 
 impl ElectionWatcher for Recorder {
     fn observe(&mut self, now: Micros, event: RaftEvent<'_>) {
         self.appends.observe(now, &event);
         match event {
-            RaftEvent::Sent { message, obstacle } => self.sent(message, obstacle),
-            RaftEvent::Blocked { message, obstacle } => {
-                if let Some((ballot, row)) = self.find(message, |leg| leg.copies > 0) {
-                    let leg = leg_of(&mut ballot.votes[row], message);
-                    leg.copies = leg
-                        .copies
-                        .saturating_sub((obstacle != Obstacle::Paused).into());
-                    leg.update(Fate::Blocked(obstacle));
-                }
-            }
+            RaftEvent::Sent { message, obstacle } => self.on_sent(message, obstacle),
+            RaftEvent::Blocked { message, obstacle } => self.on_blocked(message, obstacle),
             RaftEvent::Receiving {
                 raft,
                 clock,
                 message,
             } => match raft.vote_decision(clock, message) {
-                Some(decision) => self.asked(raft, message, decision),
-                None => self.answered(message),
+                Some(decision) => self.on_request(raft, message, decision),
+                None => self.on_reply(message),
             },
-            RaftEvent::Stepped(raft) => self.stepped(now, raft),
+            RaftEvent::Stepped(raft) => self.on_step(now, raft),
             RaftEvent::Stopped(node) => {
-                self.seen(node).campaign = None;
+                self.node_state(node).campaign = None;
                 self.close(node, now, Ending::Stopped);
-                self.withdraw(node, None);
+                self.drop_undeliverable(node, None);
             }
             _ => {}
         }
@@ -75,35 +73,48 @@ impl ElectionWatcher for Recorder {
     }
 
     fn footprint(&self) -> usize {
-        let votes: usize = self.ballots.iter().map(|it| it.votes.len()).sum();
+        let votes: usize = self.ballots.iter().map(|ballot| ballot.votes.len()).sum();
         self.ballots.len() * size_of::<Ballot>() + votes * size_of::<Vote>()
     }
 }
 
 impl Recorder {
-    fn sent(&mut self, message: &Message, obstacle: Option<Obstacle>) {
-        if let Some((ballot, row)) = self.find(message, |leg| leg.fate == Fate::Unsent) {
-            let leg = leg_of(&mut ballot.votes[row], message);
-            leg.copies += u32::from(obstacle.is_none());
-            // A repeated request to a node that was down gives no new hope, unless it arrives.
-            if leg.fate != Fate::Blocked(Obstacle::Down) {
-                leg.update(obstacle.map_or(Fate::InFlight, Fate::Blocked));
+    fn on_sent(&mut self, message: &Message, obstacle: Option<Obstacle>) {
+        if let Some((ballot, row)) =
+            self.find(message, |delivery| delivery.state == DeliveryState::Unsent)
+        {
+            let delivery = delivery_of(&mut ballot.votes[row], message);
+            delivery.copies += u32::from(obstacle.is_none());
+            // If the receiver was down, a retransmission changes the state only when it arrives.
+            if delivery.state != DeliveryState::Blocked(Obstacle::Down) {
+                delivery.update(obstacle.map_or(DeliveryState::InFlight, DeliveryState::Blocked));
             }
-            // A candidate's requests leave when its own vote is durable.
+            // A candidate sends its requests only once its own vote is durable, so that vote counts now.
             count_own_vote(ballot);
         }
     }
 
-    /// A voter receives a request.
-    fn asked(&mut self, raft: &Raft, request: &Message, decision: VoteDecision) {
+    fn on_blocked(&mut self, message: &Message, obstacle: Obstacle) {
+        if let Some((ballot, row)) = self.find(message, |delivery| delivery.copies > 0) {
+            let delivery = delivery_of(&mut ballot.votes[row], message);
+            // A paused node still processes the message when it resumes.
+            if obstacle != Obstacle::Paused {
+                delivery.copies = delivery.copies.saturating_sub(1);
+            }
+            delivery.update(DeliveryState::Blocked(obstacle));
+        }
+    }
+
+    /// Records that the voter `raft` receives a request, and what it decides.
+    fn on_request(&mut self, raft: &Raft, request: &Message, decision: VoteDecision) {
         let is_vote = matches!(request.body, Body::Vote { .. });
         self.is_voting = is_vote;
-        let Some((ballot, row)) = self.find(request, |leg| leg.copies > 0) else {
+        let Some((ballot, row)) = self.find(request, |delivery| delivery.copies > 0) else {
             return;
         };
         let vote = &mut ballot.votes[row];
         vote.request.copies = vote.request.copies.saturating_sub(1);
-        vote.request.fate = Fate::Arrived;
+        vote.request.state = DeliveryState::Arrived;
         // A second copy of the request matters only if it gets a better answer.
         let is_better = match (vote.verdict(), decision.verdict()) {
             (None, verdict) => verdict.is_some() || vote.choice.is_none(),
@@ -111,45 +122,62 @@ impl Recorder {
             _ => false,
         };
         if is_better {
-            vote.reply = Leg::default();
+            // A vote request moves the voter to the request's term. A pre-vote request does not.
+            let reply_term = if is_vote {
+                raft.term().max(request.term)
+            } else {
+                raft.term()
+            };
+            vote.reply = Delivery::default();
             vote.choice = Some(Choice {
                 decision,
                 log: LogEnd::of(raft),
-                reply_term: raft.term().max(if is_vote { request.term } else { 0 }),
+                reply_term,
             });
         }
     }
 
-    /// A candidate receives a reply.
-    fn answered(&mut self, reply: &Message) {
-        let Some((ballot, row)) = self.find(reply, |leg| leg.copies > 0) else {
+    /// Records that a candidate receives a reply.
+    fn on_reply(&mut self, reply: &Message) {
+        let Some((ballot, row)) = self.find(reply, |delivery| delivery.copies > 0) else {
             return;
         };
         let vote = &mut ballot.votes[row];
         vote.reply.copies = vote.reply.copies.saturating_sub(1);
-        (vote.reply).update(ballot.end.map_or(Fate::Arrived, |_| Fate::Late));
-        let (source, is_pre_vote) = (*vote, ballot.is_pre_vote);
+        let is_open = ballot.end.is_none();
+        vote.reply.update(if is_open {
+            DeliveryState::Arrived
+        } else {
+            DeliveryState::Late
+        });
+
+        // The reply may answer an earlier ballot. Raft also counts it for an open ballot of the same kind and term.
+        let received = *vote;
+        let is_pre_vote = ballot.is_pre_vote;
         let term = if is_pre_vote { ballot.term } else { reply.term };
-        if let Some(open) = self.open_ballot(reply.to)
-            && (open.is_pre_vote, open.term) == (is_pre_vote, term)
-            && let Some(vote) = open.votes.iter_mut().find(|it| it.voter == reply.from)
+        if let Some(open) = self.open_ballot_of(reply.to)
+            && open.is_pre_vote == is_pre_vote
+            && open.term == term
+            && let Some(vote) = open.votes.iter_mut().find(|vote| vote.voter == reply.from)
         {
-            let is_kept =
-                vote.verdict() == Some(Verdict::Granted) || vote.verdict() == source.verdict();
-            if !is_kept {
-                vote.choice = source.choice;
+            // A refusal does not revoke a vote that was granted.
+            let is_granted = vote.verdict() == Some(Verdict::Granted);
+            if !is_granted && vote.verdict() != received.verdict() {
+                vote.choice = received.choice;
             }
-            if vote.verdict() == source.verdict() {
-                vote.reply.fate = Fate::Arrived;
+            if vote.verdict() == received.verdict() {
+                vote.reply.state = DeliveryState::Arrived;
             }
         }
     }
 
-    /// The ballot and the row that a message belongs to: the oldest that expects it, or else the latest that fits.
+    /// Finds the ballot of a message, and the index of the voter's row in its `votes`.
+    ///
+    /// Of the ballots that match the message, this is the oldest for which `is_expected` holds, or else the latest.
     fn find(
         &mut self,
         message: &Message,
-        is_expected: fn(Leg) -> bool,
+        is_expected: fn(Delivery) -> bool,
     ) -> Option<(&mut Ballot, usize)> {
         let (candidate, voter) = match message.body {
             Body::PreVote { .. } | Body::Vote { .. } => (message.from, message.to),
@@ -157,39 +185,46 @@ impl Recorder {
             _ => return None,
         };
         let mut found = None;
-        for (at, ballot) in self.ballots.iter().enumerate() {
+        for (index, ballot) in self.ballots.iter().enumerate() {
             if ballot.candidate == candidate
-                && let Some(row) = ballot.votes.iter().position(|it| it.voter == voter)
-                && fits(ballot, &ballot.votes[row], message)
+                && let Some(row) = ballot.votes.iter().position(|vote| vote.voter == voter)
+                && belongs_to(ballot, &ballot.votes[row], message)
             {
-                found = Some((at, row));
+                found = Some((index, row));
                 let mut vote = ballot.votes[row];
-                if is_expected(*leg_of(&mut vote, message)) {
+                if is_expected(*delivery_of(&mut vote, message)) {
                     break;
                 }
             }
         }
-        found.map(|(at, row)| (Arc::make_mut(&mut self.ballots[at]), row))
+        found.map(|(index, row)| (Arc::make_mut(&mut self.ballots[index]), row))
     }
 
-    fn stepped(&mut self, now: Micros, raft: &Raft) {
+    /// Compares a node with its state before this step, and closes and opens its ballots accordingly.
+    fn on_step(&mut self, now: Micros, raft: &Raft) {
         let (node, role) = (raft.id(), raft.role());
         let is_voting = std::mem::take(&mut self.is_voting);
         let is_campaigning = matches!(role, Role::PreCandidate | Role::Candidate);
-        let after = Seen {
+        let after = NodeState {
             term: raft.term(),
-            campaign: is_campaigning.then(|| (role, raft.election_deadline())),
+            campaign: is_campaigning.then(|| Campaign {
+                role,
+                election_deadline: raft.election_deadline(),
+            }),
         };
-        let before = std::mem::replace(self.seen(node), after);
+        let before = std::mem::replace(self.node_state(node), after);
         if before.term != after.term {
-            self.withdraw(node, Some(after.term));
+            self.drop_undeliverable(node, Some(after.term));
         }
         let reason = raft.effects().role.map(|change| change.reason);
-        let is_same_campaign = match role {
-            Role::PreCandidate => is_voting || before.campaign == after.campaign,
-            _ => before.campaign.is_none() || before.term == after.term,
+        // A node that campaigns again keeps its role, so Raft reports no role change.
+        let has_restarted_campaign = match role {
+            // A new pre-vote keeps the term, and shows only in a new deadline. Voting may also move the deadline.
+            Role::PreCandidate => !is_voting && before.campaign != after.campaign,
+            // A new election raises the term.
+            _ => before.campaign.is_some() && before.term != after.term,
         };
-        if reason.is_none() && is_same_campaign {
+        if reason.is_none() && !has_restarted_campaign {
             return;
         }
         let ending = match reason {
@@ -199,11 +234,12 @@ impl Recorder {
             _ if is_campaigning => Ending::Retried,
             _ => Ending::Superseded,
         };
-        let earlier = self.close(node, now, ending);
+        let previous_trigger = self.close(node, now, ending);
         let trigger = match reason {
             Some(RoleChangeReason::CampaignRequested) => Trigger::Request,
             Some(RoleChangeReason::LeadershipOffered) => Trigger::Transfer,
-            Some(RoleChangeReason::PreVoteWon) => earlier.unwrap_or(Trigger::Timeout),
+            // An election inherits the trigger of the pre-vote that led to it.
+            Some(RoleChangeReason::PreVoteWon) => previous_trigger.unwrap_or(Trigger::Timeout),
             _ => Trigger::Timeout,
         };
         if is_campaigning {
@@ -211,19 +247,20 @@ impl Recorder {
         }
     }
 
+    /// Opens a ballot for a node that has just started to campaign.
     fn open(&mut self, now: Micros, raft: &Raft, trigger: Trigger) {
         let (candidate, log) = (raft.id(), LogEnd::of(raft));
         let is_pre_vote = raft.role() == Role::PreCandidate;
         let membership = raft.counted_membership().clone();
         let vote = |voter| Vote {
             voter,
-            request: Leg::default(),
+            request: Delivery::default(),
             choice: (voter == candidate).then_some(Choice {
                 decision: VoteDecision::Granted,
                 log,
                 reply_term: raft.term(),
             }),
-            reply: Leg::default(),
+            reply: Delivery::default(),
         };
         let mut ballot = Ballot {
             number: self.ballots.last().map_or(0, |last| last.number + 1),
@@ -246,7 +283,7 @@ impl Recorder {
 
     /// Ends a node's open ballot, if it has one, and returns what triggered it.
     fn close(&mut self, node: NodeId, now: Micros, ending: Ending) -> Option<Trigger> {
-        let ballot = self.open_ballot(node)?;
+        let ballot = self.open_ballot_of(node)?;
         ballot.end = Some((now, ending));
         if ending == Ending::Won {
             count_own_vote(ballot);
@@ -254,21 +291,27 @@ impl Recorder {
         Some(ballot.trigger)
     }
 
-    fn open_ballot(&mut self, node: NodeId) -> Option<&mut Ballot> {
-        let mut ballots = self.ballots.iter_mut();
-        let open = ballots.rfind(|it| it.candidate == node && it.end.is_none());
-        open.map(Arc::make_mut)
+    fn open_ballot_of(&mut self, node: NodeId) -> Option<&mut Ballot> {
+        self.ballots
+            .iter_mut()
+            .rfind(|ballot| ballot.candidate == node && ballot.end.is_none())
+            .map(Arc::make_mut)
     }
 
-    /// A node has entered `term`, which drops its unsent messages of earlier terms. Without a term it has stopped,
-    /// which drops all of them, and also those that waited for it to resume.
-    fn withdraw(&mut self, node: NodeId, term: Option<u64>) {
-        let settle = |leg: &mut Leg, from, to, sent_in| match leg.fate {
-            Fate::Unsent if from == node && term.is_none_or(|term| sent_in < term) => {
-                leg.fate = Fate::Withdrawn;
+    /// Marks the messages that a node will no longer send or process.
+    ///
+    /// With `Some(term)`, the node has entered that term, and drops its unsent messages of earlier terms. With `None`,
+    /// it has stopped, and drops all unsent messages as well as those that were queued while it was paused.
+    fn drop_undeliverable(&mut self, node: NodeId, term: Option<u64>) {
+        let mark_dropped = |delivery: &mut Delivery, from, to, message_term| match delivery.state {
+            DeliveryState::Unsent
+                if from == node && term.is_none_or(|term| message_term < term) =>
+            {
+                delivery.state = DeliveryState::Withdrawn;
             }
-            Fate::Blocked(Obstacle::Paused) if to == node && term.is_none() => {
-                (leg.fate, leg.copies) = (Fate::Blocked(Obstacle::Down), 0);
+            DeliveryState::Blocked(Obstacle::Paused) if to == node && term.is_none() => {
+                delivery.state = DeliveryState::Blocked(Obstacle::Down);
+                delivery.copies = 0;
             }
             _ => {}
         };
@@ -278,10 +321,11 @@ impl Recorder {
                 let mut vote = ballot.votes[row];
                 match vote.choice {
                     Some(choice) => {
-                        settle(&mut vote.reply, vote.voter, candidate, choice.reply_term);
+                        mark_dropped(&mut vote.reply, vote.voter, candidate, choice.reply_term);
                     }
-                    None => settle(&mut vote.request, candidate, vote.voter, request_term),
+                    None => mark_dropped(&mut vote.request, candidate, vote.voter, request_term),
                 }
+                // Checkpoints share the ballot, so it is copied only if it changes.
                 if vote != ballot.votes[row] {
                     Arc::make_mut(ballot).votes[row] = vote;
                 }
@@ -289,37 +333,46 @@ impl Recorder {
         }
     }
 
+    /// Drops old ballots, so that one more fits within the limits.
     fn make_room(&mut self) {
-        let is_spare = |it: &Arc<Ballot>| it.is_pre_vote && it.end.is_some() && !it.is_won();
-        if self.ballots.iter().filter(|it| is_spare(it)).count() >= KEPT_PRE_VOTES
-            && let Some(oldest) = self.ballots.iter().position(is_spare)
+        let is_failed_pre_vote =
+            |ballot: &Arc<Ballot>| ballot.is_pre_vote && ballot.end.is_some() && !ballot.is_won();
+        if self
+            .ballots
+            .iter()
+            .filter(|ballot| is_failed_pre_vote(ballot))
+            .count()
+            >= KEPT_PRE_VOTES
+            && let Some(oldest) = self.ballots.iter().position(is_failed_pre_vote)
         {
             self.ballots.remove(oldest);
         }
         if self.ballots.len() >= KEPT {
-            // A term goes as a whole, or its losers would look like a split vote.
-            let oldest = self.ballots.iter().map(|it| it.term).min();
-            self.ballots.retain(|it| Some(it.term) != oldest);
+            // Drop a whole term at once. Without their winner, the losers would look like a split vote.
+            let oldest = self.ballots.iter().map(|ballot| ballot.term).min();
+            self.ballots.retain(|ballot| Some(ballot.term) != oldest);
         }
     }
 
-    fn seen(&mut self, node: NodeId) -> &mut Seen {
-        let at = usize::try_from(node.0).expect("nodes are numbered from 1");
-        if self.nodes.len() <= at {
-            self.nodes.resize(at + 1, Seen::default());
+    fn node_state(&mut self, node: NodeId) -> &mut NodeState {
+        let index = usize::try_from(node.0).expect("nodes are numbered from 1");
+        if self.nodes.len() <= index {
+            self.nodes.resize(index + 1, NodeState::default());
         }
-        &mut self.nodes[at]
+        &mut self.nodes[index]
     }
 }
 
 /// Whether a message is the request or the reply of this row.
-fn fits(ballot: &Ballot, vote: &Vote, message: &Message) -> bool {
+fn belongs_to(ballot: &Ballot, vote: &Vote, message: &Message) -> bool {
     let is_request = |last_term, last_index| {
         message.term == ballot.request_term() && ballot.log.position() == (last_term, last_index)
     };
     let is_reply = |verdict| {
         vote.verdict() == Some(verdict)
-            && vote.choice.is_some_and(|it| it.reply_term == message.term)
+            && vote
+                .choice
+                .is_some_and(|choice| choice.reply_term == message.term)
     };
     match message.body {
         Body::PreVote {
@@ -340,7 +393,8 @@ fn fits(ballot: &Ballot, vote: &Vote, message: &Message) -> bool {
     }
 }
 
-fn leg_of<'a>(vote: &'a mut Vote, message: &Message) -> &'a mut Leg {
+/// The request or the reply of `vote`, whichever `message` is.
+fn delivery_of<'a>(vote: &'a mut Vote, message: &Message) -> &'a mut Delivery {
     if message.to == vote.voter {
         &mut vote.request
     } else {
@@ -350,7 +404,7 @@ fn leg_of<'a>(vote: &'a mut Vote, message: &Message) -> &'a mut Leg {
 
 fn count_own_vote(ballot: &mut Ballot) {
     let candidate = ballot.candidate;
-    if let Some(own) = ballot.votes.iter_mut().find(|it| it.voter == candidate) {
-        own.reply.fate = Fate::Arrived;
+    if let Some(own) = ballot.votes.iter_mut().find(|vote| vote.voter == candidate) {
+        own.reply.state = DeliveryState::Arrived;
     }
 }

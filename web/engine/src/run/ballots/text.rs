@@ -9,11 +9,11 @@ use quorate_raft::quorum::majority as majority_of;
 use quorate_sim::watch::Obstacle;
 use quorate_sim::writes::letter;
 
-use super::ballot::{Ballot, Choice, Ending, Fate, Trigger, Vote, elections_of};
+use super::ballot::{Ballot, Choice, DeliveryState, Ending, LogEnd, Trigger, Vote, elections_of};
 use crate::format;
 use crate::protocol::ballots::Answer;
 
-/// What came of a ballot and why, on a line each. `all` are the ballots of the run.
+/// The outcome of a ballot and its reason, on a line each. `all` are the ballots of the run.
 pub(super) fn headline(ballot: &Ballot, all: &[Arc<Ballot>]) -> String {
     let (candidate, term) = (ballot.candidate, ballot.term);
     if let Some(rival) = ballot.rival() {
@@ -27,9 +27,9 @@ pub(super) fn headline(ballot: &Ballot, all: &[Arc<Ballot>]) -> String {
         ballot.count(Answer::Yes),
         ballot.votes.len()
     );
-    let winner = elections.iter().find(|it| it.is_won());
-    let is_split = elections.len() > 1 && !elections.iter().any(|it| it.is_pending());
-    let what = match (ballot.is_pre_vote, winner) {
+    let winner = elections.iter().find(|election| election.is_won());
+    let is_split = elections.len() > 1 && !elections.iter().any(|election| election.is_pending());
+    let outcome = match (ballot.is_pre_vote, winner) {
         (true, _) if ballot.is_won() => format!("{candidate} wins its pre-vote with {votes}"),
         (true, _) if ballot.is_pending() => pending_pre_votes(term, all),
         (true, _) => format!("{candidate} fails its pre-vote with {votes}"),
@@ -39,7 +39,7 @@ pub(super) fn headline(ballot: &Ballot, all: &[Arc<Ballot>]) -> String {
         _ if is_split => return split_vote(term, elections),
         _ => format!("{candidate} fails to win term {term} with {votes}"),
     };
-    format!("{what}.\n{}.", why(ballot))
+    format!("{outcome}.\n{}.", main_reason(ballot))
 }
 
 /// Names every node that is waiting for pre-votes for `term`.
@@ -56,7 +56,8 @@ fn pending_pre_votes(term: u64, all: &[Arc<Ballot>]) -> String {
 }
 
 fn split_vote(term: u64, elections: &[&Ballot]) -> String {
-    let share = |it: &&Ballot| format!("{} for {}", it.count(Answer::Yes), it.candidate);
+    let share =
+        |election: &&Ballot| format!("{} for {}", election.count(Answer::Yes), election.candidate);
     let shares: Vec<_> = elections.iter().map(share).collect();
     format!(
         "No one wins term {term}.\nThe vote is split: {}.",
@@ -64,8 +65,8 @@ fn split_vote(term: u64, elections: &[&Ballot]) -> String {
     )
 }
 
-/// The most telling fact about a ballot.
-fn why(ballot: &Ballot) -> String {
+/// The best explanation of a ballot's outcome: why votes are missing, or else why the ballot ended or began.
+fn main_reason(ballot: &Ballot) -> String {
     let candidate = ballot.candidate;
     let ending = ballot.end.map(|(_, ending)| ending);
     if ending == Some(Ending::Stopped) {
@@ -77,12 +78,15 @@ fn why(ballot: &Ballot) -> String {
             .iter()
             .filter_map(|vote| Some((vote.voter, objection(vote)?)))
     };
-    if let Some(first) = objections().map(|(_, it)| it).min_by_key(|it| it.rank()) {
-        let voters = objections().filter(|(_, it)| *it == first);
-        return first.describe(
-            &voters.map(|(voter, _)| voter).collect::<Vec<_>>(),
-            candidate,
-        );
+    let main_objection = objections()
+        .map(|(_, objection)| objection)
+        .min_by_key(|objection| objection.rank());
+    if let Some(main_objection) = main_objection {
+        let voters: Vec<_> = objections()
+            .filter(|(_, objection)| *objection == main_objection)
+            .map(|(voter, _)| voter)
+            .collect();
+        return main_objection.describe(&voters, candidate);
     }
     match (ending, ballot.trigger) {
         (Some(Ending::Retried), _) => "It tried again before enough replies had arrived",
@@ -98,29 +102,34 @@ fn why(ballot: &Ballot) -> String {
 /// Why a candidate lacks a vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Objection {
+    /// The voter refused or ignored the request.
     Decided(VoteDecision),
+    /// The request or the reply did not get through.
     Blocked(Obstacle),
 }
 
 fn objection(vote: &Vote) -> Option<Objection> {
-    let leg = if vote.choice.is_some() {
+    let delivery = if vote.choice.is_some() {
         vote.reply
     } else {
         vote.request
     };
-    match (vote.choice.map(|it| it.decision), leg.fate) {
+    match (vote.choice.map(|choice| choice.decision), delivery.state) {
         (Some(decision), _) if decision != VoteDecision::Granted => {
             Some(Objection::Decided(decision))
         }
-        // A reply that is not processed says nothing about the voter.
-        (Some(_), Fate::Blocked(Obstacle::Down | Obstacle::Paused | Obstacle::NotJoined)) => None,
-        (_, Fate::Blocked(obstacle)) => Some(Objection::Blocked(obstacle)),
+        // The reply reached a candidate that could not process it. That is no fault of the voter.
+        (
+            Some(_),
+            DeliveryState::Blocked(Obstacle::Down | Obstacle::Paused | Obstacle::NotJoined),
+        ) => None,
+        (_, DeliveryState::Blocked(obstacle)) => Some(Objection::Blocked(obstacle)),
         _ => None,
     }
 }
 
 impl Objection {
-    /// The lowest is the most instructive.
+    /// Orders objections by how much they teach. The headline names the one with the lowest rank.
     fn rank(self) -> u8 {
         match self {
             Self::Decided(VoteDecision::NewerLog) => 0,
@@ -200,61 +209,70 @@ pub(super) fn reason(ballot: &Ballot, vote: &Vote, written: &[(u64, u64)]) -> St
         if let Some(rival) = ballot.rival() {
             return format!("It was a pre-candidate, and yielded to {rival}.");
         }
-        return match vote.reply.fate {
-            Fate::Unsent => "It is the candidate, and is saving its own vote.",
-            Fate::Withdrawn => "It gave up before it had saved its own vote.",
+        return match vote.reply.state {
+            DeliveryState::Unsent => "It is the candidate, and is saving its own vote.",
+            DeliveryState::Withdrawn => "It gave up before it had saved its own vote.",
             _ => "It is the candidate.",
         }
         .into();
     }
     let Some(choice) = vote.choice else {
-        return match vote.request.fate {
-            Fate::Unsent => format!("The request waits for {candidate}’s disk."),
-            Fate::Withdrawn => format!("{candidate} gave up before it sent the request."),
-            Fate::Blocked(Obstacle::Cut) => format!("It was cut off from {candidate}."),
-            Fate::Blocked(Obstacle::Down) => "It was down.".into(),
-            Fate::Blocked(Obstacle::Paused) => "It is paused.".into(),
-            Fate::Blocked(Obstacle::NotJoined) => "It had not joined the group yet.".into(),
-            Fate::Blocked(_) => "The request was lost.".into(),
+        return match vote.request.state {
+            DeliveryState::Unsent => format!("The request waits for {candidate}’s disk."),
+            DeliveryState::Withdrawn => format!("{candidate} gave up before it sent the request."),
+            DeliveryState::Blocked(Obstacle::Cut) => format!("It was cut off from {candidate}."),
+            DeliveryState::Blocked(Obstacle::Down) => "It was down.".into(),
+            DeliveryState::Blocked(Obstacle::Paused) => "It is paused.".into(),
+            DeliveryState::Blocked(Obstacle::NotJoined) => {
+                "It had not joined the group yet.".into()
+            }
+            DeliveryState::Blocked(_) => "The request was lost.".into(),
             _ => "The request is in flight.".into(),
         };
     };
-    let decided = decided(ballot, vote.voter, choice, written);
-    let said = match choice.decision {
+    let decided = decision_reason(ballot, vote.voter, choice, written);
+    let reply = match choice.decision {
         VoteDecision::Granted => "Its “yes”",
         other if other.verdict().is_some() => "Its “no”",
         _ => return decided,
     };
-    let fate = match vote.reply.fate {
-        Fate::Arrived => return decided,
+    let reply_state = match vote.reply.state {
+        DeliveryState::Arrived => return decided,
         // A refusal changes nothing by being late.
-        Fate::Late if vote.answer() == Answer::No => return decided,
-        Fate::Late => "came too late".into(),
-        Fate::Unsent => "waits for its disk".into(),
-        Fate::Withdrawn => "was never sent".into(),
-        Fate::InFlight => "is in flight".into(),
-        Fate::Blocked(Obstacle::Cut) => "was lost on a cut link".into(),
-        Fate::Blocked(Obstacle::Lost) => "was lost".into(),
-        Fate::Blocked(Obstacle::Paused) => format!("waits for {candidate} to resume"),
-        Fate::Blocked(_) => format!("arrived while {candidate} was down"),
+        DeliveryState::Late if vote.answer() == Answer::No => return decided,
+        DeliveryState::Late => "came too late".into(),
+        DeliveryState::Unsent => "waits for its disk".into(),
+        DeliveryState::Withdrawn => "was never sent".into(),
+        DeliveryState::InFlight => "is in flight".into(),
+        DeliveryState::Blocked(Obstacle::Cut) => "was lost on a cut link".into(),
+        DeliveryState::Blocked(Obstacle::Lost) => "was lost".into(),
+        DeliveryState::Blocked(Obstacle::Paused) => format!("waits for {candidate} to resume"),
+        DeliveryState::Blocked(_) => format!("arrived while {candidate} was down"),
     };
-    format!("{decided} {said} {fate}.")
+    format!("{decided} {reply} {reply_state}.")
 }
 
-fn decided(ballot: &Ballot, voter: NodeId, choice: Choice, written: &[(u64, u64)]) -> String {
+/// Why a voter decided as it did.
+fn decision_reason(
+    ballot: &Ballot,
+    voter: NodeId,
+    choice: Choice,
+    written: &[(u64, u64)],
+) -> String {
     let candidate = ballot.candidate;
-    let ((term, index), theirs) = (choice.log.position(), ballot.log.position());
+    let LogEnd { term, index } = choice.log;
+    let is_longer = index > ballot.log.index;
     match choice.decision {
-        VoteDecision::Granted => match (term, index).cmp(&theirs) {
+        VoteDecision::Granted => match choice.log.position().cmp(&ballot.log.position()) {
             Ordering::Equal => format!("Its log matches {candidate}’s."),
-            Ordering::Less if index > theirs.1 => {
+            Ordering::Less if is_longer => {
                 format!("Its log is behind: it is longer, but ends in term {term}.")
             }
             Ordering::Less => format!("Its log is behind {candidate}’s."),
             Ordering::Greater => "It agreed although its log is newer.".into(),
         },
-        VoteDecision::NewerLog if index > theirs.1 && term >= theirs.0 => {
-            let write = written.iter().position(|it| *it == (index, term));
+        VoteDecision::NewerLog if is_longer && term >= ballot.log.term => {
+            let write = written.iter().position(|entry| *entry == (index, term));
             let entry = write.map_or(format!("entry {index}"), |at| letter(at as u64 + 1).into());
             format!("It has {entry}, which {candidate} lacks.")
         }
@@ -284,14 +302,14 @@ fn decided(ballot: &Ballot, voter: NodeId, choice: Choice, written: &[(u64, u64)
     }
 }
 
-/// What a reader needs to know about the membership.
+/// Explains an unusual membership: a joint configuration, a candidate that is being removed, or learners.
 pub(super) fn note(ballot: &Ballot) -> String {
     let membership = &ballot.membership;
     let mut sentences = Vec::new();
     let only_in = |half: &[NodeId], other: &[NodeId]| -> Vec<_> {
         half.iter()
             .copied()
-            .filter(|it| !other.contains(it))
+            .filter(|node| !other.contains(node))
             .collect()
     };
     let (new, old) = (membership.incoming(), membership.outgoing());

@@ -36,6 +36,7 @@ enum Source {
     CalmGenerator,
 }
 
+/// A bug with a run in which it does harm.
 const fn card(
     (title, subject): (&'static str, Subject),
     (bug, harm): (&'static str, Harm),
@@ -61,7 +62,7 @@ const fn caught(bug: &'static str, subject: Subject) -> Card {
     }
 }
 
-/// Two bugs are left out, because no scenario alone brings them out: `commit_within_match` and
+/// Two bugs are left out, because a scenario alone cannot trigger them: `commit_within_match` and
 /// `snapshot_from_before_joining`.
 static CARDS: &[Card] = &[
     card(
@@ -246,17 +247,24 @@ impl Card {
         Mutant::find(self.bug).expect("every card names a mutant")
     }
 
+    /// The entry for this card's bug in the mutation suite.
     fn case(&self, all: &[Case]) -> Case {
         let mutant = self.mutant();
         let found = all.iter().find(|case| case.mutant == mutant);
         *found.expect("every mutant is a case")
     }
 
-    /// A seed with which the harm occurs. `cargo xtask record` finds another if a change to the simulator spoils it.
+    /// A seed with which the harm occurs. `cargo xtask record` finds a new one if the simulator changes.
     pub(super) fn seed(&self) -> u64 {
-        let mut lines = SEEDS.lines().map(|line| line.split(' '));
-        let seed = lines.find_map(|mut it| (it.next()? == self.bug).then(|| it.next())?);
-        seed.and_then(|it| it.parse().ok()).unwrap_or(0)
+        SEEDS
+            .lines()
+            .find_map(|line| {
+                let mut fields = line.split(' ');
+                let (bug, seed) = (fields.next()?, fields.next()?);
+                (bug == self.bug).then_some(seed)
+            })
+            .and_then(|seed| seed.parse().ok())
+            .unwrap_or(0)
     }
 
     /// The card's scenario with this seed.
@@ -289,7 +297,9 @@ pub(in crate::run) fn bugs() -> Vec<Bug> {
             title: card.title,
             subject: card.subject,
             mistake: case.bug,
-            precedent: case.precedent().map(|it| (it.system, it.account)),
+            precedent: case
+                .precedent()
+                .map(|precedent| (precedent.system, precedent.account)),
         }
     };
     CARDS.iter().map(describe).collect()
@@ -305,7 +315,7 @@ mod tests {
     use super::*;
     use crate::protocol::bugs::Comparison;
 
-    /// The comparison at the harm, if that occurs with the bug and shows, while the run without the bug stays correct.
+    /// The comparison at the time of the harm, if the bug does visible harm and the run without it stays correct.
     fn shown_harm(card: &Card, seed: u64) -> Option<Comparison> {
         let scenario = card.scenario(seed);
         let mut trial = Trial::new(&scenario, Mutant::NONE).expect("the run of a card");

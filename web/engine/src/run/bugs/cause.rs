@@ -10,12 +10,14 @@ use quorate_sim::{Action, Lab, Mutant, Notice, NoticeKind, Recording, Scenario, 
 use super::explanations::Explanation;
 use crate::protocol::bugs::Cause;
 
-/// How to recognize the step at which a broken rule acted. Each text is a part of an invariant's witness.
+/// How to recognize the step at which a broken rule acted. Each string is a substring of a witness, which is the
+/// message with which an invariant reports its violation.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Sign {
     /// The first violation with this text.
     Violation(&'static str),
-    /// The last violation with this text before the first crash. The rule is broken all the time, without harm.
+    /// The last violation with this text before the first crash. For a rule that is broken all the time, but does
+    /// harm only in a crash.
     LastViolation(&'static str),
     /// The last matching notice before the first violation with this text, at the node that the witness begins with.
     /// The function also receives the witness.
@@ -34,7 +36,9 @@ struct Sighting {
     detail: String,
 }
 
-/// Explains the harm that occurred at `harm_at`. Both runs must have reached that time.
+/// Explains the harm that occurred at `harm_at`.
+///
+/// `runs` are the run with the bug and the run without it. Both must have reached that time.
 pub(super) fn find(bug: &str, mutant: Mutant, runs: [&Lab; 2], harm_at: Micros) -> Option<Cause> {
     let explanation = Explanation::of(bug);
     let (sighting, mistake) = match explanation.sign.find(mutant, runs, harm_at) {
@@ -46,8 +50,8 @@ pub(super) fn find(bug: &str, mutant: Mutant, runs: [&Lab; 2], harm_at: Micros) 
         ),
     };
     let fill = |text: &str| {
-        let text = text.replace("{node}", &sighting.node);
-        text.replace("{detail}", &sighting.detail)
+        text.replace("{node}", &sighting.node)
+            .replace("{detail}", &sighting.detail)
     };
     Some(Cause {
         at: sighting.at,
@@ -58,9 +62,11 @@ pub(super) fn find(bug: &str, mutant: Mutant, runs: [&Lab; 2], harm_at: Micros) 
 }
 
 impl Sign {
+    /// Searches the run with the bug for this sign, up to the time `until`.
     fn find(self, mutant: Mutant, runs: [&Lab; 2], until: Micros) -> Option<Sighting> {
+        let [with_bug, _] = runs;
         let notices = |mutant, keep: &dyn Fn(&NoticeKind) -> bool| {
-            notices(runs[0].scenario(), mutant, until, keep)
+            replay_notices(with_bug.scenario(), mutant, until, keep)
         };
         let notice = match self {
             Self::Violation(text) => {
@@ -71,17 +77,22 @@ impl Sign {
                 let all = notices(mutant, &|kind| {
                     is_crash(kind) || witness(kind, text).is_some()
                 });
-                all.into_iter().take_while(|it| !is_crash(&it.kind)).last()
+                all.into_iter()
+                    .take_while(|notice| !is_crash(&notice.kind))
+                    .last()
             }
             Self::Before(text, matches) => {
                 let violations = notices(mutant, &|kind| witness(kind, text).is_some());
                 let violation = violations.first()?;
                 let witness = witness(&violation.kind, text)?;
-                let mut candidates = notices(mutant, &|kind| matches(kind, witness)).into_iter();
-                candidates.rfind(|it| {
-                    let is_at = |node| it.node.is_some_and(|id| id.to_string() == node);
-                    it.event <= violation.event && first_node(witness).is_none_or(is_at)
-                })
+                let named_node = first_node(witness);
+                let is_at_named_node = |notice: &Notice| {
+                    let node = notice.node.map(|id| id.to_string());
+                    named_node.is_none() || node.as_deref() == named_node
+                };
+                notices(mutant, &|kind| matches(kind, witness))
+                    .into_iter()
+                    .rfind(|notice| notice.event <= violation.event && is_at_named_node(notice))
             }
             Self::Differs(matches) => first_unmatched(
                 &notices(mutant, &matches),
@@ -122,18 +133,23 @@ pub(super) fn is_crash(kind: &NoticeKind) -> bool {
     )
 }
 
-/// Replays a run, and returns the notices to keep. A run's history does not serve here, because it drops old rows.
-fn notices(
+/// Replays a run, and returns the notices to keep. The run's own history is not enough: it drops old rows.
+fn replay_notices(
     scenario: &Scenario,
     mutant: Mutant,
     until: Micros,
     keep: &dyn Fn(&NoticeKind) -> bool,
 ) -> Vec<Notice> {
-    let world = World::with_mutant(scenario.clone(), None, Recording::On, mutant);
-    let mut world = world.expect("this scenario has been run before");
+    let mut world = World::with_mutant(scenario.clone(), None, Recording::On, mutant)
+        .expect("this scenario has been run before");
     let mut kept = Vec::new();
     while world.step() && world.now() <= until {
-        kept.extend(world.take_notices().into_iter().filter(|it| keep(&it.kind)));
+        kept.extend(
+            world
+                .take_notices()
+                .into_iter()
+                .filter(|notice| keep(&notice.kind)),
+        );
     }
     kept
 }
@@ -162,6 +178,7 @@ fn first_unmatched(with: &[Notice], without: &[Notice]) -> Option<Notice> {
     next.min_by_key(|notice| notice.at).cloned()
 }
 
+/// The first event of the run with the bug at which the two runs diverge.
 fn first_difference([with, without]: [&Lab; 2]) -> Option<Sighting> {
     let [event, _] = with.compare(without).divergence?.sides;
     let event = event?;
@@ -169,7 +186,7 @@ fn first_difference([with, without]: [&Lab; 2]) -> Option<Sighting> {
     let receiver = event
         .text
         .split_once(" to ")
-        .and_then(|it| first_node(it.1));
+        .and_then(|(_, rest)| first_node(rest));
     let node = receiver.or(first_node(&event.text));
     Some(Sighting {
         at: event.at,

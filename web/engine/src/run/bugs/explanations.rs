@@ -1,4 +1,4 @@
-//! For each bug: how to find the step at which it acts, what the correct rule does there, and what a user loses.
+//! Explains each bug: how to find the step at which it acts, what the correct rule does there, and what a user loses.
 //!
 //! `{node}` and `{detail}` are filled in from the run.
 
@@ -17,13 +17,16 @@ pub(super) struct Explanation {
     pub(super) mistake: &'static str,
     /// What happens there without the bug.
     pub(super) correct: &'static str,
+    /// What a user loses through the bug.
     pub(super) loss: &'static str,
 }
 
 impl Explanation {
     /// The explanation of the card with this bug.
     pub(super) fn of(bug: &str) -> &'static Self {
-        let found = EXPLANATIONS.iter().find(|it| it.bug == bug);
+        let found = EXPLANATIONS
+            .iter()
+            .find(|explanation| explanation.bug == bug);
         found.expect("every card has an explanation")
     }
 }

@@ -1,4 +1,4 @@
-//! Finds what a user would notice: a wrong set, a wrong answer, an outage, a fleet out of control.
+//! Detects the harm that a bug does to a user: a wrong set, a wrong answer, an outage, a fleet out of control.
 //!
 //! Nothing here knows which bug is injected. A harm is a symptom in the state of the run that lasts long enough.
 
@@ -14,8 +14,8 @@ use crate::format;
 
 /// A run is examined about this many times.
 const SAMPLES: u64 = 400;
-/// Changes of the fleet that are closer than this come too fast. The runs of the list of bugs have a cooldown of 20 s.
-const SOON: Micros = Micros::from_secs(15);
+/// Fleet changes that are closer together than this are too fast, because the cards' runs have a cooldown of 20 s.
+const MIN_CHANGE_GAP: Micros = Micros::from_secs(15);
 const SYNCED: &str = "although all replicas have synced";
 
 /// A kind of harm.
@@ -58,31 +58,35 @@ pub(super) struct Finding {
     pub(super) sentence: String,
 }
 
-/// The deleted elements that each node has stopped serving at some time.
-type Gone = BTreeSet<(NodeId, String)>;
+/// Each node and deleted element for which the node was seen without the element. It tells an element that came back
+/// from one that never left.
+type SeenAbsent = BTreeSet<(NodeId, String)>;
 
 impl Harm {
     /// Advances a run until the harm occurs, or until the given time.
     pub(super) fn find(self, lab: &mut Lab, until: Micros) -> Option<Finding> {
         let step = Micros(lab.end().0 / SAMPLES + 1);
-        let (mut gone, mut since) = (Gone::new(), None);
+        let mut seen_absent = SeenAbsent::new();
+        let mut symptom_since = None;
         while lab.now() < until {
             let next = until.min(lab.now() + step);
+            // `advance` stops at each violated invariant. Only `Caught` looks for one, so the others continue.
             while lab.advance(next, u64::MAX) == Progress::Violated && self != Self::Caught {}
             let (at, snapshot) = (lab.now(), lab.snapshot(&Focus::default()));
-            match self.symptom(lab, &snapshot, &mut gone) {
-                Some(sentence) if at.since(*since.get_or_insert(at)) >= self.patience() => {
-                    return Some(Finding { at, sentence });
-                }
-                Some(_) => {}
-                None => since = None,
+            let Some(sentence) = self.symptom(lab, &snapshot, &mut seen_absent) else {
+                symptom_since = None;
+                continue;
+            };
+            let began = *symptom_since.get_or_insert(at);
+            if at.since(began) >= self.min_duration() {
+                return Some(Finding { at, sentence });
             }
         }
         None
     }
 
     /// How long the symptom must last. A healthy cluster may show it for a shorter time.
-    const fn patience(self) -> Micros {
+    const fn min_duration(self) -> Micros {
         Micros::from_secs(match self {
             Self::Undeleted | Self::AddLost | Self::Diverged | Self::RestartFailed => 1,
             Self::TransferFailed => 3,
@@ -91,11 +95,19 @@ impl Harm {
         })
     }
 
-    fn symptom(self, lab: &Lab, snapshot: &Snapshot, gone: &mut Gone) -> Option<String> {
-        let waited = format::setting(self.patience());
+    /// Describes the symptom of this harm, if the run shows it at this moment.
+    fn symptom(
+        self,
+        lab: &Lab,
+        snapshot: &Snapshot,
+        seen_absent: &mut SeenAbsent,
+    ) -> Option<String> {
+        let waited = format::setting(self.min_duration());
         let leader = snapshot.leader;
         match self {
-            Self::Undeleted => undeleted(lab, snapshot, gone).filter(|_| is_synced(snapshot)),
+            Self::Undeleted => {
+                undeleted(lab, snapshot, seen_absent).filter(|_| is_synced(snapshot))
+            }
             Self::AddLost => lost_add(lab, snapshot).filter(|_| is_synced(snapshot)),
             Self::Diverged => diverged(snapshot).filter(|_| is_synced(snapshot)),
             Self::OldValueRead => old_value_read(lab),
@@ -109,7 +121,7 @@ impl Harm {
             Self::TwoLeaders => two_leaders(lab),
             Self::NoLeader => {
                 let last = lab.history().leaders().last()?.term;
-                let terms = snapshot.nodes.iter().filter_map(|it| it.raft.as_ref());
+                let terms = snapshot.nodes.iter().filter_map(|node| node.raft.as_ref());
                 let term = terms.map(|raft| raft.term).max()?;
                 leader.is_none().then(|| {
                     format!("There has been no leader for {waited}, while the term rose from {last} to {term}.")
@@ -128,9 +140,9 @@ impl Harm {
             Self::RestartFailed => failed_restart(lab, snapshot),
             Self::OverMaximum => {
                 let size = orders(snapshot).last()?.decision.target;
-                let most = snapshot.scaling.bounds.1;
-                (size > most).then(|| {
-                    format!("The autoscaler ordered {size} nodes, but the maximum is {most}.")
+                let (_, maximum) = snapshot.scaling.bounds;
+                (size > maximum).then(|| {
+                    format!("The autoscaler ordered {size} nodes, but the maximum is {maximum}.")
                 })
             }
             Self::OrdersPileUp => piled_up(snapshot),
@@ -164,22 +176,37 @@ fn is_synced(snapshot: &Snapshot) -> bool {
         && pairs.all(|pair| pair[0].context == pair[1].context)
 }
 
-/// The last edit of each element: whether it was an add, and at which node.
-fn last_edits(lab: &Lab) -> BTreeMap<&str, (bool, NodeId)> {
+/// An add or a remove that the scenario performed.
+struct Edit {
+    is_add: bool,
+    node: NodeId,
+}
+
+/// The last edit of each element.
+fn last_edits(lab: &Lab) -> BTreeMap<&str, Edit> {
     let mut edits = BTreeMap::new();
     for action in actions(lab) {
         if let Action::Add { node, element } | Action::Remove { node, element } = action {
             let is_add = matches!(action, Action::Add { .. });
-            edits.insert(element.as_str(), (is_add, *node));
+            edits.insert(
+                element.as_str(),
+                Edit {
+                    is_add,
+                    node: *node,
+                },
+            );
         }
     }
     edits
 }
 
 fn elements(snapshot: &Snapshot, node: NodeId) -> impl Iterator<Item = &str> {
-    let replicas = snapshot.sets.replicas.iter();
-    let own = replicas.filter(move |replica| replica.node == node);
-    own.flat_map(|replica| &replica.elements)
+    snapshot
+        .sets
+        .replicas
+        .iter()
+        .filter(move |replica| replica.node == node)
+        .flat_map(|replica| &replica.elements)
         .map(|element| element.name.as_str())
 }
 
@@ -192,18 +219,18 @@ pub(super) fn set_of(snapshot: &Snapshot, node: NodeId) -> String {
     Vec::from_iter(names).join(", ")
 }
 
-/// The nodes that serve an element, and those that do not.
+/// The nodes whose set contains an element, and the nodes whose set does not.
 fn holders(snapshot: &Snapshot, element: &str) -> (Vec<NodeId>, Vec<NodeId>) {
     let nodes = snapshot.nodes.iter().map(|node| node.id);
     nodes.partition(|node| elements(snapshot, *node).any(|name| name == element))
 }
 
-fn undeleted(lab: &Lab, snapshot: &Snapshot, gone: &mut Gone) -> Option<String> {
-    let mut deletes = last_edits(lab).into_iter().filter(|(_, edit)| !edit.0);
-    deletes.find_map(|(element, (_, at))| {
+fn undeleted(lab: &Lab, snapshot: &Snapshot, seen_absent: &mut SeenAbsent) -> Option<String> {
+    let mut deletes = last_edits(lab).into_iter().filter(|(_, edit)| !edit.is_add);
+    deletes.find_map(|(element, Edit { node: author, .. })| {
         let (have, lack) = holders(snapshot, element);
-        gone.extend(lack.into_iter().map(|node| (node, element.into())));
-        let was_gone = |node: &NodeId| gone.contains(&(*node, element.into()));
+        seen_absent.extend(lack.into_iter().map(|node| (node, element.into())));
+        let was_gone = |node: &NodeId| seen_absent.contains(&(*node, element.into()));
         let state = if have.iter().any(was_gone) {
             "back"
         } else {
@@ -211,28 +238,32 @@ fn undeleted(lab: &Lab, snapshot: &Snapshot, gone: &mut Gone) -> Option<String> 
         };
         let nodes = list(&have)?;
         Some(format!(
-            "“{element}” was deleted at {at}, but it is {state} on {nodes}, {SYNCED}."
+            "“{element}” was deleted at {author}, but it is {state} on {nodes}, {SYNCED}."
         ))
     })
 }
 
 fn lost_add(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
-    let mut adds = last_edits(lab).into_iter().filter(|(_, edit)| edit.0);
-    adds.find_map(|(element, (_, at))| {
-        let nodes = list(&holders(snapshot, element).1)?;
+    let mut adds = last_edits(lab).into_iter().filter(|(_, edit)| edit.is_add);
+    adds.find_map(|(element, Edit { node: author, .. })| {
+        let (_, lack) = holders(snapshot, element);
+        let nodes = list(&lack)?;
         Some(format!(
-            "“{element}” was added at {at}, but it is missing from {nodes}, {SYNCED}."
+            "“{element}” was added at {author}, but it is missing from {nodes}, {SYNCED}."
         ))
     })
 }
 
 fn diverged(snapshot: &Snapshot) -> Option<String> {
-    let sets = snapshot.sets.replicas.iter();
-    let mut sets = sets.map(|replica| (replica.node, set_of(snapshot, replica.node)));
-    let (first, its) = sets.next()?;
-    let (other, theirs) = sets.find(|(_, set)| *set != its)?;
+    let mut sets = snapshot
+        .sets
+        .replicas
+        .iter()
+        .map(|replica| (replica.node, set_of(snapshot, replica.node)));
+    let (first, first_set) = sets.next()?;
+    let (other, other_set) = sets.find(|(_, set)| *set != first_set)?;
     Some(format!(
-        "{first} has “{its}” and {other} has “{theirs}”, {SYNCED}."
+        "{first} has “{first_set}” and {other} has “{other_set}”, {SYNCED}."
     ))
 }
 
@@ -240,25 +271,25 @@ fn diverged(snapshot: &Snapshot) -> Option<String> {
 fn old_value_read(lab: &Lab) -> Option<String> {
     let mut confirmed = BTreeMap::new();
     let mut operations = lab.world().operations().iter();
-    operations.find_map(|done| match (done.operation, done.outcome?.0) {
+    operations.find_map(|performed| { let (reply, _) = performed.outcome?; match (performed.operation, reply) {
         (Operation::Put { key, value }, _) => {
             confirmed.insert(key, value);
             None
         }
         (Operation::Get { key }, Reply::Value(read)) => {
-            let written = confirmed.get(&key).filter(|it| Some(**it) != read)?;
-            let read = read.map_or("nothing".into(), |it| format!("the older value {it}"));
+            let written = confirmed.get(&key).filter(|value| Some(**value) != read)?;
+            let read = read.map_or("nothing".into(), |value| format!("the older value {value}"));
             Some(format!(
                 "The write k{key} = {written} was confirmed to the client, but a later read returned {read}."
             ))
         }
         _ => None,
-    })
+    }})
 }
 
 /// The key and the value of the oldest write that is waiting for an answer.
 fn unanswered(lab: &Lab) -> Option<(u32, u64)> {
-    let is_write = |done: &&Performed| matches!(done.operation, Operation::Put { .. });
+    let is_write = |performed: &&Performed| matches!(performed.operation, Operation::Put { .. });
     let answered = lab.world().operations().iter().filter(is_write).count();
     let mut writes = actions(lab).filter_map(|action| match action {
         Action::Put { key, value, .. } => Some((*key, *value)),
@@ -271,7 +302,9 @@ fn two_leaders(lab: &Lab) -> Option<String> {
     let mut winners = BTreeMap::new();
     lab.history().leaders().iter().find_map(|leader| {
         let (second, term) = (leader.node, leader.term);
-        let first = winners.insert(term, second).filter(|it| *it != second)?;
+        let first = winners
+            .insert(term, second)
+            .filter(|winner| *winner != second)?;
         Some(format!(
             "{first} and {second} were both elected leader of term {term}."
         ))
@@ -280,31 +313,50 @@ fn two_leaders(lab: &Lab) -> Option<String> {
 
 fn failed_restart(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
     let mut nodes = snapshot.nodes.iter();
-    let node = nodes.find(|it| it.process == ProcessState::Crashed)?.id;
+    let node = nodes.find(|node| node.process == ProcessState::Crashed)?.id;
     let last = actions(lab).rfind(|action| action.node() == Some(node))?;
     (*last == Action::Restart { node })
         .then(|| format!("{node} was restarted, but it cannot start from what is on its disk."))
 }
 
-/// The recent sizes of the fleet, booting nodes included, each with the time at which it began.
-pub(super) fn fleet_sizes(snapshot: &Snapshot) -> Vec<(Micros, u32)> {
-    let points = snapshot.scaling.points.iter();
-    let mut sizes: Vec<_> = points.map(|it| (it.at, it.ready + it.starting)).collect();
-    // The samples are up to a second old.
+/// A size of the fleet, including booting nodes, and the time at which the fleet reached it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct FleetSize {
+    at: Micros,
+    pub(super) nodes: u32,
+}
+
+/// The recent sizes of the fleet, oldest first.
+pub(super) fn fleet_sizes(snapshot: &Snapshot) -> Vec<FleetSize> {
+    let mut sizes: Vec<_> = snapshot
+        .scaling
+        .points
+        .iter()
+        .map(|point| FleetSize {
+            at: point.at,
+            nodes: point.ready + point.starting,
+        })
+        .collect();
+    // The last sample is up to a second old, so the current size is counted from the nodes.
     let staying = snapshot
         .nodes
         .iter()
-        .filter(|it| it.process != ProcessState::Draining);
-    sizes.push((snapshot.now, staying.map(|_| 1).sum()));
-    sizes.dedup_by_key(|(_, size)| *size);
+        .filter(|node| node.process != ProcessState::Draining);
+    sizes.push(FleetSize {
+        at: snapshot.now,
+        nodes: staying.map(|_| 1).sum(),
+    });
+    sizes.dedup_by_key(|size| size.nodes);
     sizes
 }
 
 /// The recent decisions that led to an order, oldest first.
 pub(super) fn orders(snapshot: &Snapshot) -> Vec<&DecisionView> {
-    let decisions = snapshot.scaling.decisions.iter();
-    decisions
-        .filter(|it| it.index.is_some() && it.decision.target != it.decision.current)
+    snapshot
+        .scaling
+        .decisions
+        .iter()
+        .filter(|view| view.index.is_some() && view.decision.target != view.decision.current)
         .collect()
 }
 
@@ -314,18 +366,19 @@ fn piled_up(snapshot: &Snapshot) -> Option<String> {
     };
     let (from, to) = (first.decision.current, third.decision.target);
     let span = third.at.since(first.at);
-    (span < SOON).then(|| {
+    (span < MIN_CHANGE_GAP).then(|| {
         let span = format::age(span);
         format!("The autoscaler gave three orders in {span}, which take the fleet from {from} to {to} nodes.")
     })
 }
 
 fn flapping(snapshot: &Snapshot) -> Option<String> {
-    let [.., (_, before), (grown_at, peak), (shrunk_at, after)] = fleet_sizes(snapshot)[..] else {
+    let [.., initial, grown, shrunk] = fleet_sizes(snapshot)[..] else {
         return None;
     };
-    let span = shrunk_at.since(grown_at);
-    (before < peak && after < peak && span < SOON).then(|| {
+    let (before, peak, after) = (initial.nodes, grown.nodes, shrunk.nodes);
+    let span = shrunk.at.since(grown.at);
+    (before < peak && after < peak && span < MIN_CHANGE_GAP).then(|| {
         let span = format::age(span);
         format!(
             "The fleet grew from {before} to {peak} nodes, and shrank to {after} only {span} later."

@@ -1,4 +1,5 @@
-//! The list of bugs: runs in which every node has an injected bug, played until a user would notice.
+//! Implements the page's list of bugs. Each card of the list opens a run in which every node has an injected bug, and
+//! plays it up to the harm: the first effect that a user would notice.
 //!
 //! - `cards`: each bug with its title, its run and the harm to expect. `scripts` has the runs written by hand.
 //! - `harm`: finds the harm in the state of a run.
@@ -58,7 +59,11 @@ impl Engine {
     /// Starts the trial again if the scenario has changed, and has the run pause at the harm.
     pub(super) fn refresh_trial(&mut self) {
         let scenario = self.driver.lab().scenario();
-        if self.trial.as_ref().is_some_and(|it| it.is_of(scenario)) {
+        if self
+            .trial
+            .as_ref()
+            .is_some_and(|trial| trial.is_of(scenario))
+        {
             return;
         }
         self.trial = Trial::new(scenario, self.mutant);

@@ -1,4 +1,4 @@
-//! The user's view of a run, as one column of the comparison.
+//! Builds the table that compares what a user sees with and without a bug. Each run is one column.
 
 use std::collections::BTreeMap;
 
@@ -13,15 +13,16 @@ use super::scripts::KEY;
 use crate::protocol::bugs::Row;
 use crate::subject::Subject;
 
-/// In a larger cluster, nodes in the same state share a row.
+/// In a cluster with more nodes than this, nodes in the same state share a row.
 const MOST_NODE_ROWS: usize = 5;
 /// How many of the latest fleet sizes are listed.
-const SIZES: usize = 6;
+const LISTED_SIZES: usize = 6;
 const NONE: &str = "none yet";
 
 /// The state of one run: first that of the whole cluster, then that of each node.
 #[derive(Debug, Default)]
 pub(super) struct Column {
+    /// The label and the text of each row about the whole cluster.
     cluster: Vec<(&'static str, String)>,
     nodes: BTreeMap<NodeId, String>,
 }
@@ -36,14 +37,14 @@ pub(super) fn column(card: &Card, lab: &Lab, snapshot: &Snapshot) -> Column {
         _ if card.subject.shows_sets() => harm::set_of(snapshot, node.id),
         _ if card.subject == Subject::Scaling => backlog(node, lab),
         _ if has_client => {
-            let stored = value(stored_value(lab.world(), node.id, KEY));
+            let stored = describe_value(stored_value(lab.world(), node.id, KEY));
             format!("{}, {stored}", role(node))
         }
         _ => role(node),
     };
     let cluster = match card.subject {
-        Subject::Scaling => fleet(snapshot),
-        _ if has_client => client(lab),
+        Subject::Scaling => fleet_rows(snapshot),
+        _ if has_client => client_rows(lab),
         _ => Vec::new(),
     };
     let nodes = snapshot.nodes.iter().map(|node| (node.id, describe(node)));
@@ -55,12 +56,15 @@ pub(super) fn column(card: &Card, lab: &Lab, snapshot: &Snapshot) -> Column {
 
 /// Puts two columns side by side.
 pub(super) fn rows(with: &Column, without: &Column) -> Vec<Row> {
-    let cluster = with.cluster.iter().zip(&without.cluster);
-    let cluster = cluster.map(|((label, with), (_, without))| Row {
-        label: (*label).into(),
-        with: with.clone(),
-        without: without.clone(),
-    });
+    let cluster = with
+        .cluster
+        .iter()
+        .zip(&without.cluster)
+        .map(|((label, with), (_, without))| Row {
+            label: (*label).into(),
+            with: with.clone(),
+            without: without.clone(),
+        });
     let mut ids: Vec<&NodeId> = with.nodes.keys().collect();
     ids.extend(
         without
@@ -70,7 +74,13 @@ pub(super) fn rows(with: &Column, without: &Column) -> Vec<Row> {
     );
     let mut nodes: Vec<Row> = Vec::new();
     for id in &ids {
-        let cell = |column: &Column| column.nodes.get(id).map_or("off", |it| it).to_owned();
+        let cell = |column: &Column| {
+            column
+                .nodes
+                .get(id)
+                .map_or("off", String::as_str)
+                .to_owned()
+        };
         let (with, without) = (cell(with), cell(without));
         let is_same = |row: &&mut Row| row.with == with && row.without == without;
         match nodes.iter_mut().find(is_same) {
@@ -97,7 +107,7 @@ fn role(node: &NodeView) -> String {
     format!("{role} in term {}", raft.term)
 }
 
-/// Whether a node of the fleet keeps up with the log.
+/// Describes how far a serving node is behind the committed log.
 fn backlog(node: &NodeView, lab: &Lab) -> String {
     /// A node that lacks fewer entries than this is only waiting for the next message.
     const IN_FLIGHT: u64 = 10;
@@ -109,7 +119,8 @@ fn backlog(node: &NodeView, lab: &Lab) -> String {
     }
 }
 
-fn value(value: Option<u64>) -> String {
+/// Describes the value of the scripts' key: `k1 = 2`, or `no k1`.
+fn describe_value(value: Option<u64>) -> String {
     match value {
         Some(value) => format!("k{KEY} = {value}"),
         None => format!("no k{KEY}"),
@@ -117,30 +128,31 @@ fn value(value: Option<u64>) -> String {
 }
 
 /// The last answers that the scripted client got.
-fn client(lab: &Lab) -> Vec<(&'static str, String)> {
+fn client_rows(lab: &Lab) -> Vec<(&'static str, String)> {
     let (mut written, mut read) = (NONE.to_owned(), NONE.to_owned());
-    for done in lab.world().operations().iter() {
-        match (done.operation, done.outcome) {
-            (
-                Operation::Put {
-                    key: KEY,
-                    value: it,
-                },
-                Some(_),
-            ) => written = value(Some(it)),
-            (Operation::Get { key: KEY }, Some((Reply::Value(it), _))) => read = value(it),
+    for performed in lab.world().operations().iter() {
+        match (performed.operation, performed.outcome) {
+            (Operation::Put { key: KEY, value }, Some(_)) => written = describe_value(Some(value)),
+            (Operation::Get { key: KEY }, Some((Reply::Value(value), _))) => {
+                read = describe_value(value);
+            }
             _ => {}
         }
     }
     vec![("Last confirmed write", written), ("Last read", read)]
 }
 
-fn fleet(snapshot: &Snapshot) -> Vec<(&'static str, String)> {
+/// The latest sizes of the fleet, and the last scaling order.
+fn fleet_rows(snapshot: &Snapshot) -> Vec<(&'static str, String)> {
     let sizes = harm::fleet_sizes(snapshot);
-    let latest = sizes[sizes.len().saturating_sub(SIZES)..].iter();
-    let latest: Vec<String> = latest.map(|(_, size)| size.to_string()).collect();
-    let order = harm::orders(snapshot).pop().map(|it| &it.decision);
-    let order = order.map(|it| format!("from {} to {} nodes", it.current, it.target));
+    let latest: Vec<String> = sizes[sizes.len().saturating_sub(LISTED_SIZES)..]
+        .iter()
+        .map(|size| size.nodes.to_string())
+        .collect();
+    let order = harm::orders(snapshot).pop().map(|view| {
+        let decision = &view.decision;
+        format!("from {} to {} nodes", decision.current, decision.target)
+    });
     vec![
         ("Fleet size", latest.join(" → ")),
         ("Last order", order.unwrap_or(NONE.into())),

@@ -1,4 +1,4 @@
-//! The run of a card, with and without its bug.
+//! Simulates the run of a bug's card both with and without the bug, so that the page can compare them.
 //!
 //! Runs are deterministic, so the harm is found in advance, in a hidden run. The visible run then only
 //! has to pause at that time, however the user gets there.
@@ -14,7 +14,7 @@ use crate::run::driver::COPIES;
 use crate::story::{self, Step};
 use crate::subject::Subject;
 
-/// A card's run that the user has made longer or larger than this is an ordinary run: a trial would take too long.
+/// If the user makes a card's run longer or larger than these limits, it gets no trial, which would take too long.
 const LONGEST: Micros = Micros::from_secs(900);
 const MOST_NODES: u32 = 16;
 
@@ -27,6 +27,7 @@ pub(in crate::run) struct Trial {
     is_bug_visible: bool,
     finding: Option<Finding>,
     cause: Option<Cause>,
+    /// The last actions before the harm and their effects, oldest first.
     steps: Vec<Step>,
 }
 
@@ -35,15 +36,19 @@ impl Trial {
     pub(super) fn new(scenario: &Scenario, visible: Mutant) -> Option<Self> {
         let card = Card::of_run(&scenario.name)?;
         let is_bug_visible = visible == card.mutant();
-        let is_small = scenario.until <= LONGEST && scenario.fleet_bounds().1 <= MOST_NODES;
-        if !is_small || !is_bug_visible && visible != Mutant::NONE {
+        let has_other_bug = !is_bug_visible && visible != Mutant::NONE;
+        let (_, max_nodes) = scenario.fleet_bounds();
+        let is_too_large = scenario.until > LONGEST || max_nodes > MOST_NODES;
+        if is_too_large || has_other_bug {
             return None;
         }
         let lab = |mutant| Lab::with_mutant(scenario.clone(), None, COPIES, mutant).ok();
         let (mut with, mut without) = (lab(card.mutant())?, lab(Mutant::NONE)?);
-        let finding = card.harm.find(&mut with, scenario.until);
-        // What also happens without the bug is the effect of the user's own actions.
-        let finding = finding.filter(|found| card.harm.find(&mut without, found.at).is_none());
+        // Harm that also occurs without the bug is the effect of the user's own actions.
+        let finding = card
+            .harm
+            .find(&mut with, scenario.until)
+            .filter(|found| card.harm.find(&mut without, found.at).is_none());
         let steps = finding
             .as_ref()
             .map(|found| story::before(with.history(), found.at, card.subject));
@@ -52,7 +57,8 @@ impl Trial {
             if card.mutant().control() == Mutant::NONE {
                 return find(&without);
             }
-            // This bug also changes the IDs of events, which would be the first difference in every run.
+            // This mutant also changes the IDs of events, which would be the first difference in every run. Its
+            // control has the same IDs but keeps the rule.
             let mut control = lab(card.mutant().control())?;
             control.seek(found.at);
             control.continue_seek(u64::MAX);
@@ -68,7 +74,7 @@ impl Trial {
         })
     }
 
-    /// Whether the trial is still that of this scenario.
+    /// Whether the trial was made for this scenario.
     pub(super) fn is_of(&self, scenario: &Scenario) -> bool {
         self.twin.scenario() == scenario
     }
@@ -83,7 +89,7 @@ impl Trial {
         self.finding.as_ref().map(|found| found.at)
     }
 
-    /// The stretch of time that leads up to the harm.
+    /// The start and the end of the period to play, which ends at the harm.
     pub(super) fn run_up(&self) -> Option<(Micros, Micros)> {
         let length = Micros::from_secs(match self.card.subject {
             Subject::Merges | Subject::Tombstones => 8,
@@ -107,15 +113,17 @@ impl Trial {
             let snapshot = lab.snapshot(&Focus::default());
             table::column(self.card, lab, &snapshot)
         });
-        if let Some(cause) = self
-            .cause
-            .as_ref()
-            .filter(|it| it.at == now && self.is_bug_visible)
+        if self.is_bug_visible
+            && let Some(cause) = &self.cause
+            && cause.at == now
         {
             caption.clone_from(&cause.mistake);
         }
         let reached = self.finding.as_ref().filter(|found| found.at <= now);
-        if let Some(found) = reached.filter(|found| found.at == now && self.is_bug_visible) {
+        if self.is_bug_visible
+            && let Some(found) = reached
+            && found.at == now
+        {
             caption.clone_from(&found.sentence);
         }
         let steps = self.steps.iter().take_while(|(at, _)| *at <= now);

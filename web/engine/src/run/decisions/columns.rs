@@ -24,7 +24,7 @@ pub(super) fn of(
     scenario: &Scenario,
 ) -> Columns {
     let strategy = &decision.chain.strategy;
-    let specific = match (strategy, scenario.autoscale.strategy()) {
+    let strategy_columns = match (strategy, scenario.autoscale.strategy()) {
         (StrategyRecord::Threshold(record), _) => threshold(record, decision.current),
         (StrategyRecord::Hpa(record), _) => hpa(record),
         (StrategyRecord::Kpa(record), Strategy::Kpa(kpa)) => {
@@ -33,41 +33,11 @@ pub(super) fn of(
         (StrategyRecord::Quorate(record), _) => forecast(record, decision),
         _ => None,
     };
-    let mut columns = specific.unwrap_or_else(|| from_steps(strategy));
-    // The HPA applies the bounds itself, so the guard finds nothing to change.
-    let is_bounded = matches!(
-        strategy.rule(),
-        StrategyRule::Hpa(HpaRule::Maximum | HpaRule::Minimum)
-    );
-    if columns.limits.is_empty() && columns.wanted != strategy.nodes() && !is_bounded {
-        let text = format!("Held at {} by {}", strategy.nodes(), strategy.rule());
-        let left = match decision.counterfactual.map(|it| it.change) {
-            Some(Change::Later { after }) => format!(": {} left", seconds(after)),
-            _ => String::new(),
-        };
-        columns.limits.push((text + &left, true));
-    }
-    for verdict in decision.chain.guards.verdicts() {
-        if let GuardNumbers::Bounds(bounds) = verdict.numbers {
-            let is_outside = !(bounds.min_nodes()..=bounds.max_nodes()).contains(&columns.wanted);
-            let is_low = columns.wanted < decision.current.max(bounds.min_nodes());
-            let text = if is_low && verdict.after >= verdict.before {
-                format!("At least {}", nodes(bounds.min_nodes()))
-            } else {
-                format!("At most {}", nodes(bounds.max_nodes()))
-            };
-            columns
-                .limits
-                .push((text, verdict.binds() || is_bounded || is_outside));
-        } else if verdict.binds() {
-            columns.limits.push((
-                format!("Held at {} by {}", verdict.after, verdict.reason),
-                true,
-            ));
-        }
-    }
+    let mut columns = strategy_columns.unwrap_or_else(|| from_steps(strategy));
+    add_limits(&mut columns, decision);
+
     let step = decision.target.abs_diff(decision.current);
-    let outcome = change.map(|it| &it.outcome);
+    let outcome = change.map(|change| &change.outcome);
     if let Some(DecisionOutcome::Dropped(reason)) = outcome {
         columns.limits.push((sentence(reason), true));
     }
@@ -80,6 +50,48 @@ pub(super) fn of(
     columns
 }
 
+/// Adds the limits that the strategy and the guards applied, each with whether it changed the size.
+fn add_limits(columns: &mut Columns, decision: &Decision) {
+    let strategy = &decision.chain.strategy;
+    // The HPA applies the bounds itself, so the guard finds nothing to change.
+    let is_bounded = matches!(
+        strategy.rule(),
+        StrategyRule::Hpa(HpaRule::Maximum | HpaRule::Minimum)
+    );
+    let is_held_by_strategy = columns.wanted != strategy.nodes() && !is_bounded;
+    if is_held_by_strategy && columns.limits.is_empty() {
+        let text = format!("Held at {} by {}", strategy.nodes(), strategy.rule());
+        let left = match decision
+            .counterfactual
+            .map(|counterfactual| counterfactual.change)
+        {
+            Some(Change::Later { after }) => format!(": {} left", seconds(after)),
+            _ => String::new(),
+        };
+        columns.limits.push((text + &left, true));
+    }
+    for verdict in decision.chain.guards.verdicts() {
+        if let GuardNumbers::Bounds(bounds) = verdict.numbers {
+            let is_outside = !(bounds.min_nodes()..=bounds.max_nodes()).contains(&columns.wanted);
+            // Only one bound is named: the minimum if the policy pushes towards it, and otherwise the maximum.
+            let is_low = columns.wanted < decision.current.max(bounds.min_nodes());
+            let text = if is_low && verdict.after >= verdict.before {
+                format!("At least {}", nodes(bounds.min_nodes()))
+            } else {
+                format!("At most {}", nodes(bounds.max_nodes()))
+            };
+            let has_changed_size = verdict.binds() || is_bounded || is_outside;
+            columns.limits.push((text, has_changed_size));
+        } else if verdict.binds() {
+            columns.limits.push((
+                format!("Held at {} by {}", verdict.after, verdict.reason),
+                true,
+            ));
+        }
+    }
+}
+
+/// Describes what the order is doing to the fleet. `startup` is the boot time of a node.
 fn effect(decision: &Decision, outcome: Option<&DecisionOutcome>, startup: Micros) -> String {
     match outcome {
         None | Some(DecisionOutcome::Dropped(_)) => {
@@ -142,7 +154,7 @@ fn hpa(record: &HpaRecord) -> Option<Columns> {
         return None;
     };
     let reading = Reading::of_hpa(record)?;
-    let [level, target] = [reading.level, reading.limit].map(|it| reading.amount(it));
+    let [level, target] = [reading.level, reading.limit].map(|value| reading.amount(value));
     Some(Columns {
         gauge: Some(gauge(reading)),
         measured: format!("The target is {target}"),
@@ -158,7 +170,7 @@ fn hpa(record: &HpaRecord) -> Option<Columns> {
     })
 }
 
-/// The recent load counts only during a panic.
+/// The number of nodes that Knative asks for. Its short panic window counts only in panic mode.
 pub(super) fn needed_by_knative(tick: &Tick) -> u32 {
     match tick.mode {
         Mode::Panic => tick.stable_needed.max(tick.panic_needed),
@@ -187,16 +199,16 @@ fn knative(record: &KpaRecord, settings: &KpaSettings, scenario: &Scenario) -> O
         .unsigned_abs()
         .saturating_mul(scenario.service.capacity_per_node.into());
     let target = i64::from(settings.target_percentage);
-    let comfortable = settings
+    let target_load = settings
         .capacity_per_node
         .saturating_mul(i64::from(record.current) * target)
         / 100;
     Some(Columns {
-        gauge: Some(open_gauge(
+        gauge: Some(unbounded_gauge(
             "Requests",
             format!("{}/s", format::exact_rate(rate)),
             load,
-            comfortable,
+            target_load,
         )),
         measured,
         wanted,
@@ -205,9 +217,11 @@ fn knative(record: &KpaRecord, settings: &KpaSettings, scenario: &Scenario) -> O
     })
 }
 
+/// The columns of Quorate's own policy, which forecasts a band of acceptable fleet sizes.
 fn forecast(record: &QuorateRecord, decision: &Decision) -> Option<Columns> {
     let cpu = decision.chain.fleet.cpu.value()?;
     let band = record.measured_band()?;
+    // Millionths of a node, as nodes with one decimal.
     let work =
         |micro_nodes: i64| format!("{}.{}", micro_nodes / 1_000_000, micro_nodes / 100_000 % 10);
     Some(Columns {
@@ -222,20 +236,21 @@ fn forecast(record: &QuorateRecord, decision: &Decision) -> Option<Columns> {
     })
 }
 
-/// Any other strategy, from the steps by which the kernel explains it.
+/// The columns of any other strategy, built from the steps with which the kernel explains a decision.
 fn from_steps(strategy: &StrategyRecord) -> Columns {
     use StepName::{Bounded, Cooldown, RateLimited, Stabilized};
     let steps = strategy.steps();
+    // The last step before any limit has the size that the strategy wanted.
     let proposal = steps
         .iter()
-        .take_while(|it| !matches!(it.name, Bounded | Cooldown | RateLimited | Stabilized))
+        .take_while(|step| !matches!(step.name, Bounded | Cooldown | RateLimited | Stabilized))
         .last();
     Columns {
         measured: sentence(&strategy.evidence()),
         wanted: proposal
-            .and_then(|it| it.value.parse().ok())
+            .and_then(|step| step.value.parse().ok())
             .unwrap_or_else(|| strategy.nodes()),
-        rule: proposal.map_or_else(String::new, |it| sentence(&it.detail)),
+        rule: proposal.map_or_else(String::new, |step| sentence(&step.detail)),
         ..Columns::default()
     }
 }
@@ -243,12 +258,12 @@ fn from_steps(strategy: &StrategyRecord) -> Columns {
 fn gauge(reading: Reading) -> Gauge {
     let Reading { level, limit, .. } = reading;
     match reading.resource {
-        Resource::Queue => open_gauge(reading.name(), reading.amount(level), level, limit),
+        Resource::Queue => unbounded_gauge(reading.name(), reading.amount(level), level, limit),
         _ => usage_gauge(reading.name(), level, limit),
     }
 }
 
-/// A share of a node, and its limit, in thousandths.
+/// A gauge from 0 to 100%. `level` and `limit` are in thousandths of a node's capacity.
 fn usage_gauge(name: &str, level: i64, limit: i64) -> Gauge {
     Gauge {
         name: name.into(),
@@ -258,10 +273,10 @@ fn usage_gauge(name: &str, level: i64, limit: i64) -> Gauge {
     }
 }
 
-/// A quantity without a maximum. The scale ends at twice the limit, or at the level if that is higher.
-fn open_gauge(name: &str, value: String, level: i64, limit: i64) -> Gauge {
+/// A gauge for a quantity without a maximum. The scale ends at twice the limit, or at the level if that is higher.
+fn unbounded_gauge(name: &str, value: String, level: i64, limit: i64) -> Gauge {
     let scale = level.max(limit.saturating_mul(2)).max(1);
-    let [fill, mark] = [level, limit].map(|it| it.saturating_mul(100) / scale);
+    let [fill, mark] = [level, limit].map(|value| value.saturating_mul(100) / scale);
     Gauge {
         name: name.into(),
         value,
@@ -270,7 +285,7 @@ fn open_gauge(name: &str, value: String, level: i64, limit: i64) -> Gauge {
     }
 }
 
-/// Rounded, but never to zero: a cooldown with a millisecond left still refuses.
+/// Formats a span in whole seconds, but never as zero: a cooldown with a millisecond left still blocks an order.
 fn seconds(span: Micros) -> String {
     match (span.as_millis() + 500) / 1_000 {
         0 => "under 1\u{a0}s".into(),

@@ -1,4 +1,4 @@
-//! The autoscaler's decisions and their outcomes, as text.
+//! Describes the autoscaler's decisions and their outcomes for the page.
 
 mod columns;
 mod reading;
@@ -11,8 +11,10 @@ use self::reading::Reading;
 use crate::format;
 use crate::protocol::scaling::{DecisionMark, DecisionWords, Status, StepWords};
 
-/// The recent `evaluations` and decisions to resize the fleet, and the text of the one made at `chosen`, or else of the
-/// latest.
+/// Returns the chart's marks and the description of one decision.
+///
+/// There is a mark for each of the recent `evaluations` that changed nothing, and for each decision to resize the
+/// fleet. The described decision is the one made at the time `chosen`, or else the latest evaluation.
 pub(super) fn describe(
     lab: &Lab,
     evaluations: &[DecisionView],
@@ -24,17 +26,20 @@ pub(super) fn describe(
         .chain(evaluations)
         .find(|view| Some(view.at) == chosen)
         .or(evaluations.last());
-    let words = shown.map(|view| {
+    let description = shown.map(|view| {
         let change = changes().find(|change| *change.view == *view);
-        let (status, outcome) = match change {
-            Some(change) => outcome(change, lab.end()),
-            None => (Status::NoChange, format!("Evaluated by {}.", author(view))),
+        let Progress { status, text } = match change {
+            Some(change) => progress(change, lab.end()),
+            None => Progress {
+                status: Status::NoChange,
+                text: format!("Evaluated by {}.", author(view)),
+            },
         };
         DecisionWords {
             mark: mark(view, status),
             cause: cause(view, lab.end()),
             status,
-            outcome,
+            outcome: text,
             steps: steps(view),
             what_would_change_it: what_would_change(&view.decision),
             columns: columns::of(&view.decision, change, lab.scenario()),
@@ -43,30 +48,32 @@ pub(super) fn describe(
     });
     let checks = evaluations
         .iter()
-        .filter(|it| it.decision.action == Action::None);
-    let mut marks: Vec<_> = checks.map(|it| mark(it, Status::NoChange)).collect();
-    marks.extend(changes().map(|it| mark(&it.view, outcome(it, lab.end()).0)));
-    marks.sort_by_key(|it| it.at);
-    (marks, words)
+        .filter(|view| view.decision.action == Action::None);
+    let mut marks: Vec<_> = checks.map(|view| mark(view, Status::NoChange)).collect();
+    marks.extend(changes().map(|change| mark(&change.view, progress(change, lab.end()).status)));
+    marks.sort_by_key(|mark| mark.at);
+    (marks, description)
 }
 
-/// `CPU was 91% at 1:30, above 80%.` The stage shows each node's value now, so this has the time of the measurement.
+/// The measurement behind a decision, such as `CPU was 91% at 1:30, above 80%.`
+///
+/// The sentence names the time of the measurement, because the stage beside it shows the current values.
 pub(super) fn cause(view: &DecisionView, end: Micros) -> String {
     let at = format::tick(view.at, Micros::from_secs(1), end);
     let strategy = &view.decision.chain.strategy;
     let text = match strategy {
         StrategyRecord::Threshold(record) => {
-            Reading::of_threshold(record).map(|it| it.sentence(&at))
+            Reading::of_threshold(record).map(|reading| reading.sentence(&at))
         }
-        StrategyRecord::Hpa(record) => Reading::of_hpa(record).map(|it| it.sentence(&at)),
+        StrategyRecord::Hpa(record) => Reading::of_hpa(record).map(|reading| reading.sentence(&at)),
         StrategyRecord::Quorate(record) => record.measured_band().map(|band| {
             let size = record.current.clamp(band.lower, band.upper);
             format!("At {at}, the forecast needed {}.", nodes(size))
         }),
-        StrategyRecord::Kpa(record) => record.reading.map(|it| {
+        StrategyRecord::Kpa(record) => record.reading.map(|reading| {
             format!(
                 "At {at}, the load needed {}.",
-                nodes(columns::needed_by_knative(&it.tick))
+                nodes(columns::needed_by_knative(&reading.tick))
             )
         }),
         _ => None,
@@ -74,7 +81,8 @@ pub(super) fn cause(view: &DecisionView, end: Micros) -> String {
     text.unwrap_or_else(|| format!("At {at}, the policy wanted {}.", nodes(strategy.nodes())))
 }
 
-/// The kernel's sentence, except where that names a setting of a policy file or leaves a missed check unexplained.
+/// Says what would have changed the decision. This is the kernel's own sentence, except where that would name a
+/// setting of a policy file, or would not explain why a check just missed the end of the cooldown.
 fn what_would_change(decision: &Decision) -> String {
     let Some(Counterfactual { change, target }) = decision.counterfactual else {
         return decision.what_would_change_it();
@@ -122,8 +130,14 @@ fn author(view: &DecisionView) -> String {
     format!("{}, the leader of term {}", view.by, view.term)
 }
 
-/// What has become of a decision in a run that ends at `end`.
-fn outcome(change: &ScalingDecision, end: Micros) -> (Status, String) {
+/// How far a decision has been carried out.
+struct Progress {
+    status: Status,
+    text: String,
+}
+
+/// Describes what has become of a decision. `end` is the end of the run, which determines the format of times.
+fn progress(change: &ScalingDecision, end: Micros) -> Progress {
     let (view, since) = (&change.view, format::moment(change.since, end));
     let entry = view.index.unwrap_or_default();
     let committed = format!(
@@ -135,7 +149,7 @@ fn outcome(change: &ScalingDecision, end: Micros) -> (Status, String) {
         let text = format!("{committed} {activity}: {}.", names.join(", "));
         (Status::InProgress, text)
     };
-    match &change.outcome {
+    let (status, text) = match &change.outcome {
         DecisionOutcome::Booting(nodes) => in_progress(nodes, "Booting"),
         DecisionOutcome::Draining(nodes) => in_progress(nodes, "Draining"),
         DecisionOutcome::Leaving(nodes) => in_progress(nodes, "Leaving the cluster"),
@@ -155,7 +169,8 @@ fn outcome(change: &ScalingDecision, end: Micros) -> (Status, String) {
                 author(view)
             ),
         ),
-    }
+    };
+    Progress { status, text }
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The one measurement by which Threshold or the HPA decided.
+//! Extracts and formats the measurement that determined a decision of the Threshold or the HPA policy.
 
 use std::cmp::Ordering;
 
@@ -17,6 +17,7 @@ pub(super) struct Reading {
 }
 
 impl Reading {
+    /// The first measurement that supports the winning rule, if that rule depends on a measurement.
     pub(super) fn of_threshold(record: &ThresholdRecord) -> Option<Self> {
         let verdict = match record.winner.rule {
             ThresholdRule::UpThreshold(_) => Verdict::High,
@@ -24,7 +25,10 @@ impl Reading {
             ThresholdRule::WithinRange => Verdict::Between,
             _ => return None,
         };
-        let proposal = record.proposals.iter().find(|it| it.verdict == verdict)?;
+        let proposal = record
+            .proposals
+            .iter()
+            .find(|proposal| proposal.verdict == verdict)?;
         Some(Self {
             resource: proposal.resource,
             level: proposal.level.value()?,
@@ -36,21 +40,23 @@ impl Reading {
         })
     }
 
+    /// The winning metric, if it is a utilization.
     pub(super) fn of_hpa(record: &HpaRecord) -> Option<Self> {
         let Course::ByMetrics { metric, .. } = record.course else {
             return None;
         };
         let winner = record.metrics.get(metric as usize)?;
-        let (
-            HpaMetric::Utilization {
-                resource,
-                target_percent,
-            },
-            Outcome::Proposed {
-                usage: Usage::Utilization { percent, .. },
-                ..
-            },
-        ) = (&winner.metric, &winner.outcome)
+        let HpaMetric::Utilization {
+            resource,
+            target_percent,
+        } = &winner.metric
+        else {
+            return None;
+        };
+        let Outcome::Proposed {
+            usage: Usage::Utilization { percent, .. },
+            ..
+        } = &winner.outcome
         else {
             return None;
         };
@@ -80,7 +86,7 @@ impl Reading {
         }
     }
 
-    /// `above`, `at` or `below`.
+    /// Whether the measurement is `above`, `at` or `below` its limit.
     pub(super) fn side(self) -> &'static str {
         match self.level.cmp(&self.limit) {
             Ordering::Greater => "above",
@@ -89,7 +95,7 @@ impl Reading {
         }
     }
 
-    /// `CPU was 91% at 1:30, above 80%.`
+    /// A sentence such as `CPU was 91% at 1:30, above 80%.`
     pub(super) fn sentence(self, at: &str) -> String {
         let (name, level) = (self.name(), self.amount(self.level));
         if self.level == self.limit {

@@ -1,4 +1,5 @@
-//! Records the edits, merges, prunings and offline periods of each replica, for the picture History.
+//! Records the edits, merges, prunings and offline periods of each replica, for the History diagram.
+//! That diagram has one lane, or timeline, for each replica.
 //!
 //! The recorder is part of the simulated world, so a rewind restores it. Its size does not grow with the run.
 
@@ -15,14 +16,16 @@ use quorate_sim::{FlightKind, FlightView, Lab};
 use super::offline;
 use crate::protocol::lanes::{Edit, Event, Kind, Lanes, Presence, Transfer};
 
-/// The most events that the picture has. Each node keeps as many, so that no choice of lanes has a gap.
+/// The maximum number of events in the diagram. Each lane keeps this many, so that any selection of lanes is complete.
 const MOST_EVENTS: usize = 32;
-/// The most messages in flight that it has.
+/// The maximum number of in-flight messages in the diagram.
 const MOST_FLIGHTS: usize = 4;
 
+/// The recent events of every replica.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recorder {
     lanes: BTreeMap<NodeId, Lane>,
+    /// The number of events so far, which orders events across lanes.
     recorded: u64,
 }
 
@@ -34,11 +37,13 @@ struct Lane {
 
 #[derive(Debug)]
 struct Entry {
+    /// The node's presence before the event. A lane that starts with this event starts in that state.
     presence_before: Presence,
     event: Event,
 }
 
 impl Recorder {
+    /// Records the edit, the merge and the pruning that one change of a replica contains.
     pub(super) fn follow(&mut self, change: &Change<'_>, has_pruned: bool) {
         let kinds = [
             edit(change),
@@ -50,10 +55,13 @@ impl Recorder {
         }
     }
 
-    /// Notes which nodes have gone away or returned.
+    /// Records an event for each node that has gone down, gone offline or come back.
     pub(super) fn inspect(&mut self, cluster: Cluster<'_>) {
-        let mut presences: BTreeMap<_, _> =
-            self.lanes.keys().map(|it| (*it, Presence::Down)).collect();
+        let mut presences: BTreeMap<_, _> = self
+            .lanes
+            .keys()
+            .map(|node| (*node, Presence::Down))
+            .collect();
         presences.extend(cluster.replicas().map(|(node, _)| (node, Presence::Online)));
         let offline = offline::among(cluster, presences.keys().copied());
         for (node, mut presence) in presences {
@@ -72,26 +80,27 @@ impl Recorder {
         let mut entries: Vec<_> = lanes.flat_map(|lane| &lane.entries).collect();
         entries.sort_unstable_by_key(|entry| entry.event.number);
         let latest = &entries[entries.len().saturating_sub(MOST_EVENTS)..];
-        let first_presence = |node: NodeId| match latest.iter().find(|it| it.event.node == node) {
-            Some(first) => first.presence_before,
-            None => self
-                .lanes
-                .get(&node)
-                .map_or(Presence::Down, |it| it.presence),
+        let first_presence =
+            |node: NodeId| match latest.iter().find(|entry| entry.event.node == node) {
+                Some(first) => first.presence_before,
+                None => self
+                    .lanes
+                    .get(&node)
+                    .map_or(Presence::Down, |lane| lane.presence),
+            };
+        let is_drawn = |flight: &&FlightView| {
+            flight.kind == FlightKind::SetDelta
+                && !flight.lost
+                && nodes.contains(&flight.from)
+                && nodes.contains(&flight.to)
         };
-        let is_drawn = |it: &&FlightView| {
-            it.kind == FlightKind::SetDelta
-                && !it.lost
-                && nodes.contains(&it.from)
-                && nodes.contains(&it.to)
-        };
-        let mut due: Vec<_> = flights
+        let mut arrivals: Vec<_> = flights
             .iter()
             .filter(is_drawn)
             .take(MOST_FLIGHTS)
             .map(in_flight)
             .collect();
-        due.sort_by_key(|event| event.at);
+        arrivals.sort_by_key(|event| event.at);
         Lanes {
             nodes: nodes
                 .iter()
@@ -99,8 +108,8 @@ impl Recorder {
                 .collect(),
             events: latest
                 .iter()
-                .map(|it| it.event.clone())
-                .chain(due)
+                .map(|entry| entry.event.clone())
+                .chain(arrivals)
                 .collect(),
         }
     }
@@ -135,13 +144,16 @@ impl Recorder {
     }
 }
 
-/// The last delta that has arrived since the last of the events, and so has changed nothing.
+/// The latest delta that arrived after the last event in `lanes`. It caused no event, so its receiver ignored it.
 pub(super) fn last_ignored(lab: &Lab, lanes: &Lanes) -> Option<Event> {
     let since = lanes.events.last()?.at + Micros(1);
-    let messages = lab.history().messages_between(since, lab.now());
-    let deltas = messages
-        .filter(|it| it.kind == FlightKind::SetDelta && !it.lost && it.arrives <= lab.now());
-    let last = deltas.max_by_key(|it| it.arrives)?;
+    let last = lab
+        .history()
+        .messages_between(since, lab.now())
+        .filter(|message| {
+            message.kind == FlightKind::SetDelta && !message.lost && message.arrives <= lab.now()
+        })
+        .max_by_key(|message| message.arrives)?;
     let transfer = Transfer {
         from: last.from,
         sent: last.sent,
@@ -155,6 +167,7 @@ pub(super) fn last_ignored(lab: &Lab, lanes: &Lanes) -> Option<Event> {
     })
 }
 
+/// The local add or remove in a change, if it has one.
 fn edit(change: &Change<'_>) -> Option<Kind> {
     let (event, element) = (change.effects.event.as_ref()?, change.element()?);
     Some(if event.payload.is_some() {
@@ -171,23 +184,27 @@ fn edit(change: &Change<'_>) -> Option<Kind> {
     })
 }
 
+/// The merge of a peer's update in a change, if it has one.
 fn merge(change: &Change<'_>) -> Option<Kind> {
-    let ((from, sent), label) = (change.sender?, change.merged()?);
+    let (from, sent) = change.sender?;
+    let summary = change.merged()?;
     let label = match only_add(change) {
-        Some(add) => format!("{label} {add}"),
-        None => label,
+        Some(add) => format!("{summary} {add}"),
+        None => summary,
     };
     Some(Kind::Merge(Transfer { from, sent, label }))
 }
 
-/// The add that a merged delta of one edit brings or removes.
+/// If the merged delta holds a single edit, returns the dot of the add that this edit makes or removes.
 fn only_add(change: &Change<'_>) -> Option<quorate_crdt::Dot> {
     let [quorate_replica::Change::Delta(delta)] = &change.effects.persist.as_ref()?.changes[..]
     else {
         return None;
     };
     match (&delta.live[..], &delta.tombstones[..]) {
-        ([add], tombstones) if tombstones.iter().all(|it| it.dot == add.dot) => Some(add.dot),
+        ([add], tombstones) if tombstones.iter().all(|tombstone| tombstone.dot == add.dot) => {
+            Some(add.dot)
+        }
         ([], [removal]) if removal.removes.len() == 1 => Some(removal.removes[0]),
         _ => None,
     }

@@ -1,4 +1,4 @@
-//! The merge inspector: which merge it shows.
+//! Selects the merge that the merge inspector shows, and moves the run from one merge to the next.
 
 mod table;
 
@@ -14,7 +14,7 @@ use crate::protocol::Direction;
 use crate::protocol::merges::MergeView;
 
 impl Engine {
-    /// Pauses at the nearest merge on one side of now. Going forward simulates as far as it takes.
+    /// Pauses at the next or the previous merge. Going forward simulates as far as it takes.
     pub(super) fn go_to_merge(&mut self, direction: Direction) {
         if direction == Direction::Forward {
             self.driver.breakpoints.merge = Some(MergeBreakpoint::Any);
@@ -31,13 +31,13 @@ impl Engine {
     }
 }
 
-/// The table of the merge that is shown, and that of the classic set if it `is_compared`.
+/// The table of the merge that is shown, and also the classic OR-Set's table if `is_compared`.
 pub(super) fn details(lab: &Lab, is_compared: bool) -> Option<MergeView> {
     let merge = shown(lab)?;
     let tracker = Cluster(lab.world()).watcher::<Tracker>();
     let classic = tracker
         .filter(|_| is_compared)
-        .and_then(|it| it.classic.last_join(merge.node, merge.from));
+        .and_then(|tracker| tracker.classic.last_join(merge.node, merge.from));
     Some(table::view(merge, classic.as_ref(), lab.end()))
 }
 

@@ -1,4 +1,7 @@
-//! A merge as a table. A column is one add, and a cell says what a replica knows of it.
+//! Builds the table that explains a merge.
+//!
+//! Each column is one add. The three rows say what is known of that add by the receiver before the merge, by the
+//! update that was sent, and by the receiver after the merge.
 
 use quorate_base::Micros;
 use quorate_crdt::Dot;
@@ -13,27 +16,50 @@ use crate::run::classic;
 const FEWEST_COLUMNS: usize = 2;
 const MOST_COLUMNS: usize = 3;
 
-/// An element, and the ID of one of its adds.
-type Add<'a> = (&'a str, Dot);
+/// One add of an element.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Add<'a> {
+    element: &'a str,
+    dot: Dot,
+}
 
-/// `classic` has the classic sets of the receiver, of the sender, and of the receiver after their merge.
+/// Why an add deserves a column, most important first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Relevance {
+    /// The add decided the outcome that the table explains.
+    Deciding,
+    /// It is another add of the same element.
+    SameElement,
+    /// The rows of the table disagree about it.
+    Differs,
+    /// It only fills up a narrow table.
+    Filler,
+}
+
+/// For each row, the function that computes its cells.
+const ROWS: [fn(&Merge, Add<'_>) -> Cell; 3] = [before, sent, after];
+
+/// Builds the table for the most informative outcome of a merge.
+///
+/// `classic` has the classic OR-Set for each row, if the page compares with it. `end` is the end of the run.
 pub(super) fn view(merge: &Merge, classic: Option<&[TombstoneOrSet; 3]>, end: Micros) -> MergeView {
     let outcome = &merge.outcomes[0];
     let adds = columns(merge, outcome);
-    let deciding = adds.iter().position(|(_, dot)| *dot == outcome.add);
-    let deciding = deciding.expect("the deciding add is the first to get a column");
-    let has_column = |it: &&Outcome| adds.iter().any(|(element, _)| *element == it.element);
+    let deciding = adds
+        .iter()
+        .position(|add| add.dot == outcome.add)
+        .expect("the deciding add is the first to get a column");
+    let has_column = |other: &&Outcome| adds.iter().any(|add| add.element == other.element);
     let (rule, consequence) = explain(merge, outcome);
-    let cells = [before, sent, after];
     MergeView {
         title: format!("on {} at {}", merge.node, format::moment(merge.at, end)),
         node: merge.node,
         from: merge.from,
-        adds: adds.iter().map(|(_, dot)| dot.to_string()).collect(),
+        adds: adds.iter().map(|add| add.dot.to_string()).collect(),
         deciding,
         omitted: merge.affected - merge.outcomes.iter().filter(has_column).count(),
         ours: MergeTable {
-            rows: cells
+            rows: ROWS
                 .map(|cell| adds.iter().map(|add| cell(merge, *add)).collect())
                 .into(),
             rule,
@@ -45,38 +71,51 @@ pub(super) fn view(merge: &Merge, classic: Option<&[TombstoneOrSet; 3]>, end: Mi
 
 /// The deciding add, the adds on which the replicas differ, and others if there is room, in the order of their IDs.
 fn columns<'a>(merge: &'a Merge, outcome: &'a Outcome) -> Vec<Add<'a>> {
-    let mut adds = vec![(&*outcome.element, outcome.add)];
+    let mut adds = vec![Add {
+        element: &outcome.element,
+        dot: outcome.add,
+    }];
     let operands = [&merge.local, &merge.received, &merge.result];
-    for item in operands.iter().flat_map(|it| &it.items) {
+    for item in operands.iter().flat_map(|operand| &operand.items) {
         let dots = if item.is_tombstone {
             item.removed.as_slice()
         } else {
             &item.dots
         };
-        for add in dots.iter().map(|dot| (&*item.element, *dot)) {
+        for add in dots.iter().map(|dot| Add {
+            element: &item.element,
+            dot: *dot,
+        }) {
             if !adds.contains(&add) {
                 adds.push(add);
             }
         }
     }
     let differs = |add: Add<'_>| {
-        let [before, sent, after] = [before, sent, after].map(|cell| cell(merge, add).knowledge);
+        let [before, sent, after] = ROWS.map(|cell| cell(merge, add).knowledge);
         // A delta says nothing about the adds that it omits.
-        before != after || before != sent && (merge.is_full_state || sent != Knowledge::Unknown)
+        let is_omitted = !merge.is_full_state && sent == Knowledge::Unknown;
+        before != after || (before != sent && !is_omitted)
     };
-    let rank = |add: Add<'_>| match add {
-        (_, dot) if dot == outcome.add => 0,
-        (element, _) if element == outcome.element => 1,
-        _ if differs(add) => 2,
-        _ => 3,
+    let relevance = |add: &Add<'_>| {
+        if add.dot == outcome.add {
+            Relevance::Deciding
+        } else if add.element == outcome.element {
+            Relevance::SameElement
+        } else if differs(*add) {
+            Relevance::Differs
+        } else {
+            Relevance::Filler
+        }
     };
-    let mut chosen: Vec<_> = (0..4)
-        .flat_map(|wanted| adds.iter().copied().filter(move |it| rank(*it) == wanted))
-        .collect();
-    let telling = chosen.iter().filter(|it| rank(**it) < 3).count();
-    chosen.truncate(telling.clamp(FEWEST_COLUMNS, MOST_COLUMNS));
-    chosen.sort_unstable_by_key(|(_, dot)| *dot);
-    chosen
+    adds.sort_by_cached_key(relevance);
+    let relevant = adds
+        .iter()
+        .filter(|add| relevance(add) != Relevance::Filler)
+        .count();
+    adds.truncate(relevant.clamp(FEWEST_COLUMNS, MOST_COLUMNS));
+    adds.sort_unstable_by_key(|add| add.dot);
+    adds
 }
 
 fn cell(knowledge: Knowledge, text: &str, note: &str) -> Cell {
@@ -88,13 +127,13 @@ fn cell(knowledge: Knowledge, text: &str, note: &str) -> Cell {
 }
 
 /// The cell of an add that an operand holds, or has a tombstone for.
-fn listed(operand: &Operand, (element, add): Add<'_>) -> Option<Cell> {
+fn listed(operand: &Operand, Add { element, dot }: Add<'_>) -> Option<Cell> {
     operand.items.iter().find_map(|item| {
         if item.is_tombstone {
-            (item.removed == Some(add)).then(|| cell(Knowledge::Tombstone, element, "Tombstone"))
+            (item.removed == Some(dot)).then(|| cell(Knowledge::Tombstone, element, "Tombstone"))
         } else {
             item.dots
-                .contains(&add)
+                .contains(&dot)
                 .then(|| cell(Knowledge::Held, element, ""))
         }
     })
@@ -102,7 +141,7 @@ fn listed(operand: &Operand, (element, add): Add<'_>) -> Option<Cell> {
 
 /// What a whole replica knows of an add.
 fn known(replica: &Operand, add: Add<'_>) -> Cell {
-    let (_, dot) = add;
+    let dot = add.dot;
     listed(replica, add).unwrap_or_else(|| {
         if !replica.version.contains(dot) {
             return cell(Knowledge::Unknown, "Not seen", "");
@@ -149,7 +188,8 @@ fn is_dropped(merge: &Merge, add: Add<'_>) -> bool {
 
 /// The fact that decided an outcome, and what follows from it.
 pub(super) fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
-    let (Merge { node, from, .. }, Outcome { element, add, .. }) = (merge, outcome);
+    let Merge { node, from, .. } = merge;
+    let Outcome { element, add, .. } = outcome;
     let add = add.to_string();
     match outcome.rule {
         Rule::AddWins { removal, removed } => (
@@ -192,17 +232,18 @@ pub(super) fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
     }
 }
 
+/// The same table for the classic OR-Set, which has no version vector and so can resurrect a removed element.
 fn classic_table(
     merge: &Merge,
     sets: &[TombstoneOrSet; 3],
     adds: &[Add<'_>],
     deciding: usize,
 ) -> MergeTable {
-    let ours = [before, sent, after];
     let classic_cell = |row: usize, add: Add<'_>| {
-        let (element, dot) = add;
+        let Add { element, dot } = add;
+        // Quorate's own set knows that the add was removed, although it has no tombstone for it.
         let is_gone = matches!(
-            ours[row](merge, add).knowledge,
+            ROWS[row](merge, add).knowledge,
             Knowledge::Seen | Knowledge::Removed
         );
         match classic::knowledge(&sets[row], element, dot) {
@@ -217,11 +258,13 @@ fn classic_table(
             _ => cell(Knowledge::Unknown, "No record", ""),
         }
     };
-    let rows: Vec<Vec<_>> = (0..3)
+    let rows: Vec<Vec<_>> = (0..ROWS.len())
         .map(|row| adds.iter().map(|add| classic_cell(row, *add)).collect())
         .collect();
-    let (Merge { node, from, .. }, (element, _)) = (merge, adds[deciding]);
-    let (rule, consequence) = match rows[2][deciding].knowledge {
+    let Merge { node, from, .. } = merge;
+    let element = adds[deciding].element;
+    let after_merge = &rows[2];
+    let (rule, consequence) = match after_merge[deciding].knowledge {
         Knowledge::Resurrected => (
             format!("{from} has no record of this add."),
             format!(

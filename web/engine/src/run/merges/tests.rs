@@ -1,4 +1,4 @@
-//! Merges as the page is told of them.
+//! Tests the merge tables that the engine sends to the page.
 
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, FlightKind, Focus, Scenario, presets};
@@ -9,7 +9,7 @@ use crate::protocol::{Cadence, Picture, Request, RunSource};
 use crate::run::visits::Visit;
 use crate::subject::Subject;
 
-/// Sends a request, then turns until the run pauses. Returns the last picture.
+/// Sends a request, and advances the engine until the run pauses. Returns the last frame.
 fn settle(engine: &mut Engine, request: Request) -> Picture {
     let mut reply = engine.answer(request, &|| 0.0);
     let mut wall_ms = 0.0;
@@ -21,7 +21,7 @@ fn settle(engine: &mut Engine, request: Request) -> Picture {
     engine.picture()
 }
 
-/// The three carts, where they pause by themselves.
+/// Plays the preset `three-carts` until it pauses by itself.
 fn showcase() -> (Engine, Picture) {
     let mut engine = Engine::default();
     engine.answer(Request::SetSubject(Subject::Merges), &|| 0.0);

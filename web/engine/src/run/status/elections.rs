@@ -3,22 +3,23 @@
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{Lab, Mark, MarkKind, OutageCause, ProcessState, Snapshot};
 
-use super::{event, fault_since, logs, nodes_are};
+use super::{describe_fault, fault_since, logs, nodes_are};
 use crate::format;
 use crate::run::ballots;
 
-/// `chosen` is the number of the ballot that the user asked for.
+/// The headline for this moment. `chosen` is the number of the ballot that the user asked for.
 pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> String {
     let ballot = ballots::headline(lab, chosen);
     // A fault is new if it comes after the ballot's end. A violation is new at the moment when it happens.
     let is_new = |mark: &&Mark| {
-        mark.kind == MarkKind::Violation && mark.event == lab.events()
-            || ballot
-                .as_ref()
-                .is_none_or(|it| it.ended.is_some_and(|at| at < mark.at))
+        let is_current_violation = mark.kind == MarkKind::Violation && mark.event == lab.events();
+        let is_after_ballot = ballot
+            .as_ref()
+            .is_none_or(|ballot| ballot.ended.is_some_and(|at| at < mark.at));
+        is_current_violation || is_after_ballot
     };
     if chosen.is_none() {
-        if let Some(text) = write(lab, snapshot, ballot.as_ref()) {
+        if let Some(text) = write_headline(lab, snapshot, ballot.as_ref()) {
             return text;
         }
         // A lack of progress leaves no mark, so it is checked first.
@@ -28,46 +29,51 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
         if let Some(mark) = fault_since(lab, None).filter(is_new) {
             return format!(
                 "{}.\n{}",
-                format::sentence(&event(lab, mark)),
+                format::sentence(&describe_fault(lab, mark)),
                 leadership(snapshot)
             );
         }
     }
     let waiting =
         "Waiting for the first election.\nThe node whose timer runs out first asks for votes.";
-    ballot.map_or_else(|| waiting.into(), |it| it.text)
+    ballot.map_or_else(|| waiting.into(), |ballot| ballot.text)
 }
 
-/// The visitor's write, while it is undecided or has just changed, unless the `ballot` is newer.
-fn write(lab: &Lab, snapshot: &Snapshot, ballot: Option<&ballots::Headline>) -> Option<String> {
+/// Describes the visitor's latest write while it is undecided or has just changed, unless the `ballot` is newer.
+fn write_headline(
+    lab: &Lab,
+    snapshot: &Snapshot,
+    ballot: Option<&ballots::Headline>,
+) -> Option<String> {
     const READING_TIME: Micros = Micros::from_secs(2);
     let write = lab.world().latest_write()?;
-    if ballot.is_some_and(|it| it.ended.is_none_or(|at| at > write.changed_at)) {
+    if ballot.is_some_and(|ballot| ballot.ended.is_none_or(|at| at > write.changed_at)) {
         return None;
     }
     let is_recent = lab.now().since(write.changed_at) < READING_TIME;
     let is_new = is_recent && fault_since(lab, Some(write.changed_at)).is_none();
-    let (what, why) = logs::fate(write, snapshot);
-    (is_new || logs::is_pending(write)).then(|| format!("{what}\n{why}"))
+    (is_new || logs::is_pending(write)).then(|| logs::headline(write, snapshot))
 }
 
+/// Says who leads after a fault.
 fn leadership(snapshot: &Snapshot) -> String {
     let leader = snapshot
         .nodes
         .iter()
-        .find(|it| Some(it.id) == snapshot.leader);
-    match leader.and_then(|it| Some((it.id, it.raft.as_ref()?.term))) {
+        .find(|node| Some(node.id) == snapshot.leader);
+    match leader.and_then(|node| Some((node.id, node.raft.as_ref()?.term))) {
         Some((leader, term)) => format!("{leader} still leads term {term}."),
         None => "No node leads, so the election timers run down.".into(),
     }
 }
 
-/// Says so if no majority of the voters is running and connected.
+/// The headline for a lost quorum. `None` while a majority of the voters is running and connected.
 pub(super) fn lost_quorum(snapshot: &Snapshot) -> Option<String> {
     let voters = &snapshot.log.voters;
     let needed = voters.len() / 2 + 1;
-    let nodes = snapshot.nodes.iter();
-    let down: Vec<NodeId> = nodes
+    let down: Vec<NodeId> = snapshot
+        .nodes
+        .iter()
         .filter(|node| matches!(node.process, ProcessState::Crashed | ProcessState::Paused))
         .map(|node| node.id)
         .filter(|id| voters.contains(id))
@@ -87,7 +93,7 @@ pub(super) fn lost_quorum(snapshot: &Snapshot) -> Option<String> {
     ))
 }
 
-/// Any other reason why the cluster makes no progress.
+/// Describes any other reason why the cluster makes no progress.
 fn outage(lab: &Lab) -> Option<String> {
     let outage = lab.world().outage()?;
     // The first election takes its time, and a quorum that has just returned needs one too.

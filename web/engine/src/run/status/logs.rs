@@ -11,8 +11,8 @@ pub(super) fn is_pending(write: &Write) -> bool {
     !write.is_committed && !write.is_superseded && !write.holders.is_empty()
 }
 
-/// What has become of a write, and why, as two sentences.
-pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
+/// Says what has become of a write and why, on a line each.
+pub(super) fn headline(write: &Write, snapshot: &Snapshot) -> String {
     let Write {
         value,
         index,
@@ -23,13 +23,14 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
     let voters = &snapshot.log.voters;
     let copies = holders.iter().filter(|node| voters.contains(node)).count();
     let (all, needed) = (voters.len(), voters.len() / 2 + 1);
-    // Copies alone commit no entry of an earlier term: see figure 8 of the Raft paper.
-    let author = snapshot.nodes.iter().find(|it| it.id == *leader);
-    let term = author.and_then(|it| Some(it.raft.as_ref()?.term));
+    // A write is inherited once its leader or its term has been replaced. A majority of copies is then not enough to
+    // commit it: see figure 8 of the Raft paper.
+    let author = snapshot.nodes.iter().find(|node| node.id == *leader);
+    let term = author.and_then(|node| Some(node.raft.as_ref()?.term));
     let is_inherited = snapshot.leader != Some(*leader) || term != Some(write.term);
-    let successor = snapshot
+    let leader_without_write = snapshot
         .leader
-        .filter(|it| is_inherited && !holders.contains(it));
+        .filter(|current| is_inherited && !holders.contains(current));
     let (what, why) = if write.is_committed && is_inherited {
         let why = "A leader's own entry reached a majority, and committed it too";
         ("is committed", why.into())
@@ -51,7 +52,7 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
                 names(holders)
             ),
         )
-    } else if let Some(successor) = successor {
+    } else if let Some(successor) = leader_without_write {
         (
             "is not committed",
             format!(
@@ -78,17 +79,21 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
             format!("{copies} of {all} nodes have it. The leader awaits their replies"),
         )
     };
-    (
-        format!("Your write {} {what}.", letter(*value)),
-        format!("{why}."),
-    )
+    format!("Your write {} {what}.\n{why}.", letter(*value))
 }
 
+/// Whether `leader` is running, and at least `needed` nodes are running on its side of any partition.
 fn reaches_majority(snapshot: &Snapshot, leader: NodeId, needed: usize) -> bool {
-    let side = snapshot.sides.iter().find(|side| side.contains(&leader));
+    let side = snapshot
+        .sides
+        .iter()
+        .find(|side| side.contains(&leader))
+        .unwrap_or(&snapshot.log.voters);
     let running = snapshot.log.rows.iter().filter(|row| row.role.is_some());
-    let mut reached: Vec<_> = running.map(|row| row.node).collect();
-    reached.retain(|node| side.unwrap_or(&snapshot.log.voters).contains(node));
+    let reached: Vec<_> = running
+        .map(|row| row.node)
+        .filter(|node| side.contains(node))
+        .collect();
     reached.contains(&leader) && reached.len() >= needed
 }
 
@@ -106,8 +111,8 @@ mod tests {
         let snapshot = visit.engine.picture().snapshot;
         let write = visit.engine.driver.lab().world().latest_write().unwrap();
         assert_eq!(
-            fate(write, &snapshot).1,
-            "n3 leads without B, and will overwrite it."
+            headline(write, &snapshot).lines().nth(1),
+            Some("n3 leads without B, and will overwrite it.")
         );
     }
 }

@@ -1,4 +1,4 @@
-//! The headline: what has just happened in the current subject, and why.
+//! Writes the page's headline, which says what has just happened in the current subject, and why.
 //!
 //! It is two sentences with a line break between them.
 
@@ -17,7 +17,7 @@ use crate::subject::Subject;
 
 pub(super) use scaling::Autoscaler;
 
-/// The headline for this moment. It explains the same `tombstone` as the card beside it.
+/// The headline for this moment. `tombstone` is the headline about the featured tombstone, if there is one.
 pub(super) fn caption(
     driver: &Driver,
     snapshot: &Snapshot,
@@ -40,14 +40,23 @@ pub(super) fn caption(
     }
     match subject {
         Subject::Merges => sets::merges(lab, snapshot),
-        Subject::Tombstones => tombstone.unwrap_or_else(|| {
-            let fault = fault_since(lab, lab.world().set_activity().and_then(|it| it.changed_at));
-            let latest = fault.map_or("There are no tombstones yet".into(), |it| event(lab, it));
-            crate::format::sentence(&latest) + ".\nRemove an element to create a tombstone."
-        }),
+        Subject::Tombstones => tombstone.unwrap_or_else(|| without_tombstones(lab)),
         Subject::Elections => elections::caption(lab, snapshot, driver.chosen_ballot()),
         Subject::Scaling => scaling::caption(lab, snapshot, autoscaler),
     }
+}
+
+/// The headline of the subject Tombstones while there are none. It names a fault that followed the last set change.
+fn without_tombstones(lab: &Lab) -> String {
+    let changed_at = lab
+        .world()
+        .set_activity()
+        .and_then(|activity| activity.changed_at);
+    let latest = match fault_since(lab, changed_at) {
+        Some(mark) => describe_fault(lab, mark),
+        None => "There are no tombstones yet".into(),
+    };
+    crate::format::sentence(&latest) + ".\nRemove an element to create a tombstone."
 }
 
 /// Whether the switch "Pause at each decision" has stopped the run.
@@ -61,7 +70,7 @@ fn is_paused_at_decision(driver: &Driver) -> bool {
         })
 }
 
-/// The marks up to now, newest first.
+/// The timeline's marks up to now, newest first.
 fn past_marks(lab: &Lab) -> impl Iterator<Item = &Mark> {
     let marks = lab.history().marks();
     let past = marks.partition_point(|mark| mark.event <= lab.events());
@@ -74,8 +83,8 @@ fn fault_since(lab: &Lab, since: Option<Micros>) -> Option<&Mark> {
     later.find(|mark| matches!(mark.kind, MarkKind::Action | MarkKind::Violation))
 }
 
-/// `n3 crashes`.
-fn event(lab: &Lab, mark: &Mark) -> String {
+/// Describes the fault or the violation at a mark, such as `n3 crashes`.
+fn describe_fault(lab: &Lab, mark: &Mark) -> String {
     if mark.kind == MarkKind::Violation
         && let Verdict::Violated { invariant, .. } | Verdict::ExpectedLoss { invariant, .. } =
             lab.world().verdict()
@@ -84,7 +93,7 @@ fn event(lab: &Lab, mark: &Mark) -> String {
     }
     let mut past = lab.world().past_actions().iter();
     match past.rfind(|(at, _)| *at == mark.at) {
-        Some((_, Action::Partition { groups })) if groups.iter().all(|it| !it.is_empty()) => {
+        Some((_, Action::Partition { groups })) if groups.iter().all(|group| !group.is_empty()) => {
             cut_off(groups)
         }
         _ => mark.text.clone(),
@@ -93,7 +102,7 @@ fn event(lab: &Lab, mark: &Mark) -> String {
 
 /// Describes a partition by its smaller side.
 fn cut_off(sides: &[Vec<NodeId>]) -> String {
-    match sides.iter().rev().min_by_key(|it| it.len()) {
+    match sides.iter().rev().min_by_key(|side| side.len()) {
         Some(minority) if sides.len() <= 2 => {
             format!("{} cut off from the others", nodes_are(minority))
         }

@@ -7,13 +7,13 @@ use quorate_autoscale::{BindingRule, GuardReason, StrategyRule};
 use quorate_base::Micros;
 use quorate_sim::{Action, DecisionView, Lab, MarkKind, ProcessState, ScalingView, Snapshot};
 
-use super::{elections, event, past_marks};
+use super::{describe_fault, elections, past_marks};
 use crate::format::{self, count};
 use crate::protocol::scaling::{DecisionMark, DecisionWords, Status};
 use crate::protocol::stage::policy_name;
 use crate::run::{decisions, waits};
 
-/// For this long, a fault or a failed decision is the headline.
+/// How long a fault or a failed decision remains the headline.
 const READING_TIME: Micros = Micros::from_secs(20);
 
 /// The autoscaler at this moment.
@@ -21,10 +21,12 @@ const READING_TIME: Micros = Micros::from_secs(20);
 pub(in crate::run) struct Autoscaler<'a> {
     /// The latest decision to resize the fleet.
     pub(in crate::run) decision: Option<&'a DecisionWords>,
+    /// The latest evaluation, whether or not it changed the size.
     pub(in crate::run) evaluation: Option<&'a DecisionView>,
     pub(in crate::run) cooldown_until: Option<Micros>,
 }
 
+/// The headline for this moment: a fault, or else a resize in progress, or else the current load.
 pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>) -> String {
     if let Some(text) = elections::lost_quorum(snapshot).or_else(|| fault(lab, snapshot)) {
         return text;
@@ -32,7 +34,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
     let policy = policy_name(lab.scenario().autoscale.strategy().kind());
     if let Some(text) = autoscaler
         .decision
-        .and_then(|it| resizing(policy, snapshot, it))
+        .and_then(|decision| resizing(policy, snapshot, decision))
     {
         return text;
     }
@@ -51,19 +53,17 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
         format!("{nodes} {} requests a second.", format::exact_rate(load))
     };
     // An earlier order may still be in progress after a later one has failed.
-    let why = booting(snapshot).map_or_else(
-        || waiting(lab, &snapshot.scaling, autoscaler),
-        |left| {
-            format!(
-                "{}. New nodes are ready in {left}.",
-                level(&snapshot.scaling)
-            )
-        },
-    );
+    let why = match boot_time_left(snapshot) {
+        Some(left) => format!(
+            "{}. New nodes are ready in {left}.",
+            utilization(&snapshot.scaling)
+        ),
+        None => why_unchanged(lab, &snapshot.scaling, autoscaler),
+    };
     format!("{policy}'s {state}\n{why}")
 }
 
-/// A recent fault or violation, and who decides since then.
+/// Describes a recent fault or violation and its effect on scaling, unless a scaling decision has followed it.
 fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
     let recent = || past_marks(lab).take_while(|mark| lab.now().since(mark.at) < READING_TIME);
     let latest = recent().find(|mark| {
@@ -96,11 +96,11 @@ fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
     };
     Some(format!(
         "{}.\n{consequence}.",
-        format::sentence(&event(lab, latest))
+        format::sentence(&describe_fault(lab, latest))
     ))
 }
 
-/// An order that is being carried out, or has just failed.
+/// Describes an order that is being carried out, or has just failed.
 fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionWords) -> Option<String> {
     let DecisionMark {
         at,
@@ -124,7 +124,7 @@ fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionWords) -> Opti
         }
         Status::Proposed => decision.cause.clone(),
         Status::InProgress => {
-            let progress = match booting(snapshot) {
+            let progress = match boot_time_left(snapshot) {
                 Some(left) => format!("Ready in {left}"),
                 None if target > current => "They are joining".into(),
                 None => "Draining comes first".into(),
@@ -136,7 +136,7 @@ fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionWords) -> Opti
 }
 
 /// How long it takes until the nodes that are booting are ready, if there are any.
-fn booting(snapshot: &Snapshot) -> Option<String> {
+fn boot_time_left(snapshot: &Snapshot) -> Option<String> {
     let boots = snapshot.nodes.iter().filter_map(|node| match node.process {
         ProcessState::Starting { until } => Some(until.since(snapshot.now)),
         _ => None,
@@ -144,37 +144,39 @@ fn booting(snapshot: &Snapshot) -> Option<String> {
     boots.max().map(seconds)
 }
 
-/// Why the fleet keeps its size.
-fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String {
-    let (level, now) = (level(fleet), lab.now());
+/// Explains why the fleet keeps its size.
+fn why_unchanged(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String {
+    let (level, now) = (utilization(fleet), lab.now());
     let next = seconds(waits::next_check(lab, now + Micros(1)).since(now));
     let checks_again = format!("{level}. The next check is in {next}.");
     let Some(point) = fleet.points.last() else {
         return "Their CPU usage has not been measured yet.".into();
     };
     let at_limit = |limit, size| format!("{level}, but {size} nodes is the {limit}.");
-    let (Some((up, down)), Some((queue_up, queue_down))) =
+    let (Some((cpu_up, cpu_down)), Some((queue_up, queue_down))) =
         (fleet.cpu_thresholds, fleet.queue_thresholds)
     else {
+        // This policy has no thresholds, so its latest evaluation must explain the size.
         let Some(view) = autoscaler.evaluation else {
             return checks_again;
         };
-        // The reason has its time, because the fleet and the load may have changed since.
-        let limit = restraint(view.decision.binding, fleet.bounds)
+        // The cause names the time of the evaluation, because the fleet and the load may have changed since.
+        let limit = overriding_rule(view.decision.binding, fleet.bounds)
             .unwrap_or_else(|| format!("The next check is in {next}"));
         return format!("{} {limit}.", decisions::cause(view, lab.end()));
     };
-    let is_high = point.cpu_permille >= up || point.queue_per_node >= queue_up;
-    let is_low = point.cpu_permille <= down && point.queue_per_node <= queue_down;
+    let is_high = point.cpu_permille >= cpu_up || point.queue_per_node >= queue_up;
+    let is_low = point.cpu_permille <= cpu_down && point.queue_per_node <= queue_down;
     let size = autoscaler
         .evaluation
-        .map_or(fleet.ready, |it| it.decision.target);
-    if is_high && size >= fleet.bounds.1 {
-        at_limit("maximum", fleet.bounds.1)
-    } else if is_low && size <= fleet.bounds.0 {
-        at_limit("minimum", fleet.bounds.0)
+        .map_or(fleet.ready, |view| view.decision.target);
+    let (minimum, maximum) = fleet.bounds;
+    if is_high && size >= maximum {
+        at_limit("maximum", maximum)
+    } else if is_low && size <= minimum {
+        at_limit("minimum", minimum)
     } else if !is_high && !is_low {
-        format!("{level}. The fleet grows at {}.", format::percent(up))
+        format!("{level}. The fleet grows at {}.", format::percent(cpu_up))
     } else if let Some(end) = autoscaler.cooldown_until {
         format!(
             "{level}. First check after the cooldown: in {}.",
@@ -186,7 +188,7 @@ fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String
 }
 
 /// The rule that overrode the measurements, if one did.
-fn restraint(rule: BindingRule, (least, most): (u32, u32)) -> Option<String> {
+fn overriding_rule(rule: BindingRule, (least, most): (u32, u32)) -> Option<String> {
     use BindingRule::{Guard, Strategy};
     use StrategyRule::{Hpa, Kpa, Quorate};
     Some(match rule {
@@ -205,8 +207,8 @@ fn restraint(rule: BindingRule, (least, most): (u32, u32)) -> Option<String> {
     })
 }
 
-/// `CPU is at 100%`, the mean of the nodes on the stage, or their queue if only that is above its limit.
-fn level(fleet: &ScalingView) -> String {
+/// Describes the fleet's mean CPU usage, as in `CPU is at 100%`, or its mean queue if only that has reached its limit.
+fn utilization(fleet: &ScalingView) -> String {
     let Some(point) = fleet.points.last() else {
         return "CPU has not been measured yet".into();
     };
@@ -217,16 +219,17 @@ fn level(fleet: &ScalingView) -> String {
         }
         _ => ("CPU", format::percent(cpu)),
     };
-    // The first line has the current load and size. A sample from before they changed must not read as their result.
-    if point.ready == fleet.ready
-        && point.rate_milli.abs_diff(fleet.rate_milli) <= fleet.rate_milli / 50
-    {
+    // The headline's first line has the current load and size. A sample from before they changed needs the past tense.
+    let is_load_within_2_percent =
+        point.rate_milli.abs_diff(fleet.rate_milli) <= fleet.rate_milli / 50;
+    if point.ready == fleet.ready && is_load_within_2_percent {
         format!("{name} is at {value}")
     } else {
         format!("{name} was just at {value}")
     }
 }
 
+/// Formats a span in seconds, rounded up.
 fn seconds(span: Micros) -> String {
     format!("{}\u{a0}s", span.0.div_ceil(1_000_000))
 }

@@ -3,28 +3,28 @@
 use quorate_sim::sets::{Edit, Merge, Outcome, Rule};
 use quorate_sim::{Lab, Snapshot};
 
-use super::{event, fault_since};
+use super::{describe_fault, fault_since};
 use crate::format;
 use crate::run::agreement::Agreement;
 use crate::run::merges;
 use crate::subject::Subject;
 
-/// The merge of this instant, for a run that stands still at it.
+/// The headline of a run that is paused at a merge. `None` if no merge happened at this instant.
 pub(super) fn paused_at_merge(lab: &Lab, subject: Subject) -> Option<String> {
     let merge = merges::current(lab)?;
     if subject == Subject::Merges {
-        return merged(merge);
+        return describe_merge(merge);
     }
     let (node, summary) = (merge.node, merge.summary());
     Some(format!("Paused at a merge.\n{node} merged {summary}."))
 }
 
-/// The latest edit, merge or fault.
+/// Describes the latest edit, merge or fault.
 pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
     let activity = lab.world().set_activity();
-    let edit = activity.and_then(|it| it.edit.as_ref());
+    let edit = activity.and_then(|activity| activity.edit.as_ref());
     let edited_at = edit.map(|edit| edit.at);
-    let merged_at = activity.and_then(|it| Some(it.merge.as_ref()?.at));
+    let merged_at = activity.and_then(|activity| Some(activity.merge.as_ref()?.at));
     let is_partitioned = snapshot.sides.len() > 1;
     if let Some(mark) = fault_since(lab, edited_at.max(merged_at)) {
         let consequence = if is_partitioned {
@@ -32,24 +32,27 @@ pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
         } else {
             Agreement::of(snapshot).describe(lab)
         };
-        return format!("{}.\n{consequence}.", format::sentence(&event(lab, mark)));
+        return format!(
+            "{}.\n{consequence}.",
+            format::sentence(&describe_fault(lab, mark))
+        );
     }
-    let merge = merges::shown(lab).filter(|_| merged_at > edited_at);
-    // While the edit cannot reach every replica, that matters more than which one it has reached.
-    let merge = merge.filter(|it| !is_partitioned || it.conflict().is_some());
+    let merge = merges::shown(lab)
+        .filter(|_| merged_at > edited_at)
+        // During a partition, it matters more that the edit cannot reach every replica, unless there was a conflict.
+        .filter(|merge| !is_partitioned || merge.conflict().is_some());
     let agreement = Agreement::of(snapshot);
     merge
-        .and_then(|merge| {
-            agreement
-                .announcement()
-                .map_or_else(|| merged(merge), |all| agreed(&all, merge))
+        .and_then(|merge| match agreement.announcement() {
+            Some(announcement) => describe_convergence(&announcement, merge),
+            None => describe_merge(merge),
         })
-        .or_else(|| edit.map(|edit| edited(edit, is_partitioned)))
+        .or_else(|| edit.map(|edit| describe_edit(edit, is_partitioned)))
         .unwrap_or_else(|| "The set is empty.\nAdd an element to any replica.".into())
 }
 
 /// Announces that the replicas have converged, and what became of the most informative element.
-fn agreed(announcement: &str, merge: &Merge) -> Option<String> {
+fn describe_convergence(announcement: &str, merge: &Merge) -> Option<String> {
     let Outcome {
         element, add, rule, ..
     } = merge.outcomes.first()?;
@@ -70,7 +73,7 @@ fn agreed(announcement: &str, merge: &Merge) -> Option<String> {
     Some(format!("{announcement}.\n“{element}” {result}."))
 }
 
-fn edited(edit: &Edit, is_partitioned: bool) -> String {
+fn describe_edit(edit: &Edit, is_partitioned: bool) -> String {
     let verb = if edit.is_removal { "removed" } else { "added" };
     let why = if is_partitioned {
         "The other side learns of it when the partition heals."
@@ -80,14 +83,12 @@ fn edited(edit: &Edit, is_partitioned: bool) -> String {
     format!("{} {verb} “{}”.\n{why}", edit.node, edit.element)
 }
 
-/// The most informative outcome of a merge.
-fn merged(merge: &Merge) -> Option<String> {
-    let (
-        Merge { node, from, .. },
-        Outcome {
-            element, add, rule, ..
-        },
-    ) = (merge, merge.outcomes.first()?);
+/// Describes the most informative outcome of a merge.
+fn describe_merge(merge: &Merge) -> Option<String> {
+    let Merge { node, from, .. } = merge;
+    let Outcome {
+        element, add, rule, ..
+    } = merge.outcomes.first()?;
     let adder = add.replica.node;
     let (what, why) = match *rule {
         Rule::AddWins { removal, .. } => {
@@ -110,15 +111,13 @@ fn merged(merge: &Merge) -> Option<String> {
         ),
         Rule::Removed { removal } => (
             format!("is removed on {node}"),
-            removal.map_or_else(
-                || format!("{from} has seen {adder}'s add, but no longer holds it"),
-                |it| {
-                    format!(
-                        "{} removed it, and {node} knew of no newer add",
-                        it.replica.node
-                    )
-                },
-            ),
+            match removal {
+                Some(removal) => {
+                    let remover = removal.replica.node;
+                    format!("{remover} removed it, and {node} knew of no newer add")
+                }
+                None => format!("{from} has seen {adder}'s add, but no longer holds it"),
+            },
         ),
         Rule::Added => (
             format!("reaches {node}"),

@@ -11,7 +11,7 @@ use crate::protocol::{Cadence, Direction, Picture, Request};
 use crate::run::Engine;
 use crate::tombstone::Status;
 
-/// Sends a request, then turns until the run pauses. Returns the last picture.
+/// Sends a request, and advances the engine until the run pauses. Returns the last frame.
 fn settle(engine: &mut Engine, request: Request) -> Picture {
     let mut reply = engine.answer(request, &|| 0.0);
     let mut wall_ms = 0.0;

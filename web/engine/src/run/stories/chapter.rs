@@ -1,4 +1,4 @@
-//! The definition of a chapter, and a run's place in it.
+//! Defines what a chapter consists of, and works out how far a run has progressed through it.
 
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Lab, Scenario, Target, TimedAction};
@@ -7,7 +7,7 @@ use super::script::{N1, N2, N3, N4, N5, add, partition, remove};
 use super::turns::Turn;
 use crate::protocol::stories::Phase;
 
-/// An action gets the first free microsecond, so it can be this much later than its step.
+/// How much later than its step an action may be. An action is scheduled at the first microsecond that is still free.
 const LEEWAY: Micros = Micros(500);
 
 /// A short run that pauses between its steps, and asks for a prediction at one of those pauses.
@@ -24,20 +24,45 @@ pub(in crate::run) struct Chapter {
     pub(super) speed_stop: usize,
     /// Whether the text holds whichever scaling policy is selected.
     pub(super) compares_policies: bool,
+    /// The pause before the first step.
     pub(super) opening: Pause,
     pub(super) steps: &'static [Step],
     /// The number of steps before the pause whose headline is the question.
     pub(super) asked_after: usize,
     /// The number of steps after which the run shows the answer.
     pub(super) answered_after: usize,
+    /// The answers that the reader can choose from.
     pub(super) answers: &'static [&'static str],
+    /// The index of the correct answer.
     pub(super) right: usize,
     /// The goal that follows the last step.
     pub(super) turn: Option<&'static Turn>,
 }
 
-/// The label of a button, what it does, and the pause that follows.
-pub(super) type Step = (&'static str, Task, Pause);
+/// One step of a chapter, which the reader starts with a button.
+#[derive(Debug)]
+pub(super) struct Step {
+    /// The label of the button.
+    pub(super) label: &'static str,
+    pub(super) task: Task,
+    /// The pause that ends the step.
+    pause: Pause,
+}
+
+impl Step {
+    pub(super) const fn new(label: &'static str, task: Task, pause: Pause) -> Self {
+        Self { label, task, pause }
+    }
+}
+
+/// The reader's place in a chapter.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Place {
+    pub(super) chapter: &'static Chapter,
+    /// The number of finished steps.
+    pub(super) done: usize,
+    pub(super) phase: Phase,
+}
 
 /// A moment at which the run waits for the reader.
 #[derive(Debug)]
@@ -45,17 +70,18 @@ pub(super) struct Pause {
     pub(super) at_ms: u64,
     pub(super) headline: &'static str,
     pub(super) text: &'static str,
-    /// The parts of the page that the text talks about, which the page brings into view. It outlines the first,
-    /// which is what the headline names.
+    /// The names of the page's parts that the text talks about, separated by spaces. The page brings them into view,
+    /// and outlines the first, which is the subject of the headline.
     pub(super) focus: &'static str,
 }
 
 /// What a step does before time moves on.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Task {
+    /// Does nothing, so the step only lets time pass.
     Watch,
     TakeN3Offline,
-    /// Cuts these of five nodes off from the others.
+    /// Cuts these two nodes off from the rest of a five-node cluster.
     CutOff([NodeId; 2]),
     Heal,
     Crash(NodeId),
@@ -80,7 +106,7 @@ impl Task {
             Self::TakeN3Offline => partition(&[N1, N2], &[N3]),
             Self::CutOff(minority) => {
                 let mut majority = vec![N1, N2, N3, N4, N5];
-                majority.retain(|it| !minority.contains(it));
+                majority.retain(|node| !minority.contains(node));
                 partition(&majority, &minority)
             }
             Self::Campaign(node) => Action::Campaign { node },
@@ -96,8 +122,8 @@ impl Task {
         // The events of the pause itself come first.
         let at = pause + Micros(1);
         if let Some(action) = self.action() {
-            let place = scenario.actions.partition_point(|it| it.at <= at);
-            scenario.actions.insert(place, TimedAction::new(at, action));
+            let index = scenario.actions.partition_point(|timed| timed.at <= at);
+            scenario.actions.insert(index, TimedAction::new(at, action));
         }
     }
 }
@@ -107,9 +133,10 @@ impl Chapter {
     pub(super) fn pause(&self, done: usize) -> &Pause {
         self.steps[..done]
             .last()
-            .map_or(&self.opening, |(_, _, pause)| pause)
+            .map_or(&self.opening, |step| &step.pause)
     }
 
+    /// The time of the pause after `done` steps.
     pub(super) fn time(&self, done: usize) -> Micros {
         Micros::from_millis(self.pause(done).at_ms)
     }
@@ -120,65 +147,62 @@ impl Chapter {
             name: self.slug.into(),
             ..(self.script)()
         };
-        for (step, (_, task, _)) in self.steps[..done].iter().enumerate() {
-            task.schedule(self.time(step), &mut run);
+        for (index, step) in self.steps[..done].iter().enumerate() {
+            step.task.schedule(self.time(index), &mut run);
         }
         run
     }
 
-    /// The number of steps that the run has finished at `now`, and what it is doing then.
-    pub(super) fn place(&self, lab: &Lab, now: Micros) -> (usize, Phase) {
-        let Some(changes) = self.changes(lab) else {
-            return (0, Phase::Aside);
+    /// Works out the reader's place at the time `now`, by matching the visitor's actions against the steps.
+    pub(super) fn place(&'static self, lab: &Lab, now: Micros) -> Place {
+        let place = |done, phase| Place {
+            chapter: self,
+            done,
+            phase,
         };
-        let mut changes = changes
+        let Some(added) = self.added_actions(lab) else {
+            return place(0, Phase::Aside);
+        };
+        let mut actions = added
             .into_iter()
             .filter(|(at, _)| *at <= now + LEEWAY)
             .peekable();
-        for (done, (_, task, _)) in self.steps.iter().enumerate() {
+        for (done, step) in self.steps.iter().enumerate() {
             let (start, end) = (self.time(done), self.time(done + 1));
             let is_on_time = |at: Micros| (start..=start + LEEWAY).contains(&at);
-            let has_begun = match task.action().map(Action::<Target>::from) {
-                Some(wanted) => changes
-                    .next_if(|(at, it)| is_on_time(*at) && *it == wanted)
+            let has_begun = match step.task.action().map(Action::<Target>::from) {
+                Some(expected) => actions
+                    .next_if(|(at, action)| is_on_time(*at) && *action == expected)
                     .is_some(),
                 None => now > start + LEEWAY,
             };
-            if changes.peek().is_some_and(|(at, _)| *at < end) {
-                return (done, Phase::Aside);
+            let has_unexpected_action = actions.peek().is_some_and(|(at, _)| *at < end);
+            let has_skipped_step = !has_begun && !is_on_time(now);
+            if has_unexpected_action || has_skipped_step {
+                return place(done, Phase::Aside);
             }
             if !has_begun {
-                return (
-                    done,
-                    if is_on_time(now) {
-                        Phase::Waiting
-                    } else {
-                        Phase::Aside
-                    },
-                );
+                return place(done, Phase::Waiting);
             }
             if now < end {
-                return (done, Phase::Playing);
+                return place(done, Phase::Playing);
             }
         }
         let done = self.steps.len();
-        let has_moved_on = changes.next().is_some() || now > self.time(done) + LEEWAY;
-        (
-            done,
-            if has_moved_on {
-                Phase::Aside
-            } else {
-                Phase::Ended
-            },
-        )
+        let has_moved_on = actions.next().is_some() || now > self.time(done) + LEEWAY;
+        if has_moved_on {
+            place(done, Phase::Aside)
+        } else {
+            place(done, Phase::Ended)
+        }
     }
 
-    /// What the visitor has added to the script, in order. `None` if the run differs from it in any other way
-    /// than by its seed.
-    fn changes(&self, lab: &Lab) -> Option<Vec<(Micros, Action<Target>)>> {
+    /// The actions that the visitor has added to the script, in order and with their times. `None` if the run also
+    /// differs from the script in anything but its seed, or its policy in a chapter that compares policies.
+    fn added_actions(&self, lab: &Lab) -> Option<Vec<(Micros, Action<Target>)>> {
         let mut script = self.run(0);
         let mut run = lab.scenario().clone();
-        let changes = run
+        let added = run
             .actions
             .extract_if(.., |timed| !script.actions.contains(timed))
             .map(|timed| (timed.at, timed.action))
@@ -188,6 +212,6 @@ impl Chapter {
             script.autoscale =
                 crate::run::policies::default_of(run.autoscale.strategy().kind(), &script)?;
         }
-        (run == script).then_some(changes)
+        (run == script).then_some(added)
     }
 }

@@ -3,7 +3,7 @@
 use quorate_base::Micros;
 use quorate_sim::{Action, Scenario};
 
-use super::chapter::{Chapter, Pause, Task};
+use super::chapter::{Chapter, Pause, Step, Task};
 use super::script::{
     N1, N2, N3, N4, N5, cluster, election_timeout, leaderless, slow_link, with_latency,
 };
@@ -28,42 +28,42 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             focus: "n1 logs entry.1",
         },
         steps: &[
-            ("Write A", Task::Write(N1), Pause {
+            Step::new("Write A", Task::Write(N1), Pause {
                 at_ms: 1_400,
                 headline: "A is committed.\nAll five nodes have it.",
                 text: "A write is *committed*, which means final, once a *majority* has stored it: 3 of the 5 nodes. \
                        Committed entries are drawn solid. Now split the network.",
                 focus: "entry.A",
             }),
-            ("Cut off n1 and n2", Task::CutOff([N1, N2]), Pause {
+            Step::new("Cut off n1 and n2", Task::CutOff([N1, N2]), Pause {
                 at_ms: 1_405,
                 headline: "n1 and n2 are cut off from the rest.\nn1 has not noticed, and still leads.",
                 text: "A leader cannot tell at once whether its followers are gone or only slow. So n1 still accepts \
                        writes.",
                 focus: "n1 n2",
             }),
-            ("Write B on n1", Task::Write(N1), Pause {
+            Step::new("Write B on n1", Task::Write(N1), Pause {
                 at_ms: 1_440,
                 headline: "What will happen to B?\nOnly n1 and n2 have it.",
                 text: "The ring around a follower is a timer of random length. The leader resets it with regular \
                        messages, or *heartbeats*. The split will heal only after a timer has started an election.",
                 focus: "entry.B copies",
             }),
-            ("Let the timers run out", Task::Watch, Pause {
+            Step::new("Let the timers run out", Task::Watch, Pause {
                 at_ms: 1_750,
                 headline: "n1 steps down.\nIt reaches only 2 of 5 nodes.",
                 text: "A leader that does not hear from a majority gives up. B is still not committed.\n\
                        On the other side, no heartbeat resets the timers.",
                 focus: "n1 entry.B",
             }),
-            ("Wait for a candidate", Task::Watch, Pause {
+            Step::new("Wait for a candidate", Task::Watch, Pause {
                 at_ms: 1_790,
                 headline: "n3's timer ran out first.\nIt asks the others for their votes.",
                 text: "n3 has checked that it could win, in a trial called a *pre-vote*. Now it is a *candidate* for \
                        term 2, and has voted for itself. Its requests are in flight. It needs 3 of the 5 votes.",
                 focus: "n3 ballot votes",
             }),
-            ("Let the others vote", Task::Watch, Pause {
+            Step::new("Let the others vote", Task::Watch, Pause {
                 at_ms: 1_809,
                 headline: "n3 wins term 2 with 3 of 5 votes.\nNone of its voters has B.",
                 text: "n4 and n5 said yes, which with n3's own vote is a majority. Each node has one vote in a \
@@ -71,7 +71,7 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
                        A new leader adds an entry of its own. n3's is number 4, where n1 and n2 have B.",
                 focus: "votes n3 ballot",
             }),
-            ("Heal the network", Task::Heal, Pause {
+            Step::new("Heal the network", Task::Heal, Pause {
                 at_ms: 1_987,
                 headline: "B is overwritten, and A survives.\nOnly A had reached a majority.",
                 text: "n3 has sent its log to n1 and n2. Where their logs differed from it, they took n3's entry 4.\n\
@@ -99,14 +99,14 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             focus: "n1 n2 n3 n4",
         },
         steps: &[
-            ("Let the timers run out", Task::Watch, Pause {
+            Step::new("Let the timers run out", Task::Watch, Pause {
                 at_ms: 440,
                 headline: "What happens after a tie?\nTwo candidates have 2 votes each.",
                 text: "In a cluster of 4 nodes, two candidates have 2 votes each in term 1: n1 and n2. Each \
                        reached a different voter first. The table shows the votes for n1.",
                 focus: "votes n1 n2 ballot",
             }),
-            ("Let the run continue", Task::Watch, Pause {
+            Step::new("Let the run continue", Task::Watch, Pause {
                 at_ms: 900,
                 headline: "The nodes voted again.\nRandom timers broke the tie.",
                 text: "A leader needs a majority, so term 1 had none. Election timeouts are random, so one node \
@@ -135,21 +135,21 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             focus: "n1 n2 n3 n4",
         },
         steps: &[
-            ("Let the timers run out", Task::Watch, Pause {
+            Step::new("Let the timers run out", Task::Watch, Pause {
                 at_ms: 370,
                 headline: "Will the vote split again?\nn1 and n2 ask for pre-votes at once.",
                 text: "Both requests are in flight, and every node will say yes to both. If n1 and n2 both went on, \
                        each would vote for itself, as before.",
                 focus: "n1 n2",
             }),
-            ("Let the requests arrive", Task::Watch, Pause {
+            Step::new("Let the requests arrive", Task::Watch, Pause {
                 at_ms: 395,
                 headline: "n1 yields to n2.\nIt is a follower again.",
                 text: "Each has the other's request. Quorate adds a rule to pre-vote: the node whose log is less up to \
                        date *yields*. With equal logs, the lower ID does.",
                 focus: "n1 ballot votes",
             }),
-            ("Let n2 go on", Task::Watch, Pause {
+            Step::new("Let n2 go on", Task::Watch, Pause {
                 at_ms: 520,
                 headline: "n2 wins term 1.\nThe vote was not split.",
                 text: "n2 was the only candidate, so n1 voted for it. The pre-vote took one more round trip, and the \
@@ -177,20 +177,20 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             focus: "n1 logs",
         },
         steps: &[
-            ("Cut off n4 and n5", Task::CutOff([N4, N5]), Pause {
+            Step::new("Cut off n4 and n5", Task::CutOff([N4, N5]), Pause {
                 at_ms: 1_260,
                 headline: "n4 and n5 are cut off.\nn1 still reaches a majority.",
                 text: "n1, n2 and n3 are 3 of the 5 nodes, so they can commit a write by themselves.",
                 focus: "n5 n4",
             }),
-            ("Write A", Task::Write(N1), Pause {
+            Step::new("Write A", Task::Write(N1), Pause {
                 at_ms: 1_400,
                 headline: "A is committed with 3 of 5 copies.\nn4 and n5 do not have it.",
                 text: "You were told that A is final. The logs of n4 and n5 are now *stale*: they lack a committed \
                        entry.",
                 focus: "entry.A copies",
             }),
-            ("Crash n1", Task::Crash(N1), Pause {
+            Step::new("Crash n1", Task::Crash(N1), Pause {
                 at_ms: 1_720,
                 headline: "Will n5 lead if it asks first after the heal?\nn1 is down, and n5 lacks A.",
                 text: "The network is about to heal. A leader overwrites whatever differs from its own log, so n5 as \
@@ -198,14 +198,14 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
                        n1's A is hollow only because n1 had not saved that it is committed.",
                 focus: "entry.A copies",
             }),
-            ("Heal the network", Task::Heal, Pause {
+            Step::new("Heal the network", Task::Heal, Pause {
                 at_ms: 1_727,
                 headline: "Four nodes can reach each other.\nNone of them leads.",
                 text: "n5 is a diamond, because it has already asked for votes. Only n4 heard it. Now let n5 ask \
                        again. It begins with a *pre-vote*, a trial with the rules of a real vote.",
                 focus: "n5",
             }),
-            ("Let n5 campaign", Task::Campaign(N5), Pause {
+            Step::new("Let n5 campaign", Task::Campaign(N5), Pause {
                 at_ms: 1_753,
                 headline: "n5 asks first, but cannot win.\nIt lacks A, and n2 and n3 have it.",
                 text: "A node refuses a candidate whose log is behind its own.\n\
@@ -213,7 +213,7 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
                        always share a node. So *every future leader has A*.",
                 focus: "refusal ballot votes",
             }),
-            ("Wait for a winner", Task::Watch, Pause {
+            Step::new("Wait for a winner", Task::Watch, Pause {
                 at_ms: 1_950,
                 headline: "n3 wins, and gives A to n4 and n5.\nThe committed write has survived.",
                 text: "Only a node that has A could collect three votes. As the leader, it has copied its log to the \

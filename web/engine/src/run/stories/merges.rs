@@ -2,7 +2,7 @@
 
 use quorate_sim::{Action, Scenario};
 
-use super::chapter::{Chapter, Pause, Task};
+use super::chapter::{Chapter, Pause, Step, Task};
 use super::script::{
     MILK, N1, N2, N3, add, eggs_and_milk, no_sync, remove, replicas, slow_link, with_actions,
 };
@@ -25,20 +25,20 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             focus: "milk",
         },
         steps: &[
-            ("Take n3 offline", Task::TakeN3Offline, Pause {
+            Step::new("Take n3 offline", Task::TakeN3Offline, Pause {
                 at_ms: 2_750,
                 headline: "n3 is offline.\nIt still accepts edits.",
                 text: "Next, someone who uses n3 will add milk again. That counts as a new edit, although milk \
                        is already there.",
                 focus: "n3",
             }),
-            ("Add milk again on n3", Task::Add(N3, MILK), Pause {
+            Step::new("Add milk again on n3", Task::Add(N3, MILK), Pause {
                 at_ms: 3_250,
                 headline: "n3 added milk again.\nThe others have not seen that.",
                 text: "On n3, the new add *n3·1* replaces the old one.\nNext, someone who uses n1 will remove milk.",
                 focus: "n3.milk add.n3·1",
             }),
-            ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
+            Step::new("Remove milk on n1", Task::Remove(N1, MILK), Pause {
                 at_ms: 3_750,
                 headline: "Will milk survive when n3 reconnects?\nn3 added it, and then n1 removed it.",
                 text: "n1 recorded the removal in a *tombstone*, which names the add that it removes: milk n1·2. n2 \
@@ -46,7 +46,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                        The add and the removal are *concurrent*: in History, no arrow leads from one to the other.",
                 focus: "n3.milk n1.tombstones n2.tombstones add.n3·1 removal.n1·2",
             }),
-            ("Reconnect n3", Task::Heal, Pause {
+            Step::new("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_100,
                 headline: "n1 and n2 merge n3's add, and have milk again.\nThe tombstone names a different add.",
                 text: "n3 has sent each a *delta*: a message with only its change. They *merge* it into their \
@@ -55,7 +55,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                        removes n1·2, and no other add.",
                 focus: "merge.sent merge add.n3·1 removal.n1·2",
             }),
-            ("Let n3 merge", Task::Watch, Pause {
+            Step::new("Let n3 merge", Task::Watch, Pause {
                 at_ms: 5_750,
                 headline: "Milk survives on all three replicas.\nA removal cancels only the adds that it has seen.",
                 text: "The removal of n1·2 has reached n3, and leaves its add n3·1 alone. All merge by the same rule, \
@@ -82,20 +82,20 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             focus: "bread",
         },
         steps: &[
-            ("Watch n1 add milk", Task::Watch, Pause {
+            Step::new("Watch n1 add milk", Task::Watch, Pause {
                 at_ms: 2_250,
                 headline: "n1 and n2 have milk.\nThe delta to n3 is delayed.",
                 text: "While that delta travels, the replicas keep editing and syncing.",
                 focus: "delta milk",
             }),
-            ("Watch n2 remove it", Task::Watch, Pause {
+            Step::new("Watch n2 remove it", Task::Watch, Pause {
                 at_ms: 3_200,
                 headline: "What happens when the old delta arrives?\nIt still says “+milk”.",
                 text: "n1 added milk, but its delta to n3 is delayed. Meanwhile, n3 has learned of both the add and \
                        a later removal.",
                 focus: "delta n3.tombstones",
             }),
-            ("Let the delta arrive", Task::Watch, Pause {
+            Step::new("Let the delta arrive", Task::Watch, Pause {
                 at_ms: 4_100,
                 headline: "Nothing changes.\nn3 had already seen that add.",
                 text: "The delta has arrived, and n3 still has no milk. Its *version vector*, the row “Has seen”, \

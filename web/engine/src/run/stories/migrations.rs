@@ -1,9 +1,9 @@
-//! The chapters in links of versions up to 0.4.0, whose scenarios are named by their titles at that time.
+//! Maps the chapter names in old links to the current slugs.
 //!
-//! Such a link opens its own run, and offers the way back to today's chapter. If that no longer exists, it has no
-//! story.
+//! Up to version 0.4.0, a chapter's scenario was named after its title. Such a link still opens its own run, and the
+//! page offers to open the current chapter. If the chapter no longer exists, the run opens without a story.
 
-/// The name of each chapter that remains, and its slug.
+/// The old name of each chapter that still exists, and its slug.
 const NAMES: [(&str, &str); 6] = [
     ("Two edits collide", "merges"),
     ("A late duplicate", "late-delta"),
@@ -15,6 +15,6 @@ const NAMES: [(&str, &str); 6] = [
 
 /// The slug for the name of a scenario. A newer link already has the slug as its name.
 pub(super) fn slug(name: &str) -> &str {
-    let renamed = NAMES.iter().find(|it| it.0 == name);
+    let renamed = NAMES.iter().find(|(old_name, _)| *old_name == name);
     renamed.map_or(name, |(_, slug)| slug)
 }

@@ -4,7 +4,7 @@ use quorate_base::Micros;
 use quorate_sim::Scenario;
 use quorate_traces::LoadSpec;
 
-use super::chapter::{Chapter, Pause, Task};
+use super::chapter::{Chapter, Pause, Step, Task};
 use super::script::{N1, cluster, steady, with_fleet, with_policy};
 use super::turns;
 
@@ -25,7 +25,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             focus: "measured nodes decision capacity",
         },
         steps: &[
-            ("Send a spike", Task::Spike(600), Pause {
+            Step::new("Send a spike", Task::Spike(600), Pause {
                 at_ms: 43_000,
                 headline: "Will the next check order enough nodes?\n900 requests a second need nine.",
                 text: "The fleet is *overloaded*: what it cannot serve waits in *queues*, the red dots. The last check \
@@ -33,21 +33,21 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        This policy, *Threshold*, adds 50% more nodes if CPU or queues are high.",
                 focus: "waiting nodes",
             }),
-            ("Wait for the check", Task::Watch, Pause {
+            Step::new("Wait for the check", Task::Watch, Pause {
                 at_ms: 50_100,
                 headline: "The autoscaler has ordered 3 more nodes.\nWhile they boot, the queues keep growing.",
                 text: "CPU cannot exceed 100%, so it does not show how large the spike is. Threshold adds 50% \
                        whatever the load. That makes 8 nodes, one too few.",
                 focus: "order decision booting",
             }),
-            ("Let the nodes boot", Task::Watch, Pause {
+            Step::new("Let the nodes boot", Task::Watch, Pause {
                 at_ms: 76_000,
                 headline: "Eight nodes are still overloaded.\nThe cooldown refuses to add more.",
                 text: "The policy wants 12 nodes. But for 60 s after an order, a *cooldown* forbids another.\n\
                        Without it, each check during a boot would order more nodes for the same overload.",
                 focus: "limits decision cooldown",
             }),
-            ("Wait for the cooldown", Task::Watch, Pause {
+            Step::new("Wait for the cooldown", Task::Watch, Pause {
                 at_ms: 125_100,
                 headline: "The cooldown is over.\nThe autoscaler orders 4 more nodes.",
                 text: "The cooldown began only when the last order was committed. So it ended 21 ms after a check, \
@@ -55,7 +55,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        The red area is load that had to queue. The strip below shows what the fleet waited for.",
                 focus: "order decision overload check",
             }),
-            ("Let the spike pass", Task::Watch, Pause {
+            Step::new("Let the spike pass", Task::Watch, Pause {
                 at_ms: 273_000,
                 headline: "The spike is long over.\nOnly now does the fleet shrink, by one node.",
                 text: "After the spike, the nodes stayed busy until their queues were empty, so Threshold ordered 2 \
@@ -85,14 +85,14 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             focus: "race.names race",
         },
         steps: &[
-            ("Send a spike", Task::Spike(600), Pause {
+            Step::new("Send a spike", Task::Spike(600), Pause {
                 at_ms: 35_500,
                 headline: "Which policy will catch up first?\nThe load is 900 for two minutes.",
                 text: "Every fleet is overloaded, and needs nine nodes. Knative counts the requests, every 2 s. The \
                        others check how busy their nodes are, every 15 s.",
                 focus: "race.names race",
             }),
-            ("Let the policies react", Task::Watch, Pause {
+            Step::new("Let the policies react", Task::Watch, Pause {
                 at_ms: 100_000,
                 headline: "Knative caught up first.\nThreshold is still overloaded.",
                 text: "The request rate showed Knative the size of the spike, so its capacity reached the load \
@@ -101,14 +101,14 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        Select a row to see its decisions.",
                 focus: "race.kpa race",
             }),
-            ("Let the spike pass", Task::Watch, Pause {
+            Step::new("Let the spike pass", Task::Watch, Pause {
                 at_ms: 239_500,
                 headline: "Knative is back at five serving nodes.\nThe others still pay for 14.",
                 text: "Knative follows a one-minute average, so it soon drained its spare nodes. The others wait \
                        longer before they shrink.",
                 focus: "race.kpa race",
             }),
-            ("Send a second spike", Task::Spike(600), Pause {
+            Step::new("Send a second spike", Task::Spike(600), Pause {
                 at_ms: 280_000,
                 headline: "Only Knative was overloaded again.\nThe others still had spare nodes.",
                 text: "Nodes take time to boot, so only spare ones can absorb a sudden spike. In a burst, Knative \
@@ -138,13 +138,13 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             focus: "n1 nodes",
         },
         steps: &[
-            ("Watch Threshold order nodes", Task::Watch, Pause {
+            Step::new("Watch Threshold order nodes", Task::Watch, Pause {
                 at_ms: 33_000,
                 headline: "What happens to the order if n1 crashes now?\nThe new nodes are not ready yet.",
                 text: "The leader, n1, runs the autoscaler. It has ordered n4 and n5, which are still starting.",
                 focus: "booting n1",
             }),
-            ("Crash n1", Task::Crash(N1), Pause {
+            Step::new("Crash n1", Task::Crash(N1), Pause {
                 at_ms: 52_000,
                 headline: "The order was carried out once.\nIt was in the Raft log.",
                 text: "n4 and n5 are serving, and no other node was ordered. The outlined log entry holds the order. \

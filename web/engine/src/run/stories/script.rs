@@ -1,7 +1,7 @@
 //! Building blocks for the chapters' scenarios.
 //!
-//! A chapter must hold for every seed. So its script fixes each random choice that its text depends on: latencies, the
-//! first leader, and the timers that must run out first.
+//! A chapter's text must be true for every seed. So its script fixes each random choice that the text depends on:
+//! latencies, the first leader, and the timers that must run out first.
 
 use std::ops::Range;
 
@@ -20,7 +20,7 @@ pub(in crate::run) const N5: NodeId = NodeId(5);
 
 pub(in crate::run) const MILK: &str = "milk";
 
-/// A cluster in which n1 wins the first election, and its further actions with their times in milliseconds.
+/// A cluster in which n1 wins the first election. `actions` are further actions, with times in milliseconds.
 pub(in crate::run) fn cluster(voters: u32, mut actions: Vec<(u64, Action)>) -> Scenario {
     actions.insert(0, (0, Action::Campaign { node: N1 }));
     leaderless(voters, actions)
@@ -41,8 +41,8 @@ pub(super) fn leaderless(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
 pub(super) fn with_actions(mut scenario: Scenario, actions: Vec<(u64, Action)>) -> Scenario {
     for (millis, action) in actions {
         let at = Micros::from_millis(millis);
-        let place = scenario.actions.partition_point(|it| it.at <= at);
-        scenario.actions.insert(place, TimedAction::new(at, action));
+        let index = scenario.actions.partition_point(|timed| timed.at <= at);
+        scenario.actions.insert(index, TimedAction::new(at, action));
     }
     scenario
 }
@@ -53,7 +53,7 @@ pub(super) fn with_latency(mut scenario: Scenario, millis: u64) -> Scenario {
     scenario
 }
 
-/// Three replicas, far enough apart that a delta can be read while it travels.
+/// Three replicas, with enough latency that the reader can read a delta's label while it is in flight.
 pub(in crate::run) fn replicas(actions: Vec<(u64, Action)>) -> Scenario {
     let mut scenario = with_latency(cluster(3, actions), 80);
     scenario.raft.election_timeout = Micros::from_millis(600);
@@ -83,7 +83,7 @@ pub(in crate::run) fn steady(voters: u32, most: u32) -> Scenario {
     with_fleet(&with_policy(scenario, "threshold"), voters, most)
 }
 
-/// Selects the policy that a chapter talks about, whichever is the default.
+/// Selects the policy of this kind with its default settings, so that a chapter does not depend on the default policy.
 pub(super) fn with_policy(scenario: Scenario, kind: &str) -> Scenario {
     let autoscale = policies::default_of(kind, &scenario).expect("the defaults fit the fleet");
     Scenario {
@@ -92,6 +92,7 @@ pub(super) fn with_policy(scenario: Scenario, kind: &str) -> Scenario {
     }
 }
 
+/// Sets the minimum and the maximum size of the fleet.
 pub(in crate::run) fn with_fleet(scenario: &Scenario, least: u32, most: u32) -> Scenario {
     let fleet = Fleet {
         least,

@@ -3,7 +3,7 @@
 use quorate_base::Micros;
 use quorate_sim::Scenario;
 
-use super::chapter::{Chapter, Pause, Task};
+use super::chapter::{Chapter, Pause, Step, Task};
 use super::script::{
     MILK, N1, N2, N3, add, eggs_and_milk, no_sync, remove, replicas, with_actions,
 };
@@ -25,14 +25,14 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             focus: "milk classic.milk",
         },
         steps: &[
-            ("Take n3 offline", Task::TakeN3Offline, Pause {
+            Step::new("Take n3 offline", Task::TakeN3Offline, Pause {
                 at_ms: 2_750,
                 headline: "n3 is offline.\nIt keeps its copy, with milk.",
                 text: "“Has seen” lists the edits that a replica knows of. *n1·1–2* means edits 1 and 2 of n1, which \
                        added eggs and milk. n3 will miss edit 3.",
                 focus: "n3 n3.seen n3.milk",
             }),
-            ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
+            Step::new("Remove milk on n1", Task::Remove(N1, MILK), Pause {
                 at_ms: 3_250,
                 headline: "n1 and n2 have a tombstone for milk.\nn3 still has milk.",
                 text: "The removal is edit 3. Its *tombstone* tells the replicas that missed it.\n\
@@ -40,20 +40,20 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                        them. Try it without waiting.",
                 focus: "tombstone n3.milk",
             }),
-            ("Prune anyway", Task::PruneAll, Pause {
+            Step::new("Prune anyway", Task::PruneAll, Pause {
                 at_ms: 3_750,
                 headline: "Will milk come back when n3 reconnects?\nBoth sets have pruned their tombstones.",
                 text: "n3 never saw the removal. It still has milk, and will sync with the others.",
                 focus: "n3.milk n1.tombstones n2.tombstones classic.tombstones",
             }),
-            ("Reconnect n3", Task::Heal, Pause {
+            Step::new("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_320,
                 headline: "n3 drops its old milk, without a tombstone.\nn2 has seen that add, and does not hold it.",
                 text: "“Has seen” is a *version vector*. n2's is *n1·1–3*: edits 1, 2 and 3 of n1. Edit 2 added milk.\n\
                        n2 has seen that add and no longer holds it, so it must have been removed.",
                 focus: "merge.sent merge",
             }),
-            ("Compare the classic set", Task::Watch, Pause {
+            Step::new("Compare the classic set", Task::Watch, Pause {
                 at_ms: 5_750,
                 headline: "In Quorate, milk stays removed.\nIn the classic OR-Set, it has come back.",
                 text: "In both sets, n2 has neither milk nor its tombstone. Was milk removed, or has it not arrived \
@@ -83,33 +83,33 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             focus: "milk",
         },
         steps: &[
-            ("Take n3 offline", Task::TakeN3Offline, Pause {
+            Step::new("Take n3 offline", Task::TakeN3Offline, Pause {
                 at_ms: 4_000,
                 headline: "n3 is offline.\nn1 and n2 are a majority.",
                 text: "Now remove something while n3 is away.",
                 focus: "n3",
             }),
-            ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
+            Step::new("Remove milk on n1", Task::Remove(N1, MILK), Pause {
                 at_ms: 4_040,
                 headline: "Where will the tombstone be after 5 s?\nn1 has just created it.",
                 text: "n3 is cut off, and n1 has just removed milk. The nodes try to prune every second.",
                 focus: "tombstone n3",
             }),
-            ("Wait 5 s", Task::Watch, Pause {
+            Step::new("Wait 5 s", Task::Watch, Pause {
                 at_ms: 9_100,
                 headline: "n1 and n2 keep the tombstone.\nIt lets n3 catch up with a small delta.",
                 text: "n3 has not confirmed the tombstone, and a majority is not enough. The others keep it until n3 \
                        confirms it or it reaches the age limit of 1 min.",
                 focus: "tombstone n3",
             }),
-            ("Reconnect n3", Task::Heal, Pause {
+            Step::new("Reconnect n3", Task::Heal, Pause {
                 at_ms: 12_500,
                 headline: "Every node has confirmed the removal.\nSo each has pruned its tombstone.",
                 text: "n3 merged the removal, and no replica needs the tombstone any more.\n\
                        One tombstone is small, but a busy set makes many. Next, n1 adds and removes 100 items.",
                 focus: "pruned tombstones",
             }),
-            ("Remove 100 items", Task::Watch, Pause {
+            Step::new("Remove 100 items", Task::Watch, Pause {
                 at_ms: 24_500,
                 headline: "Without pruning, 101 tombstones would remain.\nWith pruning, none does.",
                 text: "The set holds only bread again. Without pruning, its metadata would grow with every removal, \

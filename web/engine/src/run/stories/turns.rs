@@ -1,4 +1,4 @@
-//! "Your turn": the goal that ends each introduction, and how a run is judged against it.
+//! Defines the "Your turn" exercises, which end the introductory chapters, and judges whether a run meets their goals.
 //!
 //! A goal is judged from the run alone, so every route to it counts, and a rewind or a link gives the same verdict.
 
@@ -18,6 +18,7 @@ use crate::run::tombstones::Tracker;
 use crate::run::{offline, tuning};
 use crate::tombstone::names;
 
+/// An exercise in which the visitor controls the run and tries to meet a goal.
 #[derive(Debug)]
 pub(super) struct Turn {
     /// The name of its scenario, by which a link returns to the goal.
@@ -26,12 +27,12 @@ pub(super) struct Turn {
     pub(super) after: usize,
     /// A position on the scale of speeds.
     pub(super) speed_stop: usize,
-    /// It stays until the visitor acts.
+    /// The headline that is shown until the visitor acts.
     pub(super) headline: &'static str,
     pub(super) text: &'static str,
     /// The parts of the page that the goal needs.
     pub(super) focus: &'static str,
-    /// Judges a run. The time is that at which the turn began.
+    /// Judges a run. The second argument is the time at which the turn began.
     pub(super) judge: fn(&Lab, Micros) -> Goal,
     pub(super) solution: Solution,
 }
@@ -39,9 +40,9 @@ pub(super) struct Turn {
 /// What "Show me" does.
 #[derive(Debug)]
 pub(super) enum Solution {
-    /// It plays these tasks, each this many milliseconds into the turn, and pauses at the last.
+    /// Plays these tasks, and pauses at the last. Each has its time in milliseconds since the start of the turn.
     Play(&'static [(u64, Task)]),
-    /// It moves the first slider.
+    /// Moves the policy's slider to this setting.
     Tune(Setting),
 }
 
@@ -120,32 +121,36 @@ const LONGEST_OVERLOAD: u64 = 70;
 /// What the visitor has done since the turn began.
 fn actions_since(lab: &Lab, start: Micros) -> impl DoubleEndedIterator<Item = &Action> {
     let past = lab.world().past_actions().iter();
-    past.filter(move |(at, _)| *at >= start).map(|(_, it)| it)
+    past.filter(move |(at, _)| *at >= start)
+        .map(|(_, action)| action)
 }
 
 /// Says which nodes are down or offline, if any.
 fn absence(lab: &Lab) -> Option<String> {
     let (cluster, all) = (Cluster(lab.world()), [N1, N2, N3]);
     let offline = offline::among(cluster, all.into_iter());
-    let is_away =
-        |node: &_| offline.contains(node) || cluster.replicas().all(|(it, _)| it != *node);
+    let is_away = |node: &_| {
+        offline.contains(node) || cluster.replicas().all(|(running, _)| running != *node)
+    };
     let away: Vec<_> = all.into_iter().filter(is_away).collect();
     let verb = if away.len() == 1 { "is" } else { "are" };
     (!away.is_empty()).then(|| format!("{} {verb} not online", names(&away)))
 }
 
 fn removal_wins(lab: &Lab, start: Micros) -> Goal {
-    let is_add = |it: &Action| matches!(it, Action::Add { element, .. } if element == MILK);
-    let is_removal = |it: &Action| matches!(it, Action::Remove { element, .. } if element == MILK);
+    let is_add = |action: &Action| matches!(action, Action::Add { element, .. } if element == MILK);
+    let is_removal =
+        |action: &Action| matches!(action, Action::Remove { element, .. } if element == MILK);
     if !actions_since(lab, start).any(is_add) {
         return Goal::Open("First add milk again on one replica.".into());
     }
     let replicas = lab.snapshot(&Focus::default()).sets.replicas;
-    let holders = replicas
+    let holders: Vec<_> = replicas
         .iter()
-        .filter(|it| it.elements.iter().any(|it| it.name == MILK));
-    let holders: Vec<_> = holders.map(|it| it.node).collect();
-    let last_edit = actions_since(lab, start).rfind(|it| is_add(it) || is_removal(it));
+        .filter(|replica| replica.elements.iter().any(|element| element.name == MILK))
+        .map(|replica| replica.node)
+        .collect();
+    let last_edit = actions_since(lab, start).rfind(|action| is_add(action) || is_removal(action));
     match absence(lab) {
         None if holders.is_empty() => {
             Goal::Met("The removal had seen the new add, so it cancelled that too.".into())
@@ -165,19 +170,22 @@ fn prunes_safely(lab: &Lab, _: Micros) -> Goal {
     let cluster = Cluster(lab.world());
     if let Some(node) = cluster
         .watcher::<Tracker>()
-        .and_then(|it| it.needed_full_state)
+        .and_then(|tracker| tracker.needed_full_state)
     {
         return Goal::Missed(format!(
             "{node} needed the full state, because the tombstone was pruned before {node} had seen it."
         ));
     }
-    let stores: Vec<&Store> = cluster.replicas().map(|(_, it)| it.store()).collect();
-    let is_pruned = stores.iter().all(|it| removals(it).is_empty());
+    let stores: Vec<&Store> = cluster
+        .replicas()
+        .map(|(_, replica)| replica.store())
+        .collect();
+    let is_pruned = stores.iter().all(|store| removals(store).is_empty());
     let have_all_seen = stores
         .windows(2)
-        .all(|it| it[0].context() == it[1].context());
+        .all(|pair| pair[0].context() == pair[1].context());
     match absence(lab) {
-        // A node that is down may have the tombstone on its disk.
+        // All three nodes must be running, because one that is down may still have the tombstone on its disk.
         _ if is_pruned && have_all_seen && stores.len() == 3 => Goal::Met(
             "n3 got the tombstone in a small delta first. After that, no replica needed it.".into(),
         ),
@@ -190,15 +198,18 @@ fn prunes_safely(lab: &Lab, _: Micros) -> Goal {
 }
 
 fn minority_write_survives(lab: &Lab, _: Micros) -> Goal {
-    // The chapter has written A and B.
-    let own = lab.world().writes().get(2..).unwrap_or_default();
-    if let Some(write) = own.iter().find(|it| it.is_from_minority && it.is_committed) {
+    // The first two writes, A and B, are the chapter's own.
+    let visitor_writes = lab.world().writes().get(2..).unwrap_or_default();
+    if let Some(write) = visitor_writes
+        .iter()
+        .find(|write| write.is_from_minority && write.is_committed)
+    {
         let name = letter(write.value);
         return Goal::Met(format!(
             "{name} reached a majority before a leader without {name} was elected."
         ));
     }
-    let Some(write) = own.last() else {
+    let Some(write) = visitor_writes.last() else {
         return Goal::Open("Cut the leader off, and then write.".into());
     };
     let name = letter(write.value);
@@ -218,10 +229,10 @@ fn minority_write_survives(lab: &Lab, _: Micros) -> Goal {
 }
 
 fn overload_is_short(lab: &Lab, start: Micros) -> Goal {
-    // The script acts only at the start, to choose the leader.
+    // The script acts only at time zero, to choose the leader. The spike must be the only action after that.
     let actions = lab.scenario().actions.iter();
-    let changes = actions.filter(|it| it.at > Micros::ZERO).count();
-    if changes != 1 || lab.now() < start {
+    let later_actions = actions.filter(|timed| timed.at > Micros::ZERO).count();
+    if later_actions != 1 || lab.now() < start {
         return Goal::Missed(
             "This is no longer the whole spike, or no longer the same one.".into(),
         );
@@ -231,8 +242,8 @@ fn overload_is_short(lab: &Lab, start: Micros) -> Goal {
         return Goal::Open(format!("The fleet is overloaded for {seconds} s."));
     }
     let orders = lab.world().orders().decisions();
-    let second = orders.filter(|it| it.committed_at.is_some()).nth(1);
-    let at = second.map_or(start, |it| it.view.at);
+    let second_order = orders.filter(|order| order.committed_at.is_some()).nth(1);
+    let at = second_order.map_or(start, |order| order.view.at);
     let startup = tuning::tuning_of(lab.scenario()).startup.as_secs();
     Goal::Met(format!(
         "{seconds} s. The second order comes at {}, and its nodes serve {startup} s later.",

@@ -1,4 +1,5 @@
-//! The runs that the panel of tombstones opens. Each keeps the current pruning settings unless it replaces them.
+//! Opens the experiments of the Tombstones panel: a run with many removals, or the current run with other pruning
+//! settings.
 
 use quorate_base::Micros;
 use quorate_sim::{PruneSpec, Scenario, presets};
@@ -10,7 +11,7 @@ use crate::speed::Speed;
 use crate::subject::Subject;
 
 /// The longest time that the user should have to watch an experiment.
-const WATCHING: Micros = Micros::from_secs(16);
+const MAX_WATCH_TIME: Micros = Micros::from_secs(16);
 
 impl Engine {
     /// Opens an experiment.
@@ -35,7 +36,7 @@ impl Engine {
     }
 }
 
-/// A minute of random writes to a thousand elements, then silence.
+/// A minute of random writes to a thousand elements, followed by 20 idle seconds, with the given pruning settings.
 fn churn(prune: PruneSpec) -> (Scenario, Opening) {
     let preset = presets::find("tombstones").expect("the preset is built in");
     let mut scenario = preset.scenario;
@@ -47,7 +48,7 @@ fn churn(prune: PruneSpec) -> (Scenario, Opening) {
     scenario.workload.elements = 1_000;
     scenario.workload.until = Micros::from_secs(60);
     let opening = Opening {
-        speed: Speed::to_show(scenario.until, WATCHING),
+        speed: Speed::to_show(scenario.until, MAX_WATCH_TIME),
         subject: Subject::Tombstones,
         at: Micros::ZERO,
     };

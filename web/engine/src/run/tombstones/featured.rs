@@ -1,4 +1,4 @@
-//! The one tombstone that the headline and the card explain.
+//! Selects one tombstone, and writes the headline and the card that explain its state.
 
 use quorate_base::NodeId;
 use quorate_sim::{ReplicaView, Snapshot};
@@ -12,39 +12,44 @@ const MOST_ROWS: usize = 5;
 
 /// The headline and the card of the oldest tombstone that waits for a node, or else of the newest one.
 pub(in crate::run) fn featured(report: &Report, snapshot: &Snapshot) -> Option<(String, Featured)> {
-    let mut all = report.lives.iter().map(|life| Story {
+    let mut all = report.lives.iter().map(|life| Tombstone {
         report,
         snapshot,
         life,
         status: Status::of(snapshot, &report.lives, life.dot),
     });
-    let story = all.clone().rfind(Story::waits).or_else(|| all.next())?;
-    let element = &story.life.element;
-    if report
+    // The report lists the newest tombstone first.
+    let tombstone = all
+        .clone()
+        .rfind(Tombstone::is_waiting)
+        .or_else(|| all.next())?;
+    let element = &tombstone.life.element;
+    let is_resurrected = report
         .resurrected
         .iter()
-        .any(|(_, back)| back.contains(element))
-    {
+        .any(|(_, elements)| elements.contains(element));
+    if is_resurrected {
         let headline = format!(
             "“{element}” is back in the classic OR-Set.\nQuorate had already seen its add, so it stays deleted."
         );
-        return Some((headline, story.card()));
+        return Some((headline, tombstone.card()));
     }
-    let (what, why) = story.headline();
+    let (what, why) = tombstone.headline();
     let headline = format!("The tombstone of “{element}” {what}.\n{why}.");
-    Some((headline, story.card()))
+    Some((headline, tombstone.card()))
 }
 
-/// A tombstone at one moment.
-struct Story<'a> {
+/// A tombstone, with the state of the run that is needed to explain it.
+struct Tombstone<'a> {
     report: &'a Report,
     snapshot: &'a Snapshot,
     life: &'a Life,
     status: Status,
 }
 
-impl Story<'_> {
-    fn waits(&self) -> bool {
+impl Tombstone<'_> {
+    /// Whether the tombstone is still stored because some node has not confirmed it.
+    fn is_waiting(&self) -> bool {
         self.life.pruned.is_none()
             && self.status.stage != Stage::Safe
             && !self.life.holders.is_empty()
@@ -58,23 +63,28 @@ impl Story<'_> {
 
     /// Whether a partition separates a node from all that have seen the removal.
     fn is_cut_off(&self, node: NodeId) -> bool {
-        let cuts = self.snapshot.links.iter().filter(|it| it.state.is_cut());
-        let mut ends = cuts.filter(|it| it.a == node || it.b == node);
-        // Both lists are in the order of the nodes.
-        let is_severed = |other: &NodeId| ends.any(|it| it.a == *other || it.b == *other);
+        let mut cut_links = self
+            .snapshot
+            .links
+            .iter()
+            .filter(|link| link.state.is_cut() && (link.a == node || link.b == node));
+        // The links and `have` are both sorted by node, so one pass over the links is enough.
+        let is_severed =
+            |other: &NodeId| cut_links.any(|link| link.a == *other || link.b == *other);
         !self.status.have.is_empty() && self.status.have.iter().all(is_severed)
     }
 
-    /// Whether its age, or the number of tombstones on some node, may end its wait at the next pruning.
+    /// Whether the next pruning may drop the tombstone early, because it is too old or some node has too many.
     fn is_over_a_limit(&self) -> bool {
         let sets = &self.snapshot.sets;
         self.snapshot.now.since(self.life.created) >= sets.stability_threshold
             || self.report.most_tombstones > sets.max_tombstones
     }
 
-    /// What has become of it, and why. Neither has its full stop.
+    /// The tombstone's state and the reason for it, both without a full stop.
     fn headline(&self) -> (&'static str, String) {
-        let (sets, confirmed) = (&self.snapshot.sets, "Every node has confirmed the removal");
+        let sets = &self.snapshot.sets;
+        let confirmed = "Every node has confirmed the removal";
         match self.life.pruned.map(|pruned| pruned.reason) {
             Some(Reason::Stable) => ("was pruned", confirmed.into()),
             Some(Reason::Age) => {
@@ -106,10 +116,11 @@ impl Story<'_> {
         }
     }
 
-    /// Who holds it back.
+    /// Names the nodes that have not confirmed the removal, and says why.
     fn obstacle(&self) -> String {
         let waiting = self.status.waiting_for.iter().copied();
-        let (unaware, down): (Vec<_>, Vec<_>) = waiting.partition(|it| self.replica(*it).is_some());
+        let (unaware, down): (Vec<_>, Vec<_>) =
+            waiting.partition(|node| self.replica(*node).is_some());
         let is_cut_off = unaware.iter().all(|node| self.is_cut_off(*node));
         let nodes = if unaware.is_empty() { &down } else { &unaware };
         let (is, has) = match nodes.len() {
@@ -126,12 +137,13 @@ impl Story<'_> {
         }
     }
 
+    /// The card, which lists the nodes that the tombstone waits for in preference to the others.
     fn card(&self) -> Featured {
         let (waiting, have) = (&self.status.waiting_for, &self.status.have);
         let listed = waiting.iter().chain(have).take(MOST_ROWS);
         let mut nodes: Vec<_> = listed.map(|node| self.row(*node)).collect();
         nodes.sort_unstable_by_key(|row| row.node);
-        let why = if self.waits() {
+        let why = if self.is_waiting() {
             let answer = format!(
                 "The tombstone tells {} that {} was removed. Without it, catching up takes a copy of the whole set.",
                 tombstone::names(waiting),
@@ -149,6 +161,7 @@ impl Story<'_> {
         }
     }
 
+    /// Says what one node knows of the removal.
     fn row(&self, node: NodeId) -> NodeRow {
         let (element, has_seen) = (&self.life.element, self.status.have.contains(&node));
         let (answer, reason) = match self.replica(node) {
@@ -159,7 +172,7 @@ impl Story<'_> {
                 } else {
                     "The removal has not arrived"
                 };
-                let reason = if replica.elements.iter().any(|it| it.name == *element) {
+                let reason = if replica.elements.iter().any(|held| held.name == *element) {
                     format!("{cause}, and its set still has {element}.")
                 } else {
                     format!("{cause}.")

@@ -1,11 +1,11 @@
-//! Follows the tombstones of a run: the life of each, and what they cost over time.
+//! Tracks the tombstones of a run: the lifecycle of each, and their storage cost over time.
 //!
 //! The [`Tracker`] is part of the simulated world, so checkpoints restore it with everything else. It does little work
 //! for each write. The report is built only while tombstones are the subject.
 
 mod experiments;
 mod featured;
-mod lives;
+mod lifecycles;
 #[cfg(test)]
 mod tests;
 
@@ -21,7 +21,7 @@ use super::lanes::Recorder;
 use crate::protocol::tombstones::{Cost, Report, Sample, Settings};
 
 pub(super) use featured::featured;
-use lives::Lives;
+use lifecycles::Lifecycles;
 
 /// When there are this many samples, every other one is dropped.
 const MOST_SAMPLES: usize = 240;
@@ -29,12 +29,14 @@ const MOST_SAMPLES: usize = 240;
 /// Everything that is known about the tombstones of a run up to now.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
+    /// The events of the History diagram.
     pub(super) lanes: Recorder,
-    lives: Lives,
+    lifecycles: Lifecycles,
+    /// A classic OR-Set that receives the same edits, for comparison.
     pub(super) classic: Classic,
     /// The first node that had to be sent a full state.
     pub(super) needed_full_state: Option<NodeId>,
-    /// All tombstones that were ever created.
+    /// The total cost of all tombstones that were ever created.
     created: Cost,
     samples: Vec<Sample>,
     /// How often the samples were thinned. Each time doubles their spacing, which starts at one second.
@@ -48,20 +50,24 @@ impl SetWatcher for Tracker {
             let tombstones = change.replica.store().size().tombstones;
             self.created.bytes += tombstones.saturating_sub(change.tombstones_before) as u64;
         }
-        let mut persisted = change.effects.persist.iter().flat_map(|it| &it.changes);
-        let is_full = |it| {
+        let mut persisted = change
+            .effects
+            .persist
+            .iter()
+            .flat_map(|batch| &batch.changes);
+        let is_state_transfer = |stored| {
             matches!(
-                it,
+                stored,
                 &quorate_replica::Change::Full(_)
                     | &quorate_replica::Change::Partial(_)
                     | &quorate_replica::Change::Readmitted { .. }
             )
         };
-        if change.sender.is_some() && persisted.any(is_full) {
+        if change.sender.is_some() && persisted.any(is_state_transfer) {
             self.needed_full_state.get_or_insert(change.node);
         }
-        let has_pruned = self.lives.follow(change);
-        self.created.tombstones = self.lives.removals();
+        let has_pruned = self.lifecycles.follow(change);
+        self.created.tombstones = self.lifecycles.removals();
         self.lanes.follow(change, has_pruned);
         self.classic.mirror(change);
     }
@@ -70,8 +76,9 @@ impl SetWatcher for Tracker {
         self.lanes.inspect(cluster);
         self.classic.regroup(cluster);
         let period = |at: Micros| at.as_secs() >> self.thinnings;
-        let last = self.samples.last().map(|sample| period(sample.at));
-        if last == Some(period(cluster.now())) {
+        let last_period = self.samples.last().map(|sample| period(sample.at));
+        let is_already_sampled = last_period == Some(period(cluster.now()));
+        if is_already_sampled {
             return;
         }
         let sample = self.measure(cluster);
@@ -93,6 +100,7 @@ impl SetWatcher for Tracker {
 }
 
 impl Tracker {
+    /// Measures the current cost on the replica where it is highest: with pruning, without it, and in the classic set.
     fn measure(&self, cluster: Cluster<'_>) -> Sample {
         let (mut ours, mut never_pruned) = (Cost::default(), self.created);
         for (_, replica) in cluster.replicas() {
@@ -121,16 +129,18 @@ pub(super) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
     let (elements, resurrected) = tracker.classic.elements(cluster);
     let mut samples = tracker.samples.clone();
     samples.push(tracker.measure(cluster));
-    let journals = cluster.replicas().map(|(_, it)| it.store().journal_len());
+    let tombstone_counts = cluster
+        .replicas()
+        .map(|(_, replica)| replica.store().journal_len());
     let report = Report {
         settings: Settings {
             interval: prune.interval,
             age_limit: prune.stability_threshold,
             max_tombstones: prune.max_tombstones,
         },
-        removals: tracker.lives.removals(),
-        lives: tracker.lives.newest_first(cluster),
-        most_tombstones: journals.max().unwrap_or(0),
+        removals: tracker.lifecycles.removals(),
+        lives: tracker.lifecycles.newest_first(cluster),
+        most_tombstones: tombstone_counts.max().unwrap_or(0),
         samples,
         resurrected,
         classic_tombstones: tracker.classic.tombstones(),

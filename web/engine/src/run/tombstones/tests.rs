@@ -142,7 +142,7 @@ fn without_faults_both_sets_end_with_the_same_elements() {
     experiment(&mut engine, Experiment::Churn);
     let (_, during) = visit(&mut engine, 59_000);
     assert!(during.removals > 2_000, "{}", during.removals);
-    assert_eq!(during.lives.len(), lives::MOST);
+    assert_eq!(during.lives.len(), lifecycles::MOST_TRACKED);
     assert!(during.lives.iter().any(|life| life.pruned.is_some()));
     let sample = during.samples.last().unwrap();
     let classic = sample.classic.unwrap();
@@ -191,7 +191,7 @@ fn cards_groups_merges_and_the_chart_count_the_same_tombstones() {
         is_online: false,
     });
     // More removals than the tracker follows. An add that supersedes another is no tombstone.
-    let count = lives::MOST + 6;
+    let count = lifecycles::MOST_TRACKED + 6;
     for _ in 0..count {
         for action in [remove(N1, MILK), add(N1, MILK), add(N1, MILK)] {
             visit.ask(crate::run::visits::act(action));

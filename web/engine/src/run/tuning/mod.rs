@@ -1,4 +1,4 @@
-//! The two sliders of Scaling: the same run up to the same time, under other settings.
+//! Handles the two sliders of the subject Scaling, by replaying the run up to the current time with the new settings.
 //!
 //! The new run is simulated beside the one on the stage, and replaces it only when it has caught up.
 
@@ -17,17 +17,18 @@ use crate::notice::Notice;
 use crate::protocol::scaling::{Setting, Tuning};
 use crate::protocol::stage::{FleetNote, Score};
 
+/// The state of the sliders and of the replay that they started.
 #[derive(Debug, Default)]
 pub(super) struct Tuner {
     /// The run under the latest settings, while it catches up.
-    next: Option<Driver>,
+    replay: Option<Driver>,
     is_dragging: bool,
-    before: Option<Before>,
+    before: Option<Baseline>,
 }
 
-/// The run as it was before the first change.
+/// The run before the first slider change, with which the page compares the tuned run.
 #[derive(Debug)]
-struct Before {
+struct Baseline {
     /// Its score can be compared only at this time.
     at: Micros,
     tuning: Tuning,
@@ -36,10 +37,10 @@ struct Before {
 
 impl Tuner {
     pub(super) const fn is_busy(&self) -> bool {
-        self.next.is_some()
+        self.replay.is_some()
     }
 
-    /// Whether there is time for the other policies.
+    /// Whether the sliders are at rest, so that the engine can spend its time on simulating the other policies.
     pub(super) const fn is_idle(&self) -> bool {
         !self.is_busy() && !self.is_dragging
     }
@@ -48,11 +49,14 @@ impl Tuner {
         self.before.is_some()
     }
 
+    /// The progress of the replay in thousandths, if there is one.
     pub(super) fn progress(&self) -> Option<u32> {
-        self.next.as_ref().map(|it| it.lab().seeking().unwrap_or(0))
+        self.replay
+            .as_ref()
+            .map(|replay| replay.lab().seeking().unwrap_or(0))
     }
 
-    /// The settings and the score to compare the run with, if it still stands where it was changed.
+    /// The settings and the score to compare the run with, if no time has passed since the change.
     pub(super) fn before(&self, lab: &Lab) -> Option<(Tuning, Score)> {
         let before = self.before.as_ref()?;
         let is_comparable = before.at == lab.now() && before.tuning != tuning_of(lab.scenario());
@@ -61,54 +65,63 @@ impl Tuner {
 }
 
 impl Engine {
-    /// Starts to simulate the run under these settings, in place of any earlier ones that are not done yet.
+    /// Starts to replay the run with these settings. This cancels a replay that has not caught up yet.
     pub(super) fn tune(&mut self, tuning: Tuning, is_dragging: bool) {
         self.tuner.is_dragging = is_dragging;
-        let latest = self.tuner.next.as_ref().unwrap_or(&self.driver);
+        let latest = self.tuner.replay.as_ref().unwrap_or(&self.driver);
         if tuning_of(latest.lab().scenario()) == tuning {
             return;
         }
         let (lab, now) = (self.driver.lab(), self.driver.destination());
         let trace = self.shown_trace.as_ref();
-        let next = tuned(lab.scenario(), tuning)
-            .and_then(|it| Lab::with_mutant(it, trace, COPIES, self.mutant).ok());
-        let Some(next) = next else {
+        let tuned_lab = tuned(lab.scenario(), tuning)
+            .and_then(|scenario| Lab::with_mutant(scenario, trace, COPIES, self.mutant).ok());
+        let Some(tuned_lab) = tuned_lab else {
             let detail = "The policy does not allow this value. Choose another one.";
             return self.notify(Notice::error("The settings were not changed.", detail));
         };
-        let mut next = Driver::new(next, self.driver.speed(), self.driver.focus().clone());
-        next.seek(now);
-        self.tuner.next = Some(next);
+        let mut replay = Driver::new(tuned_lab, self.driver.speed(), self.driver.focus().clone());
+        replay.seek(now);
+        self.tuner.replay = Some(replay);
         self.driver.set_mode(Mode::Paused);
     }
 
-    /// Simulates for as long as there is time, and shows the new run once it has caught up.
+    /// Continues the replay while `in_time` returns true, and shows the new run once it has caught up.
     pub(super) fn continue_tuning(&mut self, in_time: &dyn Fn() -> bool) {
-        let Some(next) = &mut self.tuner.next else {
+        let Some(replay) = &mut self.tuner.replay else {
             return;
         };
-        let stop = next.continue_seek(in_time);
-        let Some(mut next) = self.tuner.next.take_if(|it| it.lab().seeking().is_none()) else {
+        let stop = replay.continue_seek(in_time);
+        let Some(mut replay) = self
+            .tuner
+            .replay
+            .take_if(|replay| replay.lab().seeking().is_none())
+        else {
             return;
         };
-        let (mut tuner, lab) = (std::mem::take(&mut self.tuner), self.driver.lab());
-        let is_first = tuner.before.as_ref().is_none_or(|it| it.at != lab.now());
-        if is_first {
+        let mut tuner = std::mem::take(&mut self.tuner);
+        let lab = self.driver.lab();
+        let is_first_change = tuner
+            .before
+            .as_ref()
+            .is_none_or(|before| before.at != lab.now());
+        if is_first_change {
             // A score from the middle of a seek would be that of a shorter run.
-            tuner.before = lab.seeking().is_none().then(|| Before {
+            tuner.before = lab.seeking().is_none().then(|| Baseline {
                 at: lab.now(),
                 tuning: tuning_of(lab.scenario()),
                 score: self.own_score(),
             });
         }
-        next.is_exploring = self.driver.is_exploring;
-        next.hold = self.driver.hold;
-        next.earlier_policies
+        replay.is_exploring = self.driver.is_exploring;
+        replay.hold = self.driver.hold;
+        replay
+            .earlier_policies
             .clone_from(&self.driver.earlier_policies);
         let number = self.run.number;
-        self.replace_driver(next, self.mutant);
+        self.replace_driver(replay, self.mutant);
         self.describe();
-        if !is_first {
+        if !is_first_change {
             // Each new number is an entry in the browser's history, and one drag passes many values.
             self.run.number = number;
         }
@@ -116,25 +129,33 @@ impl Engine {
         self.report(stop);
     }
 
-    /// Returns to the settings before the first change, if nothing else was done since.
+    /// Returns to the settings before the first change, if nothing else was done since. Returns whether it did.
     pub(super) fn undo_tuning(&mut self) -> bool {
-        let before = self.tuner.before.as_ref().map(|it| it.tuning);
-        let wanted = before.filter(|it| *it != tuning_of(self.driver.lab().scenario()));
-        wanted.inspect(|it| self.tune(*it, false)).is_some()
+        let Some(tuning) = self.tuner.before.as_ref().map(|before| before.tuning) else {
+            return false;
+        };
+        let is_changed = tuning != tuning_of(self.driver.lab().scenario());
+        if is_changed {
+            self.tune(tuning, false);
+        }
+        is_changed
     }
 }
 
+/// The slider positions that correspond to a scenario.
 pub(super) fn tuning_of(scenario: &Scenario) -> Tuning {
     let setting = match scenario.autoscale.strategy() {
-        Strategy::Threshold(it) => Some(Setting::Cooldown(it.settings().cooldown)),
-        Strategy::Hpa(it) => match it.settings().metrics[..] {
+        Strategy::Threshold(threshold) => Some(Setting::Cooldown(threshold.settings().cooldown)),
+        Strategy::Hpa(hpa) => match hpa.settings().metrics[..] {
             [HpaMetric::Utilization { target_percent, .. }, ..] => {
                 target_percent.try_into().ok().map(Setting::Target)
             }
             _ => None,
         },
-        Strategy::Kpa(it) => Some(Setting::Target(it.settings().target_percentage)),
-        Strategy::Quorate(it) => Some(Setting::Target(it.settings().slo_utilization / 10)),
+        Strategy::Kpa(kpa) => Some(Setting::Target(kpa.settings().target_percentage)),
+        Strategy::Quorate(quorate) => {
+            Some(Setting::Target(quorate.settings().slo_utilization / 10))
+        }
         _ => None,
     };
     Tuning {
@@ -158,15 +179,16 @@ fn tuned(scenario: &Scenario, tuning: Tuning) -> Option<Scenario> {
     Some(scenario)
 }
 
+/// The strategy with one setting replaced. `None` if it has no such setting, or rejects the value.
 fn with_setting(strategy: &Strategy, setting: Setting) -> Option<Strategy> {
     match (strategy, setting) {
-        (Strategy::Threshold(it), Setting::Cooldown(length)) => {
-            let mut settings = *it.settings();
+        (Strategy::Threshold(threshold), Setting::Cooldown(length)) => {
+            let mut settings = *threshold.settings();
             settings.cooldown = length;
             Threshold::new(settings).ok().map(Strategy::Threshold)
         }
-        (Strategy::Hpa(it), Setting::Target(percent)) => {
-            let mut settings = it.settings().clone();
+        (Strategy::Hpa(hpa), Setting::Target(percent)) => {
+            let mut settings = hpa.settings().clone();
             let HpaMetric::Utilization { target_percent, .. } = settings.metrics.first_mut()?
             else {
                 return None;
@@ -174,13 +196,13 @@ fn with_setting(strategy: &Strategy, setting: Setting) -> Option<Strategy> {
             *target_percent = percent.try_into().ok()?;
             Hpa::new(settings).ok().map(Strategy::Hpa)
         }
-        (Strategy::Kpa(it), Setting::Target(percent)) => {
-            let mut settings = it.settings().clone();
+        (Strategy::Kpa(kpa), Setting::Target(percent)) => {
+            let mut settings = kpa.settings().clone();
             settings.target_percentage = percent;
             Kpa::new(settings).ok().map(Strategy::Kpa)
         }
-        (Strategy::Quorate(it), Setting::Target(percent)) => {
-            let mut settings = *it.settings();
+        (Strategy::Quorate(quorate), Setting::Target(percent)) => {
+            let mut settings = *quorate.settings();
             settings.slo_utilization = percent.checked_mul(10)?;
             Quorate::new(settings).ok().map(Strategy::Quorate)
         }
@@ -190,23 +212,24 @@ fn with_setting(strategy: &Strategy, setting: Setting) -> Option<Strategy> {
 
 /// What the new settings have changed, if there is a run to compare with.
 pub(super) fn headline(note: &FleetNote) -> Option<String> {
-    let ((tuning, before), now) = (note.before.as_ref()?, note.scores.first()?);
+    let (old_tuning, old_score) = note.before.as_ref()?;
+    let new_score = note.scores.first()?;
     let cause = match (note.tuning.setting, note.tuning.startup) {
-        (setting, startup) if setting == tuning.setting => {
+        (setting, startup) if setting == old_tuning.setting => {
             format!("a boot of {} s", startup.as_secs())
         }
-        (_, startup) if startup != tuning.startup => "these settings".into(),
+        (_, startup) if startup != old_tuning.startup => "these settings".into(),
         (Some(Setting::Cooldown(length)), _) => format!("a cooldown of {} s", length.as_secs()),
         (Some(Setting::Target(percent)), _) => format!("a target of {percent}%"),
         (None, _) => return None,
     };
-    let overload = match (before.overloaded_seconds, now.overloaded_seconds) {
+    let overload = match (old_score.overloaded_seconds, new_score.overloaded_seconds) {
         (old, new) if new < old => format!("is {} s shorter", old - new),
         (old, new) if new > old => format!("is {} s longer", new - old),
         _ => "is unchanged".into(),
     };
     // The difference of the two figures that the page shows, which are rounded.
-    let cost = match [before, now].map(Score::cost_in_tenths) {
+    let cost = match [old_score, new_score].map(Score::cost_in_tenths) {
         [old, new] if new < old => format!("It saves {} node-minutes", format::tenths(old - new)),
         [old, new] if new > old => {
             format!("It costs {} more node-minutes", format::tenths(new - old))

@@ -113,8 +113,8 @@ impl Spy {
             }
         };
         assert!(is_true, "{voter}: {ballot:#?}");
-        let leg = vote.choice.map_or(vote.request, |_| vote.reply);
-        if let Fate::Blocked(obstacle) = leg.fate {
+        let delivery = vote.choice.map_or(vote.request, |_| vote.reply);
+        if let DeliveryState::Blocked(obstacle) = delivery.state {
             let is_it = |message: &Message| match vote.verdict() {
                 Some(verdict) => is_reply(message, ballot, voter, verdict),
                 None => is_request(message, ballot, voter),
@@ -253,8 +253,12 @@ impl Spy {
             let mut rounds: Vec<_> = requests.clone().map(|(at, _)| *at).collect();
             // Requests that follow the first within an election timeout may be repeats.
             rounds.dedup_by(|later, first| later.since(*first) < election_timeout);
-            let is_sent =
-                |vote: &Vote| !matches!(vote.request.fate, Fate::Unsent | Fate::Withdrawn);
+            let is_sent = |vote: &Vote| {
+                !matches!(
+                    vote.request.state,
+                    DeliveryState::Unsent | DeliveryState::Withdrawn
+                )
+            };
             let own = ballots
                 .values()
                 .filter(|it| it.is_pre_vote && it.candidate == node);

@@ -1,4 +1,4 @@
-//! Short runs in which a bug does harm. Nothing happens in them but their actions, whose times are in milliseconds.
+//! Short runs in which a bug does harm. They have no background workload. Action times are in milliseconds.
 //!
 //! Every message takes 20 ms and every disk sync 2 ms, so a script can put a fault between two messages.
 
@@ -18,7 +18,7 @@ const N3: NodeId = NodeId(3);
 const N4: NodeId = NodeId(4);
 const N5: NodeId = NodeId(5);
 
-/// An idle cluster that n1 offers to lead, with an election timeout of one second.
+/// An idle cluster with an election timeout of one second, in which n1 campaigns first and then `actions` happen.
 fn script(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
     let mut scenario = Scenario::quiet("", voters);
     scenario.until = Micros::from_secs(12);

@@ -17,8 +17,8 @@ const fn get(node: NodeId) -> Action {
     Action::Get { node, key: KEY }
 }
 
-/// n1 leads, and the value 1 is committed, before the actions begin.
-fn written(voters: u32, mut actions: Vec<(u64, Action)>) -> Scenario {
+/// A script in which n1 leads and has committed the value 1 before `actions` begin.
+fn after_first_write(voters: u32, mut actions: Vec<(u64, Action)>) -> Scenario {
     actions.insert(0, (1_000, put(N1, 1)));
     script(voters, actions)
 }
@@ -40,14 +40,14 @@ pub(crate) fn figure_8() -> Scenario {
         (5_500, Campaign { node: N5 }),
         (6_200, get(N5)),
     ];
-    let mut scenario = written(5, actions);
+    let mut scenario = after_first_write(5, actions);
     scenario.raft.max_entries_per_append = 1;
     // Without the bug, the client gets no answer from n1 and retries when n5 leads.
     scenario.workload.request_timeout = Micros::from_millis(3_900);
     scenario
 }
 
-/// The leader takes a write while it is cut off, and crashes.
+/// The leader accepts a write while it is cut off, and crashes.
 pub(crate) fn lone_leader() -> Scenario {
     let actions = vec![
         (2_000, Isolate { node: N1 }),
@@ -55,7 +55,7 @@ pub(crate) fn lone_leader() -> Scenario {
         (2_800, Crash { node: N1 }),
         (5_000, get(N2)),
     ];
-    written(3, actions)
+    after_first_write(3, actions)
 }
 
 /// All nodes lose power while only the leader has a write on disk. The two followers come back first.
@@ -73,7 +73,7 @@ pub(crate) fn power_failure() -> Scenario {
         (3_200, Restart { node: N3 }),
         (6_000, get(N2)),
     ];
-    written(3, actions)
+    after_first_write(3, actions)
 }
 
 /// The first append of the new leader n2 reaches n1 after a later one, and then n2 crashes.
@@ -94,7 +94,7 @@ pub(crate) fn late_append() -> Scenario {
         (3_100, Heal),
         (5_500, get(N1)),
     ];
-    written(3, actions)
+    after_first_write(3, actions)
 }
 
 /// The client retries a delayed write and then writes again, before the first attempt reaches the leader.
@@ -105,7 +105,7 @@ pub(crate) fn late_retry() -> Scenario {
         (3_700, put(N1, 3)),
         (5_200, get(N1)),
     ];
-    written(3, actions)
+    after_first_write(3, actions)
 }
 
 /// The leader is cut off and has a slow clock, while the clocks of the others are fast.
@@ -121,7 +121,7 @@ pub(crate) fn slow_leader_clock() -> Scenario {
         (4_950, put(N2, 2)),
         (5_100, get(N1)),
     ];
-    let mut scenario = written(3, actions);
+    let mut scenario = after_first_write(3, actions);
     scenario.raft.election_timeout = Micros::from_secs(2);
     scenario.raft.reads = ReadSpec::Lease;
     scenario.clocks.bound_ppm = PPM.unsigned_abs();
@@ -150,7 +150,7 @@ pub(crate) fn forgotten_vote() -> Scenario {
 /// The leader can send but not receive.
 pub(crate) fn deaf_leader() -> Scenario {
     let (from, to) = (vec![N2, N3], vec![N1]);
-    written(
+    after_first_write(
         3,
         vec![(2_000, CutOneWay { from, to }), (2_200, put(N2, 2))],
     )
@@ -158,7 +158,7 @@ pub(crate) fn deaf_leader() -> Scenario {
 
 /// A healthy leader hands over to n2.
 pub(crate) fn handover() -> Scenario {
-    written(3, vec![(2_000, Transfer { node: N2 })])
+    after_first_write(3, vec![(2_000, Transfer { node: N2 })])
 }
 
 /// n3 catches up with a single disk write, which a crash tears.
@@ -172,7 +172,7 @@ pub(crate) fn torn_write() -> Scenario {
         (2_800, Crash { node: N3 }),
         (3_500, Restart { node: N3 }),
     ];
-    let mut scenario = written(3, actions);
+    let mut scenario = after_first_write(3, actions);
     scenario.disk.torn_permille = 1_000;
     scenario
 }

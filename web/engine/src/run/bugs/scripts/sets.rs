@@ -17,14 +17,14 @@ fn remove(node: NodeId, element: &str) -> Action {
 }
 
 /// Every replica has milk and bread before the actions begin.
-fn stocked(mut actions: Vec<(u64, Action)>) -> Scenario {
+fn with_milk_and_bread(mut actions: Vec<(u64, Action)>) -> Scenario {
     actions.splice(..0, [(600, add(N1, "milk")), (1_000, add(N2, "bread"))]);
     script(3, actions)
 }
 
 /// n3 is down for longer than the others keep the tombstone of milk.
 pub(crate) fn long_downtime() -> Scenario {
-    stocked(vec![
+    with_milk_and_bread(vec![
         (2_000, Crash { node: N3 }),
         (3_000, remove(N1, "milk")),
         (4_500, Prune { node: N1 }),
@@ -35,7 +35,7 @@ pub(crate) fn long_downtime() -> Scenario {
 
 /// n3 is cut off for longer than the others keep the tombstone of milk, and adds eggs meanwhile.
 pub(crate) fn long_partition() -> Scenario {
-    stocked(vec![
+    with_milk_and_bread(vec![
         (2_000, Isolate { node: N3 }),
         (2_500, add(N3, "eggs")),
         (3_000, remove(N1, "milk")),
@@ -47,7 +47,7 @@ pub(crate) fn long_partition() -> Scenario {
 
 /// n2 learns of a delete from a full state, which has no tombstone, and is then the only peer of n3.
 pub(crate) fn relayed_delete() -> Scenario {
-    stocked(vec![
+    with_milk_and_bread(vec![
         (2_000, Isolate { node: N1 }),
         (2_500, remove(N1, "milk")),
         (3_700, Prune { node: N1 }),
@@ -59,7 +59,7 @@ pub(crate) fn relayed_delete() -> Scenario {
 
 /// Milk is added a second time and then deleted, while n3 knows only the first add.
 pub(crate) fn added_twice() -> Scenario {
-    stocked(vec![
+    with_milk_and_bread(vec![
         (2_000, Isolate { node: N3 }),
         (3_000, add(N1, "milk")),
         (4_000, remove(N1, "milk")),
@@ -69,7 +69,7 @@ pub(crate) fn added_twice() -> Scenario {
 
 /// n3 misses the delta with eggs, and receives the next one.
 pub(crate) fn missed_delta() -> Scenario {
-    stocked(vec![
+    with_milk_and_bread(vec![
         (2_000, Isolate { node: N3 }),
         (3_000, add(N1, "eggs")),
         (4_000, Heal),
@@ -79,7 +79,7 @@ pub(crate) fn missed_delta() -> Scenario {
 
 /// n1 crashes before its add of eggs is on disk, and adds tea before it hears from the others.
 pub(crate) fn unsaved_add() -> Scenario {
-    stocked(vec![
+    with_milk_and_bread(vec![
         (2_000, slow_disk(N1)),
         (2_500, add(N1, "eggs")),
         (3_000, Crash { node: N1 }),
@@ -93,7 +93,7 @@ pub(crate) fn unsaved_add() -> Scenario {
 
 /// n1 restarts after a delete, and adds two elements before it hears from the others.
 pub(crate) fn restart_after_delete() -> Scenario {
-    stocked(vec![
+    with_milk_and_bread(vec![
         (2_000, remove(N1, "milk")),
         (2_800, Crash { node: N1 }),
         (3_000, Isolate { node: N1 }),

@@ -10,7 +10,7 @@ use quorate_sim::writes::letter;
 use quorate_sim::{Action, FlightKind, Mutant, Safety, Scenario};
 use quorate_testing::sweep;
 
-use super::chapter::Chapter;
+use super::chapter::{Chapter, Place, Step};
 use super::script::{MILK, N1, N2, N3, add, remove};
 use super::{all, chapters};
 use crate::protocol::stage::Gesture;
@@ -272,7 +272,7 @@ fn play_alone_tells_a_whole_story_and_leaves_time_to_read() {
         let mut frames = vec![0; chapter.steps.len()];
         visit.ask(Request::ToggleRunning);
         while visit.frame().running {
-            let (_, done, phase) = visit.engine.place().unwrap();
+            let Place { done, phase, .. } = visit.engine.place().unwrap();
             frames[done] += u32::from(phase == Phase::Waiting);
         }
         assert_eq!(place(&mut visit), (chapter.steps.len(), Phase::Ended));
@@ -307,7 +307,7 @@ fn a_story_follows_the_stage_even_if_the_reader_hurries() {
 #[test]
 fn a_story_steps_aside_for_anything_else_and_returns_after_an_undo_or_from_a_link() {
     for (_, chapter) in all() {
-        for (done, (_, task, _)) in chapter.steps.iter().enumerate() {
+        for (done, Step { task, .. }) in chapter.steps.iter().enumerate() {
             let mut visit = open(chapter, done);
             let link = visit.link();
             let crash = Action::Crash { node: N2 };
