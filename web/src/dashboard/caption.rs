@@ -8,8 +8,9 @@ use super::session::Session;
 use crate::protocol::dashboard::{Request, Sentence};
 use crate::shared::icon::{Icon, IconName};
 
+/// Draws the sentence that describes the latest event, and the buttons that control the tour.
 pub(super) fn sentence(session: Session) -> AnyView {
-    let is_taken_over = Memo::new(move |_| session.with(|it| it.is_taken_over));
+    let is_taken_over = Memo::new(move |_| session.with(|view| view.is_taken_over));
     let hint = text(move || {
         let hint = if is_taken_over.get() {
             "Click an element or a name."
@@ -35,20 +36,21 @@ pub(super) fn sentence(session: Session) -> AnyView {
     });
     let pause = NodeRef::<leptos::html::Button>::new();
     let replay = move |_| {
-        // The button is about to vanish. If the other one cannot take the focus, the page does.
-        let _ = pause.get_untracked().map(|it| it.focus());
+        // The replay button is about to be hidden, so move the focus to the pause button. If that fails, the page gets
+        // the focus.
+        let _ = pause.get_untracked().map(|button| button.focus());
         session.play(Request::Replay);
     };
     view! {
         <p class="say" aria-atomic="true" aria-live=move || session.is_engaged().then_some("polite")>
-            {redrawn(session, |it| it.sentence.clone(), lines)}
+            {redrawn(session, |view| view.sentence.clone(), lines)}
         </p>
         <div class="tour">
             <span>{hint}</span>
             <button class="btn small" type="button" hidden=move || !is_taken_over.get() on:click=replay>
                 "Replay the tour"
             </button>
-            <button class="btn small pause" type="button" node_ref=pause on:click=move |_| session.toggle()>
+            <button class="btn small pause" type="button" node_ref=pause on:click=move |_| session.toggle_playing()>
                 <Icon name=icon />
                 {label}
             </button>
@@ -57,13 +59,17 @@ pub(super) fn sentence(session: Session) -> AnyView {
     .into_any()
 }
 
+/// Draws the headline in bold, with the icon of the element that it names, and then the detail.
 fn lines(sentence: &Sentence) -> AnyView {
-    let rest = sentence.rest.clone();
-    let rest = rest.map(|(element, end)| view! { <i>{fruit(element)}{element.name()}</i>{end} });
+    let rest = sentence
+        .rest
+        .clone()
+        .map(|(element, end)| view! { <i>{fruit(element)}{element.name()}</i>{end} });
     view! { <b>{sentence.start.clone()}{rest}</b>" "<span>{sentence.detail.clone()}</span> }
         .into_any()
 }
 
+/// Draws the rows of the event log.
 pub(super) fn log(session: Session) -> AnyView {
     let row = |row: &EventRow| {
         view! {
@@ -76,7 +82,7 @@ pub(super) fn log(session: Session) -> AnyView {
     };
     redrawn(
         session,
-        |it| it.log.clone(),
+        |view| view.log.clone(),
         move |rows| rows.iter().map(row).collect_view().into_any(),
     )
 }

@@ -1,30 +1,38 @@
-//! One node of the ring: its shape, its copy of the set, its name and its CPU.
+//! Draws one node of the ring: its shape, its replica of the set, its name and its CPU usage.
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
 
-use super::cursor::{self, Stop};
+use super::cursor::Stop;
 use super::parts::{icon, redrawn, text};
 use super::session::Session;
 use crate::format;
 use crate::protocol::dashboard::{Condition, Control, Element, Item, Node, Rank, View};
 
 /// The CPU usage at which the gauge turns red, in thousandths.
-const HOT: u32 = 800;
+const HOT_CPU_PERMILLE: u32 = 800;
 
-/// A node that has stopped is missing from the view a moment before its elements are removed.
-fn find(view: &View, id: NodeId) -> Option<&Node> {
-    view.nodes.iter().find(|it| it.id == id)
+/// Looks up a node. A stopped node leaves the view a moment before its DOM elements are removed, so it can be missing.
+fn find_node(view: &View, id: NodeId) -> Option<&Node> {
+    view.nodes.iter().find(|node| node.id == id)
 }
 
+/// Looks up an element or its tombstone on a node, with the control that a click on it triggers.
 fn find_item(view: &View, id: NodeId, element: Element) -> Option<(Item, Option<Control>)> {
-    let mut items = find(view, id)?.items.iter().copied();
+    let mut items = find_node(view, id)?.items.iter().copied();
     items.find(|(item, _)| item.element == element)
 }
 
-/// A condition's class, its word, and the words that follow where there is room.
-const fn wording(condition: Condition) -> (&'static str, &'static str, &'static str) {
-    match condition {
+/// How a node's condition is shown.
+struct Appearance {
+    class: &'static str,
+    label: &'static str,
+    /// Follows the label where there is room.
+    suffix: &'static str,
+}
+
+const fn appearance(condition: Condition) -> Appearance {
+    let (class, label, suffix) = match condition {
         Condition::Crashed => ("crashed", "Crashed", ""),
         Condition::CutOffServing => ("cut", "Cut off", ", still serving"),
         Condition::CutOff => ("cut", "Cut off", ""),
@@ -34,16 +42,22 @@ const fn wording(condition: Condition) -> (&'static str, &'static str, &'static 
         Condition::Candidate => ("candidate", "Candidate", ""),
         Condition::Worker => ("", "Worker", ""),
         Condition::Follower => ("", "", ""),
+    };
+    Appearance {
+        class,
+        label,
+        suffix,
     }
 }
 
+/// Returns the CSS class of a node's condition.
 pub(super) fn class(session: Session, id: NodeId) -> &'static str {
-    session.with(|view| find(view, id).map_or("", |it| wording(it.condition).0))
+    session.with(|view| find_node(view, id).map_or("", |node| appearance(node.condition).class))
 }
 
 pub(super) fn view(session: Session, id: NodeId) -> AnyView {
     let read = move |describe: fn(&Node) -> String| {
-        text(move || session.with(|view| find(view, id).map(describe).unwrap_or_default()))
+        text(move || session.with(|view| find_node(view, id).map(describe).unwrap_or_default()))
     };
     let shape = read(|node| {
         let symbol = match node.rank {
@@ -53,8 +67,9 @@ pub(super) fn view(session: Session, id: NodeId) -> AnyView {
         };
         symbol.into()
     });
-    let empty = read(|it| {
-        if it.usage.is_some() && it.items.is_empty() {
+    let empty = read(|node| {
+        let is_running = node.usage.is_some();
+        if is_running && node.items.is_empty() {
             "empty"
         } else {
             ""
@@ -62,15 +77,18 @@ pub(super) fn view(session: Session, id: NodeId) -> AnyView {
         .into()
     });
     let name = view! {
-        <b>{id.to_string()}</b>" "{read(|it| wording(it.condition).1.into())}
-        <span>{read(|it| wording(it.condition).2.into())}</span>
+        <b>{id.to_string()}</b>" "{read(|node| appearance(node.condition).label.into())}
+        <span>{read(|node| appearance(node.condition).suffix.into())}</span>
     };
-    let place = |element| {
+    let element_button = |element| {
         let item = move |view: &View| find_item(view, id, element).map(|(item, _)| item);
         button(
             session,
-            (id, Some(element)),
-            redrawn(session, item, |it| it.map(icon).into_any()),
+            Stop {
+                node: id,
+                element: Some(element),
+            },
+            redrawn(session, item, |item| item.map(icon).into_any()),
         )
     };
     view! {
@@ -79,16 +97,21 @@ pub(super) fn view(session: Session, id: NodeId) -> AnyView {
             <path class="cross" d="m39 37 22 22m0-22-22 22" />
         </svg>
         <span class="empty" aria-hidden="true">{empty}</span>
-        {button(session, (id, None), name.into_any())}
-        {Element::ALL.map(place).into_iter().collect::<Vec<_>>()}
-        {redrawn(session, move |view| find(view, id)?.usage, |it| it.map(gauge).into_any())}
+        {button(session, Stop::name_of(id), name.into_any())}
+        {Element::ALL.map(element_button).into_iter().collect::<Vec<_>>()}
+        {redrawn(session, move |view| find_node(view, id)?.usage, |usage| usage.map(gauge).into_any())}
     }
     .into_any()
 }
 
+/// Draws the CPU usage, which is in thousandths, and the number of queued requests.
 fn gauge((cpu, queue): (u32, u64)) -> AnyView {
     let percent = format::percent(cpu);
-    let class = if cpu >= HOT { "cpu hot" } else { "cpu" };
+    let class = if cpu >= HOT_CPU_PERMILLE {
+        "cpu hot"
+    } else {
+        "cpu"
+    };
     let queue = (queue > 0)
         .then(|| view! { <span>{format!("{} queued", format::thousands(queue))}</span> });
     view! {
@@ -101,13 +124,13 @@ fn gauge((cpu, queue): (u32, u64)) -> AnyView {
     .into_any()
 }
 
-/// The button of a node's name, or of one of its four places.
+/// Draws the button of a node's name, or of one of its four element slots.
 fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
-    let (id, element) = stop;
+    let Stop { node: id, element } = stop;
     let control = move || {
         let control = session.with(|view| match element {
-            Some(element) => find_item(view, id, element)?.1,
-            None => find(view, id)?.control,
+            Some(element) => find_item(view, id, element).and_then(|(_, control)| control),
+            None => find_node(view, id)?.control,
         });
         control.filter(|_| !session.is_narrow.get())
     };
@@ -115,8 +138,8 @@ fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
     let tooltip = text(move || control().map(describe).unwrap_or_default());
     view! {
         <button
-            id=cursor::id(stop)
-            class=element.map_or("name".into(), |it| format!("place {}", it.name()))
+            id=stop.dom_id()
+            class=element.map_or("name".into(), |element| format!("place {}", element.name()))
             type="button"
             tabindex=move || session.cursor.tab_index(stop)
             title=tooltip
@@ -133,6 +156,7 @@ fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
     .into_any()
 }
 
+/// Describes what a click on a control does.
 fn describe(control: Control) -> String {
     match control {
         Control::Add { node, element } => format!("Add {} again on {node}", element.name()),
@@ -144,11 +168,12 @@ fn describe(control: Control) -> String {
     }
 }
 
-/// What a screen reader says of a button. An empty place has no label.
-fn label(view: &View, (id, element): Stop, control: Option<Control>) -> Option<String> {
-    let Some(element) = element else {
-        let action = control.map(|it| format!(". {}", describe(it)));
-        return Some(summary(find(view, id)?) + &action.unwrap_or_default());
+/// Returns a button's label for screen readers. An empty slot has no label.
+fn label(view: &View, stop: Stop, control: Option<Control>) -> Option<String> {
+    let id = stop.node;
+    let Some(element) = stop.element else {
+        let action = control.map(|control| format!(". {}", describe(control)));
+        return Some(summary(find_node(view, id)?) + &action.unwrap_or_default());
     };
     let (item, _) = find_item(view, id, element)?;
     let kind = if item.is_tombstone {
@@ -159,11 +184,11 @@ fn label(view: &View, (id, element): Stop, control: Option<Control>) -> Option<S
     Some(control.map_or_else(|| format!("{kind}{} on {id}", element.name()), describe))
 }
 
-/// `n3, cut off, CPU 100%, 226 queued, holds apple and pear, tombstone of lemon`.
+/// Describes a node, as in `n3, cut off, CPU 100%, 226 queued, holds apple and pear, tombstone of lemon`.
 fn summary(node: &Node) -> String {
     let mut parts = vec![
         node.id.to_string(),
-        wording(node.condition).1.to_lowercase(),
+        appearance(node.condition).label.to_lowercase(),
     ];
     if let Some((cpu, queue)) = node.usage {
         parts.push(format!("CPU {}", format::percent(cpu)));
@@ -172,16 +197,16 @@ fn summary(node: &Node) -> String {
             let items = node
                 .items
                 .iter()
-                .filter(|(it, _)| it.is_tombstone == is_tombstone);
-            let names: Vec<_> = items.map(|(it, _)| it.element.name()).collect();
+                .filter(|(item, _)| item.is_tombstone == is_tombstone);
+            let names: Vec<_> = items.map(|(item, _)| item.element.name()).collect();
             (!names.is_empty()).then(|| names.join(" and "))
         };
         parts.push(format!(
             "holds {}",
             list(false).as_deref().unwrap_or("nothing")
         ));
-        parts.extend(list(true).map(|it| format!("tombstone of {it}")));
+        parts.extend(list(true).map(|names| format!("tombstone of {names}")));
     }
-    parts.retain(|it| !it.is_empty());
+    parts.retain(|part| !part.is_empty());
     parts.join(", ")
 }

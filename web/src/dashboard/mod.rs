@@ -1,7 +1,7 @@
 //! The dashboard: the first screen of `index.html`, where one cluster shows all four subjects.
 //!
-//! The engine decides everything that is said, and these views only draw it. `index.html` has the parts that never
-//! change, and a placeholder in each slot that a view fills.
+//! The engine produces all text and data, and these views only draw it. `index.html` has the static parts, and a
+//! placeholder in each slot that a view fills.
 
 mod caption;
 mod chart;
@@ -28,17 +28,17 @@ pub(crate) fn root() -> Option<Element> {
     document().get_element_by_id("dashboard")
 }
 
-/// Replaces the placeholder once the engine has sent its first frame.
+/// Starts the dashboard. The views replace the placeholders when the engine's first frame arrives.
 pub(crate) fn start(engine: &Connection, root: &Element) {
     let session = Session::new(engine.clone());
     let is_mounted = Cell::new(false);
     engine.listen(move |frame: Frame, _| {
-        session.take(frame);
+        session.apply_frame(frame);
         if !is_mounted.replace(true) {
             mount(session);
         }
     });
-    session.watch(root);
+    session.pause_while_hidden(root);
     engine.send(&Request::Look);
 }
 
@@ -56,6 +56,7 @@ fn mount(session: Session) {
     }
 }
 
+/// Replaces the content of the element `id` with `view`.
 fn fill(id: &str, view: Box<dyn FnOnce() -> AnyView>) {
     let slot = document().get_element_by_id(id);
     let slot = slot.expect("index.html has every slot");

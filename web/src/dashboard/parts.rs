@@ -1,21 +1,21 @@
-//! The small views that several parts of the dashboard use.
+//! Small views and reactive helpers that several parts of the dashboard use.
 
 use leptos::prelude::*;
 
 use super::session::Session;
 use crate::protocol::dashboard::{Element, Item, Purpose, View};
 
-/// A text that changes only when its value does, so that the browser has no layout to repeat.
+/// Returns a memoized text. It notifies only when its value changes, so the browser does not repeat its layout.
 pub(super) fn text(read: impl Fn() -> String + Send + Sync + 'static) -> Memo<String> {
     shared_text(Box::new(read))
 }
 
-/// One copy of the memo's code serves all texts.
+/// Not generic, so that the binary has one copy of the memo's code for all texts.
 fn shared_text(read: Box<dyn Fn() -> String + Send + Sync>) -> Memo<String> {
     Memo::new(move |_| read())
 }
 
-/// Draws a part of the engine's view, and again whenever that part changes.
+/// Draws the part of the engine's view that `read` selects, and draws it again whenever that part changes.
 pub(super) fn redrawn<T: PartialEq + Send + Sync + 'static>(
     session: Session,
     read: impl Fn(&View) -> T + Send + Sync + 'static,
@@ -25,12 +25,14 @@ pub(super) fn redrawn<T: PartialEq + Send + Sync + 'static>(
     dynamic(Box::new(move || draw(&part.read())))
 }
 
-/// One copy of the code serves all views that are drawn again as a whole.
+/// Returns a view that runs `draw` again whenever a signal that it reads changes.
+///
+/// The closure is boxed, so that the binary has one copy of this code for all such views.
 pub(super) fn dynamic(draw: Box<dyn FnMut() -> AnyView + Send>) -> AnyView {
     draw.into_any()
 }
 
-/// A list whose items keep their elements, and so the focus, for as long as their keys last.
+/// Draws a list. An item keeps its DOM elements, and therefore the focus, while its key is in the list.
 pub(super) fn keyed(
     keys: Box<dyn Fn() -> Vec<u64> + Send + Sync>,
     draw: std::sync::Arc<dyn Fn(u64) -> AnyView + Send + Sync>,
@@ -40,7 +42,7 @@ pub(super) fn keyed(
         .into_any()
 }
 
-/// The picture of an element or of its tombstone. `index.html` has the symbols.
+/// Draws the icon of an element or of its tombstone. `index.html` defines the SVG symbols.
 pub(super) fn icon(item: Item) -> AnyView {
     let class = if item.is_tombstone {
         "fruit removed"
@@ -56,7 +58,7 @@ pub(super) fn icon(item: Item) -> AnyView {
     .into_any()
 }
 
-/// The picture of an element.
+/// Draws the icon of an element of the set. The elements are fruits.
 pub(super) fn fruit(element: Element) -> AnyView {
     icon(Item {
         element,
@@ -64,11 +66,13 @@ pub(super) fn fruit(element: Element) -> AnyView {
     })
 }
 
-/// Some of the six buttons. A disabled one keeps the focus, so that a key press that disables it loses nothing.
+/// Draws one button for each of `purposes`.
+///
+/// The buttons use `aria-disabled` instead of `disabled`, so a button that disables itself keeps the keyboard focus.
 pub(super) fn buttons(session: Session, purposes: &[Purpose]) -> AnyView {
     let button = |&purpose: &Purpose| {
-        let control = move || session.with(|it| it.buttons[purpose as usize].control);
-        let label = text(move || session.with(|it| it.buttons[purpose as usize].label.clone()));
+        let control = move || session.with(|view| view.buttons[purpose as usize].control);
+        let label = text(move || session.with(|view| view.buttons[purpose as usize].label.clone()));
         view! {
             <button
                 class="btn"

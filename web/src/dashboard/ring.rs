@@ -1,4 +1,4 @@
-//! The ring: where the nodes stand, and the lines and messages between them.
+//! Draws the nodes on a ring, with the links and the messages in flight between them.
 
 use std::f64::consts::TAU;
 use std::sync::Arc;
@@ -15,41 +15,42 @@ use crate::shared::canvas::{Point, real};
 /// How long the nodes take to make room for another one, or to close a gap.
 const SLIDE: Micros = Micros::from_millis(600);
 
-/// The places of the nodes, in percent of the ring's box.
+/// The positions of the nodes, in percent of the ring's box.
 #[derive(Clone, Debug, PartialEq)]
 struct Layout {
-    places: Vec<(NodeId, Point)>,
-    /// The new nodes, while the others still make room for them.
+    positions: Vec<(NodeId, Point)>,
+    /// The new nodes for which the others are still sliding aside.
     arriving: Vec<NodeId>,
 }
 
 impl Layout {
-    /// `progress` says how far the latest slide has come, from 0 to 1.
+    /// `progress` is the completed fraction of the latest slide, from 0 to 1.
     fn new(view: &View, progress: f64) -> Self {
-        let nodes: Vec<_> = view.nodes.iter().map(|it| it.id).collect();
+        let nodes: Vec<_> = view.nodes.iter().map(|node| node.id).collect();
+        // Smoothstep: the slide starts and ends slowly.
         let eased = progress * progress * (3.0 - 2.0 * progress);
-        let place = |&node: &NodeId| {
-            let to = turn(&nodes, node).unwrap_or_default();
-            let from = turn(&view.earlier_nodes, node).unwrap_or(to);
+        let position = |&node: &NodeId| {
+            let to = angle_in_turns(&nodes, node).unwrap_or_default();
+            let from = angle_in_turns(&view.earlier_nodes, node).unwrap_or(to);
             let (sin, cos) = ((from + (to - from) * eased) * TAU).sin_cos();
             (node, Point::new(50.0 + 50.0 * sin, 50.0 - 50.0 * cos))
         };
-        let is_arriving = |it: &NodeId| progress < 1.0 && !view.earlier_nodes.contains(it);
+        let is_arriving = |node: &NodeId| progress < 1.0 && !view.earlier_nodes.contains(node);
         Self {
-            places: nodes.iter().map(place).collect(),
+            positions: nodes.iter().map(position).collect(),
             arriving: nodes.iter().copied().filter(is_arriving).collect(),
         }
     }
 
-    fn place(&self, node: NodeId) -> Option<Point> {
-        let mut places = self.places.iter();
-        places.find(|(id, _)| *id == node).map(|(_, at)| *at)
+    fn position(&self, node: NodeId) -> Option<Point> {
+        let (_, position) = self.positions.iter().find(|(id, _)| *id == node)?;
+        Some(*position)
     }
 
-    /// An SVG path of straight lines between nodes.
+    /// Returns an SVG path with a straight line between each pair of nodes.
     fn lines(&self, ends: impl Iterator<Item = (NodeId, NodeId)>) -> String {
         let line = |(from, to)| {
-            let (from, to) = (self.place(from)?, self.place(to)?);
+            let (from, to) = (self.position(from)?, self.position(to)?);
             Some(format!(
                 "M{:.1} {:.1}L{:.1} {:.1}",
                 from.x, from.y, to.x, to.y
@@ -59,53 +60,61 @@ impl Layout {
     }
 }
 
-/// A node's angle as a share of the full turn, clockwise from the top.
-fn turn(nodes: &[NodeId], node: NodeId) -> Option<f64> {
-    let place = nodes.iter().position(|it| *it == node)?;
-    Some(real(place as u64) / real(nodes.len() as u64))
+/// Returns a node's angle as a fraction of a full turn, clockwise from the top.
+fn angle_in_turns(nodes: &[NodeId], node: NodeId) -> Option<f64> {
+    let index = nodes.iter().position(|id| *id == node)?;
+    Some(real(index as u64) / real(nodes.len() as u64))
 }
 
-/// How much of a span has passed, from 0 to 1.
-fn share(passed: Micros, span: Micros) -> f64 {
+/// Returns the fraction of `span` that has passed, from 0 to 1.
+fn fraction_passed(passed: Micros, span: Micros) -> f64 {
     real(passed.min(span).0) / real(span.0.max(1))
 }
 
+/// Draws the ring, with the current load in its centre.
 pub(super) fn view(session: Session) -> AnyView {
     let progress = Memo::new(move |_| {
         if session.is_motion_reduced.get() {
             return 1.0;
         }
-        share(session.now().since(session.with(|it| it.resized_at)), SLIDE)
+        fraction_passed(
+            session.now().since(session.with(|view| view.resized_at)),
+            SLIDE,
+        )
     });
-    let layout = Memo::new(move |_| session.with(|it| Layout::new(it, progress.get())));
+    let layout = Memo::new(move |_| session.with(|view| Layout::new(view, progress.get())));
     let routes = move |is_drawn: fn(&Cargo) -> bool| {
         let flights = session
             .flights()
             .into_iter()
-            .filter(|it| is_drawn(&it.cargo));
-        layout.read().lines(flights.map(|it| (it.from, it.to)))
+            .filter(|flight| is_drawn(&flight.cargo));
+        layout
+            .read()
+            .lines(flights.map(|flight| (flight.from, flight.to)))
     };
     let raft_lines = text(move || {
-        let links = session.with(|it| layout.read().lines(it.links.iter().copied()));
-        links + &routes(|it| matches!(it, Cargo::PreVote | Cargo::Vote | Cargo::Answer(_)))
+        let links = session.with(|view| layout.read().lines(view.links.iter().copied()));
+        links + &routes(|cargo| matches!(cargo, Cargo::PreVote | Cargo::Vote | Cargo::Answer(_)))
     });
-    let update_lines = text(move || routes(|it| matches!(it, Cargo::Update(_))));
+    let update_lines = text(move || routes(|cargo| matches!(cargo, Cargo::Update(_))));
     let load = text(move || {
-        let load = session.with(|it| it.scaling.samples.last().map(|it| it.load));
+        let load = session.with(|view| view.scaling.samples.last().map(|sample| sample.load));
         load.unwrap_or_default().to_string()
     });
     let members = keyed(
-        Box::new(move || session.with(|it| it.nodes.iter().map(|it| it.id.0).collect())),
+        Box::new(move || session.with(|view| view.nodes.iter().map(|node| node.id.0).collect())),
         Arc::new(move |id| positioned_member(session, layout, NodeId(id))),
     );
     // Not keyed: Leptos keeps a little memory for every key that a list has ever had, and messages never stop.
     let flights = dynamic(Box::new(move || {
         let (layout, now) = (layout.read(), session.now());
         let flights = session.flights();
-        let views = flights.iter().map(|it| flight(&layout, now, it));
+        let views = flights
+            .iter()
+            .map(|flight| flight_view(&layout, now, flight));
         views.collect_view().into_any()
     }));
-    let press = move |event| session.with(|it| session.cursor.press(&event, &it.nodes));
+    let on_key = move |event| session.with(|view| session.cursor.handle_key(&event, &view.nodes));
     view! {
         <svg class="layer" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
             <path class="raft" d=raft_lines />
@@ -113,14 +122,14 @@ pub(super) fn view(session: Session) -> AnyView {
         </svg>
         <div class="layer" aria-hidden="true">{flights}</div>
         <p class="demand"><b>{load}</b>" requests/s"</p>
-        <ul class="layer" aria-label="Nodes" on:keydown=press>{members}</ul>
+        <ul class="layer" aria-label="Nodes" on:keydown=on_key>{members}</ul>
     }
     .into_any()
 }
 
 fn positioned_member(session: Session, layout: Memo<Layout>, id: NodeId) -> AnyView {
     let style = text(move || {
-        let at = layout.read().place(id).unwrap_or_default();
+        let at = layout.read().position(id).unwrap_or_default();
         format!("left: {:.1}%; top: {:.1}%", at.x, at.y)
     });
     let class = text(move || {
@@ -134,12 +143,13 @@ fn positioned_member(session: Session, layout: Memo<Layout>, id: NodeId) -> AnyV
     view! { <li class=class style=style>{member::view(session, id)}</li> }.into_any()
 }
 
-fn flight(layout: &Layout, now: Micros, flight: &Flight) -> AnyView {
-    let [from, to] = [flight.from, flight.to].map(|it| layout.place(it).unwrap_or_default());
-    let progress = share(now.since(flight.sent), flight.arrives.since(flight.sent));
+/// Draws a message at its current position between the sender and the receiver.
+fn flight_view(layout: &Layout, now: Micros, flight: &Flight) -> AnyView {
+    let [from, to] = [flight.from, flight.to].map(|node| layout.position(node).unwrap_or_default());
+    let progress = fraction_passed(now.since(flight.sent), flight.arrives.since(flight.sent));
     let at = from.towards(to, progress);
     let style = format!("translate: {:.2}% {:.2}%", at.x, at.y);
-    let (class, word, items) = match &flight.cargo {
+    let (class, label, items) = match &flight.cargo {
         Cargo::Replication => ("beat", "", &[][..]),
         Cargo::PreVote => ("parcel vote", "Pre-vote?", &[][..]),
         Cargo::Vote => ("parcel vote", "Vote?", &[][..]),
@@ -148,6 +158,6 @@ fn flight(layout: &Layout, now: Micros, flight: &Flight) -> AnyView {
         Cargo::Update(items) => ("parcel", "", &items[..]),
     };
     let icons: Vec<_> = items.iter().copied().map(icon).collect();
-    view! { <div class="flight" style=style><span class=class>{word}{icons}</span></div> }
+    view! { <div class="flight" style=style><span class=class>{label}{icons}</span></div> }
         .into_any()
 }

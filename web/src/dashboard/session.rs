@@ -11,10 +11,11 @@ use super::cursor::Cursor;
 use crate::protocol::dashboard::{Address, Control, Flight, Frame, Request, View};
 use crate::shared::connection::Connection;
 
-/// After a longer gap between two frames, as when the tab was hidden, the run goes on where it was.
-const LONGEST_STEP_MS: f64 = 100.0;
+/// The most that one animation frame advances the run. After a longer gap, as when the tab was hidden, the run
+/// continues where it was instead of jumping ahead.
+const MAX_STEP_MS: f64 = 100.0;
 
-/// What the views read. Only the engine's frames and the methods below change it.
+/// The signals that the views read. Only the engine's frames and the methods below change them.
 #[derive(Clone, Copy)]
 pub(super) struct Session {
     view: RwSignal<View>,
@@ -22,7 +23,8 @@ pub(super) struct Session {
     flights: RwSignal<Vec<Flight>>,
     address: RwSignal<Address>,
     is_playing: RwSignal<bool>,
-    /// Whether the visitor has pressed Play or acted. Until then, a screen reader is left alone.
+    /// Whether the visitor has pressed Play or acted on the cluster. Until then, nothing is announced to screen
+    /// readers.
     is_engaged: RwSignal<bool>,
     pub(super) is_motion_reduced: ReadSignal<bool>,
     /// Whether the nodes are too small to be controls.
@@ -31,18 +33,19 @@ pub(super) struct Session {
     clock: StoredValue<Clock, LocalStorage>,
 }
 
-/// Each animation frame is requested when the engine has answered the one before, so requests never pile up.
+/// Drives the engine. It requests an animation frame only after the engine has answered the previous one, so requests
+/// never pile up.
 struct Clock {
     engine: Connection,
     is_in_view: bool,
     is_frame_requested: bool,
-    /// The time of the last animation frame, unless the clock has stood still since.
+    /// The time of the last animation frame. `None` if the clock has been stopped since then.
     last_frame_ms: Option<f64>,
 }
 
 impl Session {
     pub(super) fn new(engine: Connection) -> Self {
-        let is_motion_reduced = media("(prefers-reduced-motion: reduce)");
+        let is_motion_reduced = watch_media_query("(prefers-reduced-motion: reduce)");
         Self {
             view: RwSignal::default(),
             now: RwSignal::default(),
@@ -51,7 +54,7 @@ impl Session {
             is_playing: RwSignal::new(!is_motion_reduced.get_untracked()),
             is_engaged: RwSignal::default(),
             is_motion_reduced,
-            is_narrow: media("(width < 720px)"),
+            is_narrow: watch_media_query("(width < 720px)"),
             cursor: Cursor::new(),
             clock: StoredValue::new_local(Clock {
                 engine,
@@ -71,6 +74,7 @@ impl Session {
         self.now.get()
     }
 
+    /// Returns the messages in flight, or none if the visitor prefers reduced motion.
     pub(super) fn flights(self) -> Vec<Flight> {
         if self.is_motion_reduced.get() {
             return Vec::new();
@@ -90,7 +94,8 @@ impl Session {
         self.is_engaged.get()
     }
 
-    pub(super) fn take(self, frame: Frame) {
+    /// Stores a frame from the engine, and requests the next animation frame.
+    pub(super) fn apply_frame(self, frame: Frame) {
         if let Some(view) = frame.view {
             self.cursor.stay_within(&view.nodes);
             self.view.set(view);
@@ -112,7 +117,7 @@ impl Session {
         }
     }
 
-    pub(super) fn toggle(self) {
+    pub(super) fn toggle_playing(self) {
         if self.is_playing.get_untracked() {
             self.is_playing.set(false);
             // The last view can be a tenth of a second old, and "Look closer" opens the moment of the view.
@@ -122,6 +127,7 @@ impl Session {
         }
     }
 
+    /// Sends `request` and starts playing.
     pub(super) fn play(self, request: Request) {
         self.is_engaged.set(true);
         self.is_playing.set(true);
@@ -129,31 +135,33 @@ impl Session {
     }
 
     /// Stops the clock while `root` is out of view. In a hidden tab, the browser withholds the animation frames.
-    pub(super) fn watch(self, root: &Element) {
+    pub(super) fn pause_while_hidden(self, root: &Element) {
         let on_change = Closure::<dyn Fn(Array)>::new(move |entries: Array| {
             let latest: IntersectionObserverEntry = entries.at(-1).unchecked_into();
             self.clock.write_value().is_in_view = latest.is_intersecting();
             self.request_frame();
         });
         let observer = IntersectionObserver::new(on_change.into_js_value().unchecked_ref());
-        observer.expect("it is a function").observe(root);
+        observer.expect("the callback is a function").observe(root);
     }
 
     fn send(self, request: Request) {
         self.clock.read_value().engine.send(&request);
     }
 
+    /// Requests an animation frame, unless the clock is stopped or one is already requested.
     fn request_frame(self) {
         let mut clock = self.clock.write_value();
         if !clock.is_in_view || !self.is_playing.get_untracked() {
             clock.last_frame_ms = None;
         } else if !std::mem::replace(&mut clock.is_frame_requested, true) {
             let on_frame = Closure::once_into_js(move |time_ms: f64| self.advance(time_ms));
-            // It fails only while the page is being torn down.
+            // The request fails only while the page is being torn down.
             let _ = window().request_animation_frame(on_frame.unchecked_ref());
         }
     }
 
+    /// Asks the engine to advance by the time since the last animation frame.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
@@ -164,14 +172,16 @@ impl Session {
         clock.is_frame_requested = false;
         if self.is_playing.get_untracked() {
             let last_ms = clock.last_frame_ms.replace(time_ms).unwrap_or(time_ms);
-            let step = (time_ms - last_ms).clamp(0.0, LONGEST_STEP_MS) * 1_000.0;
-            clock.engine.send(&Request::Advance(Micros(step as u64)));
+            let step_micros = (time_ms - last_ms).clamp(0.0, MAX_STEP_MS) * 1_000.0;
+            clock
+                .engine
+                .send(&Request::Advance(Micros(step_micros as u64)));
         }
     }
 }
 
-/// Whether a media query matches, now and later.
-fn media(query: &str) -> ReadSignal<bool> {
+/// Returns a signal that tracks whether a media query matches.
+fn watch_media_query(query: &str) -> ReadSignal<bool> {
     let list = window().match_media(query).ok().flatten();
     let (matches, set_matches) = signal(list.as_ref().is_some_and(MediaQueryList::matches));
     if let Some(list) = list {

@@ -1,4 +1,4 @@
-//! The four tiles. Each has a summary, a picture of the evidence, its buttons and a link to the laboratory.
+//! The four tiles, one per subject. Each has a summary, a figure, its buttons and a link to the laboratory.
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
@@ -12,40 +12,76 @@ use crate::shared::moment::Moment;
 use crate::speed::Speed;
 use crate::subject::Subject;
 
-/// A row of the tile Merges names at most this many nodes.
-const MOST_NAMES: usize = 5;
+/// A row of the Merges tile names at most this many nodes. Above that, it shows their number.
+const MAX_NAMES: usize = 5;
 
-pub(super) fn view(session: Session, subject: Subject) -> AnyView {
+/// The parts of a tile that depend on its subject.
+struct Content {
+    summary: AnyView,
+    figure: AnyView,
+    purposes: &'static [Purpose],
+}
+
+fn content(session: Session, subject: Subject) -> Content {
     let read =
-        move |field: fn(&View) -> &String| text(move || session.with(|it| field(it).clone()));
-    let (summary, picture, purposes): (_, _, &[Purpose]) = match subject {
-        Subject::Merges => (
-            read(|it| &it.merges.text).into_any(),
-            redrawn(session, |it| it.merges.versions.clone(), |all| all.iter().map(version).collect_view().into_any()),
-            &[Purpose::Add, Purpose::Connection],
-        ),
+        move |field: fn(&View) -> &String| text(move || session.with(|view| field(view).clone()));
+    match subject {
+        Subject::Merges => Content {
+            summary: read(|view| &view.merges.text).into_any(),
+            figure: redrawn(
+                session,
+                |view| view.merges.versions.clone(),
+                |versions| versions.iter().map(version).collect_view().into_any(),
+            ),
+            purposes: &[Purpose::Add, Purpose::Connection],
+        },
         Subject::Tombstones => {
-            let featured = redrawn(session, |it| it.tombstones.element, |it| it.map(tombstone).into_any());
-            (
-                (featured, read(|it| &it.tombstones.text)).into_any(),
-                redrawn(session, |it| it.tombstones.chips.clone(), |it| confirmations(it)),
-                &[Purpose::Remove],
-            )
+            let featured = redrawn(
+                session,
+                |view| view.tombstones.element,
+                |element| element.map(tombstone).into_any(),
+            );
+            Content {
+                summary: (featured, read(|view| &view.tombstones.text)).into_any(),
+                figure: redrawn(
+                    session,
+                    |view| view.tombstones.chips.clone(),
+                    |nodes| confirmations(nodes),
+                ),
+                purposes: &[Purpose::Remove],
+            }
         }
-        Subject::Elections => (
-            read(|it| &it.elections.text).into_any(),
-            redrawn(session, |it| it.elections.chips.clone(), |it| chips("who votes", it)),
-            &[Purpose::Crash, Purpose::Restart],
-        ),
-        Subject::Scaling => (
-            view! { {read(|it| &it.scaling.text)}" "<small>{read(|it| &it.scaling.reason)}</small> }.into_any(),
-            chart::view(session),
-            &[Purpose::Load],
-        ),
-    };
+        Subject::Elections => Content {
+            summary: read(|view| &view.elections.text).into_any(),
+            figure: redrawn(
+                session,
+                |view| view.elections.chips.clone(),
+                |nodes| chips("who votes", nodes),
+            ),
+            purposes: &[Purpose::Crash, Purpose::Restart],
+        },
+        Subject::Scaling => {
+            let decision = read(|view| &view.scaling.text);
+            let reason = read(|view| &view.scaling.reason);
+            Content {
+                summary: view! { {decision}" "<small>{reason}</small> }.into_any(),
+                figure: chart::view(session),
+                purposes: &[Purpose::Load],
+            }
+        }
+    }
+}
+
+/// Draws the tile of `subject`. Its summary is highlighted while the caption is about that subject.
+pub(super) fn view(session: Session, subject: Subject) -> AnyView {
+    let Content {
+        summary,
+        figure,
+        purposes,
+    } = content(session, subject);
     let class = text(move || {
-        let is_named = session.with(|it| it.sentence.subject) == Some(subject);
-        if is_named { "now" } else { "" }.into()
+        let is_current = session.with(|view| view.sentence.subject) == Some(subject);
+        if is_current { "now" } else { "" }.into()
     });
     view! {
         <a class="closer" href=text(move || link(session, subject))>
@@ -53,17 +89,17 @@ pub(super) fn view(session: Session, subject: Subject) -> AnyView {
             <span aria-hidden="true">" →"</span>
         </a>
         <p class=class>{summary}</p>
-        <figure aria-hidden="true">{picture}</figure>
+        <figure aria-hidden="true">{figure}</figure>
         <div class="do">{buttons(session, purposes)}</div>
     }
     .into_any()
 }
 
-/// The address of this very moment in the laboratory.
+/// Returns the URL that opens the current moment in the laboratory.
 fn link(session: Session, subject: Subject) -> String {
     let address = session.address();
     let moment = Moment {
-        at: Some(session.with(|it| it.at)),
+        at: Some(session.with(|view| view.at)),
         speed: Some(Speed::REAL_TIME),
         subject: Some(subject),
         ..Moment::default()
@@ -71,8 +107,9 @@ fn link(session: Session, subject: Subject) -> String {
     format!("lab.html#{}{}", address.scenario, moment.write())
 }
 
+/// Draws one version of the set: its elements, and the nodes that hold it.
 fn version(version: &Version) -> AnyView {
-    let place = |element| {
+    let slot = |element| {
         if version.elements.contains(&element) {
             fruit(element)
         } else {
@@ -82,11 +119,7 @@ fn version(version: &Version) -> AnyView {
     let elements = if version.elements.is_empty() {
         "empty".into_any()
     } else {
-        Element::ALL
-            .into_iter()
-            .map(place)
-            .collect_view()
-            .into_any()
+        Element::ALL.into_iter().map(slot).collect_view().into_any()
     };
     let name = |&(node, is_cut_off): &(NodeId, bool)| match (is_cut_off, version.nodes.len()) {
         (false, _) => format!("{node} ").into_any(),
@@ -94,7 +127,7 @@ fn version(version: &Version) -> AnyView {
         (true, _) => view! { <em>{format!("{node} ")}</em> }.into_any(),
     };
     let names = match version.nodes.len() {
-        ..=MOST_NAMES => version.nodes.iter().map(name).collect_view().into_any(),
+        ..=MAX_NAMES => version.nodes.iter().map(name).collect_view().into_any(),
         many => format!("{many} nodes").into_any(),
     };
     view! { <div class="version"><div>{elements}</div><span>{names}</span></div> }.into_any()
@@ -107,6 +140,7 @@ fn tombstone(element: Element) -> AnyView {
     })
 }
 
+/// Shows which nodes have confirmed the tombstone. Without a tombstone, explains what one is.
 fn confirmations(nodes: &[(NodeId, bool)]) -> AnyView {
     if nodes.is_empty() {
         return "A removal leaves a tombstone, which tells the other replicas what to remove."
@@ -115,6 +149,7 @@ fn confirmations(nodes: &[(NodeId, bool)]) -> AnyView {
     chips("who", nodes)
 }
 
+/// Draws a chip for each node, with a tick if the node's flag is set.
 fn chips(class: &'static str, nodes: &[(NodeId, bool)]) -> AnyView {
     let chip = |&(node, is_ticked): &(NodeId, bool)| {
         let tick = is_ticked.then(|| view! { <Icon name=IconName::Check /> });

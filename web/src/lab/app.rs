@@ -1,18 +1,20 @@
-//! The page as a whole.
+//! The root component of the laboratory: starts its background tasks and lays out the page.
 
 use leptos::ev;
 use leptos::prelude::*;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
 
 use crate::lab::deferred::{self, Step};
 use crate::lab::embed::EmbedBar;
-use crate::lab::files::FileDoor;
+use crate::lab::files::FileInput;
 use crate::lab::help::HelpDialog;
 use crate::lab::lead::Lead;
 use crate::lab::live::LiveRegion;
 use crate::lab::notice_bar::NoticeBar;
 use crate::lab::panel::{Completed, Side, Story};
 use crate::lab::repaint;
-use crate::lab::share::{Caption, Writing};
+use crate::lab::share::{Caption, IsShareFormOpen};
 use crate::lab::stage::Stage;
 use crate::lab::state::LabState;
 use crate::lab::timeline::Timeline;
@@ -31,12 +33,13 @@ pub fn App() -> impl IntoView {
     repaint::watch(state);
     animation::start(state);
     provide_context(Completed::load());
-    provide_context(Writing(RwSignal::new(false)));
-    let (_, moment) = asked_for();
-    state.expect(moment);
-    // The browser's way back, or an address that was typed in.
+    provide_context(IsShareFormOpen(RwSignal::new(false)));
+    let (_, moment) = requested_run();
+    state.set_pending_moment(moment);
+    // The fragment changes when the user presses Back or edits the URL.
     window_event_listener(ev::hashchange, move |event| {
-        // The address bar may show the present run again by now: the page writes it every second.
+        // Read the event's URL. The page rewrites the address bar every second, so it may show the current run again by
+        // now.
         let address = event.new_url();
         if let Some((_, fragment)) = address.split_once('#')
             && !fragment.is_empty()
@@ -54,7 +57,7 @@ pub fn App() -> impl IntoView {
     keys::listen(state);
 
     let is_embedded = url::is_embedded();
-    let top = if is_embedded {
+    let header = if is_embedded {
         EmbedBar().into_any()
     } else {
         Step::Masthead.makes(move || {
@@ -73,10 +76,10 @@ pub fn App() -> impl IntoView {
             class:plain=move || !state.is_advanced.get()
             class:turn=move || state.is_turn()
             class:guided=move || state.is_guided()
-            data-parts=move || state.story.get().map(|it| it.parts)
-            data-focus=move || state.story.get().map(|it| it.focus)
+            data-parts=move || state.story.get().map(|story| story.parts)
+            data-focus=move || state.story.get().map(|story| story.focus)
         >
-            {top}
+            {header}
             <div class="notices">
                 {Step::Masthead.makes(|| view! { <Caption /><NoticeBar /> })}
             </div>
@@ -89,13 +92,13 @@ pub fn App() -> impl IntoView {
             </main>
             {Step::Timeline.makes(Timeline)}
         </div>
-        {Step::Side.makes(|| view! { <LiveRegion /><FileDoor /><HelpDialog /> })}
+        {Step::Side.makes(|| view! { <LiveRegion /><FileInput /><HelpDialog /> })}
         {Step::Side.makes(builder::dialog)}
     }
 }
 
-/// The run that the address bar asks for, and the moment.
-pub fn asked_for() -> (RunSource, Moment) {
+/// Returns the run and the moment that the URL names.
+pub fn requested_run() -> (RunSource, Moment) {
     match url::fragment() {
         Some(fragment) => moment::resumed(&fragment),
         None => (RunSource::Default, Moment::default()),
@@ -105,16 +108,14 @@ pub fn asked_for() -> (RunSource, Moment) {
 /// The id of the main landmark.
 const MAIN_ID: &str = "main";
 
-/// Leads past the masthead. A plain fragment link would overwrite the run in the address.
+/// A link that moves the focus past the masthead. A plain fragment link would overwrite the run in the URL.
 #[component]
 fn SkipLink() -> impl IntoView {
     let skip = move |event: web_sys::MouseEvent| {
         event.prevent_default();
         let main = document().query_selector("main").ok().flatten();
-        if let Some(main) =
-            main.and_then(|main| wasm_bindgen::JsCast::dyn_into::<web_sys::HtmlElement>(main).ok())
-        {
-            // An element without focus is no worse off than before.
+        if let Some(main) = main.and_then(|main| main.dyn_into::<HtmlElement>().ok()) {
+            // If this fails, the focus stays where it is.
             let _ = main.focus();
         }
     };

@@ -1,10 +1,10 @@
-//! A group of elements as one tab stop: the arrow keys move the focus within it.
+//! Arrow-key navigation within a group of elements that is a single tab stop.
 
 use leptos::ev::KeyboardEvent;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 
-/// Moves the focus to the next or the previous sibling that can take it, and around the ends.
+/// Moves the focus to the next or previous focusable sibling if the event is an arrow key. It wraps around at the ends.
 pub fn move_focus(event: &KeyboardEvent) {
     let step = match event.key().as_str() {
         "ArrowRight" | "ArrowDown" => 1,
@@ -14,15 +14,16 @@ pub fn move_focus(event: &KeyboardEvent) {
     focus(event, neighbour(event, step));
 }
 
-/// Gives the focus to what the key leads to, if it leads anywhere.
+/// Focuses `next`, if there is one, and prevents the key's default action.
 fn focus(event: &KeyboardEvent, next: Option<Element>) {
     if let Some(next) = next.and_then(|next| next.dyn_into::<HtmlElement>().ok()) {
         event.prevent_default();
-        // An element that cannot take the focus leaves it where it is.
+        // If the element cannot take the focus, the focus stays where it is.
         let _refused = next.focus();
     }
 }
 
+/// Returns the member of the group that is `step` positions after the event's target.
 fn neighbour(event: &KeyboardEvent, step: i64) -> Option<Element> {
     let focused: Element = event.target()?.dyn_into().ok()?;
     // In a table's head, each button has a cell of its own.
@@ -33,8 +34,12 @@ fn neighbour(event: &KeyboardEvent, step: i64) -> Option<Element> {
     let members = group
         .query_selector_all(":scope > [tabindex], :scope > th > [tabindex]")
         .ok()?;
-    let is_focused = |at: &u32| members.item(*at).is_some_and(|member| member == *focused);
-    let at = (0..members.length()).find(is_focused)?;
-    let next = (i64::from(at) + step).rem_euclid(i64::from(members.length()));
+    let is_focused = |index: &u32| {
+        members
+            .item(*index)
+            .is_some_and(|member| member == *focused)
+    };
+    let index = (0..members.length()).find(is_focused)?;
+    let next = (i64::from(index) + step).rem_euclid(i64::from(members.length()));
     members.item(u32::try_from(next).ok()?)?.dyn_into().ok()
 }

@@ -1,7 +1,7 @@
 //! Charts of tombstones and metadata over time, for three ways to prune.
 //!
-//! The markup is built as text, which holds only numbers and constants. Positions are percentages, so the charts
-//! follow their box without being measured.
+//! The markup is built as a string. It contains only numbers and constants, so it needs no escaping. Positions are
+//! percentages, so the charts scale with their container without measuring it.
 
 use leptos::prelude::*;
 
@@ -15,7 +15,7 @@ use crate::protocol::tombstones::{Cost, Experiment, Report, Sample};
 struct Series {
     name: &'static str,
     class: &'static str,
-    /// How it is measured.
+    /// How the series is measured, as shown in the legend.
     method: &'static str,
     cost: fn(&Sample) -> Option<Cost>,
 }
@@ -64,9 +64,9 @@ pub(crate) fn Charts() -> impl IntoView {
         1 => String::from("1 removal so far"),
         removals => format!("{} removals so far", format::thousands(removals)),
     });
-    let churn = move |event: web_sys::MouseEvent| {
+    let run_churn = move |event: web_sys::MouseEvent| {
         state.open(RunSource::Tombstones(Experiment::Churn));
-        // The charts are below their button, and in a low window out of sight.
+        // The charts are below the button, and may be out of view in a short window.
         event_target::<web_sys::Element>(&event).scroll_into_view();
     };
     view! {
@@ -75,7 +75,7 @@ pub(crate) fn Charts() -> impl IntoView {
                 <h2>"Cost over time"</h2>
                 <span class="sub">{removals}</span>
                 <span class="end">
-                    <button class="btn small" type="button" on:click=churn>"Run thousands of removals"</button>
+                    <button class="btn small" type="button" on:click=run_churn>"Run thousands of removals"</button>
                 </span>
             </header>
             {figure(state, &[NEVER_PRUNED, CLASSIC, PRUNED])}
@@ -94,7 +94,7 @@ pub(crate) fn with_and_without_pruning(state: LabState) -> AnyView {
         .into_any()
 }
 
-/// Derives a value from the engine's report, at the pace of text.
+/// Returns a memo derived from the engine's tombstone report. It updates at the pace of [`turns::view`].
 pub(crate) fn of_report<T>(
     state: LabState,
     derive: impl Fn(&Report) -> T + Send + Sync + 'static,
@@ -109,12 +109,13 @@ where
     })
 }
 
-fn figure(state: LabState, all: &'static [Series]) -> AnyView {
+/// Draws both charts and their legend.
+fn figure(state: LabState, all_series: &'static [Series]) -> AnyView {
     let charts = of_report(state, |report| {
-        let chart = |quantity| chart(quantity, all, &report.samples);
+        let chart = |quantity| chart(quantity, all_series, &report.samples);
         QUANTITIES.iter().map(chart).collect::<String>()
     });
-    let legend = of_report(state, |report| legend(report, all));
+    let legend = of_report(state, |report| legend(report, all_series));
     view! {
         <div class="plots" inner_html=charts></div>
         <table class="table tight" aria-label="Current cost" data-part="cost.figures" inner_html=legend></table>
@@ -122,28 +123,48 @@ fn figure(state: LabState, all: &'static [Series]) -> AnyView {
     .into_any()
 }
 
-fn chart(quantity: &Quantity, all: &[Series], samples: &[Sample]) -> String {
-    let points = |series: &Series| -> Vec<(u64, u64)> {
-        let point = |it: &Sample| Some((it.at.as_millis(), (quantity.value)((series.cost)(it)?)));
-        samples.iter().filter_map(point).collect()
+/// One point of a series.
+struct DataPoint {
+    millis: u64,
+    value: u64,
+}
+
+/// Returns the points of `series`. Samples in which it has no cost are skipped.
+fn data_points(quantity: &Quantity, series: &Series, samples: &[Sample]) -> Vec<DataPoint> {
+    let point = |sample: &Sample| {
+        let cost = (series.cost)(sample)?;
+        Some(DataPoint {
+            millis: sample.at.as_millis(),
+            value: (quantity.value)(cost),
+        })
     };
-    let lines: Vec<_> = all.iter().map(points).collect();
-    let peak = |line: &Vec<(u64, u64)>| line.iter().map(|(_, value)| *value).max().unwrap_or(0);
-    let values = Axis::of_values(lines.iter().map(peak).max().unwrap_or(0));
-    let time = Axis::of_seconds(
-        samples
-            .last()
-            .map_or(0, |it| it.at.as_millis().div_ceil(1_000)),
-    );
+    samples.iter().filter_map(point).collect()
+}
+
+fn peak(line: &[DataPoint]) -> u64 {
+    line.iter().map(|point| point.value).max().unwrap_or(0)
+}
+
+/// Returns the markup of one chart: an SVG with the grid and the labels, and a nested SVG with the lines.
+fn chart(quantity: &Quantity, all_series: &[Series], samples: &[Sample]) -> String {
+    let lines: Vec<_> = all_series
+        .iter()
+        .map(|series| data_points(quantity, series, samples))
+        .collect();
+    let max_value = lines.iter().map(|line| peak(line)).max().unwrap_or(0);
+    let max_seconds = samples
+        .last()
+        .map_or(0, |sample| sample.at.as_millis().div_ceil(1_000));
+    let (value_axis, time_axis) = (Axis::of_values(max_value), Axis::of_seconds(max_seconds));
 
     let mut parts = Vec::new();
-    for (value, percent) in values.ticks() {
-        let (y, label) = (100 - percent, short(value));
+    for (value, percent) in value_axis.ticks() {
+        let (y, label) = (100 - percent, tick_label(value));
         parts.push(format!(
             "<line class=c-grid x2=100% y1={y}% y2={y}% /><text class='c-axis y' x=-5 y={y}% dy=4>{label}</text>"
         ));
     }
-    for (seconds, x) in time.ticks() {
+    for (seconds, x) in time_axis.ticks() {
         let label = match seconds {
             0 => String::from("0"),
             _ => format::setting(quorate_base::Micros::from_secs(seconds)),
@@ -154,15 +175,17 @@ fn chart(quantity: &Quantity, all: &[Series], samples: &[Sample]) -> String {
     }
     parts.push("<svg viewBox='0 0 1000 1000' preserveAspectRatio=none>".into());
     let mut peaks = Vec::new();
-    for (series, line) in all.iter().zip(&lines) {
-        let place = |(millis, value): &(u64, u64)| {
-            format!(
-                "{},{}",
-                millis / time.end(),
-                1_000 - value * 1_000 / values.end()
-            )
+    for (series, line) in all_series.iter().zip(&lines) {
+        let coordinates = |point: &DataPoint| {
+            // Milliseconds divided by seconds give thousandths, which are the units of the view box.
+            let x = point.millis / time_axis.end();
+            let y = 1_000 - point.value * 1_000 / value_axis.end();
+            format!("{x},{y}")
         };
-        let (class, line_points) = (series.class, line.iter().map(place).collect::<Vec<_>>());
+        let (class, line_points) = (
+            series.class,
+            line.iter().map(coordinates).collect::<Vec<_>>(),
+        );
         parts.push(format!(
             "<polyline class={class} points='{}' />",
             line_points.join(" ")
@@ -175,11 +198,15 @@ fn chart(quantity: &Quantity, all: &[Series], samples: &[Sample]) -> String {
     )
 }
 
-fn legend(report: &Report, all: &[Series]) -> String {
+/// Returns the markup of the legend: a table row for each series, with its latest values.
+fn legend(report: &Report, all_series: &[Series]) -> String {
     let row = |series: &Series| {
         let cost = report.samples.last().and_then(series.cost);
         let [tombstones, bytes] = QUANTITIES.each_ref().map(|quantity| {
-            cost.map_or_else(|| "–".into(), |it| format::thousands((quantity.value)(it)))
+            cost.map_or_else(
+                || "–".into(),
+                |cost| format::thousands((quantity.value)(cost)),
+            )
         });
         let Series {
             name,
@@ -192,11 +219,11 @@ fn legend(report: &Report, all: &[Series]) -> String {
              <small>{method}</small><td class=r>{tombstones}<td class=r>{bytes}"
         )
     };
-    let rows: String = all.iter().map(row).collect();
+    let rows: String = all_series.iter().map(row).collect();
     format!("<thead><tr><th>Now<th class=r>Tombstones<th class=r>Bytes<tbody>{rows}")
 }
 
-/// An axis from zero, in at most four round steps.
+/// An axis that starts at zero and has at most four intervals of a round size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Axis {
     step: u64,
@@ -204,25 +231,26 @@ struct Axis {
 }
 
 impl Axis {
-    fn of_values(most: u64) -> Self {
+    fn of_values(max: u64) -> Self {
         let steps = (0..18).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
-        Self::new(most.max(2), steps)
+        Self::new(max.max(2), steps)
     }
 
-    fn of_seconds(most: u64) -> Self {
-        let short = [5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800].into_iter();
+    fn of_seconds(max: u64) -> Self {
+        let below_an_hour = [5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800].into_iter();
         Self::new(
-            most.max(10),
-            short.chain((0..32).map(|power| 3_600 << power)),
+            max.max(10),
+            below_an_hour.chain((0..32).map(|power| 3_600 << power)),
         )
     }
 
-    fn new(most: u64, mut round_steps: impl Iterator<Item = u64>) -> Self {
-        let step = round_steps.find(|step| most.div_ceil(*step) <= 4);
-        let step = step.unwrap_or(most);
+    fn new(max: u64, mut round_steps: impl Iterator<Item = u64>) -> Self {
+        let step = round_steps
+            .find(|step| max.div_ceil(*step) <= 4)
+            .unwrap_or(max);
         Self {
             step,
-            steps: most.div_ceil(step),
+            steps: max.div_ceil(step),
         }
     }
 
@@ -236,8 +264,8 @@ impl Axis {
     }
 }
 
-/// The label of a tick: `1,500`, `20k`.
-fn short(value: u64) -> String {
+/// Formats the label of a tick: `1,500`, `20k`.
+fn tick_label(value: u64) -> String {
     match value {
         0..10_000 => format::thousands(value),
         10_000..10_000_000 => format!("{}k", format::thousands(value / 1_000)),

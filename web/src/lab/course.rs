@@ -1,4 +1,4 @@
-//! Moving through the course: what the story's buttons and the arrow keys do.
+//! Navigation through the chapters of the course, for the story's buttons and the arrow keys.
 
 use leptos::prelude::*;
 
@@ -8,10 +8,13 @@ use crate::protocol::{Direction, Request, RunSource};
 use crate::shared::url;
 
 impl LabState {
-    /// The chapter before or after that of `story`. An embed shows only its own.
+    /// Returns the chapter before or after that of `story`. Returns `None` in an embedded page, which shows only one
+    /// chapter.
     pub fn chapter_beside(self, story: &StoryView, direction: Direction) -> Option<Listing> {
         let chapters = &self.run.read().chapters;
-        let index = chapters.iter().position(|it| *it == story.listing)?;
+        let index = chapters
+            .iter()
+            .position(|chapter| *chapter == story.listing)?;
         let beside = match direction {
             Direction::Back => index.checked_sub(1)?,
             Direction::Forward => index + 1,
@@ -22,22 +25,22 @@ impl LabState {
             .filter(|_| !url::is_embedded())
     }
 
-    /// Goes to the pause of a chapter after `done` of its steps.
+    /// Opens a chapter at the pause after `done` of its steps.
     pub fn open_chapter(self, chapter: Listing, done: usize) {
         self.open(RunSource::Chapter((chapter.slug, done)));
     }
 
-    /// Starts the visitor's turn or the open chapter again, or else the one that introduces the subject.
+    /// Restarts the visitor's turn or the open chapter. If no chapter is open, starts the subject's first chapter.
     pub fn start_over(self) {
         let story = self.story.get_untracked();
-        if let Some(story) = story.as_ref().filter(|it| it.phase == Phase::Turn) {
+        if let Some(story) = story.as_ref().filter(|story| story.phase == Phase::Turn) {
             return self.open_chapter(story.listing, story.done);
         }
-        let open = story.map(|it| it.listing);
+        let open = story.map(|story| story.listing);
         let mut chapters = self.run.get_untracked().chapters.into_iter();
-        if let Some(chapter) =
-            open.or_else(|| chapters.find(|it| it.subject == self.subject.get_untracked()))
-        {
+        let first_of_subject =
+            || chapters.find(|chapter| chapter.subject == self.subject.get_untracked());
+        if let Some(chapter) = open.or_else(first_of_subject) {
             self.open_chapter(chapter, 0);
         }
     }
@@ -61,14 +64,12 @@ impl LabState {
             (Direction::Back, _) if done > 0 => self.open_chapter(chapter, done - 1),
             _ => {
                 if let Some(beside) = untrack(|| self.chapter_beside(&story, direction)) {
-                    self.open_chapter(
-                        beside,
-                        if direction == Direction::Back {
-                            usize::MAX
-                        } else {
-                            0
-                        },
-                    );
+                    // The previous chapter opens at its end, and the next one at its start.
+                    let done = match direction {
+                        Direction::Back => usize::MAX,
+                        Direction::Forward => 0,
+                    };
+                    self.open_chapter(beside, done);
                 }
             }
         }

@@ -1,14 +1,15 @@
-//! The page is made in steps, each in a task of its own.
+//! Builds the page in steps, each in a task of its own.
 //!
-//! A browser compiles each function when it is first called, which is half the time that the page takes to be made.
-//! Made all at once, the stage would wait for the panel and the timeline, and no click would be heard meanwhile.
+//! A browser compiles each WebAssembly function at its first call, which takes half of the time to build the page. If
+//! the page were built in one task, the stage would wait for the panel and the timeline, and clicks would go unanswered
+//! meanwhile.
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 
 use crate::lab::turns;
 
-/// What is made, in its order.
+/// The steps of building the page, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
     /// The top of the page.
@@ -17,72 +18,74 @@ pub enum Step {
     Lead,
     /// The tools and the strip of the stage.
     Stage,
-    /// The places of the nodes.
+    /// The layout of the nodes.
     Nodes,
-    /// Their buttons.
+    /// The buttons of the nodes.
     Buttons,
     /// The canvases of the stage.
     Drawing,
-    /// The page is shown.
+    /// The loading screen is removed, which makes the page visible.
     Shown,
     /// The card, the disclosures, and what is hidden at first.
     Side,
     /// The controls of the run.
     Timeline,
-    /// The whole run.
+    /// The timeline's track, which shows the whole run.
     Track,
 }
 
-/// How many steps were taken.
+/// The number of completed steps, provided as a context.
 #[derive(Clone, Copy, Debug)]
-struct Taken(RwSignal<u8>);
+struct Progress(RwSignal<u8>);
 
-/// Takes all steps, from the next task on.
+/// Starts building the page. The first step runs in the next task.
 pub fn start() {
-    let taken = Taken(RwSignal::new(0));
-    provide_context(taken);
-    taken.go_on();
+    let progress = Progress(RwSignal::new(0));
+    provide_context(progress);
+    progress.schedule_next_step();
 }
 
-impl Taken {
-    fn go_on(self) {
-        let taken = self.0.get_untracked();
-        if taken < Step::Shown as u8 {
-            // Nothing is shown yet, so no frame is waited for.
-            Timeout::new(0, move || self.step()).forget();
-        } else if taken < Step::Track as u8 {
+impl Progress {
+    fn schedule_next_step(self) {
+        let completed = self.0.get_untracked();
+        if completed < Step::Shown as u8 {
+            // The page is still hidden, so there is no need to wait for an animation frame.
+            Timeout::new(0, move || self.run_step()).forget();
+        } else if completed < Step::Track as u8 {
             turns::take(move || {
-                self.step();
+                self.run_step();
                 true
             });
         }
     }
 
-    fn step(self) {
+    fn run_step(self) {
         let step = self.0.get_untracked() + 1;
         self.0.set(step);
         if step == Step::Shown as u8 {
-            // The style sheet hides the page as long as this is there.
+            // The style sheet hides the page while this element exists.
             if let Some(loading) = document().get_element_by_id("loading") {
                 loading.remove();
             }
         }
-        self.go_on();
+        self.schedule_next_step();
     }
 }
 
 impl Step {
-    /// Becomes true with this step.
+    /// Returns a memo that becomes true when this step is reached.
     pub fn is_due(self) -> Memo<bool> {
-        let Taken(taken) = expect_context();
-        Memo::new(move |_| taken.get() >= self as u8)
+        let Progress(completed) = expect_context();
+        Memo::new(move |_| completed.get() >= self as u8)
     }
 
-    /// Nothing until this step, and then the view. Once the page is made, the view has a turn of its own.
+    /// Renders nothing until this step is reached, and then `view`. If the step has already passed, the view is queued
+    /// with [`turns::soon`].
     pub fn makes(self, view: impl Into<ViewFn>) -> AnyView {
         self.show(view.into())
     }
 
+    /// The body of [`Self::makes`]. It is not generic, so the binary has one copy of it.
     fn show(self, view: ViewFn) -> AnyView {
         let is_due = self.is_due();
         if is_due.get_untracked() {

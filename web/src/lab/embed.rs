@@ -11,6 +11,7 @@ use crate::shared::url;
 pub fn EmbedBar() -> impl IntoView {
     let state = expect_context::<LabState>();
     let full_page = move || {
+        // `fragment` tracks no signals, so track those that change the link.
         state.reading.track();
         state.run.track();
         state.subject.track();
@@ -26,10 +27,11 @@ pub fn EmbedBar() -> impl IntoView {
     }
 }
 
-/// An `<iframe>` that shows the moment `fragment` of the laboratory at the address `page`.
+/// Returns the HTML of an `<iframe>` that embeds the laboratory. `page` is its URL, and `fragment` names the run and
+/// the moment.
 pub fn code(page: &str, fragment: &str, subject: &str) -> String {
-    let source = format!("{page}?embed#{fragment}");
-    let source = html_escape::encode_double_quoted_attribute(&source);
+    let address = format!("{page}?embed#{fragment}");
+    let source = html_escape::encode_double_quoted_attribute(&address);
     format!(
         r#"<iframe src="{source}" title="Quorate: {subject}" width="100%" height="720" style="border:0"></iframe>"#
     )

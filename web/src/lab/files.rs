@@ -1,4 +1,4 @@
-//! Files the user gives to the page: dropped anywhere on it, or chosen in a dialog.
+//! Opens files that the user drops on the page or chooses in the file dialog.
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -7,7 +7,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{File, FileList, HtmlInputElement};
 
-use crate::lab::keep;
+use crate::lab::file_cache;
 use crate::lab::state::LabState;
 use crate::notice::Offer;
 use crate::shared::drag::carries_file;
@@ -17,16 +17,17 @@ const INPUT_ID: &str = "file-input";
 
 #[wasm_bindgen]
 extern "C" {
-    /// Opens policies and traces in the workbench, and passes any other file to the file input. See `shared/handover.js`.
+    /// Opens policies and traces in the workbench, and passes any other file to the file input. See
+    /// `shared/handover.js`.
     #[wasm_bindgen(js_name = quorateRouteDrop)]
     fn route_drop(files: &FileList, awaits_trace: bool);
 }
 
-/// The hidden file input and the veil shown while a file hovers over the page.
+/// The hidden file input, and the overlay that is shown while a file is dragged over the page.
 #[component]
-pub fn FileDoor() -> impl IntoView {
+pub fn FileInput() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let hovering = RwSignal::new(false);
+    let is_hovering = RwSignal::new(false);
 
     window_event_listener(ev::dragover, move |event| {
         if !carries_file(&event) {
@@ -34,12 +35,12 @@ pub fn FileDoor() -> impl IntoView {
         }
         // Without this the browser would leave the page and open the file.
         event.prevent_default();
-        hovering.set(true);
+        is_hovering.set(true);
     });
     window_event_listener(ev::dragleave, move |event| {
-        // It also fires between elements; only at the edge of the page there is no next one.
+        // `dragleave` also fires between elements. It has no related target only when the drag leaves the page.
         if event.related_target().is_none() {
-            hovering.set(false);
+            is_hovering.set(false);
         }
     });
     window_event_listener(ev::drop, move |event| {
@@ -47,22 +48,22 @@ pub fn FileDoor() -> impl IntoView {
             return;
         }
         event.prevent_default();
-        hovering.set(false);
+        is_hovering.set(false);
         if let Some(files) = event.data_transfer().and_then(|transfer| transfer.files()) {
             let awaits_trace = state.notice.with(|notice| {
                 notice
                     .as_ref()
-                    .is_some_and(|it| matches!(it.offers[..], [Offer::ChooseFile]))
+                    .is_some_and(|notice| matches!(notice.offers[..], [Offer::ChooseFile]))
             });
             route_drop(&files, awaits_trace);
         }
     });
-    let chosen = move |event: web_sys::Event| {
+    let on_change = move |event: web_sys::Event| {
         let input = event_target::<HtmlInputElement>(&event);
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            take(state, file);
+            open_and_cache(state, file);
         }
-        // Choosing the same file again must be a change again.
+        // Clear the input, so that choosing the same file again fires `change`.
         input.set_value("");
     };
     view! {
@@ -72,9 +73,9 @@ pub fn FileDoor() -> impl IntoView {
             accept=".csv,.tsv,.txt,.log,.json,.jsonl,.ndjson,text/*,application/json"
             aria-label="Load trace or scenario file"
             hidden
-            on:change=chosen
+            on:change=on_change
         />
-        <div class="veil" hidden=move || !hovering.get()>
+        <div class="veil" hidden=move || !is_hovering.get()>
             <p>
                 <b>"Drop the file here."</b>
                 " Open a scenario (JSON), or compare traffic and policies in the workbench."
@@ -83,12 +84,12 @@ pub fn FileDoor() -> impl IntoView {
     }
 }
 
-/// Has a file read, and kept for the next time.
-fn take(state: LabState, file: File) {
+/// Sends a file to the engine, and caches it so that a reload or a link can find it again.
+fn open_and_cache(state: LabState, file: File) {
     state.open_file(&file);
     spawn_local(async move {
-        // A browser that keeps nothing asks for it again.
-        let _ = keep::keep(file).await;
+        // If caching fails, the page asks the user for the file when it next needs it.
+        let _ = file_cache::store(file).await;
     });
 }
 

@@ -1,26 +1,27 @@
-//! The first flash crowd of a visit pauses at the autoscaler's decisions, so that a newcomer reads the reason.
+//! Turns on "Pause at each decision" for the first flash crowd of a visit, so that a newcomer has time to read the
+//! autoscaler's reasons.
 
 use quorate_sim::MarkKind;
 
 use crate::protocol::RunSource;
 
-/// The marks that a decision to resize the fleet leaves.
+/// The kinds of timeline marks that a decision to resize the fleet creates.
 pub const DECISIONS: [MarkKind; 2] = [MarkKind::ScaleOut, MarkKind::ScaleIn];
 
-/// Whether the page has turned on pausing at decisions by itself.
+/// The state of the automatic pausing, which happens once per visit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FirstPause {
-    /// Not yet.
+    /// No flash crowd has been opened yet.
     #[default]
     Due,
-    /// Yes, for the scenario that is open.
+    /// The page has turned pausing on, and the flash crowd or a variation of it is still open.
     Active,
-    /// Earlier. From now on only the user changes it.
+    /// Another scenario has been opened since. From now on, only the user changes the setting.
     Over,
 }
 
 impl FirstPause {
-    /// A run is being opened. Returns whether to pause at decisions, if that changes.
+    /// Updates the state when a run opens. Returns the new value of the pause setting, or `None` if it stays the same.
     pub fn open(&mut self, source: &RunSource) -> Option<bool> {
         let is_flash_crowd = matches!(source, RunSource::Preset(slug) if slug == "flash-crowd");
         let is_variation = matches!(

@@ -1,4 +1,4 @@
-//! The table of keys, drawn from the same table that the keyboard uses.
+//! The dialog that lists the keyboard shortcuts. It reads [`SHORTCUTS`], which also defines the key bindings.
 
 use leptos::html::Dialog;
 use leptos::prelude::*;
@@ -12,12 +12,12 @@ use crate::shared::icon::{Icon, IconName};
 pub fn open() {
     let dialog = document().get_element_by_id("help");
     if let Some(dialog) = dialog.map(JsCast::unchecked_into::<HtmlDialogElement>) {
-        // It fails only for a dialog that is open already.
+        // `show_modal` fails only for a dialog that is already open.
         let _ = dialog.show_modal();
     }
 }
 
-/// The dialog behind `?`.
+/// The dialog that the `?` key opens.
 #[component]
 pub fn HelpDialog() -> impl IntoView {
     let node_ref = NodeRef::<Dialog>::new();

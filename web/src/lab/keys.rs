@@ -1,7 +1,7 @@
-//! The keyboard: one table that is both what the keys do and what the help says they do.
+//! Keyboard shortcuts. One table, [`SHORTCUTS`], defines both the key bindings and the help dialog.
 //!
-//! Keys are read at the window, so they work wherever the focus is. They must not steal from
-//! the element that has it: text fields keep their letters, buttons their space bar.
+//! The listener is on the window, so shortcuts work wherever the focus is. It ignores keys that the focused element
+//! needs, such as letters in a text field and Space on a button.
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -17,7 +17,7 @@ use crate::partition;
 use crate::protocol::{Direction, Request};
 use crate::shared::theme;
 
-/// What a key asks for.
+/// The action that a key triggers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command {
     /// Run or pause.
@@ -32,48 +32,48 @@ pub enum Command {
     ToStart,
     /// To the end.
     ToEnd,
-    /// One stop down or up the scale of speeds.
+    /// Decrease or increase the playback speed.
     Speed(Direction),
     /// Select a node by its number.
     SelectNode(u64),
-    /// Do something to the selected node.
+    /// Inject a fault into the selected node.
     Fault(Fault),
-    /// The other theme.
+    /// Switch between the light and dark themes.
     Theme,
-    /// Show the keys.
+    /// Open the help dialog.
     Help,
-    /// Dismiss a notice, or else select nothing.
+    /// Dismiss the notice, or clear the selection if there is no notice.
     Clear,
 }
 
 /// What a key does to the selected node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// The process dies.
+    /// Crash the node.
     Crash,
-    /// It starts again.
+    /// Restart the node.
     Restart,
-    /// It is cut from all others.
+    /// Cut the node's links to all other nodes.
     Isolate,
-    /// It ends up on the smaller side of a cut; if the network is cut already, it heals.
+    /// Put the node on the minority side of a partition. If a link is already cut, heal the network instead.
     Partition,
-    /// It calls an election.
+    /// Make the node start an election.
     Campaign,
 }
 
-/// One row of the help, and the keys it speaks of.
+/// One row of the help dialog, and its key bindings.
 #[derive(Clone, Copy, Debug)]
 pub struct Shortcut {
     /// The keys as printed on a keyboard.
     pub shown: &'static [&'static str],
-    /// What they do.
+    /// The description in the help dialog.
     pub help: &'static str,
-    /// The same keys as browsers name them; letters in lower case, and shifted `,` and `.` as `<`
-    /// and `>` on every layout.
+    /// The bindings, by `KeyboardEvent.key`. Letters are in lower case. Shift with `,` or `.` is written as `<` or `>`,
+    /// whatever the keyboard layout.
     keys: &'static [(&'static str, Command)],
 }
 
-/// All keys.
+/// All shortcuts, in the order of the help dialog.
 pub const SHORTCUTS: &[Shortcut] = &[
     Shortcut {
         shown: &["Space"],
@@ -160,6 +160,7 @@ pub const SHORTCUTS: &[Shortcut] = &[
     Shortcut {
         shown: &["Ctrl Z", "Ctrl Shift Z"],
         help: "Undo or redo your last action",
+        // `undo_or_redo` handles these keys, because they have modifiers.
         keys: &[],
     },
     Shortcut {
@@ -179,8 +180,8 @@ pub const SHORTCUTS: &[Shortcut] = &[
     },
 ];
 
-/// The command behind a key as browsers report it: its `key`, its `code`, and whether shift is
-/// down. `None` if it is not ours.
+/// Returns the command that is bound to a key, if any. The arguments are the `key`, `code` and `shiftKey` of the
+/// keyboard event.
 pub fn command(key: &str, code: &str, shift: bool) -> Option<Command> {
     let lower = key.to_ascii_lowercase();
     let key = match (code, shift) {
@@ -194,15 +195,15 @@ pub fn command(key: &str, code: &str, shift: bool) -> Option<Command> {
         .find_map(|(name, command)| (name == key).then_some(command))
 }
 
-/// Listens as long as the page lives.
+/// Handles the shortcuts for the lifetime of the page.
 pub fn listen(state: LabState) {
     window_event_listener(ev::keydown, move |event| {
-        if event.default_prevented() || focus_keeps(&event) {
+        if event.default_prevented() || is_for_focused_element(&event) {
             return;
         }
-        if let Some(edit) = edit(&event) {
+        if let Some(request) = undo_or_redo(&event) {
             event.prevent_default();
-            state.ask(&edit);
+            state.ask(&request);
             return;
         }
         if has_modifier(&event) {
@@ -220,8 +221,8 @@ pub fn listen(state: LabState) {
     });
 }
 
-/// Undo and redo, by the keys that all programs have for them.
-fn edit(event: &KeyboardEvent) -> Option<Request> {
+/// Returns the request for Ctrl+Z, Ctrl+Shift+Z or Ctrl+Y. The Command key works like Ctrl.
+fn undo_or_redo(event: &KeyboardEvent) -> Option<Request> {
     let is_command = (event.ctrl_key() || event.meta_key()) && !event.alt_key();
     match (event.key().to_ascii_lowercase().as_str(), event.shift_key()) {
         ("z", false) if is_command => Some(Request::Undo),
@@ -237,7 +238,7 @@ fn has_modifier(event: &KeyboardEvent) -> bool {
 }
 
 /// Whether the focused element has its own use for the key.
-fn focus_keeps(event: &KeyboardEvent) -> bool {
+fn is_for_focused_element(event: &KeyboardEvent) -> bool {
     let Some(target) = event
         .target()
         .and_then(|target| target.dyn_into::<HtmlElement>().ok())
@@ -273,7 +274,7 @@ fn execute(state: LabState, command: Command) {
         Command::Speed(Direction::Back) => state.set_speed(state.speed.get_untracked().slower()),
         Command::Speed(Direction::Forward) => state.set_speed(state.speed.get_untracked().faster()),
         Command::SelectNode(number) => select_node(state, NodeId(number)),
-        Command::Fault(fault) => inflict(state, fault),
+        Command::Fault(fault) => inject_fault(state, fault),
         Command::Theme => {
             theme::switch();
             super::repaint::request(state);
@@ -285,18 +286,19 @@ fn execute(state: LabState, command: Command) {
 }
 
 fn select_node(state: LabState, id: NodeId) {
-    if state
+    let exists = state
         .frame
         .read_untracked()
         .nodes
         .iter()
-        .any(|node| node.id == id)
-    {
+        .any(|node| node.id == id);
+    if exists {
         state.selection.set(Selection::Node(id));
     }
 }
 
-fn inflict(state: LabState, fault: Fault) {
+/// Applies a fault to the selected node. Without a selected node, a partition applies to the leader.
+fn inject_fault(state: LabState, fault: Fault) {
     let frame = state.frame.get_untracked();
     let selected = match state.selection.get_untracked() {
         Selection::Node(node) => Some(node),
@@ -304,10 +306,10 @@ fn inflict(state: LabState, fault: Fault) {
         _ => None,
     };
     let Some(node) = selected else {
-        let how = "Click a node on the stage, or press its number, and try again.";
+        let remedy = "Click a node on the stage, or press its number, and try again.";
         state
             .notice
-            .set(Some(Notice::info("No node is selected.", how)));
+            .set(Some(Notice::info("No node is selected.", remedy)));
         return;
     };
     state.act(match fault {

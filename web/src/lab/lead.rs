@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::lab::state::LabState;
 use crate::subject::Subject;
 
-/// What has just happened, and why.
+/// Shows the subject's introduction and the headline. The status has two lines: what has just happened, and why.
 #[component]
 pub fn Lead() -> impl IntoView {
     let state = expect_context::<LabState>();
@@ -13,14 +13,14 @@ pub fn Lead() -> impl IntoView {
     let line = move |index: usize| move || status.read().lines().nth(index).map(str::to_owned);
     view! {
         <div class="lead">
-            <p class="gloss">{move || gloss(state.subject.get())}</p>
+            <p class="gloss">{move || introduction(state.subject.get())}</p>
             <h1 id="headline">{line(0)}" "<span>{line(1)}</span></h1>
         </div>
     }
 }
 
 /// Introduces a subject in one line.
-const fn gloss(subject: Subject) -> &'static str {
+const fn introduction(subject: Subject) -> &'static str {
     match subject {
         Subject::Merges => {
             "A CRDT (conflict-free replicated data type) is data that servers edit separately, and then merge."

@@ -1,8 +1,7 @@
-//! The polite live region: what screen readers are told about the run.
+//! Announces the run's status to screen readers, through a polite live region.
 //!
-//! A run at full speed changes its status many times a second. Read out unthrottled, it would
-//! drown everything else, so a message goes out at most once per second, and what was overtaken
-//! in the meantime is not said at all.
+//! At full speed, the status changes many times a second, and announcing every change would drown out everything else.
+//! So the region announces at most one status per second, and skips those that were replaced in the meantime.
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
@@ -16,39 +15,40 @@ const PAUSE_MS: u32 = 1_000;
 #[component]
 pub fn LiveRegion() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let speaker = Speaker {
+    let announcer = Announcer {
         status: state.view(|snapshot| snapshot.status.clone()),
-        spoken: RwSignal::new(String::new()),
+        announced: RwSignal::new(String::new()),
         pause: StoredValue::new_local(None),
     };
     Effect::new(move |_| {
-        speaker.status.track();
-        speaker.speak();
+        announcer.status.track();
+        announcer.announce();
     });
-    view! { <p class="sr" role="status">{speaker.spoken}</p> }
+    view! { <p class="sr" role="status">{announcer.announced}</p> }
 }
 
-/// Says the latest status, then holds its tongue for a while.
+/// Throttles the announcements.
 #[derive(Clone, Copy)]
-struct Speaker {
-    /// What there is to say.
+struct Announcer {
+    /// The current status.
     status: Memo<String>,
-    /// What was said last.
-    spoken: RwSignal<String>,
-    /// The pause after a message; `None` when the next may be said.
+    /// The status that was announced last.
+    announced: RwSignal<String>,
+    /// The timer of the pause after an announcement. `None` when the next announcement is allowed.
     pause: StoredValue<Option<Timeout>, LocalStorage>,
 }
 
-impl Speaker {
-    fn speak(self) {
+impl Announcer {
+    /// Announces the status if it has changed. During a pause, the timer does so when the pause ends.
+    fn announce(self) {
         let latest = self.status.get_untracked();
-        if self.pause.with_value(Option::is_some) || latest == *self.spoken.read_untracked() {
+        if self.pause.with_value(Option::is_some) || latest == *self.announced.read_untracked() {
             return;
         }
-        self.spoken.set(latest);
+        self.announced.set(latest);
         self.pause.set_value(Some(Timeout::new(PAUSE_MS, move || {
             self.pause.set_value(None);
-            self.speak();
+            self.announce();
         })));
     }
 }

@@ -1,4 +1,5 @@
-//! One merge as a table: what the replica knew of each add, what it was sent, and what it knows now.
+//! Draws one merge as a table. Each column is an add, and the rows are the replica before the merge, the message, and
+//! the replica afterwards.
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
@@ -6,33 +7,35 @@ use quorate_base::NodeId;
 use crate::format;
 use crate::protocol::merges::{Cell, Knowledge, MergeTable, MergeView};
 
-/// The row of the sender.
-const SENT: usize = 1;
+/// The index of the row that shows the message.
+const MESSAGE_ROW: usize = 1;
 
-/// The class that gives a node, and the dots that it made, their colour.
+/// Returns the CSS class that colours a node and its dots (event IDs).
 pub(crate) fn colour(node: NodeId) -> &'static str {
     const COLOURS: [&str; 5] = ["t5", "t1", "t3", "t4", "t2"];
     COLOURS[(node.0 % 5) as usize]
 }
 
-/// The table of one kind of set, and the rule that decided its marked column.
+/// Draws `table`, which is `merge` in one kind of set, and the rule that decided the highlighted column.
 pub(crate) fn view(merge: &MergeView, table: &MergeTable) -> AnyView {
-    let class = |column: usize| (column == merge.deciding).then_some("deciding");
-    let head = |(column, add): (usize, &String)| {
-        view! { <th scope="col" class=class(column)>{format!("Add {add}")}</th> }
+    let column_class = |column: usize| (column == merge.deciding).then_some("deciding");
+    let column_heading = |(column, add): (usize, &String)| {
+        view! { <th scope="col" class=column_class(column)>{format!("Add {add}")}</th> }
     };
-    let names = [
+    let row_headings = [
         (merge.node, "before"),
         (merge.from, "sends"),
         (merge.node, "after"),
     ];
-    let row = |(at, ((node, when), cells)): (usize, ((NodeId, &'static str), &Vec<Cell>))| {
-        let cell = |(column, it): (usize, &Cell)| {
-            let part = (at == SENT && column == merge.deciding).then_some("merge.sent");
+    let row = |(row_index, cells): (usize, &Vec<Cell>)| {
+        let (node, when) = row_headings[row_index];
+        let cell_view = |(column, cell): (usize, &Cell)| {
+            let part =
+                (row_index == MESSAGE_ROW && column == merge.deciding).then_some("merge.sent");
             view! {
-                <td class=class(column)>
-                    <div class=look(it.knowledge) data-part=part>
-                        <b>{it.text.clone()}</b>" "<small>{it.note.clone()}</small>
+                <td class=column_class(column)>
+                    <div class=knowledge_class(cell.knowledge) data-part=part>
+                        <b>{cell.text.clone()}</b>" "<small>{cell.note.clone()}</small>
                     </div>
                 </td>
             }
@@ -40,7 +43,7 @@ pub(crate) fn view(merge: &MergeView, table: &MergeTable) -> AnyView {
         view! {
             <tr>
                 <th scope="row"><b class=colour(node)>{node.to_string()}</b>" "{when}</th>
-                {cells.iter().enumerate().map(cell).collect_view()}
+                {cells.iter().enumerate().map(cell_view).collect_view()}
             </tr>
         }
     };
@@ -52,15 +55,15 @@ pub(crate) fn view(merge: &MergeView, table: &MergeTable) -> AnyView {
     });
     view! {
         <table class="merge-table">
-            <thead><tr><td></td>{merge.adds.iter().enumerate().map(head).collect_view()}</tr></thead>
-            <tbody>{names.into_iter().zip(&table.rows).enumerate().map(row).collect_view()}</tbody>
+            <thead><tr><td></td>{merge.adds.iter().enumerate().map(column_heading).collect_view()}</tr></thead>
+            <tbody>{table.rows.iter().take(row_headings.len()).enumerate().map(row).collect_view()}</tbody>
         </table>
         <p class="rule"><b>{table.rule.clone()}</b>" "{table.consequence.clone()}{omitted}</p>
     }
     .into_any()
 }
 
-const fn look(knowledge: Knowledge) -> &'static str {
+const fn knowledge_class(knowledge: Knowledge) -> &'static str {
     match knowledge {
         Knowledge::Held => "held",
         Knowledge::Tombstone => "buried",

@@ -2,8 +2,8 @@
 //!
 //! - `state` holds what all parts of the page share, and sends their requests to the engine.
 //! - `animation` advances the engine once per animation frame.
-//! - `files` and `keep` open runs from files. `share` and `embed` pass runs on.
-//! - `app`, `lead`, `runbar`, `help` and `live` are the frame of the page. `deferred`, `turns` and `paged` spread
+//! - `files` and `file_cache` open runs from files. `share` and `embed` create links and embed codes.
+//! - `app`, `lead`, `runbar`, `help` and `live` are the page's outer layout. `deferred`, `turns` and `paged` spread
 //!   the building of views over several animation frames.
 //! - `stage` and `timeline` draw the cluster and its history, and `why` explains a part of them.
 //! - `panel` has the story and the cards beside the stage, and `builder` has the settings form.
@@ -17,10 +17,10 @@ mod costs;
 mod course;
 mod deferred;
 mod embed;
+mod file_cache;
 mod files;
 mod first_pause;
 mod help;
-mod keep;
 mod keys;
 mod lead;
 mod live;
@@ -53,41 +53,43 @@ use state::LabState;
 /// Opens the run that the address names, and mounts the page when the engine's first frame arrives.
 pub(crate) fn start(engine: &Connection) {
     let work = Rc::new(FrameWork::exposed());
-    let state = Rc::new(Cell::new(None::<LabState>));
-    let (way, is_shown) = (engine.clone(), Rc::new(Cell::new(false)));
-    engine.listen(move |message: Message, read_ms| {
-        if let Some(state) = state.get().filter(|_| is_shown.get()) {
-            return work.measure(read_ms, |now_ms| state.take(message, now_ms));
+    let mounted = Rc::new(Cell::new(None::<LabState>));
+    let has_handled_first = Rc::new(Cell::new(false));
+    let connection = engine.clone();
+    engine.listen(move |message: Message, decode_ms| {
+        if let Some(state) = mounted.get().filter(|_| has_handled_first.get()) {
+            return work.measure(decode_ms, |now_ms| state.handle_message(message, now_ms));
         }
-        // The browser compiles each function at its first call. So reading the first message, making the page and
-        // giving the one to the other are a task each.
+        // Startup is slow, because the browser compiles each function at its first call. So it is split into three
+        // tasks: this one has decoded the message, the next mounts the page, and the third handles the message.
         if let Message::Reply(reply) = &message
             && let Some(picture) = reply.picture.clone()
         {
-            let (state, way) = (Rc::clone(&state), way.clone());
-            let make = move || state.set(state.get().or_else(|| mount(way, picture)));
-            Timeout::new(0, make).forget();
+            let (mounted, connection) = (Rc::clone(&mounted), connection.clone());
+            let mount_once =
+                move || mounted.set(mounted.get().or_else(|| mount(connection, picture)));
+            Timeout::new(0, mount_once).forget();
         }
-        let (state, is_shown) = (Rc::clone(&state), Rc::clone(&is_shown));
-        let give = move || {
-            if let Some(state) = state.get() {
-                is_shown.set(true);
-                state.take(message, work::now_ms());
+        let (mounted, has_handled_first) = (Rc::clone(&mounted), Rc::clone(&has_handled_first));
+        let handle = move || {
+            if let Some(state) = mounted.get() {
+                has_handled_first.set(true);
+                state.handle_message(message, work::now_ms());
             }
         };
-        Timeout::new(0, give).forget();
+        Timeout::new(0, handle).forget();
     });
-    let (source, _) = app::asked_for();
+    let (source, _) = app::requested_run();
     engine.send(&Request::Open(source));
 }
 
-/// Puts the page into the document, with its first picture.
+/// Mounts the page with the engine's first frame, and returns its state.
 fn mount(engine: Connection, picture: Picture) -> Option<LabState> {
     let state = Rc::new(Cell::new(None));
-    let made = Rc::clone(&state);
+    let created = Rc::clone(&state);
     leptos::mount::mount_to_body(move || {
         let state = LabState::new(engine, &picture);
-        made.set(Some(state));
+        created.set(Some(state));
         leptos::prelude::provide_context(state);
         app::App()
     });

@@ -11,7 +11,7 @@ use crate::protocol::Request;
 use crate::shared::icon::{Icon, IconName};
 use crate::tab::Tab;
 
-/// How long good news stays, in milliseconds.
+/// How long an informational notice stays, in milliseconds. Other notices do not expire.
 const INFO_MS: u32 = 6_000;
 
 /// The notice under the masthead, while there is one.
@@ -20,13 +20,13 @@ pub fn NoticeBar() -> impl IntoView {
     let state = expect_context::<LabState>();
     let expiry = StoredValue::new_local(None::<Timeout>);
     Effect::new(move |_| {
-        let fleeting = state
+        let expires = state
             .notice
             .read()
             .as_ref()
-            .is_some_and(|n| n.kind == NoticeKind::Info);
+            .is_some_and(|notice| notice.kind == NoticeKind::Info);
         // Replacing a timer cancels it.
-        expiry.set_value(fleeting.then(|| Timeout::new(INFO_MS, move || state.notice.set(None))));
+        expiry.set_value(expires.then(|| Timeout::new(INFO_MS, move || state.notice.set(None))));
     });
     view! {
         <div role="alert">
@@ -43,24 +43,24 @@ fn NoticeCard(notice: Notice, state: LabState) -> impl IntoView {
         NoticeKind::Wanted => ("callout accent", IconName::File),
         NoticeKind::Error => ("callout bad", IconName::Warn),
     };
-    let offers = notice.offers.into_iter().map(|offer| {
-        let words = match &offer {
+    let buttons = notice.offers.into_iter().map(|offer| {
+        let label = match &offer {
             Offer::ChooseFile => "Choose the file…".to_owned(),
             Offer::ShowInvariants => "Show details".to_owned(),
-            Offer::Answer((_, words)) => words.clone(),
+            Offer::Answer((_, label)) => label.clone(),
         };
-        let take = move |_| match &offer {
+        let accept = move |_| match &offer {
             Offer::ChooseFile => files::choose(),
             Offer::ShowInvariants => state.choose_tab(Tab::Invariants),
             Offer::Answer((number, _)) => state.ask(&Request::Answer(*number)),
         };
         view! {
-            <button class="btn small" type="button" on:click=take>
-                {words}
+            <button class="btn small" type="button" on:click=accept>
+                {label}
             </button>
         }
     });
-    let offers = offers.collect_view();
+    let offers = buttons.collect_view();
     view! {
         <div class=class>
             <Icon name=icon />
@@ -83,10 +83,14 @@ fn NoticeCard(notice: Notice, state: LabState) -> impl IntoView {
     }
 }
 
+/// Draws a notice's table. The first row is the header.
 fn table(rows: Vec<Vec<String>>) -> AnyView {
     let mut rows = rows.into_iter();
-    let head = rows.next().into_iter().flatten();
-    let head = head.map(|text| view! { <th scope="col">{text}</th> });
+    let head = rows
+        .next()
+        .into_iter()
+        .flatten()
+        .map(|text| view! { <th scope="col">{text}</th> });
     let row = |cells: Vec<String>| {
         let cells = cells.into_iter().map(|text| view! { <td>{text}</td> });
         view! { <tr>{cells.collect_view()}</tr> }

@@ -1,4 +1,4 @@
-//! Where the reader is: the subject, the open panel, and the address that leads back there.
+//! Navigation within the laboratory: changes the subject and the open panel, and writes them to the URL.
 
 use leptos::prelude::*;
 use quorate_base::Micros;
@@ -12,7 +12,7 @@ use crate::subject::Subject;
 use crate::tab::Tab;
 
 impl LabState {
-    /// Opens a panel, and turns to its subject if it has one.
+    /// Opens a panel. If the panel belongs to a subject, also switches to that subject.
     pub fn show_tab(self, tab: Tab) {
         self.tab.set(Some(tab));
         self.is_advanced.set(true);
@@ -27,7 +27,7 @@ impl LabState {
         self.write_url(Entry::Same);
     }
 
-    /// Turns to a subject, and keeps the run.
+    /// Switches to a subject, and keeps the run.
     pub fn set_subject(self, subject: Subject) {
         if subject != self.subject.get_untracked() {
             self.subject.set(subject);
@@ -40,13 +40,20 @@ impl LabState {
         Some(self.notes.read().decision.as_ref()?.mark.at)
     }
 
-    /// The same, if the visitor chose it instead of the latest.
+    /// The time of that decision if the visitor chose it. `None` if the page follows the latest decision.
     pub fn chosen_decision(self) -> Option<Micros> {
         let notes = self.notes.read();
-        Some(notes.decision.as_ref().filter(|it| it.is_chosen)?.mark.at)
+        Some(
+            notes
+                .decision
+                .as_ref()
+                .filter(|decision| decision.is_chosen)?
+                .mark
+                .at,
+        )
     }
 
-    /// Puts the run and the moment into the address bar.
+    /// Writes the run and the moment to the URL. If the run can be resumed later, also stores them for its subject.
     pub fn write_url(self, entry: Entry) {
         if let Some(fragment) = self.fragment() {
             url::write(&fragment, entry);
@@ -56,14 +63,14 @@ impl LabState {
         }
     }
 
-    /// The part of a link after `#` that leads to this moment. There is none until the engine has encoded the run.
+    /// Returns the URL fragment that opens this moment, or `None` until the engine has encoded the run.
     pub fn fragment(self) -> Option<String> {
         let (at, run) = (self.frame.read_untracked().now, self.run.read_untracked());
         let moment = Moment {
             decision: untrack(|| self.chosen_decision()),
             at: (at > Micros::ZERO).then_some(at),
             speed: Some(self.speed.get_untracked()),
-            // A shared link should open with the card in view.
+            // Leave out the Scenario panel, so that a shared link opens with the card in view.
             tab: self.tab.get_untracked().filter(|tab| *tab != Tab::Scenario),
             subject: Some(self.subject.get_untracked()),
             selection: self.selection.get_untracked(),

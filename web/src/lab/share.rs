@@ -1,4 +1,4 @@
-//! Sharing a moment: its link, a caption that travels with the link, and the code to embed it.
+//! Shares a moment of a run: copies its link, with an optional caption, or the HTML that embeds it.
 
 use leptos::prelude::*;
 
@@ -12,20 +12,20 @@ use crate::shared::url::{self, Entry};
 
 /// Whether the form for the caption and the embed code is open.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing(pub RwSignal<bool>);
+pub struct IsShareFormOpen(pub RwSignal<bool>);
 
 /// Copies the link to this moment, and opens the form.
 #[component]
 pub fn ShareButton() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let writing = expect_context::<Writing>();
+    let IsShareFormOpen(is_form_open) = expect_context();
     let share = move |_| {
-        // The caption and the embed code are about the same moment.
+        // Pause, so that the link, the caption and the embed code all describe the same moment.
         if state.running.get_untracked() {
             state.ask(&Request::ToggleRunning);
         }
         copy_link(state);
-        writing.0.set(true);
+        is_form_open.set(true);
     };
     view! {
         <button
@@ -61,9 +61,9 @@ fn copy_embed_code(state: LabState) {
     copy(state, code, "Embed code copied.", detail);
 }
 
-/// Copies text to the clipboard, and says whether that worked.
+/// Copies text to the clipboard, and shows a notice that says whether that worked.
 fn copy(state: LabState, text: String, title: &'static str, detail: &'static str) {
-    let trace = state
+    let trace_note = state
         .run
         .with_untracked(|run| match (&run.trace, &run.linked_load) {
             (None, _) => "",
@@ -72,7 +72,7 @@ fn copy(state: LabState, text: String, title: &'static str, detail: &'static str
         });
     leptos::task::spawn_local(async move {
         state.notice.set(Some(if url::copy(&text).await {
-            Notice::info(title, format!("{detail}{trace}"))
+            Notice::info(title, format!("{detail}{trace_note}"))
         } else {
             let remedy =
                 "Copy the link from the address bar. To embed it, insert ?embed before the #.";
@@ -81,36 +81,37 @@ fn copy(state: LabState, text: String, title: &'static str, detail: &'static str
     });
 }
 
-/// The caption that a link brought, or the form while it is open.
+/// Shows the share form while it is open, and otherwise the caption from the link.
 #[component]
 pub fn Caption() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let writing = expect_context::<Writing>();
+    let IsShareFormOpen(is_form_open) = expect_context();
     move || {
-        if writing.0.get() {
+        if is_form_open.get() {
             return ShareForm().into_any();
         }
         let caption = state.caption.get();
-        let caption = (!caption.is_empty()).then(|| view! { <p class="caption">{caption}</p> });
-        caption.into_any()
+        (!caption.is_empty())
+            .then(|| view! { <p class="caption">{caption}</p> })
+            .into_any()
     }
 }
 
 #[component]
 fn ShareForm() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let Writing(writing) = expect_context();
-    let write = move |event: web_sys::Event| {
+    let IsShareFormOpen(is_form_open) = expect_context();
+    let set_caption = move |event: web_sys::Event| {
         state.caption.set(event_target_value(&event));
         state.write_url(Entry::Same);
     };
-    let done = move |event: web_sys::SubmitEvent| {
+    let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         copy_link(state);
-        writing.set(false);
+        is_form_open.set(false);
     };
     view! {
-        <form class="caption" on:submit=done>
+        <form class="caption" on:submit=submit>
             <label class="field">
                 <span>"Caption"</span>
                 <input
@@ -118,7 +119,7 @@ fn ShareForm() -> impl IntoView {
                     maxlength=LONGEST_CAPTION.to_string()
                     placeholder="Say what to look at"
                     prop:value=state.caption
-                    on:input=write
+                    on:input=set_caption
                 />
             </label>
             <button class="btn primary small" type="submit">
@@ -131,7 +132,7 @@ fn ShareForm() -> impl IntoView {
                 class="btn ghost icon small"
                 type="button"
                 aria-label="Close"
-                on:click=move |_| writing.set(false)
+                on:click=move |_| is_form_open.set(false)
             >
                 <Icon name=IconName::Cross />
             </button>

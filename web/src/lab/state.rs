@@ -1,7 +1,7 @@
-//! What every part of the page shares: the published picture, the selection, the run's controls.
+//! The state that all parts of the laboratory share, and its exchange of messages with the engine.
 //!
-//! The run itself is in the engine, a thread of its own. The page asks it for things, and is told what is new: at
-//! most once per animation frame an immutable picture, from which everything on the page is derived.
+//! The engine simulates the run in a worker thread. The page sends it requests, and gets one reply to each. A reply can
+//! carry an immutable snapshot, at most once per animation frame. Everything on the page is derived from that snapshot.
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -12,8 +12,8 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Focus, History, MarkKind, Snapshot};
 use web_sys::File;
 
+use crate::lab::file_cache;
 use crate::lab::first_pause::{DECISIONS, FirstPause};
-use crate::lab::keep;
 use crate::notice::Notice;
 use crate::protocol::ballots::BallotView;
 use crate::protocol::bugs::Comparison;
@@ -35,11 +35,13 @@ use crate::tab::Tab;
 
 pub use crate::shared::selection::Selection;
 
-/// While the run moves, text follows it ten times a second at most: faster is unreadable, and laying out text is the
-/// most expensive thing the page does. Of more than ten nodes there is more to read, so it follows less often.
+/// Returns the minimum time between two updates of the page's text while the run plays.
+///
+/// Text updates at most ten times a second: faster text is unreadable, and text layout is the page's most expensive
+/// work. With more than ten nodes there is more text, so it updates less often.
 fn reading_interval_ms(nodes: usize) -> f64 {
-    const EACH: f64 = 10.0;
-    EACH * f64::from(u32::try_from(nodes.max(10)).unwrap_or(u32::MAX))
+    const MS_PER_NODE: f64 = 10.0;
+    MS_PER_NODE * f64::from(u32::try_from(nodes.max(10)).unwrap_or(u32::MAX))
 }
 
 /// A handle to everything shared. Copy it into closures freely; it is provided as a context.
@@ -59,29 +61,29 @@ impl Deref for LabState {
 /// The signals that all parts of the page share. They live as long as the page.
 #[derive(Debug)]
 pub struct Shared {
-    /// The picture, published at most once per animation frame: what canvases draw.
+    /// The latest snapshot, which the canvases draw. It changes at most once per animation frame.
     pub frame: ReadSignal<Arc<Snapshot>>,
-    /// The same picture, at most ten times a second while the run moves: what text shows.
+    /// The snapshot that text shows. It follows `frame`, at most ten times a second while the run plays.
     pub reading: ReadSignal<Arc<Snapshot>>,
-    /// What stays the same while the run goes on.
+    /// The properties of the run that do not change as it plays.
     pub run: ReadSignal<Run>,
-    /// The details of `reading`. Both change together, so that no two texts describe different moments.
+    /// The engine's explanations of `reading`. Both change together, so that no two texts describe different moments.
     pub notes: ReadSignal<Notes>,
     /// The chapter that the run belongs to, and the reader's place in it.
     pub story: ReadSignal<Option<StoryView>>,
     /// What is selected.
     pub selection: RwSignal<Selection>,
-    /// Whether the run moves by itself.
+    /// Whether the run is playing.
     pub running: ReadSignal<bool>,
-    /// How fast it moves.
+    /// The chosen playback speed.
     pub speed: RwSignal<Speed>,
-    /// What it reaches of that, in thousandths, if that is clearly less.
+    /// The speed that the engine reaches, in thousandths of `speed`. `None` unless it is clearly slower.
     pub reached: ReadSignal<Option<u32>>,
-    /// How far a seek has come, in thousandths, while one is in progress.
+    /// The progress of a seek in thousandths, while one is in progress.
     pub seeking: ReadSignal<Option<u32>>,
-    /// Bumped when the theme or the root font size changes: canvases take a new palette.
+    /// Incremented when the theme or the root font size changes, so that the canvases read the palette again.
     pub theme_epoch: RwSignal<u32>,
-    /// What the page has to say outside the simulation.
+    /// The notice under the masthead, such as an error or a confirmation.
     pub notice: RwSignal<Option<Notice>>,
     /// Whether all tools and panels are offered.
     pub is_advanced: RwSignal<bool>,
@@ -91,9 +93,9 @@ pub struct Shared {
     pub subject: RwSignal<Subject>,
     /// The kinds of marks at which the run pauses.
     pub pause_on: RwSignal<Vec<MarkKind>>,
-    /// A line about what is shown, which travels with the link.
+    /// The caption of this moment, which is stored in the URL.
     pub caption: RwSignal<String>,
-    /// The reader's answer to the open chapter, which travels with the link.
+    /// The reader's answer to the open chapter's question, which is stored in the URL.
     pub guess: RwSignal<Option<usize>>,
     /// Whether the cluster builder is open.
     pub is_building: RwSignal<bool>,
@@ -102,9 +104,9 @@ pub struct Shared {
     /// Changes when another run was opened.
     pub run_epoch: ReadSignal<u32>,
     published: Published,
-    /// The page's copy of what happened in the run.
+    /// The page's copy of the run's history.
     history: StoredValue<History>,
-    dialogue: StoredValue<Dialogue, LocalStorage>,
+    engine: StoredValue<EngineLink, LocalStorage>,
 }
 
 /// The writable side of the signals that only the engine's replies set.
@@ -122,7 +124,7 @@ struct Published {
     run_epoch: RwSignal<u32>,
 }
 
-/// What the engine tells beside the picture.
+/// The explanations that the engine sends with a snapshot.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Notes {
     /// The merge that is shown, while sets are the subject.
@@ -131,9 +133,9 @@ pub struct Notes {
     pub ballot: Option<BallotView>,
     /// The last decisions about the size of the fleet.
     pub decisions: Vec<DecisionMark>,
-    /// The one that is looked at.
+    /// The decision that is shown.
     pub decision: Option<DecisionWords>,
-    /// Why what broke had to, if that is so.
+    /// The reason why a violated invariant is an expected loss, if it is one.
     pub excuse: Option<String>,
     /// In a run from the list of bugs: what a user sees with and without the bug.
     pub comparison: Option<Comparison>,
@@ -147,23 +149,24 @@ pub struct Notes {
     pub stage: StageNotes,
 }
 
-/// Where the page and the engine are in what they say to each other.
+/// The connection to the engine, and the non-reactive state of the exchange with it.
 #[derive(Debug)]
-struct Dialogue {
+struct EngineLink {
     connection: Connection,
-    /// Requests that were not answered yet.
-    asked: u32,
-    /// What the link that is being opened says beside the run.
-    arriving: Option<Moment>,
-    /// When text followed the run last.
+    /// The number of requests that the engine has not answered yet.
+    pending_requests: u32,
+    /// The moment from the link that is being opened. It is applied when the run arrives.
+    pending_moment: Option<Moment>,
+    /// The wall time at which `reading` was last updated.
     last_reading_ms: f64,
-    /// The details of the latest frame, until text follows it.
-    unread: Option<Notes>,
+    /// The notes of the latest snapshot, until `reading` catches up with it.
+    pending_notes: Option<Notes>,
     first_pause: FirstPause,
 }
 
 impl LabState {
-    /// The state of a page that shows nothing yet: the first reply brings the picture.
+    /// Creates the state from the engine's first snapshot. The caller must then pass the reply that carried it to
+    /// [`Self::handle_message`].
     pub fn new(connection: Connection, first: &Picture) -> Self {
         let published = Published {
             frame: RwSignal::new(first.snapshot.clone()),
@@ -201,24 +204,24 @@ impl LabState {
             run_epoch: published.run_epoch.read_only(),
             published,
             history: StoredValue::new(History::default()),
-            dialogue: StoredValue::new_local(Dialogue {
+            engine: StoredValue::new_local(EngineLink {
                 connection,
-                // The one that brought the first picture.
-                asked: 1,
-                arriving: None,
+                // The request that opened the first run. Its reply has not been handled yet.
+                pending_requests: 1,
+                pending_moment: None,
                 last_reading_ms: f64::NEG_INFINITY,
-                unread: None,
+                pending_notes: None,
                 first_pause: FirstPause::default(),
             }),
         })))
     }
 
-    /// Reads what happened. Nothing read here is tracked: pair it with the picture, which changes with it.
+    /// Reads the run's history. The read is not tracked, so also track `frame` or `reading` to be notified of changes.
     pub fn with_history<T>(self, f: impl FnOnce(&History) -> T) -> T {
         self.history.with_value(f)
     }
 
-    /// Something derived from the picture at reading pace; it changes only when its value does.
+    /// Returns a memo derived from `reading`, the throttled snapshot that text shows.
     pub fn view<T>(self, derive: impl Fn(&Snapshot) -> T + Send + Sync + 'static) -> Memo<T>
     where
         T: PartialEq + Send + Sync + 'static,
@@ -227,7 +230,7 @@ impl LabState {
         Memo::new(move |_| derive(&reading.read()))
     }
 
-    /// Something derived from what stays the same while the run goes on.
+    /// Returns a memo derived from the run's fixed properties.
     pub fn of_run<T>(self, derive: impl Fn(&Run) -> T + Send + Sync + 'static) -> Memo<T>
     where
         T: PartialEq + Send + Sync + 'static,
@@ -241,17 +244,20 @@ impl LabState {
         self.story
             .read()
             .as_ref()
-            .is_some_and(|it| it.phase != Phase::Aside)
+            .is_some_and(|story| story.phase != Phase::Aside)
     }
 
     /// Whether the visitor is trying to meet a chapter's goal.
     pub fn is_turn(self) -> bool {
-        self.story.read().iter().any(|it| it.phase == Phase::Turn)
+        self.story
+            .read()
+            .iter()
+            .any(|story| story.phase == Phase::Turn)
     }
 
     /// Whether a story points at this part of the page.
     pub fn is_about(self, part: &str) -> bool {
-        self.story.read().iter().any(|it| it.is_about(part))
+        self.story.read().iter().any(|story| story.is_about(part))
     }
 
     /// Whether an explanation could give away the answer to the story's question.
@@ -262,40 +268,42 @@ impl LabState {
             .is_some_and(StoryView::keeps_secret)
     }
 
-    /// Asks the engine for something.
+    /// Sends a request to the engine.
     pub fn ask(self, request: &Request) {
-        self.dialogue.update_value(|dialogue| {
-            dialogue.asked += 1;
-            dialogue.connection.send(request);
+        self.engine.update_value(|engine| {
+            engine.pending_requests += 1;
+            engine.connection.send(request);
         });
     }
 
     /// Whether the engine has answered every request.
     pub fn is_answered(self) -> bool {
-        self.dialogue.with_value(|dialogue| dialogue.asked == 0)
+        self.engine
+            .with_value(|engine| engine.pending_requests == 0)
     }
 
-    /// Has the engine read a file.
+    /// Sends a file to the engine, which opens it.
     pub fn open_file(self, file: &File) {
-        self.dialogue.update_value(|dialogue| {
-            dialogue.asked += 1;
-            dialogue.connection.send_file(file);
+        self.engine.update_value(|engine| {
+            engine.pending_requests += 1;
+            engine.connection.send_file(file);
         });
     }
 
     /// Opens a run.
     pub fn open(self, source: RunSource) {
-        // What a link said that could not be opened is not about this run.
-        self.dialogue
-            .update_value(|dialogue| dialogue.arriving = None);
-        let chapter = self.story.get_untracked().map(|it| it.listing.slug);
+        // Discard the moment of an earlier link that failed to open. It does not belong to this run.
+        self.engine
+            .update_value(|engine| engine.pending_moment = None);
+        let chapter = self.story.get_untracked().map(|story| story.listing.slug);
+        // The guess survives a change of policy, a resumed run, and a move to a later pause of the same chapter.
         match source {
             RunSource::Policy(_) | RunSource::Resume(_) => {}
             RunSource::Chapter((slug, done)) if done > 0 && chapter == Some(slug) => {}
             _ => self.guess.set(None),
         }
-        let pause = |dialogue: &mut Dialogue| dialogue.first_pause.open(&source);
-        if let Some(is_on) = self.dialogue.try_update_value(pause).flatten() {
+        let pause = |engine: &mut EngineLink| engine.first_pause.open(&source);
+        if let Some(is_on) = self.engine.try_update_value(pause).flatten() {
             self.set_pause_on(&DECISIONS, is_on);
         }
         self.ask(&Request::Open(source));
@@ -308,31 +316,32 @@ impl LabState {
         }
         let (source, moment) = moment::resumed(fragment);
         self.open(source);
-        self.expect(moment);
+        self.set_pending_moment(moment);
     }
 
-    /// Notes what is to be shown of the run that comes next.
-    pub fn expect(self, moment: Moment) {
-        self.dialogue
-            .update_value(|dialogue| dialogue.arriving = Some(moment));
+    /// Stores the moment to show when the next run arrives.
+    pub fn set_pending_moment(self, moment: Moment) {
+        self.engine
+            .update_value(|engine| engine.pending_moment = Some(moment));
     }
 
-    /// Acts on the cluster by hand, and starts the clock. What is refused is shown as a notice.
+    /// Applies the visitor's action to the cluster, and starts playing. If the engine rejects the action, a notice says
+    /// so.
     pub fn act(self, action: Action) {
         self.gesture(Gesture::Act(action));
     }
 
-    /// Does something on the stage, and shows its effect.
+    /// Sends a gesture that the visitor made on the stage.
     pub fn gesture(self, gesture: Gesture) {
         self.ask(&Request::Gesture(gesture));
     }
 
-    /// Goes to a moment; it may take several frames.
+    /// Seeks to a time. The seek may take several frames.
     pub fn seek(self, to: Micros) {
         self.ask(&Request::Seek(to));
     }
 
-    /// Pauses and goes to a moment, to look at it.
+    /// Pauses and seeks to a time.
     pub fn visit(self, at: Micros) {
         self.ask(&Request::Visit(at));
     }
@@ -342,7 +351,7 @@ impl LabState {
         self.ask(&Request::ToggleRunning);
     }
 
-    /// Pauses and goes to the nearest mark of the subject on one side of now.
+    /// Pauses and seeks to the previous or next mark of the current subject.
     pub fn seek_mark(self, direction: Direction) {
         let (now, subject) = (
             self.frame.read_untracked().now,
@@ -381,9 +390,10 @@ impl LabState {
         self.ask(&Request::SetFocus(focus));
     }
 
-    /// Has the run go on for a moment, unless it stands still or the engine has not answered yet.
+    /// Asks the engine to advance, if it has work to do and has answered all earlier requests.
     pub fn turn(self, cadence: Cadence, wall_ms: f64) {
-        let moves = self.running.get_untracked() || self.seeking.get_untracked().is_some();
+        let is_moving = self.running.get_untracked() || self.seeking.get_untracked().is_some();
+        // The simulations of the compared policies may have to catch up even while the run is paused.
         let is_comparing = self
             .notes
             .read_untracked()
@@ -391,18 +401,19 @@ impl LabState {
             .fleet
             .scores
             .iter()
-            .any(|it| it.behind.is_some());
-        if (moves || is_comparing) && self.is_answered() {
+            .any(|score| score.behind.is_some());
+        if (is_moving || is_comparing) && self.is_answered() {
             self.ask(&Request::Turn { cadence, wall_ms });
         }
     }
 
-    /// Takes what the engine says. `wall_ms` is the time of the wall clock.
-    pub fn take(self, message: Message, wall_ms: f64) {
+    /// Handles a message from the engine. `wall_ms` is the current wall time.
+    pub fn handle_message(self, message: Message, wall_ms: f64) {
         match message {
             Message::Reply(reply) => {
-                self.dialogue.update_value(|dialogue| dialogue.asked -= 1);
-                self.take_reply(*reply, wall_ms);
+                self.engine
+                    .update_value(|engine| engine.pending_requests -= 1);
+                self.apply_reply(*reply, wall_ms);
             }
             Message::Reading((name, percent)) => {
                 let notice = Notice::busy(format!("Reading {name}."), format!("{percent}% done."));
@@ -411,35 +422,38 @@ impl LabState {
         }
     }
 
-    fn take_reply(self, reply: Reply, wall_ms: f64) {
+    fn apply_reply(self, reply: Reply, wall_ms: f64) {
         if let Some(picture) = reply.picture {
             self.publish(picture);
         }
         if reply.subject.is_some() {
-            // A reader who picks scenarios from the list keeps the list. A link may then open a panel of its own.
+            // Close the open panel, except the Scenario panel, so that a reader can try one scenario after another. A
+            // link may open its own panel below.
             self.tab
                 .update(|tab| *tab = tab.filter(|tab| *tab == Tab::Scenario));
         }
-        // Before the run is taken, so that its address is kept under its own subject and with its own time.
+        // Set the subject and the seek state first, because `apply_run` stores the run's URL under the subject, and
+        // only outside a seek.
         if let Some(subject) = reply.subject.or(reply.tab.and_then(Subject::of)) {
             self.set_subject(subject);
         }
-        renew(self.published.seeking, reply.seeking);
+        set_if_changed(self.published.seeking, reply.seeking);
         if let Some(run) = reply.run {
-            self.take_run(run, reply.wanted.is_some());
+            self.apply_run(run, reply.wanted.is_some());
         }
         let has_stopped = self.running.get_untracked() && !reply.running;
-        renew(self.published.running, reply.running);
-        // A later request may have set another already, from which the next key goes on.
+        set_if_changed(self.published.running, reply.running);
+        // While requests are pending, one of them may have changed the speed again. This older value must not overwrite
+        // it, because the next key press starts from it.
         if self.is_answered() {
-            renew(self.speed, reply.speed);
+            set_if_changed(self.speed, reply.speed);
         }
-        renew(self.published.reached, reply.reached);
+        set_if_changed(self.published.reached, reply.reached);
         if let Some(tab) = reply.tab {
             self.show_tab(tab);
         }
         if let Some(name) = reply.wanted {
-            self.look_for(name);
+            self.open_cached_file(name);
         }
         if let Some(form) = reply.form {
             self.published.form.set(form);
@@ -449,23 +463,22 @@ impl LabState {
         }
         match reply.notice {
             Some(notice) => self.notice.set(Some(notice)),
-            // What was being done is done.
+            // The operation that the notice reported has finished.
             None if self.is_busy() => self.notice.set(None),
             None => {}
         }
         self.publish_reading(wall_ms);
-        // While the run moves its address follows from time to time; where it stops it is exact.
+        // While the run plays, the URL is updated only once a second. Write the exact time when it stops.
         if has_stopped {
             self.write_url(Entry::Same);
         }
     }
 
-    /// Gives the engine a file that the browser has kept.
-    fn look_for(self, name: String) {
-        let state = self;
+    /// Sends the cached file with this name to the engine, if there is one.
+    fn open_cached_file(self, name: String) {
         spawn_local(async move {
-            if let Ok(file) = keep::find(&name).await {
-                state.open_file(&file);
+            if let Ok(file) = file_cache::find(&name).await {
+                self.open_file(&file);
             }
         });
     }
@@ -475,19 +488,22 @@ impl LabState {
         notice.as_ref().is_some_and(Notice::is_busy)
     }
 
-    /// Another run, or the same after an action by hand, which its link has to have. It may stand in for that
-    /// of a link that waits for its file.
-    fn take_run(self, run: Run, stands_in: bool) {
-        let (number, before) = (run.number, self.run_epoch.get_untracked());
+    /// Applies a run from the engine, and writes it to the URL. It is either a new run, or the same run after an action
+    /// by the visitor.
+    ///
+    /// `is_placeholder` is true if the run only stands in for a linked run whose file is missing. The link's moment
+    /// then stays pending until the file arrives.
+    fn apply_run(self, run: Run, is_placeholder: bool) {
+        let (number, previous_number) = (run.number, self.run_epoch.get_untracked());
         self.published.run.set(run);
-        if number == before {
+        if number == previous_number {
             // This change succeeded, so the refusal of an earlier one is out of date.
-            if self
+            let shows_refusal = self
                 .notice
                 .read_untracked()
                 .as_ref()
-                .is_some_and(Notice::is_refusal)
-            {
+                .is_some_and(Notice::is_refusal);
+            if shows_refusal {
                 self.notice.set(None);
             }
             self.write_url(Entry::Same);
@@ -495,22 +511,27 @@ impl LabState {
         }
         self.published.run_epoch.set(number);
         self.notice.set(None);
-        let take = |dialogue: &mut Dialogue| dialogue.arriving.take();
-        let arrived = self.dialogue.try_update_value(take).flatten();
-        // What came by an address stands there already.
-        let entry = match (&arrived, before) {
-            (Some(_), _) | (_, 0) => Entry::Same,
-            _ => Entry::New,
+        let take_moment = |engine: &mut EngineLink| engine.pending_moment.take();
+        let linked_moment = self.engine.try_update_value(take_moment).flatten();
+        // A run from a link, and the first run of the page, already have their entry in the browser's history.
+        let has_history_entry = linked_moment.is_some() || previous_number == 0;
+        let entry = if has_history_entry {
+            Entry::Same
+        } else {
+            Entry::New
         };
-        if arrived.as_ref().is_some_and(|it| it.tab.is_none()) {
+        if linked_moment
+            .as_ref()
+            .is_some_and(|moment| moment.tab.is_none())
+        {
             self.tab.set(None);
         }
-        if let Some(moment) = &arrived {
+        if let Some(moment) = &linked_moment {
             self.guess.set(moment.guess);
         }
-        let moment = arrived.unwrap_or_default();
-        if stands_in {
-            self.expect(moment.clone());
+        let moment = linked_moment.unwrap_or_default();
+        if is_placeholder {
+            self.set_pending_moment(moment.clone());
         }
         if moment.decision.is_some() {
             self.ask(&Request::SetDecision(moment.decision));
@@ -526,6 +547,7 @@ impl LabState {
         self.write_url(entry);
     }
 
+    /// Publishes a snapshot to the canvases. Its notes wait for [`Self::publish_reading`].
     fn publish(self, picture: Picture) {
         self.history
             .update_value(|history| history.take(picture.history));
@@ -541,34 +563,33 @@ impl LabState {
             featured: picture.featured,
             stage: picture.stage,
         };
-        self.dialogue
-            .update_value(|dialogue| dialogue.unread = Some(notes));
-        renew(self.published.story, picture.story);
+        self.engine
+            .update_value(|engine| engine.pending_notes = Some(notes));
+        set_if_changed(self.published.story, picture.story);
         self.published.frame.set(picture.snapshot);
     }
 
+    /// Publishes the latest snapshot and its notes to the text. While the run plays or seeks, this is throttled.
     fn publish_reading(self, wall_ms: f64) {
-        let picture = self.frame.get_untracked();
-        let moving = self.seeking.get_untracked().is_some() || self.running.get_untracked();
-        let last_ms = self
-            .dialogue
-            .with_value(|dialogue| dialogue.last_reading_ms);
-        if !moving || wall_ms - last_ms >= reading_interval_ms(picture.nodes.len()) {
-            let take = |dialogue: &mut Dialogue| {
-                let notes = dialogue.unread.take()?;
-                dialogue.last_reading_ms = wall_ms;
+        let snapshot = self.frame.get_untracked();
+        let is_moving = self.seeking.get_untracked().is_some() || self.running.get_untracked();
+        let last_ms = self.engine.with_value(|engine| engine.last_reading_ms);
+        if !is_moving || wall_ms - last_ms >= reading_interval_ms(snapshot.nodes.len()) {
+            let take = |engine: &mut EngineLink| {
+                let notes = engine.pending_notes.take()?;
+                engine.last_reading_ms = wall_ms;
                 Some(notes)
             };
-            if let Some(notes) = self.dialogue.try_update_value(take).flatten() {
-                renew(self.published.notes, notes);
-                self.published.reading.set(picture);
+            if let Some(notes) = self.engine.try_update_value(take).flatten() {
+                set_if_changed(self.published.notes, notes);
+                self.published.reading.set(snapshot);
             }
         }
     }
 }
 
-/// Sets a signal, if that changes it.
-fn renew<T: PartialEq + Send + Sync + 'static>(signal: RwSignal<T>, value: T) {
+/// Sets a signal only if the value differs, so that its subscribers do not run needlessly.
+fn set_if_changed<T: PartialEq + Send + Sync + 'static>(signal: RwSignal<T>, value: T) {
     if *signal.read_untracked() != value {
         signal.set(value);
     }

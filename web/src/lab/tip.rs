@@ -1,7 +1,7 @@
-//! What a pointer gets by resting on something, for the keyboard.
+//! Shows tooltips for elements that have the keyboard focus.
 //!
-//! Browsers show a `title` to the pointer only. So the title of an element with the attribute `data-tip` is shown
-//! beside it while the keyboard's focus is on it, until Escape is pressed.
+//! Browsers show a `title` only on hover. This module also shows the title of an element with the attribute `data-tip`
+//! while the element has the keyboard focus, until Escape is pressed.
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -9,18 +9,25 @@ use web_sys::Element;
 
 use crate::lab::state::LabState;
 
-/// Between the tip and its element, and between the tip and the edge of the window, in pixels.
+/// The minimum distance from the tooltip to its element and to the window's sides, in pixels.
 const GAP: f64 = 8.0;
-/// The widest tip, in pixels.
-const WIDTH: f64 = 340.0;
+/// The maximum width of the tooltip, in pixels.
+const MAX_WIDTH: f64 = 340.0;
 
-/// The one tip of the page.
+/// The content and the position of the tooltip.
+#[derive(PartialEq, Eq)]
+struct Tooltip {
+    text: String,
+    style: String,
+}
+
+/// The page's single tooltip.
 #[component]
 pub fn Tip() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let shown = RwSignal::new(None::<(String, String)>);
+    let shown = RwSignal::new(None::<Tooltip>);
     let is_wanted = RwSignal::new(false);
-    let look = move || {
+    let refresh = move || {
         let focused = document().active_element();
         let tip = focused
             .as_ref()
@@ -35,7 +42,7 @@ pub fn Tip() -> impl IntoView {
         is_wanted.set(has_tip.unwrap_or(false));
     });
     window_event_listener(ev::focusout, move |_| is_wanted.set(false));
-    window_event_listener(ev::scroll, move |_| look());
+    window_event_listener(ev::scroll, move |_| refresh());
     window_event_listener(ev::keydown, move |event| {
         if event.key() == "Escape" {
             is_wanted.set(false);
@@ -45,45 +52,46 @@ pub fn Tip() -> impl IntoView {
         if is_wanted.get() {
             state.reading.track();
         }
-        // By then the element has the words and the place of this picture.
-        request_animation_frame(look);
+        // Wait for the next frame, when the element has the title and the position for this snapshot.
+        request_animation_frame(refresh);
     });
-    let words = move || Some(shown.read().as_ref()?.0.clone());
-    let style = move || Some(shown.read().as_ref()?.1.clone());
+    let text = move || Some(shown.read().as_ref()?.text.clone());
+    let style = move || Some(shown.read().as_ref()?.style.clone());
     view! {
         <p class="tip" role="tooltip" style=style hidden=move || shown.read().is_none()>
-            {words}
+            {text}
         </p>
     }
 }
 
-/// The words of an element, and where they stand.
-fn tip_of(element: &Element) -> Option<(String, String)> {
-    let words = element.get_attribute("title");
-    let words = words.filter(|words| !words.is_empty())?;
-    let (bounds, page) = (
-        element.get_bounding_client_rect(),
-        document().document_element()?,
-    );
-    let window = (page.client_width().into(), page.client_height().into());
+/// Returns the tooltip of an element, or `None` if it has no title.
+fn tip_of(element: &Element) -> Option<Tooltip> {
+    let text = element
+        .get_attribute("title")
+        .filter(|title| !title.is_empty())?;
+    let bounds = element.get_bounding_client_rect();
+    let page = document().document_element()?;
+    let window_size = (page.client_width().into(), page.client_height().into());
     let middle = f64::midpoint(bounds.left(), bounds.right());
-    Some((
-        words,
-        place(middle, (bounds.top(), bounds.bottom()), window),
-    ))
+    let style = place(middle, (bounds.top(), bounds.bottom()), window_size);
+    Some(Tooltip { text, style })
 }
 
-/// The style that puts a tip above or below an element, where there is more room, and inside the window.
+/// Returns the style that positions the tooltip inside the window, above or below its element, whichever has more room.
+///
+/// `middle`, `top` and `bottom` describe the element, and `width` and `height` the window.
 fn place(middle: f64, (top, bottom): (f64, f64), (width, height): (f64, f64)) -> String {
-    let room = WIDTH.min(width - 2.0 * GAP);
-    let center = middle.min(width - GAP - room / 2.0).max(GAP + room / 2.0);
+    let max_width = MAX_WIDTH.min(width - 2.0 * GAP);
+    let center = middle
+        .min(width - GAP - max_width / 2.0)
+        .max(GAP + max_width / 2.0);
     let (side, distance) = if top > height - bottom {
         ("bottom", height - top)
     } else {
         ("top", bottom)
     };
     format!(
-        "left:{center:.0}px;{side}:{:.0}px;max-width:{room:.0}px",
+        "left:{center:.0}px;{side}:{:.0}px;max-width:{max_width:.0}px",
         distance + GAP
     )
 }

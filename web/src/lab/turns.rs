@@ -1,7 +1,7 @@
-//! Work that is spread over frames.
+//! A queue that spreads work over animation frames.
 //!
-//! Making, laying out and painting all that a picture of fifty nodes changes takes several frames' time, in which the
-//! stage would stand still and no click would be heard. So each piece waits for its turn, and a frame has one.
+//! With fifty nodes, updating all views for one snapshot takes several frames. Done at once, it would freeze the stage
+//! and delay clicks. So each piece of work waits in the queue for its *turn*, and each frame has one turn.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -12,123 +12,139 @@ use quorate_sim::Snapshot;
 
 use crate::lab::state::LabState;
 
-/// Up to so many nodes, all text follows a picture at once.
-const FEW: usize = 12;
+/// With up to this many nodes, all text updates at once, without the queue.
+const MAX_SMALL_FLEET: usize = 12;
 
-/// Returns whether there was anything left to do. If not, the next one has its turn.
+/// A queued piece of work. It returns `false` if it had nothing to do, and the next piece then runs in the same turn.
 type Work = Box<dyn FnOnce() -> bool>;
 
 thread_local! {
-    static WAITING: RefCell<VecDeque<Work>> = RefCell::default();
+    static QUEUE: RefCell<VecDeque<Work>> = RefCell::default();
+    /// The work of [`take_last`].
     static LAST: RefCell<Option<Box<dyn FnOnce()>>> = RefCell::default();
 }
 
-/// Does `work` in a task of its own, after a frame, when all that came before it has had its turn.
+/// Queues `work`. It runs in a task of its own, after an animation frame and after all work queued before it.
+///
+/// `work` returns whether it did anything. If not, it does not use up the turn.
 pub fn take(work: impl FnOnce() -> bool + 'static) {
-    let is_first = WAITING.with_borrow_mut(|waiting| {
-        waiting.push_back(Box::new(work));
-        waiting.len() == 1
+    let is_first = QUEUE.with_borrow_mut(|queue| {
+        queue.push_back(Box::new(work));
+        queue.len() == 1
     });
     if is_first {
-        after_frame();
+        schedule_turn();
     }
 }
 
-/// Does `work` once nothing else waits for a turn. It replaces earlier such work that is still waiting.
+/// Runs `work` once the queue is empty. It replaces the work of an earlier call that has not run yet.
 pub fn take_last(work: impl FnOnce() + 'static) {
     if LAST.replace(Some(Box::new(work))).is_none() {
-        take(do_last);
+        take(run_last);
     }
 }
 
-fn do_last() -> bool {
-    if WAITING.with_borrow(|waiting| !waiting.is_empty()) {
-        take(do_last);
+/// Runs the work of [`take_last`] if the queue is empty, and otherwise goes to the back of the queue.
+fn run_last() -> bool {
+    if QUEUE.with_borrow(|queue| !queue.is_empty()) {
+        take(run_last);
     } else if let Some(work) = LAST.take() {
         work();
     }
     true
 }
 
-fn after_frame() {
-    request_animation_frame(|| _ = Timeout::new(0, next).forget());
+fn schedule_turn() {
+    request_animation_frame(|| _ = Timeout::new(0, run_turn).forget());
 }
 
-fn next() {
-    while let Some(work) = WAITING.with_borrow_mut(VecDeque::pop_front) {
-        // What `work` adds to an empty queue asks for its frame itself.
-        let are_more = WAITING.with_borrow(|waiting| !waiting.is_empty());
+/// Runs queued work until one piece does something, and schedules another turn if more is waiting.
+fn run_turn() {
+    while let Some(work) = QUEUE.with_borrow_mut(VecDeque::pop_front) {
+        // Check before running `work`: if it adds to an empty queue, `take` schedules the next turn itself.
+        let has_more = QUEUE.with_borrow(|queue| !queue.is_empty());
         let has_worked = work();
-        if are_more && has_worked {
-            after_frame();
+        if has_more && has_worked {
+            schedule_turn();
         }
-        if has_worked || !are_more {
+        if has_worked || !has_more {
             return;
         }
     }
 }
 
-/// Nothing until its turn, and then the view.
+/// Renders nothing at first, and `view` when its turn comes.
 pub fn soon(view: impl Into<ViewFn>) -> AnyView {
     show(view.into())
 }
 
+/// The body of [`soon`]. It is not generic, so the binary has one copy of it.
 fn show(view: ViewFn) -> AnyView {
     let is_due = RwSignal::new(false);
+    // `try_set` returns `None` on success, and the value if the view has been removed.
     take(move || is_due.try_set(true).is_none());
     when(is_due.into(), view)
 }
 
-/// Nothing until it `is_due`, and then the view.
+/// Renders `view` while `is_due` is true. Signals that are read while it is built are not tracked.
 pub fn when(is_due: Signal<bool>, view: ViewFn) -> AnyView {
     (move || is_due.get().then(|| untrack(|| view.run()))).into_any()
 }
 
-/// Whether the text of a picture is too much for one frame.
-pub fn is_large(picture: &Snapshot) -> bool {
-    picture.nodes.len() > FEW
+/// Whether the snapshot has too many nodes for all its text to update in one frame.
+pub fn is_large(snapshot: &Snapshot) -> bool {
+    snapshot.nodes.len() > MAX_SMALL_FLEET
 }
 
-/// As [`LabState::view`], and as it was last while it `waits`. In a large fleet it follows in its turn, and is empty
-/// until the first.
+/// Like [`LabState::view`], but the memo keeps its last value while `is_suspended` is true.
+///
+/// In a large fleet, the memo updates only when its turn comes, and has the default value until its first turn.
 pub fn view<T>(
     state: LabState,
-    waits: Signal<bool>,
+    is_suspended: Signal<bool>,
     derive: impl Fn(&Snapshot) -> T + Send + Sync + 'static,
 ) -> Memo<T>
 where
     T: Clone + Default + PartialEq + Send + Sync + 'static,
 {
-    let (is_large, had_turn) = follow(state, waits);
+    let Pacing { is_large, had_turn } = pacing(state, is_suspended);
     Memo::new(move |last: Option<&T>| match (is_large.get(), last) {
         (true, _) if had_turn.get() => derive(&state.reading.read_untracked()),
         (true, _) => last.cloned().unwrap_or_default(),
-        (false, Some(last)) if waits.get() => last.clone(),
+        (false, Some(last)) if is_suspended.get() => last.clone(),
         (false, _) => derive(&state.reading.read()),
     })
 }
 
-/// Whether the fleet is large, and a signal that is set in a turn after each of its readings.
-fn follow(state: LabState, waits: Signal<bool>) -> (Memo<bool>, RwSignal<bool>) {
-    let is_large = state.view(is_large);
-    let had_turn = after(Signal::derive(move || {
-        state.reading.track();
-        is_large.get() && !waits.get()
-    }));
-    (is_large, had_turn)
+/// The signals that decide when the memo of [`view`] updates.
+struct Pacing {
+    is_large: Memo<bool>,
+    /// In a large fleet, this is set in a turn after each new snapshot. Setting it again notifies the memo again.
+    had_turn: RwSignal<bool>,
 }
 
-/// A signal that is set in a turn after whatever `is_wanted` reads has changed, if it still is wanted then.
-fn after(is_wanted: Signal<bool>) -> RwSignal<bool> {
-    let (had_turn, is_waiting) = (RwSignal::new(false), StoredValue::new(false));
+fn pacing(state: LabState, is_suspended: Signal<bool>) -> Pacing {
+    let is_large = state.view(is_large);
+    let had_turn = signal_in_turn(Signal::derive(move || {
+        state.reading.track();
+        is_large.get() && !is_suspended.get()
+    }));
+    Pacing { is_large, had_turn }
+}
+
+/// Returns a signal that is set in a turn after each change of the signals that `is_wanted` reads, if `is_wanted` is
+/// still true then. At most one such turn is queued at a time.
+fn signal_in_turn(is_wanted: Signal<bool>) -> RwSignal<bool> {
+    let (had_turn, is_queued) = (RwSignal::new(false), StoredValue::new(false));
     Effect::new(move |_| {
-        if !is_wanted.get() || is_waiting.get_value() {
+        if !is_wanted.get() || is_queued.get_value() {
             return;
         }
-        is_waiting.set_value(true);
+        is_queued.set_value(true);
         take(move || {
-            let is_there = is_waiting.try_set_value(false).is_none();
-            is_there && is_wanted.get_untracked() && had_turn.try_set(true).is_none()
+            // The `try_` setters return `None` on success. They fail if the owning view has been removed.
+            let is_mounted = is_queued.try_set_value(false).is_none();
+            is_mounted && is_wanted.get_untracked() && had_turn.try_set(true).is_none()
         });
     });
     had_turn

@@ -1,6 +1,6 @@
 //! The connection to the engine's worker.
 //!
-//! `start.js` starts the worker beside the page, so that both load at once.
+//! `start.js` starts the worker while the page loads, so that both load in parallel.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -18,17 +18,18 @@ use crate::shared::work::now_ms;
 const ENGINE: &str = "quorateEngine";
 const READY: &str = "quorateEngineReady";
 
-/// A message of so many bytes has much of a history. It is read in one task and drawn in the next.
-const LARGE: u32 = 100_000;
+/// The size in bytes from which a message is decoded in one task and handled in the next. Such a message carries a
+/// large part of the history.
+const LARGE_MESSAGE_BYTES: u32 = 100_000;
 
-/// The engine, as the page knows it.
+/// The page's handle to the engine.
 #[derive(Clone, Debug)]
 pub struct Connection {
     worker: Worker,
 }
 
 impl Connection {
-    /// Waits for the engine. Nothing if this page has none.
+    /// Waits until the engine is ready. Returns `None` if this page has no engine.
     pub async fn open() -> Option<Self> {
         let property = |name| Reflect::get(&js_sys::global(), &JsValue::from_str(name)).ok();
         let worker = property(ENGINE)?.dyn_into().ok()?;
@@ -37,11 +38,11 @@ impl Connection {
         Some(Self { worker })
     }
 
-    /// Gives every message of the engine to `take`, with the milliseconds that it took to read, as long as the page
-    /// lives. The order is kept.
-    pub fn listen<M: Wire + 'static>(&self, take: impl Fn(M, f64) + 'static) {
-        let (take, waiting) = (Rc::new(take), Rc::new(Cell::new(0_u32)));
-        let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
+    /// Calls `handle` with every message from the engine, in order, for the lifetime of the page. The second argument
+    /// is the time that decoding the message took, in milliseconds.
+    pub fn listen<M: Wire + 'static>(&self, handle: impl Fn(M, f64) + 'static) {
+        let (handle, deferred_count) = (Rc::new(handle), Rc::new(Cell::new(0_u32)));
+        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
             // Anything but bytes reports a panic, which `start.js` shows.
             let Ok(bytes) = event.data().dyn_into::<Uint8Array>() else {
                 return;
@@ -50,29 +51,30 @@ impl Connection {
             let message = from_bytes(&bytes.to_vec()).unwrap_or_else(|error| {
                 panic!("the page and its engine have different versions: {error}")
             });
-            let read_ms = now_ms() - began_ms;
-            if bytes.length() < LARGE && waiting.get() == 0 {
-                return take(message, read_ms);
+            let decode_ms = now_ms() - began_ms;
+            // A small message must not overtake a deferred one.
+            if bytes.length() < LARGE_MESSAGE_BYTES && deferred_count.get() == 0 {
+                return handle(message, decode_ms);
             }
-            waiting.update(|count| count + 1);
-            let (take, waiting) = (Rc::clone(&take), Rc::clone(&waiting));
-            let later = move || {
-                waiting.update(|count| count - 1);
-                take(message, read_ms);
+            deferred_count.update(|count| count + 1);
+            let (handle, deferred_count) = (Rc::clone(&handle), Rc::clone(&deferred_count));
+            let handle_later = move || {
+                deferred_count.update(|count| count - 1);
+                handle(message, decode_ms);
             };
-            Timeout::new(0, later).forget();
+            Timeout::new(0, handle_later).forget();
         });
         self.worker
-            .set_onmessage(Some(heard.as_ref().unchecked_ref()));
-        heard.forget();
+            .set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        on_message.forget();
     }
 
-    /// Asks for something.
+    /// Sends a request to the engine.
     pub fn send(&self, request: &impl Wire) {
         self.post(&Uint8Array::from(to_bytes(request).as_slice()));
     }
 
-    /// Gives a file to the engine, which reads it there.
+    /// Sends a file to the engine, which reads it in the worker.
     pub fn send_file(&self, file: &File) {
         self.post(file);
     }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-/// An icon by what it stands for.
+/// The available icons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IconName {
     /// Run.
@@ -17,61 +17,62 @@ pub enum IconName {
     First,
     /// To the end.
     Last,
-    /// A link.
+    /// Share a link.
     Share,
-    /// Dark.
+    /// Switch to the dark theme.
     Moon,
-    /// Light.
+    /// Switch to the light theme.
     Sun,
     /// Help.
     Help,
     /// A table.
     Table,
-    /// A cut through the network.
+    /// A network partition.
     Cut,
     /// A crash.
     Bolt,
     /// Time.
     Clock,
-    /// A node alone.
+    /// Isolate a node.
     Isolate,
-    /// Down.
+    /// An arrow that points down to a line.
     Down,
-    /// Up.
+    /// An arrow that points up from a line.
     Up,
-    /// Good.
+    /// Success or confirmation.
     Check,
-    /// Away, closed.
+    /// Close or dismiss.
     Cross,
-    /// Bad.
+    /// A warning or an error.
     Warn,
     /// Add, zoom in.
     Plus,
     /// Remove, zoom out.
     Minus,
-    /// Everything.
+    /// Zoom to fit.
     Fit,
-    /// The one before.
+    /// The previous item.
     Prev,
-    /// The one after.
+    /// The next item.
     Next,
     /// A file.
     File,
     /// A filter.
     Search,
-    /// Whole again.
+    /// Heal the network.
     Mend,
     /// An election.
     Vote,
     /// A lossy link.
     Lossy,
-    /// Take back.
+    /// Undo.
     Undo,
-    /// Do again.
+    /// Redo.
     Redo,
 }
 
 impl IconName {
+    /// Returns the icon's SVG path data.
     const fn path(self) -> &'static str {
         match self {
             Self::Play => "M5 3.2v9.6L12.6 8z",
@@ -118,10 +119,10 @@ impl IconName {
     }
 }
 
-/// An icon beside a word; the word says what it means.
+/// A decorative icon. Screen readers skip it, so the text or label beside it must give the meaning.
 #[component]
 pub fn Icon(
-    /// Which.
+    /// The icon to draw.
     #[prop(into)]
     name: Signal<IconName>,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! The one navigation, which the laboratory shares with every other page.
+//! The navigation bar at the top of the laboratory and the workbench.
 
 use leptos::prelude::*;
 
@@ -25,19 +25,20 @@ pub enum Page {
 /// The masthead, with `page` marked as the current one.
 pub fn masthead(page: Page) -> impl IntoView {
     // Within the laboratory a link changes only the fragment, so the page does not reload.
-    let (laboratory, current) = match page {
+    let (laboratory_url, current) = match page {
         Page::Laboratory { subject, .. } => ("", Some(subject)),
         Page::Workbench => ("lab.html", None),
     };
     let link = move |subject: Subject| {
         let is_current = move || current.is_some_and(|current| current.get() == subject);
         view! {
-            <a href=format!("{laboratory}#{}", subject.slug()) aria-current=move || is_current().then_some("page")>
+            <a href=format!("{laboratory_url}#{}", subject.slug()) aria-current=move || is_current().then_some("page")>
                 {subject.title()}
             </a>
         }
     };
-    let switches = RwSignal::new(0_u32);
+    // The theme is not a signal, so this counter makes the icon update after a switch.
+    let switch_count = RwSignal::new(0_u32);
     let switch_theme = move || {
         theme::switch();
         if let Page::Laboratory {
@@ -46,10 +47,10 @@ pub fn masthead(page: Page) -> impl IntoView {
         {
             on_theme_switch.run(());
         }
-        switches.update(|count| *count += 1);
+        switch_count.update(|count| *count += 1);
     };
     let theme_icon = Signal::derive(move || {
-        switches.track();
+        switch_count.track();
         if let Page::Laboratory { theme_epoch, .. } = page {
             theme_epoch.track();
         }
@@ -65,7 +66,9 @@ pub fn masthead(page: Page) -> impl IntoView {
                 <nav aria-label="Laboratory">
                     <a class="home" href="./">"Dashboard"</a>
                     {Subject::ALL.map(link).collect_view()}
-                    <a href="workbench.html" aria-current=matches!(page, Page::Workbench).then_some("page")>"Workbench"</a>
+                    <a href="workbench.html" aria-current=matches!(page, Page::Workbench).then_some("page")>
+                        "Workbench"
+                    </a>
                 </nav>
                 <div class="end">
                     <a class="manual" href="manual/index.html">"Manual"</a>
@@ -83,7 +86,7 @@ pub fn masthead(page: Page) -> impl IntoView {
     }
 }
 
-/// Five nodes on a ring, three of them in agreement.
+/// The logo: five nodes on a ring, of which three form a quorum.
 #[component]
 fn Emblem() -> impl IntoView {
     view! {

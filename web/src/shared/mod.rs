@@ -1,4 +1,4 @@
-//! What the dashboard, the laboratory and the workbench share.
+//! The code that the dashboard, the laboratory and the workbench share.
 //!
 //! - [`connection`] talks to the engine, and [`work`] measures the time that a frame takes.
 //! - [`url`], [`moment`] and [`selection`] read and write links. [`preferences`] stores settings in the browser.

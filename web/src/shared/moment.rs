@@ -1,7 +1,9 @@
-//! A moment of a run as the end of a link: when, how fast, which panel, what is selected, and a line about it.
+//! Parses and writes the part of a link that describes a moment of a run: the time, speed, panel, selection and
+//! caption.
 //!
-//! A link is `#`, the scenario, and then what is known of the moment: `#v1.…&t=12.384&panel=raft&say=Look%20here`.
-//! Without a time the run starts from its beginning. The name of a subject alone, as in `#merges`, is a link too.
+//! A link is `#`, the encoded scenario, and then the moment's parameters: `#v1.…&t=12.384&panel=raft&say=Look%20here`.
+//! Without a time, the run starts from its beginning. The name of a subject alone, as in `#merges`, is also a valid
+//! link.
 
 use std::fmt::Write as _;
 
@@ -14,15 +16,15 @@ use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 
-/// A line about a moment has no more letters than this.
+/// The maximum length of a caption, in characters.
 pub const LONGEST_CAPTION: usize = 140;
 
-/// What a link says beside the scenario.
+/// The parameters of a link, apart from the scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Moment {
-    /// When.
+    /// The simulated time.
     pub at: Option<Micros>,
-    /// How fast the run is to go on.
+    /// The playback speed.
     pub speed: Option<Speed>,
     /// The open panel.
     pub tab: Option<Tab>,
@@ -30,19 +32,19 @@ pub struct Moment {
     pub subject: Option<Subject>,
     /// What is selected.
     pub selection: Selection,
-    /// A line about it.
+    /// The caption that the link's author wrote.
     pub caption: String,
     /// The reader's answer, if the run is a story.
     pub guess: Option<usize>,
     /// The time of the scaling decision that is shown, unless that is the latest.
     pub decision: Option<Micros>,
-    /// The rule that the nodes of the run break.
+    /// The injected bug, as the name of the rule that the nodes break.
     pub rule: Option<String>,
-    /// The rows of its recorded load.
+    /// The encoded rows of the run's recorded load.
     pub load: Option<String>,
 }
 
-/// The run that the part of an address after `#` asks for, and the moment.
+/// Returns the run and the moment that a URL fragment names.
 pub fn destination(fragment: &str) -> (RunSource, Moment) {
     let (link, mut moment) = parse(fragment);
     // Unlike `#merges`, this does not resume the last run. Earlier releases listed the chapters at `#lessons`.
@@ -59,21 +61,21 @@ pub fn destination(fragment: &str) -> (RunSource, Moment) {
     }
 }
 
-/// The same, but the name of a subject leads to the run that the visitor last had there.
+/// Like [`destination`], but the name of a subject resumes the visitor's last run of that subject, if there is one.
 pub fn resumed(fragment: &str) -> (RunSource, Moment) {
-    let (source, asked) = destination(fragment);
+    let (source, requested) = destination(fragment);
     let RunSource::Subject(subject) = source else {
-        return (source, asked);
+        return (source, requested);
     };
     let Some((link, mut moment)) = preferences::last_run(subject).as_deref().map(parse) else {
-        return (source, asked);
+        return (source, requested);
     };
     moment.subject = Some(subject);
-    moment.tab = asked.tab.or(moment.tab);
+    moment.tab = requested.tab.or(moment.tab);
     (RunSource::Resume((subject, link)), moment)
 }
 
-/// The scenario and the moment of a link. What is not understood of the moment is left out.
+/// Splits a URL fragment into the run's link and the moment. Ignores unknown and invalid parameters.
 pub fn parse(fragment: &str) -> (Link, Moment) {
     let mut parts = fragment.split('&');
     let scenario = parts.next().unwrap_or_default().to_owned();
@@ -81,7 +83,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
     let mut old_actions = None;
     for (name, value) in parts.filter_map(|part| part.split_once('=')) {
         match name {
-            "t" => moment.at = seconds(value),
+            "t" => moment.at = parse_seconds(value),
             "speed" => moment.speed = value.parse().ok().map(Speed::at),
             // In links of earlier releases, this panel is all that names the subject.
             "panel" if value == "sets" => moment.subject = Some(Subject::Merges),
@@ -92,10 +94,11 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             "do" => old_actions = Some(value.to_owned()),
             "guess" => moment.guess = value.parse().ok(),
             "decision" => moment.decision = value.parse().ok().map(Micros),
-            "select" => moment.selection = selection(value),
+            "select" => moment.selection = parse_selection(value),
             "say" => {
-                let text = js_sys::decode_uri_component(value).map(String::from);
-                let text = text.unwrap_or_default();
+                let text = js_sys::decode_uri_component(value)
+                    .map(String::from)
+                    .unwrap_or_default();
                 moment.caption = text.chars().take(LONGEST_CAPTION).collect();
             }
             _ => {}
@@ -113,7 +116,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
 }
 
 impl Moment {
-    /// The end of the link.
+    /// Returns the parameters to append to the encoded scenario. Each starts with `&`.
     pub fn write(&self) -> String {
         let mut text = String::new();
         let mut add = |name, value: &dyn std::fmt::Display| {
@@ -156,7 +159,7 @@ impl Moment {
                 &String::from(js_sys::encode_uri_component(&self.caption)),
             );
         }
-        // Last, so that a link that was cut off has all else.
+        // The load is long, so it comes last: a truncated link still has all other parameters.
         if let Some(load) = &self.load {
             add("load", load);
         }
@@ -164,13 +167,15 @@ impl Moment {
     }
 }
 
-fn seconds(text: &str) -> Option<Micros> {
-    let (whole, part) = text.split_once('.').unwrap_or((text, ""));
-    let micros: u64 = format!("{part:0<6}").get(..6)?.parse().ok()?;
+/// Parses decimal seconds, such as `12.384`. Digits beyond microseconds are dropped.
+fn parse_seconds(text: &str) -> Option<Micros> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let micros: u64 = format!("{fraction:0<6}").get(..6)?.parse().ok()?;
     Some(Micros::from_secs(whole.parse().ok()?) + Micros(micros))
 }
 
-fn selection(text: &str) -> Selection {
+/// Parses `n3`, `n1-n4`, `entry-17` or `event-90210`. Anything else selects nothing.
+fn parse_selection(text: &str) -> Selection {
     let node = |text: &str| text.strip_prefix('n')?.parse().ok().map(NodeId);
     let number = |text: &str| text.parse().ok();
     let found = match text.split_once('-') {

@@ -6,15 +6,15 @@ use web_sys::Storage;
 use crate::shared::url;
 use crate::subject::Subject;
 
-/// The workbench has the same switch.
+/// The storage key of the Advanced switch, which the laboratory and the workbench share.
 const ADVANCED: &str = "quorate.advanced";
 
-/// Reads a value that outlasts the visit.
+/// Reads a value from local storage.
 pub(crate) fn read(key: &str) -> Option<String> {
     window().local_storage().ok()??.get_item(key).ok()?
 }
 
-/// Stores such a value, or removes it.
+/// Writes a value to local storage. `None` removes it.
 pub(crate) fn write(key: &str, value: Option<&str>) {
     if let Ok(Some(storage)) = window().local_storage() {
         let _ = value.map_or_else(
@@ -34,20 +34,21 @@ pub fn set_advanced(is_on: bool) {
     write(ADVANCED, is_on.then_some("on"));
 }
 
-/// The link to the run that a subject last had in this tab.
+/// Returns the URL fragment of the last run of `subject` in this browser tab.
 pub(crate) fn last_run(subject: Subject) -> Option<String> {
-    runs()?.get_item(&run_key(subject)).ok()?
+    run_storage()?.get_item(&run_key(subject)).ok()?
 }
 
-/// Keeps that link while the visitor is on other pages.
+/// Stores the URL fragment of a subject's run, so that the run can be resumed after a visit to another page.
 pub(crate) fn keep_run(subject: Subject, fragment: &str) {
-    if let Some(storage) = runs() {
+    if let Some(storage) = run_storage() {
         let _ = storage.set_item(&run_key(subject), fragment);
     }
 }
 
-/// An embed in the manual shares the tab's storage, and must neither show nor replace the visitor's own run.
-fn runs() -> Option<Storage> {
+/// Returns the session storage, or `None` in an embedded page. An embed in the manual shares the tab's storage, and
+/// must neither show nor replace the visitor's own run.
+fn run_storage() -> Option<Storage> {
     window()
         .session_storage()
         .ok()?

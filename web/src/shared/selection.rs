@@ -1,4 +1,4 @@
-//! What is selected.
+//! The visitor's selection: a node, a link, a log entry or an event.
 
 use quorate_base::NodeId;
 

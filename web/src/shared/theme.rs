@@ -1,4 +1,4 @@
-//! Light and dark.
+//! The light and dark themes.
 //!
 //! A page follows the system until the user chooses. Each page's script applies the stored choice before the first
 //! paint, and this module changes it.
@@ -8,17 +8,17 @@ use leptos::prelude::*;
 /// The key under which the choice is stored; `lab.html` reads it too.
 const STORAGE_KEY: &str = "quorate.theme";
 
-/// One of the two looks.
+/// A colour theme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Theme {
-    /// Ink on paper.
+    /// Dark text on a light background.
     Light,
-    /// The same, by night.
+    /// Light text on a dark background.
     Dark,
 }
 
 impl Theme {
-    /// The look in force: the user's choice, or else the system's.
+    /// Returns the active theme: the user's choice, or else the system's.
     pub fn current() -> Self {
         let chosen = document()
             .document_element()
@@ -27,7 +27,7 @@ impl Theme {
         if is_dark { Self::Dark } else { Self::Light }
     }
 
-    /// The other one.
+    /// Returns the opposite theme.
     #[must_use]
     pub const fn other(self) -> Self {
         match self {
@@ -36,7 +36,7 @@ impl Theme {
         }
     }
 
-    /// As written in the document and in the storage.
+    /// Returns the name used in the `data-theme` attribute and in local storage.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Light => "light",
@@ -52,7 +52,7 @@ pub fn switch() {
         // Setting an attribute with a constant, valid name cannot fail.
         let _ = root.set_attribute("data-theme", theme.name());
     }
-    // A browser that stores nothing forgets the choice with the page; it still works until then.
+    // Without local storage, the choice lasts until the page is closed.
     if let Ok(Some(storage)) = window().local_storage() {
         let _ = storage.set_item(STORAGE_KEY, theme.name());
     }

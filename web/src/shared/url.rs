@@ -1,6 +1,7 @@
-//! The address of a run: the fragment of the page's URL is the scenario, hand-made actions included, and the
-//! moment that is shown. So a copied link, a reload and the browser's way back lead to exactly what was there.
-//! Nothing is sent anywhere: browsers keep the fragment to themselves.
+//! Reads and writes the page's URL.
+//!
+//! The fragment encodes the scenario, including the visitor's actions, and the moment that is shown. So a copied link,
+//! a reload and the Back button all restore the same view. Browsers never send the fragment to a server.
 
 use leptos::prelude::window;
 use wasm_bindgen::JsValue;
@@ -12,7 +13,7 @@ pub fn fragment() -> Option<String> {
     (!fragment.is_empty()).then(|| fragment.to_owned())
 }
 
-/// Whether the page is shown within another one, by `?embed`: a play button, the stage and the timeline.
+/// Whether the URL has `?embed`. An embedded page shows only a play button, the stage and the timeline.
 pub fn is_embedded() -> bool {
     let query = window().location().search().unwrap_or_default();
     query
@@ -21,28 +22,28 @@ pub fn is_embedded() -> bool {
         .any(|part| part == "embed" || part.starts_with("embed="))
 }
 
-/// Whether an address is a new entry of the browser's history, to which it can go back.
+/// How a new URL enters the browser's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Entry {
-    /// It is: another run.
+    /// Adds an entry, which the Back button can leave again. Used when another run opens.
     New,
-    /// It takes the place of the present one: every action and every pause would be one.
+    /// Replaces the current entry. Used within a run, so that actions and pauses do not fill the history.
     Same,
 }
 
-/// Puts a run into the address bar.
+/// Sets the fragment in the address bar, if it has changed.
 pub fn write(fragment: &str, entry: Entry) {
     if self::fragment().as_deref() == Some(fragment) {
         return;
     }
     let address = format!("#{fragment}");
     if let Ok(history) = window().history() {
-        let write = match entry {
+        let result = match entry {
             Entry::New => history.push_state_with_url(&JsValue::NULL, "", Some(&address)),
             Entry::Same => history.replace_state_with_url(&JsValue::NULL, "", Some(&address)),
         };
-        // Browsers refuse when a page changes its address too often; the next change repairs it.
-        let _ = write;
+        // Browsers reject URL changes that come too often. The next change then brings the URL up to date.
+        let _ = result;
     }
 }
 
@@ -55,17 +56,17 @@ pub fn page() -> String {
         .to_owned()
 }
 
-/// The whole link.
+/// Returns the complete URL.
 pub fn link() -> String {
     window().location().href().unwrap_or_default()
 }
 
-/// Copies text to the clipboard. False where the browser offers none or refuses.
+/// Copies text to the clipboard. Returns `false` if the browser has no clipboard or denies access.
 pub async fn copy(text: &str) -> bool {
     let navigator = window().navigator();
-    // Outside secure contexts the property is missing, whatever the bindings say.
-    let offered = js_sys::Reflect::get(&navigator, &JsValue::from_str("clipboard"));
-    if !offered.is_ok_and(|clipboard| clipboard.is_object()) {
+    // Outside secure contexts, `navigator.clipboard` is undefined, although `web_sys` declares it as always present.
+    let property = js_sys::Reflect::get(&navigator, &JsValue::from_str("clipboard"));
+    if !property.is_ok_and(|clipboard| clipboard.is_object()) {
         return false;
     }
     js_sys::futures::JsFuture::from(navigator.clipboard().write_text(text))

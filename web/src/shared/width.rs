@@ -1,4 +1,4 @@
-//! How wide an element is, in rem, so that what is drawn into it grows with the page's type.
+//! Observes the width of an element in rem, so that a drawing inside it can scale with the page's font size.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -7,8 +7,8 @@ use web_sys::{Element, ResizeObserver};
 
 use crate::shared::canvas::root_font_size;
 
-/// The inner width of an element in rem, as long as the caller's owner lives; zero until the
-/// element is in the document.
+/// Returns a signal with the inner width of an element in rem. It is zero until the element is in the document, and is
+/// updated until the caller's reactive owner is disposed of.
 pub fn observed(element: impl Fn() -> Option<Element> + 'static) -> RwSignal<f64> {
     let width = RwSignal::new(0.0);
     let observer = StoredValue::new_local(None::<ResizeObserver>);
@@ -21,7 +21,7 @@ pub fn observed(element: impl Fn() -> Option<Element> + 'static) -> RwSignal<f64
                 width.set(rem);
             }
         });
-        // Every browser that runs wasm has it.
+        // Every browser that runs WebAssembly has `ResizeObserver`.
         let Ok(created) = ResizeObserver::new(measure.as_ref().unchecked_ref()) else {
             return;
         };

@@ -1,15 +1,14 @@
-//! How long the page works per animation frame, to be measured.
+//! Measures how long the page works on each animation frame.
 //!
-//! A sample is the wall time from the arrival of a picture to the end of the drawing it caused: the bytes, the
-//! canvases and the text. The simulation is not in it, since it runs in another thread. Effects run in microtasks
-//! after the picture was taken, so the clock is read after two rounds of the task queue: one for what the picture
-//! woke, one for what that woke. Layout and painting by the browser come later and are not in it.
+//! A sample is the wall time from the arrival of a snapshot to the end of the drawing that it causes. It covers
+//! decoding, the canvases and the text. It excludes the simulation, which runs in another thread, and the browser's
+//! layout and painting, which come later.
 //!
 //! The last [`CAPACITY`] samples are `window.quorateFrames`, a plain array of milliseconds in no
 //! particular order once it is full. The 95th percentile is read like this:
 //!
 //! ```js
-//! quorateFrames.length = 0;                       // forget what was before
+//! quorateFrames.length = 0;                       // discard earlier samples
 //! // … let it run …
 //! [...quorateFrames].sort((a, b) => a - b)[Math.floor(quorateFrames.length * 0.95)]
 //! ```
@@ -21,18 +20,19 @@ use leptos::prelude::window;
 use leptos::task::{spawn_local, tick};
 use wasm_bindgen::JsValue;
 
-/// Samples kept: ten seconds at sixty frames per second.
+/// The number of samples kept: ten seconds at sixty frames per second.
 pub const CAPACITY: u32 = 600;
 
-/// The ring of samples.
+/// A ring buffer of samples.
 #[derive(Debug)]
 pub struct FrameWork {
     samples: js_sys::Array,
+    /// The index to overwrite next once the buffer is full, modulo [`CAPACITY`].
     next: Cell<u32>,
 }
 
 impl FrameWork {
-    /// An empty ring, visible as `window.quorateFrames`.
+    /// Creates an empty buffer and exposes it as `window.quorateFrames`.
     pub fn exposed() -> Self {
         let samples = js_sys::Array::new();
         // Setting a property of the global object fails only if a page froze it.
@@ -47,14 +47,17 @@ impl FrameWork {
         }
     }
 
-    /// Does something, and records it with everything that it wakes and what was `spent_ms` on it before.
+    /// Calls `work` with the current time, and records how long it and the effects that it triggers take. `spent_ms` is
+    /// the time already spent on this frame, and is added to the sample.
     pub fn measure(self: &Rc<Self>, spent_ms: f64, work: impl FnOnce(f64)) {
-        let (samples, begin) = (Rc::clone(self), now_ms());
-        work(begin);
+        let (this, start_ms) = (Rc::clone(self), now_ms());
+        work(start_ms);
         spawn_local(async move {
+            // Effects run in microtasks. The first tick waits for those that `work` triggered, and the second for those
+            // that they triggered.
             tick().await;
             tick().await;
-            samples.record(spent_ms + now_ms() - begin);
+            this.record(spent_ms + now_ms() - start_ms);
         });
     }
 

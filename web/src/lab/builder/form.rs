@@ -8,10 +8,10 @@ use crate::lab::state::LabState;
 use crate::protocol::Request;
 use crate::protocol::builder::{Field, Form, Intent, Submission};
 
-/// What the user has typed, by label.
+/// The text that the user has entered, as pairs of a field's label and its text.
 type Entries = RwSignal<Vec<(&'static str, String)>>;
 
-/// Everything below the dialog's title.
+/// Draws the form and its footer, which are everything below the dialog's title.
 pub(super) fn content() -> AnyView {
     let state = expect_context::<LabState>();
     let entries = Entries::default();
@@ -20,19 +20,21 @@ pub(super) fn content() -> AnyView {
         state.ask(&Request::Build(Submission { entries, intent }));
     };
     // The entries apply to one scenario. Another run starts with a clean form.
-    Effect::new(move |before: Option<u32>| {
+    Effect::new(move |previous_epoch: Option<u32>| {
         let run = state.run_epoch.get();
-        if before.is_some_and(|before| before != run) {
+        if previous_epoch.is_some_and(|previous_epoch| previous_epoch != run) {
             entries.set(Vec::new());
         }
         run
     });
+    // While the dialog is open, the engine validates every edit.
     Effect::new(move |_| {
         entries.track();
         if state.is_building.get() {
             submit(Intent::Review);
         }
     });
+    // After "Run this cluster", focus the first invalid field, or close the dialog if the form is valid.
     Effect::new(move |_| {
         let form = state.form.get();
         match (form.intent, &form.error) {
@@ -42,14 +44,22 @@ pub(super) fn content() -> AnyView {
         }
     });
 
+    // The engine lists the fields group by group, so removing adjacent duplicates leaves each group once.
     let groups = Memo::new(move |_| {
-        let mut groups: Vec<_> = state.form.read().fields.iter().map(|it| it.group).collect();
+        let mut groups: Vec<_> = state
+            .form
+            .read()
+            .fields
+            .iter()
+            .map(|field| field.group)
+            .collect();
         groups.dedup();
         groups
     });
     let fieldsets = move || {
-        let groups = groups.get().into_iter();
         groups
+            .get()
+            .into_iter()
             .map(|group| fieldset(state, entries, group))
             .collect_view()
     };
@@ -70,6 +80,7 @@ pub(super) fn content() -> AnyView {
     .into_any()
 }
 
+/// Draws the form's error, or else the automatic adjustments, or else a hint.
 fn notes(form: &Form) -> AnyView {
     let (class, text) = match &form.error {
         Some(error) => ("u-bad", error.clone()),
@@ -94,7 +105,10 @@ fn focus_first_error() {
 
 fn fieldset(state: LabState, entries: Entries, group: &'static str) -> AnyView {
     let fields = state.form.read_untracked().fields.clone();
-    let members = fields.iter().enumerate().filter(|it| it.1.group == group);
+    let members = fields
+        .iter()
+        .enumerate()
+        .filter(|(_, field)| field.group == group);
     let rows = members.map(|(index, field)| row(state, entries, index, field));
     view! {
         <fieldset>
@@ -105,23 +119,24 @@ fn fieldset(state: LabState, entries: Entries, group: &'static str) -> AnyView {
     .into_any()
 }
 
-/// The row is built once and then updated in place, so the field keeps the focus and the caret.
-fn row(state: LabState, entries: Entries, index: usize, first: &Field) -> AnyView {
-    let Field { label, unit, .. } = *first;
+/// Draws one field. The row is built once from `initial` and then updated in place, so the input keeps the focus and
+/// the caret.
+fn row(state: LabState, entries: Entries, index: usize, initial: &Field) -> AnyView {
+    let Field { label, unit, .. } = *initial;
     let field = Memo::new(move |_| state.form.read().fields[index].clone());
     let text = Memo::new(move |_| {
         let entries = entries.read();
-        let entry = entries.iter().find(|entry| entry.0 == label);
-        entry.map_or_else(|| field.read().text.clone(), |entry| entry.1.clone())
+        let entry = entries.iter().find(|(key, _)| *key == label);
+        entry.map_or_else(|| field.read().text.clone(), |(_, text)| text.clone())
     });
-    let enter = move |event: web_sys::Event| {
+    let store_entry = move |event: web_sys::Event| {
         entries.update(|entries| {
-            entries.retain(|entry| entry.0 != label);
+            entries.retain(|(key, _)| *key != label);
             entries.push((label, event_target_value(&event)));
         });
     };
     let error_id = format!("builder-error-{index}");
-    let control = if first.choices.is_empty() {
+    let control = if initial.choices.is_empty() {
         view! {
             <input
                 class="input num"
@@ -130,7 +145,7 @@ fn row(state: LabState, entries: Entries, index: usize, first: &Field) -> AnyVie
                 aria-invalid=move || field.read().error.is_some().to_string()
                 aria-describedby=error_id.clone()
                 prop:value=text
-                on:input=enter
+                on:input=store_entry
             />
             <span class="unit">{unit}</span>
         }
@@ -141,7 +156,7 @@ fn row(state: LabState, entries: Entries, index: usize, first: &Field) -> AnyVie
             view! { <option prop:selected=move || text.get() == choice>{choice}</option> }
         };
         let options = move || choices.get().into_iter().map(option).collect_view();
-        view! { <select class="select" on:change=enter>{options}</select> }.into_any()
+        view! { <select class="select" on:change=store_entry>{options}</select> }.into_any()
     };
     view! {
         <label class:adjusted=move || field.read().is_adjusted hidden=move || field.read().is_hidden>

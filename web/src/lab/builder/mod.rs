@@ -17,7 +17,7 @@ pub fn dialog() -> AnyView {
     let was_opened = Memo::new(move |before| is_open.get() || before == Some(&true));
     let node = NodeRef::<Dialog>::new();
     Effect::new(move |_| match (is_open.get(), node.get()) {
-        // It fails only for a dialog that is not in the document.
+        // `show_modal` fails only for a dialog that is not in the document.
         (true, Some(dialog)) => _ = dialog.show_modal(),
         (false, Some(dialog)) => dialog.close(),
         (_, None) => {}

@@ -7,8 +7,8 @@ use crate::format;
 use crate::lab::state::LabState;
 use crate::story::{self, Step};
 
-/// More violations say nothing new: they follow from the first.
-const MOST: usize = 5;
+/// The number of violations shown. Later ones are usually consequences of the first.
+const MAX_VIOLATIONS: usize = 5;
 
 /// A card for each violation.
 #[component]
@@ -19,27 +19,31 @@ pub(super) fn Broken() -> impl IntoView {
         state.with_history(|history| {
             let marks = history.marks().iter();
             let violations = marks.filter(|mark| mark.kind == MarkKind::Violation);
-            let tell = |mark: &Mark| {
-                let story = story::of(history, mark, &reading.invariants);
-                ((mark.at, mark.text.clone()), story)
+            let describe = |mark: &Mark| {
+                let causes = story::of(history, mark, &reading.invariants);
+                ((mark.at, mark.text.clone()), causes)
             };
-            violations.take(MOST).map(tell).collect::<Vec<_>>()
+            violations
+                .take(MAX_VIOLATIONS)
+                .map(describe)
+                .collect::<Vec<_>>()
         })
     });
     let excuse = move || {
         let excuse = state.notes.read().excuse.clone()?;
         Some(view! { <p>{format!("This is an expected loss: {excuse}.")}</p> })
     };
-    let card = move |((at, text), story): (Step, Vec<Step>)| {
-        // After a rewind the card stays, for its links. The invariant then holds, and no verdict is known yet.
-        let is_ahead = move || state.reading.read().now < at;
-        let class = move || match (is_ahead(), state.notes.read().excuse.is_some()) {
+    let card = move |((at, text), causes): (Step, Vec<Step>)| {
+        // After a rewind to before the violation, the card stays so that its links still work. It is shown in a neutral
+        // colour, because the invariant holds at that time.
+        let is_in_future = move || state.reading.read().now < at;
+        let class = move || match (is_in_future(), state.notes.read().excuse.is_some()) {
             (true, _) => "callout accent",
             (false, true) => "callout warn",
             (false, false) => "callout bad",
         };
         let text = move || {
-            let when = if is_ahead() {
+            let when = if is_in_future() {
                 "later in this run: "
             } else {
                 ""
@@ -52,7 +56,7 @@ pub(super) fn Broken() -> impl IntoView {
                 <button class="btn small" type="button" on:click=move |_| state.visit(at)>
                     "Go to it"
                 </button>
-                {steps(state, story)}
+                {steps(state, causes)}
             </div>
         }
     };

@@ -1,7 +1,7 @@
-//! What happened, newest first.
+//! The Events panel: a filterable table of the run's events, newest first.
 //!
-//! A run makes thousands of events a second. The table shows the newest that pass the filter, a page at a time. The
-//! filter looks through the newest events, and through all elections, decisions, faults and violations of the run.
+//! A run produces thousands of events a second, so the history keeps only the newest. The filter searches those, and
+//! also all elections, decisions, faults and violations of the run. The table shows one page at a time.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -25,24 +25,25 @@ pub(super) fn EventsPanel() -> impl IntoView {
     let filter = RwSignal::new(Filter::default());
     let paged = Paged::new();
     let page = turns::view(state, false.into(), move |_| {
-        let (filter, most) = (filter.read(), paged.most());
-        // The history belongs to the newest picture, which may be newer than the last reading.
+        let (filter, max_rows) = (filter.read(), paged.most());
+        // The history matches `state.frame`, which may be newer than `state.reading`.
         let (now, end) = (state.frame.read_untracked().now, state.run.read().end);
-        state.with_history(|history| Page::new(known(history), &filter, most, now, end))
+        state.with_history(|history| Page::new(known_events(history), &filter, max_rows, now, end))
     });
     let caption = move || {
         let page = page.read();
-        let more = if page.cut { "the newest " } else { "" };
+        let prefix = if page.has_more { "the newest " } else { "" };
         format!(
-            "{more}{}",
+            "{prefix}{}",
             format::count(page.rows.len(), "event", "events")
         )
     };
-    let chosen = Memo::new(move |_| match state.selection.get() {
+    let selected = Memo::new(move |_| match state.selection.get() {
         Selection::Event(event) => Some(event),
         _ => None,
     });
-    let go = move |event: web_sys::MouseEvent| {
+    // One click handler on the table serves all rows.
+    let go_to_event = move |event: web_sys::MouseEvent| {
         let target = event
             .target()
             .and_then(|target| target.dyn_into::<Element>().ok());
@@ -54,10 +55,12 @@ pub(super) fn EventsPanel() -> impl IntoView {
             state.visit(at);
         }
     };
-    // The elements of a row stay at their place, and get other words.
+    // The list is not keyed, so each row keeps its DOM elements and only its text changes.
     let rows = move || {
-        let (rows, chosen) = (page.read().rows.clone(), chosen.get());
-        rows.into_iter().map(|row| row.view(chosen)).collect_view()
+        let (rows, selected) = (page.read().rows.clone(), selected.get());
+        rows.into_iter()
+            .map(|row| row.view(selected))
+            .collect_view()
     };
     view! {
         <section class="sect events">
@@ -67,7 +70,7 @@ pub(super) fn EventsPanel() -> impl IntoView {
                 <Filters filter page />
             </header>
             <div class="scroll-x" tabindex="0" role="region" aria-label="Events, newest first">
-                <table class="table tight" on:click=go>
+                <table class="table tight" on:click=go_to_event>
                     <thead>
                         <tr>
                             <th scope="col">"time"</th>
@@ -79,7 +82,7 @@ pub(super) fn EventsPanel() -> impl IntoView {
                     <tbody>{rows}</tbody>
                 </table>
             </div>
-            {paged.button("Older events", Signal::derive(move || page.read().cut))}
+            {paged.button("Older events", Signal::derive(move || page.read().has_more))}
         </section>
     }
 }
@@ -119,14 +122,17 @@ fn Filters(filter: RwSignal<Filter>, page: Memo<Page>) -> impl IntoView {
     }
 }
 
-/// Everything that is known, newest first: the newest events, and before them what is kept for good.
-fn known(history: &History) -> impl Iterator<Item = Cow<'_, EventRow>> {
+/// Returns all known events, newest first: the recent events, and then the older marks except commits and merges.
+fn known_events(history: &History) -> impl Iterator<Item = Cow<'_, EventRow>> {
     let oldest = history.events().next().map_or(u64::MAX, |row| row.event);
     let marks = history.marks();
-    let before = &marks[..marks.partition_point(|mark| mark.event < oldest)];
+    let older_marks = &marks[..marks.partition_point(|mark| mark.event < oldest)];
     let is_frequent = |mark: &&Mark| matches!(mark.kind, MarkKind::Commit | MarkKind::Merge);
-    let rare = before.iter().rev().filter(move |mark| !is_frequent(mark));
-    let rare = rare.map(|mark| {
+    let rare_marks = older_marks
+        .iter()
+        .rev()
+        .filter(move |mark| !is_frequent(mark));
+    let older_rows = rare_marks.map(|mark| {
         Cow::Owned(EventRow {
             at: mark.at,
             event: mark.event,
@@ -135,15 +141,15 @@ fn known(history: &History) -> impl Iterator<Item = Cow<'_, EventRow>> {
             text: mark.text.clone(),
         })
     });
-    history.events().rev().map(Cow::Borrowed).chain(rare)
+    history.events().rev().map(Cow::Borrowed).chain(older_rows)
 }
 
-/// What the user wants to see.
+/// The criteria that an event must meet to be listed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Filter {
-    /// In the text, the kind or the name of the node; lower case, empty for everything.
+    /// Lower-case text to find in the description or the kind, or a node's exact name. If empty, every event matches.
     text: String,
-    /// One kind; empty for all.
+    /// The kind of event to show. If empty, every kind matches.
     kind: String,
 }
 
@@ -161,32 +167,32 @@ impl Filter {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Page {
     rows: Vec<Row>,
-    /// There are more than are shown.
-    cut: bool,
-    /// Every kind there is, in order.
+    /// Whether more events match than are shown.
+    has_more: bool,
+    /// The kinds of all events that were scanned, including those that the filter rejects.
     kinds: BTreeSet<&'static str>,
 }
 
-/// One event, ready to print.
+/// One event, formatted for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Row {
     event: u64,
     at: Micros,
-    /// That, as the clock writes it.
+    /// `at`, formatted like the run's clock.
     time: String,
     node: String,
     kind: &'static str,
     text: String,
-    /// It lies in the future of a run that was wound back.
-    ahead: bool,
+    /// Whether the event is later than the current time, which happens after a rewind.
+    is_in_future: bool,
 }
 
 impl Row {
-    fn view(self, chosen: Option<u64>) -> impl IntoView {
+    fn view(self, selected: Option<u64>) -> impl IntoView {
         view! {
             <tr
-                class=if self.ahead { "ahead" } else { "" }
-                aria-selected=(chosen == Some(self.event)).to_string()
+                class=if self.is_in_future { "ahead" } else { "" }
+                aria-selected=(selected == Some(self.event)).to_string()
                 data-event=self.event.to_string()
             >
                 <th scope="row" class="mono">
@@ -206,7 +212,7 @@ impl Page {
     fn new<'a>(
         newest_first: impl Iterator<Item = Cow<'a, EventRow>>,
         filter: &Filter,
-        most: usize,
+        max_rows: usize,
         now: Micros,
         end: Micros,
     ) -> Self {
@@ -216,8 +222,8 @@ impl Page {
             if !filter.passes(&row) {
                 continue;
             }
-            if page.rows.len() == most {
-                page.cut = true;
+            if page.rows.len() == max_rows {
+                page.has_more = true;
                 break;
             }
             page.rows.push(Row {
@@ -226,7 +232,7 @@ impl Page {
                 time: format::moment(row.at, end),
                 node: row.node.map(|node| node.to_string()).unwrap_or_default(),
                 kind: row.kind,
-                ahead: row.at > now,
+                is_in_future: row.at > now,
                 text: row.into_owned().text,
             });
         }
@@ -281,7 +287,7 @@ mod tests {
         assert_eq!(events(page(&rows, "n2", "")), [2]);
         assert_eq!(events(page(&rows, "", "role")), [6, 1]);
         assert_eq!(events(page(&rows, "fau", "")), [2]);
-        assert!(page(&rows, "", "").rows[0].ahead);
+        assert!(page(&rows, "", "").rows[0].is_in_future);
         assert_eq!(page(&rows, "nothing", "").kinds.len(), 2);
     }
 
@@ -291,7 +297,7 @@ mod tests {
             .map(|event| row(event, "role", ""))
             .collect();
         let all = page(&rows, "", "");
-        assert_eq!((all.rows.len(), all.cut), (MOST_ROWS, true));
-        assert!(!page(&rows[1..], "", "").cut);
+        assert_eq!((all.rows.len(), all.has_more), (MOST_ROWS, true));
+        assert!(!page(&rows[1..], "", "").has_more);
     }
 }

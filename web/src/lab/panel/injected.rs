@@ -14,8 +14,8 @@ pub(super) fn InjectedBug() -> impl IntoView {
         let name = run.broken.as_deref()?;
         let bug = run.bugs.iter().find(|bug| bug.name == name);
         let mistake = bug.map_or(name, |bug| bug.mistake);
-        let precedent = bug.and_then(|bug| bug.precedent).unwrap_or_default();
-        Some(format!("{mistake}. {}", precedent.1))
+        let (_system, precedent) = bug.and_then(|bug| bug.precedent).unwrap_or_default();
+        Some(format!("{mistake}. {precedent}"))
     });
     move || {
         let text = text.get()?;

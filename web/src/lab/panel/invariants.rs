@@ -1,4 +1,4 @@
-//! What must always hold, and whether it did.
+//! The Invariants panel: lists every invariant, how often it was checked, and whether it was violated.
 
 use leptos::prelude::*;
 use quorate_base::Micros;
@@ -15,11 +15,15 @@ use crate::shared::icon::{Icon, IconName};
 #[component]
 pub(super) fn InvariantsPanel() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let names = state.view(|snapshot| {
+    let definitions = state.view(|snapshot| {
         snapshot
             .invariants
             .iter()
-            .map(|row| (row.name, row.statement, row.group))
+            .map(|row| Definition {
+                name: row.name,
+                statement: row.statement,
+                group: row.group,
+            })
             .collect::<Vec<_>>()
     });
     let groups = state.view(|snapshot| {
@@ -68,8 +72,8 @@ pub(super) fn InvariantsPanel() -> impl IntoView {
                                 {group}
                             </th>
                         </tr>
-                        <For each=move || of_group(&names.get(), group) key=|row| row.0 let:row>
-                            <InvariantRow name=row.0 statement=row.1 />
+                        <For each=move || of_group(&definitions.get(), group) key=|row| row.name let:row>
+                            <InvariantRow name=row.name statement=row.statement />
                         </For>
                     </tbody>
                 </For>
@@ -78,13 +82,19 @@ pub(super) fn InvariantsPanel() -> impl IntoView {
     }
 }
 
-/// The name and the statement of every invariant of a group.
-fn of_group(
-    rows: &[(&'static str, &'static str, &'static str)],
-    group: &str,
-) -> Vec<(&'static str, &'static str)> {
-    let rows = rows.iter().filter(|row| row.2 == group);
-    rows.map(|(name, statement, _)| (*name, *statement))
+/// The parts of an invariant that do not change during a run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Definition {
+    name: &'static str,
+    statement: &'static str,
+    group: &'static str,
+}
+
+fn of_group(definitions: &[Definition], group: &str) -> Vec<Definition> {
+    definitions
+        .iter()
+        .filter(|definition| definition.group == group)
+        .copied()
         .collect()
 }
 
@@ -95,7 +105,7 @@ fn InvariantRow(name: &'static str, statement: &'static str) -> impl IntoView {
         state.view(move |snapshot| Row::find(&snapshot.invariants, name, state.run.read().end));
     let verdict = move || {
         let row = row.read();
-        let (class, icon, words) = match (row.is_broken, row.is_checked) {
+        let (class, icon, label) = match (row.is_violated, row.is_checked) {
             (true, _) if state.notes.read().excuse.is_some() => {
                 ("badge warn", Some(IconName::Warn), "expected loss")
             }
@@ -106,7 +116,7 @@ fn InvariantRow(name: &'static str, statement: &'static str) -> impl IntoView {
         view! {
             <span class=class>
                 {icon.map(|name| view! { <Icon name=name /> })}
-                {words}
+                {label}
             </span>
         }
     };
@@ -123,14 +133,14 @@ fn InvariantRow(name: &'static str, statement: &'static str) -> impl IntoView {
     }
 }
 
-/// One invariant, ready to print.
+/// The status of one invariant, formatted for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Row {
-    /// Whether there was anything to check so far.
+    /// Whether the invariant has been checked at least once.
     is_checked: bool,
     checks: String,
     last_checked: String,
-    is_broken: bool,
+    is_violated: bool,
 }
 
 impl Row {
@@ -143,7 +153,7 @@ impl Row {
                 0 => String::from("–"),
                 _ => format::moment(row.last_checked, end),
             },
-            is_broken: row.witness.is_some(),
+            is_violated: row.witness.is_some(),
         })
     }
 }

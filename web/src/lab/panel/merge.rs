@@ -14,7 +14,7 @@ pub fn MergeCard() -> impl IntoView {
     let state = expect_context::<LabState>();
     let merge = Memo::new(move |_| state.notes.read().merge.clone());
     let title = move || merge.read().as_ref().map(|merge| merge.title.clone());
-    let step = move |label: &'static str, icon, direction| {
+    let step_button = move |label: &'static str, icon, direction| {
         view! {
             <button
                 class="btn icon small"
@@ -34,7 +34,7 @@ pub fn MergeCard() -> impl IntoView {
                 <span class="sub">{title}</span>
             </header>
             <div class="merge-body">
-                {move || merge.get().map_or_else(no_merge, |it| merge_table::view(&it, &it.ours))}
+                {move || merge.get().map_or_else(no_merge, |merge| merge_table::view(&merge, &merge.ours))}
             </div>
             <div class="controls">
                 <label class="field">
@@ -49,8 +49,8 @@ pub fn MergeCard() -> impl IntoView {
                     <span>"Pause at each merge"</span>
                 </label>
                 <div class="group">
-                    {step("Previous merge", IconName::Prev, Direction::Back)}
-                    {step("Next merge", IconName::Next, Direction::Forward)}
+                    {step_button("Previous merge", IconName::Prev, Direction::Back)}
+                    {step_button("Next merge", IconName::Next, Direction::Forward)}
                 </div>
             </div>
         </section>

@@ -1,7 +1,7 @@
 //! The column beside the stage: a card that explains the current decision, and panels behind disclosures.
 //!
-//! Only the open panel exists. What is not shown computes nothing, which is what keeps a frame
-//! cheap however many panels there are.
+//! Only the open panel is mounted. Closed panels compute nothing, so the cost of a frame does not grow with the number
+//! of panels.
 
 mod broken;
 mod bugs;
@@ -37,26 +37,28 @@ pub use story::{Completed, Story};
 use tombstones::{TombstoneCard, TombstonesPanel};
 
 /// The panels that every subject has, after its own.
-const COMMON: [Tab; 4] = [Tab::Invariants, Tab::Events, Tab::Bugs, Tab::Scenario];
+const COMMON_TABS: [Tab; 4] = [Tab::Invariants, Tab::Events, Tab::Bugs, Tab::Scenario];
 
 /// The card and the disclosures.
 #[component]
 pub fn Side() -> impl IntoView {
     let state = expect_context::<LabState>();
     let (subject, side) = (state.subject, NodeRef::<Section>::new());
-    // A new story begins with its card, and so does closing a panel. A run that was changed from within a panel leaves
-    // that panel in view.
+    // Scroll to the top when a new story starts or the panel closes. If a panel has changed the run, that panel stays
+    // in view.
     let is_closed = Memo::new(move |_| state.tab.get().is_none());
-    Effect::new(move |before: Option<u32>| {
+    Effect::new(move |previous_epoch: Option<u32>| {
         let run = state.run_epoch.get();
-        if (is_closed.get() || before != Some(run) && untrack(|| state.is_guided()))
+        let is_new_story = previous_epoch != Some(run) && untrack(|| state.is_guided());
+        if (is_closed.get() || is_new_story)
             && let Some(side) = side.get_untracked()
         {
             side.set_scroll_top(0);
         }
         run
     });
-    // Links of earlier releases open the subject's panel beside the question.
+    // Close the subject's panel while it could reveal the answer to the story's question. Links from earlier releases
+    // open it at that point.
     let keeps_secret = Memo::new(move |_| state.keeps_secret());
     Effect::new(move |_| {
         if keeps_secret.get() && state.tab.get_untracked().and_then(Subject::of).is_some() {
@@ -73,7 +75,7 @@ pub fn Side() -> impl IntoView {
     let folds = move || {
         view! {
             {move || subject.get().tab().map(|tab| fold(state, tab))}
-            {COMMON.map(|tab| fold(state, tab)).collect_view()}
+            {COMMON_TABS.map(|tab| fold(state, tab)).collect_view()}
         }
     };
     view! {
@@ -89,7 +91,7 @@ pub fn Side() -> impl IntoView {
     }
 }
 
-/// The subject's card, unless a story is in its place. Elections has everything on the stage.
+/// Draws the subject's card, unless a story replaces it. Elections has no card, because its stage shows everything.
 fn card(state: LabState) -> AnyView {
     let subject = Memo::new(move |_| Some(state.subject.get()).filter(|_| !state.is_guided()));
     let card = move || {
@@ -105,7 +107,7 @@ fn card(state: LabState) -> AnyView {
 }
 
 fn panel(tab: Tab) -> AnyView {
-    // Taking one panel apart and making the next are a task each.
+    // Build the panel in a later task than the one that removes the previous panel.
     soon(move || match tab {
         Tab::Raft => RaftPanel().into_any(),
         Tab::Tombstones => TombstonesPanel().into_any(),
@@ -117,33 +119,41 @@ fn panel(tab: Tab) -> AnyView {
     })
 }
 
-/// A disclosure, and its panel while it is open.
+/// Draws the button that opens a panel, and the panel while it is open.
 fn fold(state: LabState, tab: Tab) -> AnyView {
     let is_open = Memo::new(move |_| state.tab.get() == Some(tab));
     let node = NodeRef::<Div>::new();
-    let reveal = move || {
+    let scroll_into_view_later = move || {
         turns::take(move || {
-            let fold = node.try_get_untracked().flatten();
-            let fold = fold.filter(|_| is_open.get_untracked());
-            fold.inspect(|fold| fold.scroll_into_view()).is_some()
+            let open_fold = node
+                .try_get_untracked()
+                .flatten()
+                .filter(|_| is_open.get_untracked());
+            if let Some(fold) = &open_fold {
+                fold.scroll_into_view();
+            }
+            open_fold.is_some()
         });
     };
-    // When a link opens the subject's own panel, the card above it stays in view.
+    // Scroll to a common panel when it opens. A subject's own panel does not scroll, so that the card above it stays in
+    // view.
     Effect::new(move |_| {
         if state.tab.get() == Some(tab) && Subject::of(tab).is_none() {
-            reveal();
+            scroll_into_view_later();
         }
     });
     let toggle = move |_| {
         let opens = !is_open.get_untracked();
         state.tab.set(opens.then_some(tab));
         state.write_url(Entry::Same);
-        // The card above stays in view if the window has room for the start of the panel too.
+        // After a click, scroll to the subject's own panel only if the window has no room for its first rows.
         if opens
             && Subject::of(tab).is_some()
-            && node.get_untracked().is_some_and(|it| is_near_the_end(&it))
+            && node
+                .get_untracked()
+                .is_some_and(|fold| is_near_bottom(&fold))
         {
-            reveal();
+            scroll_into_view_later();
         }
     };
     let summary = Memo::new(move |_| note(state, tab));
@@ -156,7 +166,7 @@ fn fold(state: LabState, tab: Tab) -> AnyView {
             <button type="button" aria-expanded=move || is_open.get().to_string() on:click=toggle>
                 {tab.title()}
                 " "
-                <span class=move || summary.read().0>{move || summary.read().1.clone()}</span>
+                <span class=move || summary.read().class>{move || summary.read().text.clone()}</span>
             </button>
             {turns::when(is_open.into(), body.into())}
         </div>
@@ -165,18 +175,29 @@ fn fold(state: LabState, tab: Tab) -> AnyView {
 }
 
 /// Whether less than a few rows of the side column are visible below the top of this disclosure.
-fn is_near_the_end(fold: &web_sys::Element) -> bool {
-    const LEAST_ROOM_PX: f64 = 180.0;
-    let window = window().inner_height().ok().and_then(|it| it.as_f64());
-    let side = fold
+fn is_near_bottom(fold: &web_sys::Element) -> bool {
+    const MIN_ROOM_PX: f64 = 180.0;
+    let window_bottom = window()
+        .inner_height()
+        .ok()
+        .and_then(|height| height.as_f64());
+    let column_bottom = fold
         .parent_element()
-        .map(|it| it.get_bounding_client_rect().bottom());
-    let bottom = side.unwrap_or_default().min(window.unwrap_or_default());
-    bottom - fold.get_bounding_client_rect().top() < LEAST_ROOM_PX
+        .map(|column| column.get_bounding_client_rect().bottom());
+    let bottom = column_bottom
+        .unwrap_or_default()
+        .min(window_bottom.unwrap_or_default());
+    bottom - fold.get_bounding_client_rect().top() < MIN_ROOM_PX
 }
 
-/// The class and the text of what a disclosure says beside its title.
-fn note(state: LabState, tab: Tab) -> (&'static str, String) {
+/// The text beside a disclosure's title.
+#[derive(PartialEq, Eq)]
+struct Note {
+    class: &'static str,
+    text: String,
+}
+
+fn note(state: LabState, tab: Tab) -> Note {
     let text = match tab {
         Tab::Invariants => return verdict(state),
         Tab::Events => format::thousands(state.reading.read().events),
@@ -185,26 +206,30 @@ fn note(state: LabState, tab: Tab) -> (&'static str, String) {
             .with(|run| format!("{}, seed {}", run.name, run.seed)),
         _ => String::new(),
     };
-    ("sub", text)
+    Note { class: "sub", text }
 }
 
 /// Says whether an invariant was violated, and which one.
-fn verdict(state: LabState) -> (&'static str, String) {
+fn verdict(state: LabState) -> Note {
     let snapshot = state.reading.read();
     let mut broken = snapshot
         .invariants
         .iter()
         .filter(|row| row.witness.is_some());
     let Some(first) = broken.next() else {
-        return ("sub", "no violations".into());
+        return Note {
+            class: "sub",
+            text: "no violations".into(),
+        };
     };
     let (class, verdict) = match state.notes.read().excuse {
         Some(_) => ("sub u-warn", "Expected loss"),
         None => ("sub u-bad", "Violated"),
     };
     let title = Invariant::title_of(first.name);
-    match broken.count() {
-        0 => (class, format!("{verdict}: {title}")),
-        more => (class, format!("{verdict}: {title} and {more} more")),
-    }
+    let text = match broken.count() {
+        0 => format!("{verdict}: {title}"),
+        more => format!("{verdict}: {title} and {more} more"),
+    };
+    Note { class, text }
 }

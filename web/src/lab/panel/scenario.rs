@@ -34,7 +34,7 @@ pub(super) fn ScenarioPanel() -> impl IntoView {
     }
 }
 
-/// Shows the same run as another subject.
+/// A menu that switches the subject and keeps the run.
 #[component]
 fn SubjectSelect() -> impl IntoView {
     let state = expect_context::<LabState>();
@@ -59,12 +59,12 @@ fn SubjectSelect() -> impl IntoView {
     }
 }
 
-/// The scenarios that come with the page, and the one that came with a link.
+/// A menu of the preset scenarios. It also lists the current scenario if that is not a preset.
 #[component]
 fn ScenarioSelect() -> impl IntoView {
     let state = expect_context::<LabState>();
     let name = state.of_run(|run| run.name.clone());
-    // The value of the select: a preset's slug, or nothing for a run from elsewhere.
+    // The preset's slug, which is empty if the run is not a preset.
     let slug = state.of_run(|run| run.slug);
     let presets = state.of_run(|run| run.presets.clone());
     let options = move || {
@@ -84,7 +84,7 @@ fn ScenarioSelect() -> impl IntoView {
     }
 }
 
-/// The seed; another one is another run of the same scenario.
+/// The input for the seed. A new seed starts another run of the same scenario.
 #[component]
 fn Seed() -> impl IntoView {
     let state = expect_context::<LabState>();

@@ -1,4 +1,4 @@
-//! The controls beside the timeline: where the run is in time, and how fast it moves.
+//! The controls beside the timeline: the playback buttons, the clock and the speed.
 
 mod speed;
 mod transport;
@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use speed::SpeedScale;
 use transport::{Clock, Transport};
 
-/// The transport, the clock and the speed.
+/// The bar that holds these controls.
 #[component]
 pub fn RunBar() -> impl IntoView {
     view! {

@@ -1,4 +1,4 @@
-//! Moving through time, and the time itself.
+//! The playback buttons and the clock.
 
 use leptos::prelude::*;
 use quorate_base::Micros;
@@ -9,7 +9,7 @@ use crate::lab::state::LabState;
 use crate::protocol::{Direction, Request};
 use crate::shared::icon::{Icon, IconName};
 
-/// First, back, run, forward, last.
+/// The playback buttons: to the start, one event back, run or pause, one event forward, and to the end.
 #[component]
 pub(super) fn Transport() -> impl IntoView {
     let state = expect_context::<LabState>();
@@ -64,14 +64,14 @@ fn Button(
     }
 }
 
-/// Simulated time, or how far a seek has come.
+/// Shows the simulated time, and a progress bar during a seek.
 #[component]
 pub(super) fn Clock() -> impl IntoView {
     let state = expect_context::<LabState>();
     let end = state.of_run(|run| run.end);
     let time = move || format::moment(state.frame.read().now, end.get());
     view! {
-        // A live region that changes with every frame would never be silent.
+        // `<output>` is a live region by default. A screen reader would announce the time on every frame.
         <output class="clock" aria-label="Simulated time" aria-live="off">
             {time}
             <progress

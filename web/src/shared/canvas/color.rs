@@ -1,9 +1,8 @@
-//! Colours as numbers.
+//! Parses, mixes and formats colours for the canvas.
 //!
-//! The style sheet owns the colours, but a canvas needs more of them than it names: the line and
-//! the wash of every term are mixed from two others. CSS mixes them in `OKLab` with `color-mix`,
-//! which a canvas cannot ask for, so the same mix is computed here. Mixing in sRGB instead would
-//! turn the washes grey and break the likeness between the canvas and the page around it.
+//! The style sheet defines the colours, but derives the line colour and the pale fill of each Raft term by mixing two
+//! others with `color-mix` in `OKLab`. A canvas cannot use `color-mix`, so this module computes the same mix. Mixing in
+//! sRGB instead would turn the pale fills grey, and the canvas would not match the page.
 
 use core::fmt;
 
@@ -19,7 +18,7 @@ pub struct Color {
 }
 
 impl Color {
-    /// Black, which line colours of terms are mixed with on paper.
+    /// Black. The light theme mixes it into the line colours of terms.
     pub const BLACK: Self = Self::opaque(0, 0, 0);
 
     /// An opaque colour.
@@ -85,8 +84,8 @@ impl Color {
     /// oklab, …)` does. The result is opaque.
     #[must_use]
     pub fn mix(self, other: Self, share: f64) -> Self {
-        let (here, there) = (self.oklab(), other.oklab());
-        let at = |i: usize| here[i] + (there[i] - here[i]) * share;
+        let (from, to) = (self.oklab(), other.oklab());
+        let at = |i: usize| from[i] + (to[i] - from[i]) * share;
         Self::from_oklab([at(0), at(1), at(2)])
     }
 
@@ -134,7 +133,7 @@ impl fmt::Display for Color {
     }
 }
 
-/// A colour in the notation of CSS, without an allocation or a formatter: a drawing changes colour often.
+/// A colour in CSS notation. It needs no allocation and no formatter, because a drawing changes colour often.
 pub(super) struct Css([u8; 9]);
 
 impl Css {

@@ -1,10 +1,11 @@
-//! Drawing on a canvas, with as few calls into the browser as it takes.
+//! Wraps the 2D context of a canvas, and skips calls that would not change its state.
 //!
-//! A call from WebAssembly into the canvas is cheap, but a colour or a font crosses as a string,
-//! and the canvas parses it again. A drawing that sets all its state before every line spends
-//! most of its time there. So this remembers what is set and only says what changes.
+//! A call from WebAssembly into the canvas is cheap, but a colour or a font is passed as a string, which the canvas
+//! parses each time. A drawing that sets all state before every line spends most of its time on that. So [`Context`]
+//! caches the state, and sets only the values that change.
 //!
-//! The canvas refuses only negative lengths and coordinates that are not finite, and then draws nothing.
+//! Errors from the canvas are ignored. It rejects only negative lengths and coordinates that are not finite, and then
+//! draws nothing.
 
 use wasm_bindgen::JsValue;
 use web_sys::CanvasRenderingContext2d;
@@ -15,41 +16,41 @@ use super::{Align, Color, Dash, Extent, Font, Palette, Point, Rect, Stroke};
 /// How an open line ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Caps {
-    /// At its point.
+    /// Cut off at the end point.
     #[default]
     Flat,
-    /// With half a circle around it.
+    /// With a half circle around the end point.
     Round,
 }
 
 /// A line of text.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Text<'a> {
-    /// What it says.
-    pub(super) words: &'a str,
-    /// A point of its baseline.
+    /// The text to draw.
+    pub(super) content: &'a str,
+    /// The anchor point, on the baseline.
     pub(super) at: Point,
-    /// Which of its parts lies there.
+    /// Which part of the text is at the anchor point.
     pub(super) align: Align,
     /// Its font.
     pub(super) font: Font,
     /// Its colour.
     pub(super) color: Color,
-    /// A line around each letter, below all of them.
+    /// An outline that is drawn behind the letters.
     pub(super) halo: Option<Stroke>,
 }
 
 impl<'a> Text<'a> {
-    /// Without a halo.
+    /// Creates a text without a halo.
     pub(super) const fn plain(
         font: Font,
         align: Align,
         color: Color,
         at: Point,
-        words: &'a str,
+        content: &'a str,
     ) -> Self {
         Self {
-            words,
+            content,
             at,
             align,
             font,
@@ -59,17 +60,17 @@ impl<'a> Text<'a> {
     }
 }
 
-/// A 2D context, for the time of one drawing. It has one path, which stays until the next begins.
+/// A 2D context for the duration of one drawing. Its current path lasts until the next [`Self::begin`].
 #[derive(Debug)]
 pub(super) struct Context<'a> {
     canvas: &'a CanvasRenderingContext2d,
     palette: &'a Palette,
-    set: Settings,
-    /// What the canvas goes back to at each `restore`.
+    current: Settings,
+    /// The stack of settings that `restore` returns to.
     saved: Vec<Settings>,
 }
 
-/// What is known to be set.
+/// The cached state of the canvas. `None` means that the value is unknown.
 #[derive(Clone, Copy, Debug, Default)]
 struct Settings {
     fill: Option<Color>,
@@ -81,13 +82,13 @@ struct Settings {
     align: Option<Align>,
 }
 
-/// Notes a value, and returns whether it is another than before.
-fn changes<T: Copy + PartialEq>(known: &mut Option<T>, value: T) -> bool {
-    known.replace(value) != Some(value)
+/// Stores `value` in the cache, and returns whether it differs from the cached one.
+fn update_cache<T: Copy + PartialEq>(cached: &mut Option<T>, value: T) -> bool {
+    cached.replace(value) != Some(value)
 }
 
 impl<'a> Context<'a> {
-    /// Clears the canvas.
+    /// Starts a drawing: sets the scale and clears the canvas.
     pub(super) fn start(
         canvas: &'a CanvasRenderingContext2d,
         palette: &'a Palette,
@@ -99,30 +100,30 @@ impl<'a> Context<'a> {
         Self {
             canvas,
             palette,
-            set: Settings::default(),
+            current: Settings::default(),
             saved: Vec::new(),
         }
     }
 
-    fn use_fill(&mut self, color: Color) {
-        if changes(&mut self.set.fill, color) {
+    fn set_fill(&mut self, color: Color) {
+        if update_cache(&mut self.current.fill, color) {
             self.canvas.set_fill_style_str(Css::new(color).as_str());
         }
     }
 
-    fn use_stroke(&mut self, Stroke { color, width, dash }: Stroke, caps: Caps) {
-        if changes(&mut self.set.stroke, color) {
+    fn set_stroke(&mut self, Stroke { color, width, dash }: Stroke, caps: Caps) {
+        if update_cache(&mut self.current.stroke, color) {
             self.canvas.set_stroke_style_str(Css::new(color).as_str());
         }
-        if changes(&mut self.set.width, width) {
+        if update_cache(&mut self.current.width, width) {
             self.canvas.set_line_width(width);
         }
-        if changes(&mut self.set.dash, dash) {
+        if update_cache(&mut self.current.dash, dash) {
             let lengths = dash.pattern().iter().copied().map(JsValue::from_f64);
             let lengths: js_sys::Array = lengths.collect();
             let _refused = self.canvas.set_line_dash(&lengths);
         }
-        if changes(&mut self.set.caps, caps) {
+        if update_cache(&mut self.current.caps, caps) {
             self.canvas.set_line_cap(match caps {
                 Caps::Flat => "butt",
                 Caps::Round => "round",
@@ -132,7 +133,7 @@ impl<'a> Context<'a> {
 
     fn save(&mut self) {
         self.canvas.save();
-        self.saved.push(self.set);
+        self.saved.push(self.current);
     }
 
     pub(super) fn begin(&mut self) {
@@ -163,27 +164,27 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn fill(&mut self, color: Color) {
-        self.use_fill(color);
+        self.set_fill(color);
         self.canvas.fill();
     }
 
     pub(super) fn stroke(&mut self, stroke: Stroke, caps: Caps) {
-        self.use_stroke(stroke, caps);
+        self.set_stroke(stroke, caps);
         self.canvas.stroke();
     }
 
     pub(super) fn fill_rect(&mut self, rect: Rect, color: Color) {
-        self.use_fill(color);
+        self.set_fill(color);
         self.canvas
             .fill_rect(rect.x, rect.y, rect.width, rect.height);
     }
 
     pub(super) fn text(&mut self, text: Text<'_>) {
-        let Text { words, at, .. } = text;
-        if changes(&mut self.set.font, text.font) {
+        let Text { content, at, .. } = text;
+        if update_cache(&mut self.current.font, text.font) {
             self.canvas.set_font(self.palette.font(text.font));
         }
-        if changes(&mut self.set.align, text.align) {
+        if update_cache(&mut self.current.align, text.align) {
             self.canvas.set_text_align(match text.align {
                 Align::Start => "start",
                 Align::Middle => "center",
@@ -191,11 +192,11 @@ impl<'a> Context<'a> {
             });
         }
         if let Some(halo) = text.halo {
-            self.use_stroke(halo, Caps::Flat);
-            let _refused = self.canvas.stroke_text(words, at.x, at.y);
+            self.set_stroke(halo, Caps::Flat);
+            let _refused = self.canvas.stroke_text(content, at.x, at.y);
         }
-        self.use_fill(text.color);
-        let _refused = self.canvas.fill_text(words, at.x, at.y);
+        self.set_fill(text.color);
+        let _refused = self.canvas.fill_text(content, at.x, at.y);
     }
 
     /// Draws only inside the path, until [`Self::restore`].
@@ -204,7 +205,7 @@ impl<'a> Context<'a> {
         self.canvas.clip();
     }
 
-    /// Moves the coordinates to `origin` and turns them by `angle`, until [`Self::restore`].
+    /// Moves the coordinate system to `origin` and rotates it by `angle`, until [`Self::restore`].
     pub(super) fn turn(&mut self, origin: Point, angle: f64) {
         self.save();
         let (sin, cos) = angle.sin_cos();
@@ -213,9 +214,9 @@ impl<'a> Context<'a> {
             .transform(cos, sin, -sin, cos, origin.x, origin.y);
     }
 
-    /// Ends the last clip or turn.
+    /// Undoes the last [`Self::clip`] or [`Self::turn`].
     pub(super) fn restore(&mut self) {
         self.canvas.restore();
-        self.set = self.saved.pop().unwrap_or_default();
+        self.current = self.saved.pop().unwrap_or_default();
     }
 }

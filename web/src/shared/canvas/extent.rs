@@ -1,4 +1,4 @@
-//! How large a canvas is, in the units it draws in.
+//! Measures a canvas in drawing units. One unit is a sixteenth of a rem.
 
 use gloo_timers::callback::Timeout;
 use leptos::html::ElementType;
@@ -9,10 +9,10 @@ use web_sys::{Element, ResizeObserver};
 
 use crate::format;
 
-/// The size of a drawing in sixteenths of a rem, and how many device pixels such a unit takes.
+/// The size of a canvas in drawing units, and the size of a unit in pixels.
 ///
-/// Drawn in raw pixels, a picture would stay small where the text around it grows: on large
-/// screens, on zoomed pages, and for readers who chose a larger font.
+/// A drawing in raw pixels would stay small when the text around it grows: on large screens, on zoomed pages, and for
+/// readers who chose a larger font.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Extent {
     /// Width in units.
@@ -26,7 +26,7 @@ pub struct Extent {
 }
 
 impl Extent {
-    /// Whether there is room for anything at all: a hidden canvas has none.
+    /// Whether the canvas is large enough to draw on. A hidden canvas is not.
     pub fn is_visible(self) -> bool {
         self.width >= 40.0 && self.height >= 30.0
     }
@@ -54,13 +54,13 @@ pub fn root_font_size() -> f64 {
         .unwrap_or(16.0)
 }
 
-/// An observer that stops when it is dropped.
-struct Watch {
+/// A `ResizeObserver` that disconnects when it is dropped.
+struct ObserverGuard {
     observer: ResizeObserver,
     _callback: Closure<dyn FnMut()>,
 }
 
-impl Drop for Watch {
+impl Drop for ObserverGuard {
     fn drop(&mut self) {
         self.observer.disconnect();
     }
@@ -78,24 +78,25 @@ where
     let (extent, set_extent) = signal(Extent::default());
     let measure = move || {
         if let Some(element) = node.try_get_untracked().flatten() {
-            let new = Extent::of(element.as_ref());
-            if new != extent.get_untracked() {
-                set_extent.set(new);
+            let measured = Extent::of(element.as_ref());
+            if measured != extent.get_untracked() {
+                set_extent.set(measured);
             }
         }
     };
-    let watch = StoredValue::new_local(None::<Watch>);
+    let guard = StoredValue::new_local(None::<ObserverGuard>);
     Effect::new(move |_| {
         epoch.track();
         measure();
     });
     Effect::new(move |_| {
         let Some(element) = node.get() else { return };
-        // Not in the task that has laid out the page again: with all canvases drawn, it would take twice as long.
+        // Measure in a later task. Redrawing all canvases in the task that has just laid out the page would make that
+        // task twice as long.
         let callback = Closure::<dyn FnMut()>::new(move || _ = Timeout::new(0, measure).forget());
         if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
             observer.observe(element.as_ref());
-            watch.set_value(Some(Watch {
+            guard.set_value(Some(ObserverGuard {
                 observer,
                 _callback: callback,
             }));

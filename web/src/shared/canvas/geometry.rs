@@ -1,10 +1,10 @@
-//! Points, boxes and the few conversions between counts and lengths.
+//! Points, rectangles, and conversions between integers and lengths.
 //!
 //! All lengths are in sixteenths of a rem, so that a drawing grows with the text beside it.
 
 use quorate_base::Micros;
 
-/// A place on a drawing. `x` grows to the right, `y` downwards.
+/// A position or a direction in a drawing. `x` grows to the right, and `y` downwards.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
     /// Distance from the left edge.
@@ -19,7 +19,7 @@ impl Point {
         Self { x, y }
     }
 
-    /// The point a `share` of the way to `other`.
+    /// Interpolates linearly: a `share` of 0 gives this point, and 1 gives `other`.
     #[must_use]
     pub fn towards(self, other: Self, share: f64) -> Self {
         Self::new(
@@ -28,7 +28,7 @@ impl Point {
         )
     }
 
-    /// The point moved by `along` in the direction `(dx, dy)`.
+    /// Returns this point plus `along` times `direction`.
     #[must_use]
     pub fn moved(self, direction: Self, along: f64) -> Self {
         Self::new(self.x + direction.x * along, self.y + direction.y * along)
@@ -39,7 +39,7 @@ impl Point {
         (other.x - self.x).hypot(other.y - self.y)
     }
 
-    /// The direction to `other`, of length 1; to the right if both are the same point.
+    /// Returns the unit vector towards `other`. It points to the right if the points coincide.
     #[must_use]
     pub fn direction(self, other: Self) -> Self {
         let length = self.distance(other);
@@ -54,7 +54,7 @@ impl Point {
         self.x * other.x + self.y * other.y
     }
 
-    /// This direction turned a quarter to its right, as seen by who walks along it.
+    /// Returns this direction rotated by 90° clockwise on the screen.
     #[must_use]
     pub const fn right(self) -> Self {
         Self::new(-self.y, self.x)
@@ -73,7 +73,7 @@ impl Point {
     }
 }
 
-/// An upright box.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rect {
     /// The left edge.
@@ -87,7 +87,7 @@ pub struct Rect {
 }
 
 impl Rect {
-    /// The box with its corner at `(x, y)`.
+    /// Creates a rectangle with its top left corner at `(x, y)`.
     pub const fn new(x: f64, y: f64, width: f64, height: f64) -> Self {
         Self {
             x,
@@ -97,7 +97,7 @@ impl Rect {
         }
     }
 
-    /// The box of half-width `half` around `center`.
+    /// Creates a square around `center` with sides of twice `half`.
     pub fn around(center: Point, half: f64) -> Self {
         Self::new(center.x - half, center.y - half, half * 2.0, half * 2.0)
     }
@@ -122,7 +122,7 @@ impl Rect {
         ]
     }
 
-    /// Whether the two share any area.
+    /// Whether the rectangles overlap. Touching edges do not count.
     pub fn overlaps(self, other: Self) -> bool {
         self.x < other.right()
             && other.x < self.right()
@@ -130,7 +130,7 @@ impl Rect {
             && other.y < self.bottom()
     }
 
-    /// Whether `inner` lies within.
+    /// Whether `inner` lies entirely within this rectangle.
     pub fn contains(self, inner: Self) -> bool {
         inner.x >= self.x
             && inner.y >= self.y
@@ -139,13 +139,13 @@ impl Rect {
     }
 }
 
-/// A count as a length. Exact below 2^53, far above any count on a screen.
+/// Converts a count to `f64`. The result is exact below 2^53, far above any count on a screen.
 #[expect(clippy::cast_precision_loss, reason = "exact below 2^53")]
 pub fn real(count: u64) -> f64 {
     count as f64
 }
 
-/// The share of the span from `start` to `end` that is over at `now`, from 0 to 1.
+/// Returns the fraction of the time from `start` to `end` that has passed at `now`, from 0 to 1.
 pub fn progress(start: Micros, end: Micros, now: Micros) -> f64 {
     match end.since(start).0 {
         0 => 1.0,
@@ -153,7 +153,7 @@ pub fn progress(start: Micros, end: Micros, now: Micros) -> f64 {
     }
 }
 
-/// The column of pixels that `x` lies in; the first one for anything left of it.
+/// Returns the pixel column that contains `x`, or 0 if `x` is negative.
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,

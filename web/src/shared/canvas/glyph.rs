@@ -1,14 +1,14 @@
-//! The vocabulary of pictures: what every role, message and mark looks like.
+//! Defines the glyph of every role, message and timeline mark, for the canvas and for SVG legends.
 //!
-//! A role is a shape before it is a colour: hexagons lead, circles follow, diamonds campaign,
-//! squares work. A reader who cannot tell two hues apart still reads the stage, and a term that
-//! comes round to the same hue is not mistaken for the old one, because its number is printed.
+//! Roles differ in shape: leaders are hexagons, followers circles, candidates diamonds and workers squares. So a reader
+//! who cannot tell two colours apart can still read the stage. The colour shows the Raft term. Colours repeat, so the
+//! term's number is printed too.
 
 use leptos::prelude::*;
 
 use super::outline::{self, Segment};
 
-/// Something that has a picture.
+/// A role, a message, a link state or a timeline mark that has a glyph.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum GlyphKind {
     /// A node that leads its term.
@@ -23,15 +23,15 @@ pub enum GlyphKind {
     Worker,
     /// A worker that boots.
     Starting,
-    /// A worker that hands over what it has.
+    /// A worker that is draining before it stops.
     Draining,
     /// A node that is down.
     Crashed,
     /// Entries for a follower.
     Append,
-    /// A leader's sign of life.
+    /// A leader's heartbeat.
     Heartbeat,
-    /// An answer.
+    /// A reply to the leader.
     Reply,
     /// A vote, asked for or granted.
     Vote,
@@ -45,11 +45,11 @@ pub enum GlyphKind {
     SetAck,
     /// Metrics, or an order to a worker.
     Control,
-    /// A message that died.
+    /// A message that was lost.
     Lost,
     /// The election timer around a node.
     Timer,
-    /// A link that lets nothing pass.
+    /// A link that drops all messages.
     CutLink,
     /// A link that loses messages.
     LossyLink,
@@ -71,32 +71,32 @@ pub enum GlyphKind {
     NotCarriedOut,
     /// A mark: an invariant broke.
     Violation,
-    /// A mark: something was done to the cluster.
+    /// A mark: the visitor or the scenario acted on the cluster.
     Action,
 }
 
-/// A colour by what it means; the palette and the style sheet know its value.
+/// A colour, named by its purpose. The palette and the style sheet define its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ink {
-    /// Nothing.
+    /// Not painted.
     None,
     /// The full colour of the term.
     Term,
-    /// The term as a line, dark enough on paper.
+    /// The term's colour for lines, which is darker in the light theme.
     TermLine,
-    /// The term as a wash.
+    /// The term's colour as a pale fill.
     TermWash,
-    /// What lies below.
+    /// The background colour.
     Paper,
-    /// A quiet surface.
+    /// A muted background.
     Quiet,
     /// Text.
     Text,
-    /// Second text.
+    /// Secondary text.
     Second,
     /// Captions.
     Caption,
-    /// Hairlines of some weight: tracks.
+    /// Faint lines, such as the track of a timer.
     Hairline,
     /// The accent.
     Accent,
@@ -106,15 +106,15 @@ pub enum Ink {
     Bad,
 }
 
-/// How a line is broken.
+/// The dash pattern of a line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Dash {
-    /// Not at all.
+    /// No dashes.
     #[default]
     Solid,
     /// Pre-candidates and their lanes.
     Dashes,
-    /// Nodes that are not there yet.
+    /// Nodes that are starting.
     Dots,
     /// Nodes that are down.
     Sparse,
@@ -129,7 +129,7 @@ pub enum Dash {
 }
 
 impl Dash {
-    /// Lengths of line and gap.
+    /// Returns the lengths of a dash and of a gap.
     pub const fn pattern(self) -> &'static [f64] {
         match self {
             Self::Solid => &[],
@@ -171,7 +171,7 @@ impl Layer {
 }
 
 impl GlyphKind {
-    /// Its outlines, lowest first.
+    /// Returns the glyph's layers, from bottom to top.
     pub(crate) const fn layers(self) -> &'static [Layer] {
         match self {
             Self::Leader
@@ -304,8 +304,8 @@ impl GlyphKind {
         }
     }
 
-    /// The radius that makes it look right in a key of 18 by 18.
-    const fn key_radius(self) -> f64 {
+    /// Returns the glyph's radius in a legend icon of 18 by 18 units.
+    const fn legend_radius(self) -> f64 {
         match self {
             Self::Leader
             | Self::Follower
@@ -322,7 +322,7 @@ impl GlyphKind {
         }
     }
 
-    /// What it is called in a key.
+    /// Returns the glyph's name in a legend.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Leader => "leader",
@@ -387,12 +387,12 @@ pub(crate) fn term_class(term: u64) -> &'static str {
     CLASSES[super::palette::term_slot(term)]
 }
 
-/// The same picture as on the canvas, as a small SVG for keys, rows and legends.
+/// Draws a glyph as a small SVG, for legends and table rows.
 ///
-/// It says nothing to a screen reader: the word stands beside it.
+/// Screen readers skip it, because its name is printed beside it.
 #[component]
 pub fn Glyph(
-    /// What it shows.
+    /// The glyph to draw.
     #[prop(into)]
     kind: Signal<GlyphKind>,
     /// The term that colours it; zero for none.
@@ -404,7 +404,7 @@ pub fn Glyph(
         let paths = kind
             .layers()
             .iter()
-            .map(|layer| view_layer(layer, kind.key_radius()));
+            .map(|layer| view_layer(layer, kind.legend_radius()));
         paths.collect_view()
     };
     view! {

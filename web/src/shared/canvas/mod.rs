@@ -1,11 +1,11 @@
-//! What the stage, the timeline and the keys draw with.
+//! The drawing toolkit of the stage, the timeline and the legends.
 //!
-//! The page draws where things move: on canvases. Three things go wrong when every drawing talks
-//! to the canvas by itself. Colours are strings that a theme change leaves behind; sizes are
-//! device pixels that a zoomed page or a large screen leaves too small; and the same shape is
-//! written twice, once for the canvas and once for the key beside it, and drifts apart. So there
-//! is one [`Palette`] that is read from the style sheet, one kind of [`Sheet`] that counts
-//! in sixteenths of a rem, and one table of [`GlyphKind`]s that the canvas and the page share.
+//! Everything that moves is drawn on a canvas. Drawings use these types instead of the canvas API:
+//!
+//! - [`Palette`] reads the colours from the style sheet, so that they follow a theme change.
+//! - [`Sheet`] and [`Pen`] draw in sixteenths of a rem, so that drawings grow with the text on zoomed pages and large
+//!   screens.
+//! - [`GlyphKind`] defines each shape once, so that the canvas and its legend always match.
 
 mod color;
 mod context;

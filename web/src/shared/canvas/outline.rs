@@ -1,6 +1,6 @@
-//! Shapes as data, of radius 1 around the origin.
+//! The outlines of the glyphs, as path segments around the origin with a radius of about 1.
 //!
-//! The canvas traces them and the keys print them as SVG paths, from the same numbers.
+//! The canvas and the SVG legends draw from the same data, so they always match.
 
 use core::f64::consts::TAU;
 use core::fmt::Write as _;
@@ -10,7 +10,7 @@ use super::Point;
 /// One step of an outline.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Segment {
-    /// Lift the pen and put it down at a point.
+    /// Starts a new subpath at a point.
     Move(f64, f64),
     /// A straight line to a point.
     Line(f64, f64),
@@ -18,7 +18,7 @@ pub(crate) enum Segment {
     Curve([f64; 6]),
     /// An arc around the origin: radius, start and end in turns, clockwise from 12 o'clock.
     Arc(f64, f64, f64),
-    /// Back to the last `Move`.
+    /// A straight line back to the last `Move`.
     Close,
 }
 
@@ -74,7 +74,7 @@ pub(crate) const BAR: &[Segment] = &[
     Curve([-1.1, 0.9, -1.2, 0.8, -1.2, 0.65]),
     Close,
 ];
-/// Points to the right, which is the way a message goes.
+/// Points to the right, which is a message's direction of travel before rotation.
 pub(crate) const TRIANGLE: &[Segment] =
     &[Move(1.5, 0.0), Line(-0.75, 1.3), Line(-0.75, -1.3), Close];
 pub(crate) const STAR: &[Segment] = &[
@@ -141,7 +141,7 @@ pub(crate) fn on_circle(radius: f64, turns: f64) -> Point {
     Point::new(radius * sin, -radius * cos)
 }
 
-/// The outline as the `d` of an SVG path, grown to `radius`.
+/// Returns the outline as SVG path data, scaled to `radius`.
 pub(crate) fn path_data(outline: &[Segment], radius: f64) -> String {
     let mut path = String::new();
     for segment in outline {
@@ -151,21 +151,21 @@ pub(crate) fn path_data(outline: &[Segment], radius: f64) -> String {
 }
 
 fn write_segment(path: &mut String, segment: Segment, scale: f64) {
-    // Adding zero turns a negative zero into a plain one.
-    let at = |value: f64| (value * scale * 100.0).round() / 100.0 + 0.0;
+    // Rounds to two decimals. Adding zero turns `-0` into `0`.
+    let scaled = |value: f64| (value * scale * 100.0).round() / 100.0 + 0.0;
     let written = match segment {
-        Move(x, y) => write!(path, "M{} {}", at(x), at(y)),
-        Line(x, y) => write!(path, "L{} {}", at(x), at(y)),
+        Move(x, y) => write!(path, "M{} {}", scaled(x), scaled(y)),
+        Line(x, y) => write!(path, "L{} {}", scaled(x), scaled(y)),
         Curve([ax, ay, bx, by, x, y]) => {
             write!(
                 path,
                 "C{} {} {} {} {} {}",
-                at(ax),
-                at(ay),
-                at(bx),
-                at(by),
-                at(x),
-                at(y)
+                scaled(ax),
+                scaled(ay),
+                scaled(bx),
+                scaled(by),
+                scaled(x),
+                scaled(y)
             )
         }
         Arc(radius, from, to) => {
@@ -173,15 +173,10 @@ fn write_segment(path: &mut String, segment: Segment, scale: f64) {
             let half = f64::midpoint(from, to);
             let [start, middle, end] = [from, half, to].map(|turns| {
                 let point = on_circle(radius, turns);
-                (at(point.x), at(point.y))
+                format!("{} {}", scaled(point.x), scaled(point.y))
             });
-            let r = at(radius);
-            write!(
-                path,
-                "M{} {}A{r} {r} 0 0 1 {} {}",
-                start.0, start.1, middle.0, middle.1
-            )
-            .and_then(|()| write!(path, "A{r} {r} 0 0 1 {} {}", end.0, end.1))
+            let r = scaled(radius);
+            write!(path, "M{start}A{r} {r} 0 0 1 {middle}A{r} {r} 0 0 1 {end}")
         }
         Close => write!(path, "Z"),
     };

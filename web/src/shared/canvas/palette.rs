@@ -1,8 +1,8 @@
-//! The colours and fonts of the page, as a canvas needs them.
+//! Reads the page's colours and fonts from the style sheet, for use on a canvas.
 //!
-//! The style sheet writes every colour twice, for light and for dark, and the browser picks. A
-//! canvas cannot say `var(--ink)`, and the raw text of a custom property still holds both values,
-//! so a probe element wears each token once per theme change and reports what it became.
+//! Each colour token (a CSS custom property) has a light and a dark value, and the browser chooses one. A canvas cannot
+//! use `var(--ink)`, and the raw text of the property contains both values. So after each theme change, this module
+//! applies each token to a hidden element and reads the computed value.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
@@ -10,39 +10,39 @@ use web_sys::{CssStyleDeclaration, HtmlElement};
 
 use super::{Color, Font, Ink};
 
-/// The colours of one term.
+/// The colours of one Raft term.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct TermInk {
     /// The full colour.
     pub fill: Color,
-    /// Text on it.
+    /// Text on top of `fill`.
     pub text: Color,
-    /// A line, 32 % darker on paper, as it is on dark.
+    /// Lines: `fill` mixed with 32% black in the light theme, and `fill` itself in the dark theme.
     pub line: Color,
-    /// A wash, 24 % on the surface.
+    /// A pale fill: the surface colour mixed with 24% of `fill`.
     pub wash: Color,
 }
 
 /// The tokens of the style sheet under the current theme.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Palette {
-    /// The stage.
+    /// The background of the page and the stage.
     pub page: Color,
-    /// Bars, panels, the timeline.
+    /// The background of bars, panels and the timeline.
     pub surface: Color,
-    /// Quiet surfaces: empty tracks.
+    /// A muted background, as of empty tracks.
     pub quiet: Color,
     /// Hairlines.
     pub hairline: Color,
-    /// Structure: links, future.
+    /// Structural lines, such as links and the future part of the timeline.
     pub structure: Color,
     /// Text.
     pub text: Color,
-    /// Second text.
+    /// Secondary text.
     pub second: Color,
     /// Captions.
     pub caption: Color,
-    /// Selection, focus, now.
+    /// The selection, the focus and the current time.
     pub accent: Color,
     /// Text on the accent.
     pub on_accent: Color,
@@ -59,11 +59,11 @@ pub struct Palette {
 impl Palette {
     /// Reads the tokens. `None` without a document to read them from.
     ///
-    /// Costs one style recalculation and about thirty calls into the browser: once per theme.
+    /// It costs one style recalculation and about thirty calls into the browser, so call it once per theme change.
     pub fn read() -> Option<Self> {
         let probe = Probe::new()?;
         let surface = probe.color("--surface");
-        let on_dark = surface.lightness() < 0.5;
+        let is_dark_theme = surface.lightness() < 0.5;
         let (dark_text, light_text) = (probe.color("--on-term"), probe.color("--on-term-7"));
         let text = probe.color("--ink");
         let terms = core::array::from_fn(|slot| {
@@ -75,7 +75,7 @@ impl Palette {
                     7 => light_text,
                     _ => dark_text,
                 },
-                line: if on_dark {
+                line: if is_dark_theme {
                     fill
                 } else {
                     fill.mix(Color::BLACK, 0.32)
@@ -108,12 +108,12 @@ impl Palette {
         &self.terms[term_slot(term)]
     }
 
-    /// A font in the notation of a canvas.
+    /// Returns a font as a value for the canvas's `font` property.
     pub(crate) fn font(&self, font: Font) -> &str {
         &self.fonts[font as usize]
     }
 
-    /// The colour an ink stands for on `paper`, in the colours of `term`.
+    /// Resolves `ink` to a colour, given the Raft term and the background colour `paper`.
     pub(crate) fn ink(&self, ink: Ink, term: u64, paper: Color) -> Option<Color> {
         let term = self.term(term);
         Some(match ink {
@@ -142,15 +142,15 @@ pub fn use_palette(epoch: RwSignal<u32>) -> Memo<Option<Palette>> {
     })
 }
 
-/// Which of the seven colours a term takes: the colours come round, the printed number does not.
+/// Returns the index of a term's colour. Term 0 has index 0, and later terms cycle through 1 to 7.
 pub fn term_slot(term: u64) -> usize {
     match term.checked_sub(1) {
         None => 0,
-        Some(past) => usize::from(u8::try_from(past % 7).unwrap_or(0)) + 1,
+        Some(earlier_terms) => usize::from(u8::try_from(earlier_terms % 7).unwrap_or(0)) + 1,
     }
 }
 
-/// An element that wears one token at a time.
+/// A hidden element that is used to resolve tokens. It is removed when dropped.
 struct Probe {
     element: HtmlElement,
     computed: CssStyleDeclaration,
@@ -166,8 +166,9 @@ impl Probe {
         Some(Self { element, computed })
     }
 
-    fn wear(&self, property: &str, token: &str) -> String {
-        // A refused value leaves the inherited one in place, which is still readable text.
+    /// Sets `property` to `var(token)`, and returns its computed value.
+    fn resolve(&self, property: &str, token: &str) -> String {
+        // If the browser rejects the value, the inherited one applies, which still gives readable text.
         let _refused = self
             .element
             .style()
@@ -178,11 +179,11 @@ impl Probe {
     }
 
     fn color(&self, token: &str) -> Color {
-        Color::parse(&self.wear("color", token)).unwrap_or_default()
+        Color::parse(&self.resolve("color", token)).unwrap_or_default()
     }
 
     fn family(&self, token: &str) -> String {
-        self.wear("font-family", token)
+        self.resolve("font-family", token)
     }
 }
 

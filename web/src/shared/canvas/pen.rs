@@ -1,4 +1,4 @@
-//! Shapes, glyphs and text, on a canvas. Lines of one kind go into one path, which a canvas draws much faster.
+//! Draws shapes, glyphs and text on a canvas.
 
 use core::f64::consts::{FRAC_PI_2, TAU};
 
@@ -7,120 +7,120 @@ use super::glyph::Layer;
 use super::outline::{Segment, on_circle};
 use super::{Align, Color, Dash, Extent, Font, GlyphKind, Mark, Palette, Point, Rect, Stroke};
 
-/// A pen, for the time of one drawing.
+/// The drawing API. A pen exists for the duration of one drawing.
 #[derive(Debug)]
 pub struct Pen<'a> {
-    output: Context<'a>,
+    context: Context<'a>,
     palette: &'a Palette,
     extent: Extent,
     paper: Color,
 }
 
 impl<'a> Pen<'a> {
-    /// `paper` is the colour that lies below.
+    /// `paper` is the background colour behind the canvas.
     pub(super) fn new(
-        output: Context<'a>,
+        context: Context<'a>,
         palette: &'a Palette,
         extent: Extent,
         paper: Color,
     ) -> Self {
         Self {
-            output,
+            context,
             palette,
             extent,
             paper,
         }
     }
 
-    /// The palette it draws with.
+    /// Returns the palette.
     pub fn palette(&self) -> &'a Palette {
         self.palette
     }
 
-    /// The extent it draws on.
+    /// Returns the size of the canvas.
     pub fn extent(&self) -> Extent {
         self.extent
     }
 
-    /// Draws all lines that `add` puts into one path.
+    /// Draws the lines that `add` adds as a single path, which is much faster than drawing them one by one.
     pub fn lines(&mut self, stroke: Stroke, add: impl FnOnce(&mut Lines<'_, '_>)) {
-        self.output.begin();
+        self.context.begin();
         let mut lines = Lines {
-            output: &mut self.output,
-            empty: true,
+            context: &mut self.context,
+            is_empty: true,
         };
         add(&mut lines);
-        if !lines.empty {
-            self.output.stroke(stroke, Caps::Flat);
+        if !lines.is_empty {
+            self.context.stroke(stroke, Caps::Flat);
         }
     }
 
-    /// One straight line.
+    /// Draws a straight line.
     pub fn line(&mut self, stroke: Stroke, from: Point, to: Point) {
         self.trace_corners(&[from, to]);
-        self.output.stroke(stroke, Caps::Flat);
+        self.context.stroke(stroke, Caps::Flat);
     }
 
-    /// One straight line with round ends.
+    /// Draws a straight line with round caps.
     pub fn round_line(&mut self, stroke: Stroke, from: Point, to: Point) {
         self.trace_corners(&[from, to]);
-        self.output.stroke(stroke, Caps::Round);
+        self.context.stroke(stroke, Caps::Round);
     }
 
-    /// A filled box.
+    /// Fills a rectangle.
     pub fn fill_rect(&mut self, rect: Rect, color: Color) {
-        self.output.fill_rect(rect, color);
+        self.context.fill_rect(rect, color);
     }
 
-    /// The edge of a box.
+    /// Outlines a rectangle.
     pub fn stroke_rect(&mut self, rect: Rect, stroke: Stroke) {
         self.stroke_polygon(&rect.corners(), stroke);
     }
 
-    /// A filled circle.
+    /// Fills a circle.
     pub fn fill_circle(&mut self, center: Point, radius: f64, color: Color) {
-        self.output.begin();
+        self.context.begin();
         self.trace_arc(center, radius, 0.0, 1.0);
-        self.output.fill(color);
+        self.context.fill(color);
     }
 
-    /// An arc around `center`, clockwise from 12 o'clock, of a share of the whole turn.
+    /// Draws an arc around `center`, clockwise from 12 o'clock. `turns` is its fraction of a full circle.
     pub fn arc(&mut self, stroke: Stroke, center: Point, radius: f64, turns: f64) {
-        self.output.begin();
+        self.context.begin();
         self.trace_arc(center, radius, 0.0, turns.min(1.0));
-        self.output.stroke(stroke, Caps::Flat);
+        self.context.stroke(stroke, Caps::Flat);
     }
 
-    /// `from` and `to` are turns from 12 o'clock.
+    /// Adds an arc to the path. `from` and `to` are fractions of a full circle, clockwise from 12 o'clock.
     fn trace_arc(&mut self, center: Point, radius: f64, from: f64, to: f64) {
         let angle = |turns: f64| turns * TAU - FRAC_PI_2;
-        self.output
+        self.context
             .arc(center, radius.max(0.0), angle(from), angle(to));
     }
 
-    /// A filled polygon.
+    /// Fills a polygon.
     pub fn fill_polygon(&mut self, corners: &[Point], color: Color) {
         self.trace_corners(corners);
-        self.output.fill(color);
+        self.context.fill(color);
     }
 
-    /// The edge of a polygon.
+    /// Outlines a polygon.
     pub fn stroke_polygon(&mut self, corners: &[Point], stroke: Stroke) {
         self.trace_corners(corners);
-        self.output.close();
-        self.output.stroke(stroke, Caps::Flat);
+        self.context.close();
+        self.context.stroke(stroke, Caps::Flat);
     }
 
     fn trace_corners(&mut self, corners: &[Point]) {
-        self.output.begin();
+        self.context.begin();
         for corner in corners {
-            self.output.line_to(*corner);
+            self.context.line_to(*corner);
         }
     }
 
-    /// Diagonal lines, `spacing` apart, inside a polygon.
+    /// Fills a polygon with diagonal lines that are `spacing` apart.
     pub fn hatch(&mut self, corners: &[Point], spacing: f64, stroke: Stroke) {
-        let area = bounds(corners, self.extent);
+        let area = visible_bounds(corners, self.extent);
         if area.width <= 0.0 || area.height <= 0.0 {
             return;
         }
@@ -142,30 +142,30 @@ impl<'a> Pen<'a> {
 
     fn clipped(&mut self, corners: &[Point], draw: impl FnOnce(&mut Self)) {
         self.trace_corners(corners);
-        self.output.close();
-        self.output.clip();
+        self.context.close();
+        self.context.clip();
         draw(self);
-        self.output.restore();
+        self.context.restore();
     }
 
-    /// A glyph.
+    /// Draws a glyph.
     pub fn glyph(&mut self, kind: GlyphKind, mark: Mark) {
         for layer in kind.layers() {
-            self.layer(layer, mark);
+            self.draw_layer(layer, mark);
         }
     }
 
-    /// Only the lowest outline of a glyph, for who puts something else inside.
+    /// Draws only the bottom layer of a glyph, so that the caller can draw something else inside it.
     pub fn glyph_base(&mut self, kind: GlyphKind, mark: Mark) {
         if let Some(layer) = kind.layers().first() {
-            self.layer(layer, mark);
+            self.draw_layer(layer, mark);
         }
     }
 
-    fn layer(&mut self, layer: &Layer, mark: Mark) {
+    fn draw_layer(&mut self, layer: &Layer, mark: Mark) {
         self.trace(layer.outline, mark);
         if let Some(color) = self.palette.ink(layer.fill, mark.term, self.paper) {
-            self.output.fill(color.fade(mark.opacity));
+            self.context.fill(color.fade(mark.opacity));
         }
         if let Some(color) = self.palette.ink(layer.stroke, mark.term, self.paper) {
             let caps = match layer.dash {
@@ -174,79 +174,84 @@ impl<'a> Pen<'a> {
             };
             let stroke = Stroke::solid(color.fade(mark.opacity), layer.weight * mark.weight)
                 .dashed(layer.dash);
-            self.output.stroke(stroke, caps);
+            self.context.stroke(stroke, caps);
         }
     }
 
+    /// Makes `outline` the current path, scaled, rotated and positioned as `mark` specifies.
     fn trace(&mut self, outline: &[Segment], mark: Mark) {
         let (sin, cos) = mark.angle.sin_cos();
-        let place = |x: f64, y: f64| {
+        let transform = |x: f64, y: f64| {
             let (x, y) = (x * mark.radius * mark.stretch, y * mark.radius);
             Point::new(mark.at.x + x * cos - y * sin, mark.at.y + x * sin + y * cos)
         };
-        self.output.begin();
+        self.context.begin();
         for segment in outline {
             match *segment {
-                Segment::Move(x, y) => self.output.move_to(place(x, y)),
-                Segment::Line(x, y) => self.output.line_to(place(x, y)),
+                Segment::Move(x, y) => self.context.move_to(transform(x, y)),
+                Segment::Line(x, y) => self.context.line_to(transform(x, y)),
                 Segment::Curve([ax, ay, bx, by, x, y]) => {
-                    self.output
-                        .curve_to([place(ax, ay), place(bx, by), place(x, y)]);
+                    self.context
+                        .curve_to([transform(ax, ay), transform(bx, by), transform(x, y)]);
                 }
                 Segment::Arc(radius, from, to) => {
                     let start = on_circle(radius * mark.radius, from);
-                    self.output.move_to(mark.at.moved(start, 1.0));
+                    self.context.move_to(mark.at.moved(start, 1.0));
                     self.trace_arc(mark.at, radius * mark.radius, from, to);
                 }
-                Segment::Close => self.output.close(),
+                Segment::Close => self.context.close(),
             }
         }
     }
 
-    /// A line of text with its baseline at `at`.
-    pub fn text(&mut self, font: Font, align: Align, color: Color, at: Point, words: &str) {
-        self.output.text(Text::plain(font, align, color, at, words));
+    /// Draws a line of text with its baseline at `at`.
+    pub fn text(&mut self, font: Font, align: Align, color: Color, at: Point, text: &str) {
+        self.context.text(Text::plain(font, align, color, at, text));
     }
 
-    /// The same on a halo of the paper, which keeps it readable over lines.
-    pub fn haloed(&mut self, font: Font, align: Align, color: Color, at: Point, words: &str) {
-        self.output.text(Text {
+    /// Draws text with a halo in the background colour, which keeps it readable over lines.
+    pub fn haloed(&mut self, font: Font, align: Align, color: Color, at: Point, text: &str) {
+        self.context.text(Text {
             halo: Some(Stroke::solid(self.paper, 4.0)),
-            ..Text::plain(font, align, color, at, words)
+            ..Text::plain(font, align, color, at, text)
         });
     }
 
-    /// Draws in coordinates that are moved to `origin` and turned by `angle`.
+    /// Calls `draw` with the coordinate system moved to `origin` and rotated by `angle`.
     pub fn turned(&mut self, origin: Point, angle: f64, draw: impl FnOnce(&mut Self)) {
-        self.output.turn(origin, angle);
+        self.context.turn(origin, angle);
         draw(self);
-        self.output.restore();
+        self.context.restore();
     }
 }
 
 /// Lines that share one path.
 #[derive(Debug)]
 pub struct Lines<'a, 'b> {
-    output: &'a mut Context<'b>,
-    empty: bool,
+    context: &'a mut Context<'b>,
+    is_empty: bool,
 }
 
 impl Lines<'_, '_> {
     /// Adds a straight line.
     pub fn add(&mut self, from: Point, to: Point) {
-        self.empty = false;
-        self.output.move_to(from);
-        self.output.line_to(to);
+        self.is_empty = false;
+        self.context.move_to(from);
+        self.context.line_to(to);
     }
 }
 
 /// The part of a polygon's bounding box that lies on the canvas.
-fn bounds(corners: &[Point], extent: Extent) -> Rect {
-    let least = |of: fn(&Point) -> f64| corners.iter().map(of).fold(f64::INFINITY, f64::min);
-    let most = |of: fn(&Point) -> f64| corners.iter().map(of).fold(f64::NEG_INFINITY, f64::max);
-    let (x, y) = (least(|p| p.x).max(0.0), least(|p| p.y).max(0.0));
-    let right = most(|p| p.x).min(extent.width);
-    Rect::new(x, y, right - x, most(|p| p.y).min(extent.height) - y)
+fn visible_bounds(corners: &[Point], extent: Extent) -> Rect {
+    let (xs, ys) = (
+        corners.iter().map(|corner| corner.x),
+        corners.iter().map(|corner| corner.y),
+    );
+    let left = xs.clone().fold(f64::INFINITY, f64::min).max(0.0);
+    let top = ys.clone().fold(f64::INFINITY, f64::min).max(0.0);
+    let right = xs.fold(f64::NEG_INFINITY, f64::max).min(extent.width);
+    let bottom = ys.fold(f64::NEG_INFINITY, f64::max).min(extent.height);
+    Rect::new(left, top, right - left, bottom - top)
 }
 
 #[cfg(test)]
@@ -266,6 +271,9 @@ mod tests {
             Point::new(900.0, 20.0),
             Point::new(0.0, 900.0),
         ];
-        assert_eq!(bounds(&far, extent), Rect::new(0.0, 10.0, 100.0, 40.0));
+        assert_eq!(
+            visible_bounds(&far, extent),
+            Rect::new(0.0, 10.0, 100.0, 40.0)
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! How things are drawn: fonts, lines, and the place of a glyph.
+//! Drawing styles: fonts, text alignment, strokes, and the placement of a glyph.
 
 use super::{Color, Dash, Point};
 
@@ -7,19 +7,19 @@ use super::{Color, Dash, Point};
 pub enum Font {
     /// The name inside a node.
     Name,
-    /// The name inside a node of a crowd.
+    /// The name inside a node, when there are many nodes.
     SmallName,
-    /// A role outside a node.
+    /// The role beside a node.
     Role,
     /// Numbers under a role.
     Meta,
     /// Remarks and ticks: the smallest size.
     Small,
-    /// What a message says.
+    /// The content of a message.
     Mono,
     /// The name of a lane.
     Lane,
-    /// Text inside a band.
+    /// Text inside a band of the timeline.
     Inside,
 }
 
@@ -36,7 +36,8 @@ impl Font {
         Self::Inside,
     ];
 
-    /// In the notation of a canvas, with sizes in units.
+    /// Returns the value for the canvas's `font` property. `ui` and `mono` are font families, and sizes are in drawing
+    /// units.
     pub(super) fn css(self, ui: &str, mono: &str) -> String {
         match self {
             Self::Name => format!("650 15px {ui}"),
@@ -51,7 +52,7 @@ impl Font {
     }
 }
 
-/// Which part of a text lies at its point.
+/// Which part of a text is at its anchor point.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Align {
     /// Its start.
@@ -98,13 +99,13 @@ pub struct Mark {
     pub at: Point,
     /// Its radius.
     pub radius: f64,
-    /// The way it points, in radians.
+    /// Its rotation, in radians.
     pub angle: f64,
-    /// How much longer it is in that direction.
+    /// The factor by which it is stretched along the direction of `angle`.
     pub stretch: f64,
-    /// How much thicker its lines are than in a key.
+    /// The factor by which its lines are thicker than in a legend.
     pub weight: f64,
-    /// From 0 to 1.
+    /// Its opacity, from 0 to 1.
     pub opacity: f64,
     /// The term that colours it.
     pub term: u64,

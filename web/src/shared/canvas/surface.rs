@@ -1,4 +1,4 @@
-//! One canvas and its 2D context.
+//! Connects a component's `<canvas>` element to a [`Pen`].
 
 use leptos::html::Canvas;
 use leptos::prelude::*;
@@ -8,7 +8,7 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use super::context::Context;
 use super::{Color, Extent, Palette, Pen};
 
-/// A canvas that is drawn in units of a sixteenth of a rem.
+/// A canvas element and its 2D context.
 #[derive(Debug)]
 struct Surface {
     canvas: HtmlCanvasElement,
@@ -16,13 +16,13 @@ struct Surface {
 }
 
 impl Surface {
-    /// Takes over `canvas`. `None` if the browser has no 2D context to give.
+    /// Returns `None` if the browser provides no 2D context.
     fn new(canvas: HtmlCanvasElement) -> Option<Self> {
         let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
         Some(Self { canvas, context })
     }
 
-    /// Gives the canvas the pixels for `extent`; free if it has them.
+    /// Resizes the canvas's pixel buffer to match `extent`.
     ///
     /// Setting the size of a canvas clears it and resets its state even when nothing changes, so
     /// it is only set when it has to be.
@@ -36,7 +36,7 @@ impl Surface {
     }
 }
 
-/// A canvas of a component, which takes its context when it is first drawn on.
+/// A component's canvas. It acquires its 2D context when it is first drawn on.
 #[derive(Clone, Copy, Debug)]
 pub struct Sheet {
     node: NodeRef<Canvas>,
@@ -44,7 +44,7 @@ pub struct Sheet {
 }
 
 impl Sheet {
-    /// A sheet for the canvas that will carry its [`node`](Self::node).
+    /// Creates a sheet. Attach [`node`](Self::node) to a `<canvas>` element before drawing.
     pub fn new() -> Self {
         Self {
             node: NodeRef::new(),
@@ -52,14 +52,14 @@ impl Sheet {
         }
     }
 
-    /// The reference the canvas element has to carry.
+    /// Returns the value for the canvas element's `node_ref` attribute.
     pub fn node(&self) -> NodeRef<Canvas> {
         self.node
     }
 
-    /// Clears the canvas and draws on it. `paper` is the colour that lies below.
+    /// Clears the canvas and calls `draw`. `paper` is the background colour behind the canvas.
     ///
-    /// Inside an effect this tracks the canvas, so the first drawing happens once it is there.
+    /// Inside an effect, this tracks the element, so the effect runs again once the canvas is mounted.
     pub fn draw(
         &self,
         palette: &Palette,

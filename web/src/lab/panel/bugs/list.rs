@@ -1,4 +1,4 @@
-//! The cards of the list of bugs: first the bugs that real systems had, then the others by subject.
+//! The list of bugs that the visitor can inject: first those found in real systems, then the others by subject.
 
 use leptos::prelude::*;
 
@@ -9,28 +9,34 @@ use crate::protocol::RunSource;
 use crate::protocol::bugs::Bug;
 use crate::subject::Subject;
 
-/// A card for every bug that does visible harm, and a list of the others.
+/// Draws a card for every bug that does visible harm, and a plain list of the others.
 pub(super) fn view(state: LabState) -> AnyView {
     let bugs = state.of_run(|run| run.bugs.clone());
     let groups = move || {
         let bugs = bugs.read();
-        let is_famous = |bug: &Bug| bug.title.is_some() && bug.precedent.is_some();
-        let cards = Subject::ALL.map(|subject| {
-            let is_member =
-                |bug: &Bug| bug.title.is_some() && !is_famous(bug) && bug.subject == subject;
-            group(state, (subject.title(), "bug-cards"), &bugs, &is_member)
+        // Only a bug that does visible harm has a title.
+        let does_harm = |bug: &Bug| bug.title.is_some();
+        let is_famous = |bug: &Bug| does_harm(bug) && bug.precedent.is_some();
+        let by_subject = Subject::ALL.map(|subject| {
+            let is_member = |bug: &Bug| does_harm(bug) && !is_famous(bug) && bug.subject == subject;
+            group(state, subject.title(), "bug-cards", &bugs, &is_member)
         });
-        let heading = ("Caught before any harm", "bug-list");
-        (
-            group(
-                state,
-                ("Found in real systems", "bug-cards"),
-                &bugs,
-                &is_famous,
-            ),
-            cards,
-            group(state, heading, &bugs, &|bug| bug.title.is_none()),
-        )
+        let famous = group(
+            state,
+            "Found in real systems",
+            "bug-cards",
+            &bugs,
+            &is_famous,
+        );
+        let is_harmless = |bug: &Bug| !does_harm(bug);
+        let harmless = group(
+            state,
+            "Caught before any harm",
+            "bug-list",
+            &bugs,
+            &is_harmless,
+        );
+        (famous, by_subject, harmless)
     };
     view! {
         <InjectedBug />
@@ -43,9 +49,11 @@ pub(super) fn view(state: LabState) -> AnyView {
     .into_any()
 }
 
+/// Draws a heading, and the cards of the bugs for which `is_member` holds.
 fn group(
     state: LabState,
-    (title, class): (&'static str, &'static str),
+    title: &'static str,
+    class: &'static str,
     bugs: &[Bug],
     is_member: &dyn Fn(&Bug) -> bool,
 ) -> AnyView {

@@ -1,4 +1,4 @@
-//! The open card: its harm and cause, what a user sees with and without the bug, and the steps that led there.
+//! Shows one injected bug: its harm, its cause, the run with and without it, and the steps that led to the harm.
 
 use leptos::prelude::*;
 
@@ -10,19 +10,21 @@ use crate::protocol::bugs::{Bug, Cause, Comparison, Row};
 use crate::protocol::{Request, RunSource};
 use crate::shared::icon::{Icon, IconName};
 
-/// The card of the bug whose run is open. `leave` returns to the list of bugs.
-pub(super) fn view(state: LabState, bug: &Bug, leave: Callback<()>) -> AnyView {
+/// Draws the details of the bug whose run is open. `show_list` returns to the list of bugs.
+pub(super) fn view(state: LabState, bug: &Bug, show_list: Callback<()>) -> AnyView {
     let name = bug.name;
     let has_bug = state.of_run(|run| run.broken.is_some());
-    let switch = move |_| {
+    let toggle_bug = move |_| {
         if has_bug.get_untracked() {
             state.ask(&Request::RemoveBug);
         } else {
             state.open(RunSource::Bug(name.into()));
         }
     };
-    let outcome = part(state, |it| (it.harm_at, it.harm.clone()));
-    let outcome = move || match outcome.get() {
+    let harm = of_comparison(state, |comparison| {
+        (comparison.harm_at, comparison.harm.clone())
+    });
+    let outcome = move || match harm.get() {
         (_, Some(harm)) if has_bug.get() => callout("callout bad", harm, None),
         (_, Some(harm)) => callout("callout warn", format!("With the bug: {harm}"), None),
         (Some(at), None) => {
@@ -41,31 +43,35 @@ pub(super) fn view(state: LabState, bug: &Bug, leave: Callback<()>) -> AnyView {
             callout("callout accent", text.into(), Some(replay))
         }
     };
-    let cause = part(state, |it| it.cause.clone());
+    let cause = of_comparison(state, |comparison| comparison.cause.clone());
     // A bug without a title is caught before a user has lost anything.
-    let loss = if bug.title.is_some() {
+    let loss_heading = if bug.title.is_some() {
         "What a user loses"
     } else {
         "What a user could lose"
     };
-    let cause = move || cause.get().map(|cause| explanation(state, cause, loss));
-    let rows = part(state, |it| it.rows.clone());
-    let story = part(state, |it| it.steps.clone());
-    let precedent = bug.precedent.unwrap_or_default().1;
+    let cause_view = move || {
+        cause
+            .get()
+            .map(|cause| explanation(state, cause, loss_heading))
+    };
+    let rows = of_comparison(state, |comparison| comparison.rows.clone());
+    let steps_so_far = of_comparison(state, |comparison| comparison.steps.clone());
+    let (_system, precedent) = bug.precedent.unwrap_or_default();
     view! {
         <header>
-            <button class="btn small" type="button" on:click=move |_| leave.run(())>
+            <button class="btn small" type="button" on:click=move |_| show_list.run(())>
                 <Icon name=IconName::Prev />
                 "All bugs"
             </button>
             <h2>{bug.title.unwrap_or("Caught before any harm")}</h2>
-            <button class="btn small" type="button" on:click=switch>
+            <button class="btn small" type="button" on:click=toggle_bug>
                 {move || if has_bug.get() { "Run it without the bug" } else { "Run it with the bug" }}
             </button>
         </header>
         <p class="sub"><b>"The bug: "</b>{format!("{}. {precedent}", bug.mistake)}</p>
         <div role="status" aria-label="Outcome">{outcome}</div>
-        {cause}
+        {cause_view}
         <table class="table tight" aria-label="What a user sees">
             <thead>
                 <tr>
@@ -77,13 +83,13 @@ pub(super) fn view(state: LabState, bug: &Bug, leave: Callback<()>) -> AnyView {
             <tbody>{move || rows.get().into_iter().map(row).collect_view()}</tbody>
         </table>
         <h3>"Steps so far"</h3>
-        {move || steps(state, story.get())}
+        {move || steps(state, steps_so_far.get())}
     }
     .into_any()
 }
 
-/// A part of the comparison. It follows the run at reading pace, and changes only when its value does.
-fn part<T>(state: LabState, pick: fn(&Comparison) -> T) -> Memo<T>
+/// Returns a memo of one part of the comparison. It updates at the pace of [`LabState::view`].
+fn of_comparison<T>(state: LabState, pick: fn(&Comparison) -> T) -> Memo<T>
 where
     T: Default + PartialEq + Send + Sync + 'static,
 {
@@ -93,7 +99,8 @@ where
     })
 }
 
-fn explanation(state: LabState, cause: Cause, loss: &'static str) -> AnyView {
+/// Draws when the bug acts, the rule that it breaks, and what a user loses.
+fn explanation(state: LabState, cause: Cause, loss_heading: &'static str) -> AnyView {
     let time = format::moment(cause.at, state.run.read_untracked().end);
     view! {
         <dl class="cause">
@@ -101,7 +108,7 @@ fn explanation(state: LabState, cause: Cause, loss: &'static str) -> AnyView {
             <dd>{cause.mistake + " "}{request_button(state, "Go to the cause", Request::Visit(cause.at))}</dd>
             <dt>"The correct rule"</dt>
             <dd>{cause.correct}</dd>
-            <dt>{loss}</dt>
+            <dt>{loss_heading}</dt>
             <dd>{cause.loss}</dd>
         </dl>
     }

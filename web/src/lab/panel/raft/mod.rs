@@ -1,4 +1,4 @@
-//! The details behind the logs: the selected entry, and how far the leader has brought its peers.
+//! The Raft panel: the details of the selected log entry, and the leader's replication progress.
 
 mod progress;
 
@@ -16,32 +16,37 @@ pub(super) fn RaftPanel() -> impl IntoView {
     view! { <EntryDetail selected /><ProgressTable /> }
 }
 
-/// The selected entry in words.
+/// Shows the fields of the selected log entry, or says that no running node has it.
 #[component]
 fn EntryDetail(selected: Memo<Option<u64>>) -> impl IntoView {
     let state = expect_context::<LabState>();
     let entry = state.view(|snapshot| snapshot.log.selected.clone());
-    let logs = state.view(|snapshot| snapshot.log.rows.len());
-    let facts = move || {
+    let log_count = state.view(|snapshot| snapshot.log.rows.len());
+    let details = move || {
         let entry = entry.get()?;
         let nodes: Vec<_> = entry.durable_on.iter().map(ToString::to_string).collect();
-        let durable = format!("{} ({} of {})", nodes.join(" "), nodes.len(), logs.get());
-        let facts = [
+        let durable = format!(
+            "{} ({} of {})",
+            nodes.join(" "),
+            nodes.len(),
+            log_count.get()
+        );
+        let fields = [
             ("index", format::thousands(entry.index)),
             ("term", entry.term.to_string()),
             ("command", entry.command),
             ("prefix hash", entry.prefix_hash),
             ("durable on", durable),
         ];
-        let fact = |(name, value)| view! { <div><dt>{name}</dt><dd>{value}</dd></div> };
-        Some(view! { <dl class="detail">{facts.map(fact).collect_view()}</dl> })
+        let field_view = |(name, value)| view! { <div><dt>{name}</dt><dd>{value}</dd></div> };
+        Some(view! { <dl class="detail">{fields.map(field_view).collect_view()}</dl> })
     };
     let missing = move || {
         let index = selected.get().filter(|_| entry.read().is_none())?;
         Some(view! { <p class="detail">{format!("No running node has entry {index}.")}</p> })
     };
     view! {
-        {facts}
+        {details}
         {missing}
     }
 }

@@ -1,4 +1,4 @@
-//! The leader's view of its peers.
+//! The table of the leader's replication progress with each peer.
 
 use leptos::prelude::*;
 use quorate_base::Micros;
@@ -16,13 +16,13 @@ pub(super) fn ProgressTable() -> impl IntoView {
     let caption = state.view(caption);
     let rows = turns::view(state, false.into(), move |snapshot| {
         let patience = state.run.read_untracked().patience;
-        let elected = state.with_history(|history| {
+        let elected_at = state.with_history(|history| {
             let mut terms = history.leaders().iter();
             terms
-                .rfind(|it| Some(it.node) == snapshot.leader && it.from <= snapshot.now)
-                .map(|it| it.from)
+                .rfind(|term| Some(term.node) == snapshot.leader && term.from <= snapshot.now)
+                .map(|term| term.from)
         });
-        let tenure = elected.map_or(Micros::MAX, |at| snapshot.now.since(at));
+        let tenure = elected_at.map_or(Micros::MAX, |at| snapshot.now.since(at));
         snapshot
             .log
             .progress
@@ -56,7 +56,7 @@ pub(super) fn ProgressTable() -> impl IntoView {
     }
 }
 
-/// One peer, ready to print.
+/// One peer, formatted for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Row {
     peer: String,
@@ -65,21 +65,21 @@ struct Row {
     next_index: String,
     in_flight: String,
     last_heard: String,
-    /// It has not answered for longer than a follower would wait.
-    silent: bool,
+    /// Whether the peer has not replied for longer than a follower would wait for its leader.
+    is_silent: bool,
     lag: String,
 }
 
 impl Row {
-    /// `tenure` is the time since the leader was elected.
+    /// A peer counts as silent after `patience` without a reply. `tenure` is the time since the leader was elected.
     fn new(peer: &ProgressView, patience: Micros, tenure: Micros) -> Self {
-        let known = |number: u64| match number {
+        let dash_if_zero = |number: u64| match number {
             0 => String::from("–"),
             _ => number.to_string(),
         };
-        let silent = peer.last_heard > patience;
-        // What a silent peer lacks is a guess of the leader's, and at least that much.
-        let at_least = if silent { "≥ " } else { "" };
+        let is_silent = peer.last_heard > patience;
+        // The leader can only estimate a silent peer's lag, so the number is shown as a lower bound.
+        let at_least = if is_silent { "≥ " } else { "" };
         Self {
             peer: peer.peer.to_string(),
             state: match peer.state {
@@ -87,7 +87,7 @@ impl Row {
                 ProgressState::Replicate => "replicate",
                 ProgressState::Snapshot => "snapshot",
             },
-            match_index: known(peer.match_index),
+            match_index: dash_if_zero(peer.match_index),
             next_index: peer.next_index.to_string(),
             in_flight: peer.in_flight.to_string(),
             // For a peer that has never replied, the leader counts from its own election.
@@ -96,7 +96,7 @@ impl Row {
             } else {
                 format!("{} ago", format::span(peer.last_heard))
             },
-            silent,
+            is_silent,
             lag: format!("{at_least}{}", peer.lag),
         }
     }
@@ -109,14 +109,14 @@ impl Row {
                 <td class="r mono">{self.match_index}</td>
                 <td class="r mono">{self.next_index}</td>
                 <td class="r mono">{self.in_flight}</td>
-                <td class=if self.silent { "r u-bad" } else { "r" }>{self.last_heard}</td>
+                <td class=if self.is_silent { "r u-bad" } else { "r" }>{self.last_heard}</td>
                 <td class="r mono">{self.lag}</td>
             </tr>
         }
     }
 }
 
-/// `leader n4, term 5, 7 voters, 2 learners`.
+/// Returns a summary such as `leader n4, term 5, 7 voters, 2 learners`.
 fn caption(snapshot: &Snapshot) -> String {
     let Some((leader, term)) = snapshot.leader.zip(leader_term(snapshot)) else {
         return String::from("no leader");
@@ -162,7 +162,7 @@ mod tests {
             ("1.2 s ago", "≥ 8")
         );
         assert_eq!(silent.match_index, "–");
-        assert!(silent.silent);
+        assert!(silent.is_silent);
         assert_eq!(row(Micros::from_secs(5), 0).last_heard, "not in this term");
         let heard = row(Micros::from_millis(31), 45);
         assert_eq!(
@@ -170,6 +170,6 @@ mod tests {
             ("31 ms ago", "8")
         );
         assert_eq!(heard.match_index, "45");
-        assert!(!heard.silent);
+        assert!(!heard.is_silent);
     }
 }

@@ -1,4 +1,4 @@
-//! The details of the decision on the stage: its outcome, its steps, and the way to its neighbours.
+//! Shows the outcome and the steps of a scaling decision, and the buttons that go to the previous and next decision.
 
 use leptos::prelude::*;
 use quorate_base::Micros;
@@ -31,8 +31,9 @@ pub(super) fn controls(state: LabState) -> AnyView {
     .into_any()
 }
 
-fn outcome(words: &DecisionWords) -> impl IntoView + use<> {
-    let (class, icon, status) = match words.status {
+/// Draws the decision's status as a badge, followed by its outcome.
+fn outcome(decision: &DecisionWords) -> impl IntoView + use<> {
+    let (class, icon, status) = match decision.status {
         Status::NoChange => ("badge", IconName::Minus, "No change"),
         Status::Proposed => ("badge accent", IconName::Clock, "Proposed"),
         Status::InProgress => ("badge accent", IconName::Clock, "In progress"),
@@ -43,7 +44,7 @@ fn outcome(words: &DecisionWords) -> impl IntoView + use<> {
         <p class="outcome">
             <span class=class><Icon name=icon />{status}</span>
             " "
-            {words.outcome.clone()}
+            {decision.outcome.clone()}
         </p>
     }
 }
@@ -56,6 +57,7 @@ fn next(decisions: &[DecisionMark], shown: Micros) -> Option<&DecisionMark> {
     decisions.iter().find(|mark| mark.at > shown)
 }
 
+/// Draws a button that shows the decision that `neighbour` finds. It is disabled if there is none.
 fn step_button(
     label: &'static str,
     icon: IconName,
@@ -87,13 +89,16 @@ fn step_button(
     }
 }
 
-/// The numbered steps of that decision.
+/// Lists the steps by which the autoscaler reached the decision that is shown.
 #[component]
 pub(super) fn Chain() -> impl IntoView {
     let state = expect_context::<LabState>();
     let steps = Memo::new(move |_| {
         let notes = state.notes.read();
-        let steps = notes.decision.as_ref().map(|words| words.steps.clone());
+        let steps = notes
+            .decision
+            .as_ref()
+            .map(|decision| decision.steps.clone());
         steps.unwrap_or_default()
     });
     let row = |step: StepWords| {

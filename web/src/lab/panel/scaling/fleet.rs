@@ -1,21 +1,21 @@
-//! The capacity of a node and the limits of the fleet. A change restarts the run.
+//! The form for the capacity of a node and the size limits of the fleet.
 
 use leptos::prelude::*;
 
 use crate::lab::state::LabState;
 use crate::protocol::{Fleet, RunSource};
 
-/// The three fields.
+/// The form. A change restarts the run.
 #[component]
 pub(super) fn FleetForm() -> impl IntoView {
     let state = expect_context::<LabState>();
     let fleet = state.of_run(|run| run.fleet);
-    let field = move |label: &'static str, of: fn(&mut Fleet) -> &mut u32| {
-        let value = move || of(&mut fleet.get()).to_string();
+    let field = move |label: &'static str, field_of: fn(&mut Fleet) -> &mut u32| {
+        let value = move || field_of(&mut fleet.get()).to_string();
         let change = move |input: web_sys::HtmlInputElement| {
             let mut changed = fleet.get_untracked();
             if let Ok(number) = input.value().trim().parse() {
-                *of(&mut changed) = number;
+                *field_of(&mut changed) = number;
                 state.open(RunSource::Fleet(changed));
             }
             // The field shows the run's value, which stays the same if the change is refused.

@@ -1,4 +1,4 @@
-//! The subject Scaling: the autoscaler's decision, the load that led to it, and the limits of the fleet.
+//! The card and the panel of the Scaling subject: the autoscaler's decision, the load, and the limits of the fleet.
 
 mod decision;
 mod fleet;
@@ -43,20 +43,20 @@ pub(super) fn ScalingPanel() -> impl IntoView {
     }
 }
 
-/// Which load drives the run. Choosing another one restarts the run.
+/// The buttons that choose the load. Choosing another load restarts the run.
 #[component]
 fn LoadButtons() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let kind = state.of_run(|run| run.load);
-    let button = move |of: LoadKind, words: &'static str, choose: fn(LabState)| {
+    let current_kind = state.of_run(|run| run.load);
+    let button = move |kind: LoadKind, label: &'static str, choose: fn(LabState)| {
         view! {
             <button
                 class="btn small"
                 type="button"
-                aria-pressed=move || (kind.get() == of).to_string()
+                aria-pressed=move || (current_kind.get() == kind).to_string()
                 on:click=move |_| choose(state)
             >
-                {words}
+                {label}
             </button>
         }
     };
@@ -73,19 +73,19 @@ fn LoadButtons() -> impl IntoView {
     }
 }
 
-/// Where a trace begins and how fast it is played, while one drives the run.
+/// The form for the start time and the replay speed of a traffic trace. It is shown only while a trace drives the run.
 #[component]
 fn TraceForm() -> impl IntoView {
     let state = expect_context::<LabState>();
     let play = state.of_run(|run| run.trace.clone());
     let open = move |from, speed| state.open(RunSource::Trace(TracePlay { from, speed }));
-    let from = move |text: &str| {
+    let non_empty = move |text: &str| {
         let text = text.trim();
         (!text.is_empty()).then(|| text.to_owned())
     };
     let form = move || {
         let play = play.get()?;
-        let (kept_from, kept_speed) = (play.from.clone(), play.speed);
+        let (current_from, current_speed) = (play.from.clone(), play.speed);
         Some(view! {
             <div class="trace">
                 <label class="field">
@@ -96,7 +96,7 @@ fn TraceForm() -> impl IntoView {
                         title="A date such as 1998-07-07 or 1998-07-07 18:30:00"
                         value=play.from.clone().unwrap_or_default()
                         on:change:target=move |event| {
-                            open(from(&event.target().value()), kept_speed);
+                            open(non_empty(&event.target().value()), current_speed);
                         }
                     />
                 </label>
@@ -110,13 +110,13 @@ fn TraceForm() -> impl IntoView {
                         value=play.speed.to_string()
                         on:change:target=move |event| {
                             if let Ok(speed) = event.target().value().parse() {
-                                open(kept_from.clone(), speed);
+                                open(current_from.clone(), speed);
                             }
                         }
                     />
                     <span>"times as fast as recorded"</span>
                 </label>
-                <p class="sub" hidden=kept_speed == 1>
+                <p class="sub" hidden=current_speed == 1>
                     "Start-up times and cooldowns are not sped up. To judge a policy, use the "
                     <a href="workbench.html">"workbench"</a> "."
                 </p>

@@ -7,16 +7,31 @@ use crate::lab::state::LabState;
 use crate::protocol::Request;
 use crate::protocol::scaling::{Setting, Tuning};
 
+/// The step of both sliders, in their own units.
 const STEP: u64 = 5;
 
-/// A slider at one value.
+/// The label, range and current value of a slider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Reading {
     label: &'static str,
     unit: &'static str,
     /// The usual range. A scenario's own value may lie outside it.
-    range: (u64, u64),
+    range: Bounds,
     value: u64,
+}
+
+/// The lowest and the highest value of a slider.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Bounds {
+    min: u64,
+    max: u64,
+}
+
+/// Settings that the visitor has chosen, and that the engine may not have applied yet.
+#[derive(Clone, Copy)]
+struct Pending {
+    tuning: Tuning,
+    is_dragging: bool,
 }
 
 /// How a slider reads its value from the settings, and writes it back.
@@ -32,19 +47,19 @@ const SETTING: Slider = Slider {
             Setting::Cooldown(length) => Reading {
                 label: "Cooldown",
                 unit: " s",
-                range: (0, 120),
+                range: Bounds { min: 0, max: 120 },
                 value: length.as_secs(),
             },
             Setting::Target(percent) => Reading {
                 label: "Target usage",
                 unit: "%",
-                range: (20, 100),
+                range: Bounds { min: 20, max: 100 },
                 value: percent.into(),
             },
         })
     },
     write: |tuning, value| {
-        tuning.setting = tuning.setting.map(|it| match it {
+        tuning.setting = tuning.setting.map(|setting| match setting {
             Setting::Cooldown(_) => Setting::Cooldown(Micros::from_secs(value.into())),
             Setting::Target(_) => Setting::Target(value),
         });
@@ -56,44 +71,50 @@ const STARTUP: Slider = Slider {
         Some(Reading {
             label: "Time to boot a node",
             unit: " s",
-            range: (5, 90),
+            range: Bounds { min: 5, max: 90 },
             value: tuning.startup.as_secs(),
         })
     },
     write: |tuning, value| tuning.startup = Micros::from_secs(value.into()),
 };
 
+/// Draws both sliders. After a change, each also shows its previous value.
 pub(in crate::lab::panel) fn view(state: LabState) -> AnyView {
-    // The sliders keep the chosen values, and whether one is still held, until the engine's picture has them too.
-    let chosen = RwSignal::new(None::<(Tuning, bool)>);
+    // The sliders show the visitor's choice until the drag has ended and the engine has applied it.
+    let pending = RwSignal::new(None::<Pending>);
     Effect::new(move |_| {
         state.run.track();
         state.notice.track();
-        let is_held = chosen.get_untracked().is_some_and(|(_, is_held)| is_held);
-        if state.seeking.get().is_none() && state.is_answered() && !is_held {
-            chosen.set(None);
+        let is_dragging = pending
+            .get_untracked()
+            .is_some_and(|pending| pending.is_dragging);
+        if state.seeking.get().is_none() && state.is_answered() && !is_dragging {
+            pending.set(None);
         }
     });
     let tuning = Memo::new(move |_| {
         let shown = state.notes.read().stage.fleet.tuning;
-        chosen.get().map_or(shown, |(tuning, _)| tuning)
+        pending.get().map_or(shown, |pending| pending.tuning)
     });
     let slider = move |Slider { read, write }| {
         let reading = Memo::new(move |_| read(tuning.get()));
         let text = move |describe: fn(Reading) -> String| {
             move || reading.get().map(describe).unwrap_or_default()
         };
-        let earlier = move || {
-            let before = read(state.notes.read().stage.fleet.before.as_ref()?.0);
-            before
-                .filter(|it| Some(*it) != reading.get())
-                .map(|it| amount(it) + " → ")
+        let previous_value = move || {
+            let notes = state.notes.read();
+            let (earlier_tuning, _score) = notes.stage.fleet.before.as_ref()?;
+            let before = read(*earlier_tuning)?;
+            (Some(before) != reading.get()).then(|| value_with_unit(before) + " → ")
         };
         let choose = move |event: leptos::ev::Event, is_dragging: bool| {
             if let Ok(value) = event_target_value(&event).parse() {
                 let mut tuning = tuning.get_untracked();
                 write(&mut tuning, value);
-                chosen.set(Some((tuning, is_dragging)));
+                pending.set(Some(Pending {
+                    tuning,
+                    is_dragging,
+                }));
                 state.ask(&Request::Tune {
                     tuning,
                     is_dragging,
@@ -102,20 +123,20 @@ pub(in crate::lab::panel) fn view(state: LabState) -> AnyView {
         };
         view! {
             <label class="setting" hidden=move || reading.read().is_none()>
-                <b>{text(|it| it.label.into())}</b>
-                <span aria-hidden="true">{earlier}<b>{text(amount)}</b></span>
+                <b>{text(|reading| reading.label.into())}</b>
+                <span aria-hidden="true">{previous_value}<b>{text(value_with_unit)}</b></span>
                 <input
                     class="range"
                     type="range"
-                    min=text(|it| bounds(it).0.to_string())
-                    max=text(|it| bounds(it).1.to_string())
+                    min=text(|reading| bounds(reading).min.to_string())
+                    max=text(|reading| bounds(reading).max.to_string())
                     step=STEP.to_string()
-                    aria-valuetext=text(amount)
-                    style=text(fill)
-                    prop:value=text(|it| it.value.to_string())
+                    aria-valuetext=text(value_with_unit)
+                    style=text(track_style)
+                    prop:value=text(|reading| reading.value.to_string())
                     on:input=move |event| choose(event, true)
                     on:change=move |event| choose(event, false)
-                    // A slider that returns to where its drag began reports no change.
+                    // The browser fires no `change` event if a drag ends at the value where it began.
                     on:pointerup=move |event| choose(event.into(), false)
                 />
             </label>
@@ -124,18 +145,20 @@ pub(in crate::lab::panel) fn view(state: LabState) -> AnyView {
     view! { <div class="sliders" aria-live="off">{[SETTING, STARTUP].map(slider)}</div> }.into_any()
 }
 
-fn amount(reading: Reading) -> String {
+fn value_with_unit(reading: Reading) -> String {
     format!("{}{}", reading.value, reading.unit)
 }
 
-fn bounds(Reading { range, value, .. }: Reading) -> (u64, u64) {
-    (
-        range.0.min(value / STEP * STEP),
-        range.1.max(value.next_multiple_of(STEP)),
-    )
+/// Returns the usual range, widened in whole steps to include the value.
+fn bounds(Reading { range, value, .. }: Reading) -> Bounds {
+    Bounds {
+        min: range.min.min(value / STEP * STEP),
+        max: range.max.max(value.next_multiple_of(STEP)),
+    }
 }
 
-fn fill(reading: Reading) -> String {
-    let (least, most) = bounds(reading);
-    format!("--p:{}%", (reading.value - least) * 100 / (most - least))
+/// Returns the style that fills the track up to the thumb.
+fn track_style(reading: Reading) -> String {
+    let Bounds { min, max } = bounds(reading);
+    format!("--p:{}%", (reading.value - min) * 100 / (max - min))
 }

@@ -1,4 +1,4 @@
-//! The card of the open chapter: its steps, the narration, and buttons that stay in place.
+//! The card of the open chapter: its steps, its narration, its question and its navigation buttons.
 
 use leptos::prelude::*;
 
@@ -12,24 +12,29 @@ use crate::tab::Tab;
 
 /// A chapter, and the reader's answer to its question.
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Reading {
+struct ReaderState {
     story: StoryView,
     guess: Option<usize>,
 }
 
-impl Reading {
+impl ReaderState {
+    /// Whether the story is paused at its question.
     fn is_asking(&self) -> bool {
         let story = &self.story;
         story.phase == Phase::Waiting && story.done == story.asked_after && !story.is_seeking
     }
 
     /// Whether the reader has nothing left to do at this step. The main button works either way.
-    fn is_ready_to_go_on(&self) -> bool {
-        let has_met_goal = self.story.goal.iter().all(|it| matches!(it, Goal::Met(_)));
+    fn is_ready_to_advance(&self) -> bool {
+        let has_met_goal = self
+            .story
+            .goal
+            .iter()
+            .all(|goal| matches!(goal, Goal::Met(_)));
         has_met_goal && (!self.is_asking() || self.guess.is_some())
     }
 
-    /// Judges the guess once the run has shown the answer.
+    /// Says whether the guess was right. Returns `None` except at the step that reveals the answer.
     fn verdict(&self) -> Option<String> {
         let StoryView {
             done,
@@ -51,30 +56,30 @@ impl Reading {
     }
 }
 
-/// The card. Without a chapter, it only offers the subject's story.
+/// The story's card. If no chapter is open, it only offers to start the subject's story.
 #[component]
 pub fn Story() -> impl IntoView {
     let state = expect_context::<LabState>();
     let completed = expect_context::<Completed>();
-    let reading = Memo::new(move |_| {
+    let reader = Memo::new(move |_| {
         let story = state.story.get().unwrap_or_default();
         let guess = state
             .guess
             .get()
             .filter(|guess| *guess < story.answers.len());
-        Reading { story, guess }
+        ReaderState { story, guess }
     });
-    let phase = Memo::new(move |_| reading.read().story.phase);
-    let listing = Memo::new(move |_| reading.read().story.listing);
-    let text = Memo::new(move |_| reading.read().story.text);
-    let is_asking = Memo::new(move |_| reading.read().is_asking());
+    let phase = Memo::new(move |_| reader.read().story.phase);
+    let listing = Memo::new(move |_| reader.read().story.listing);
+    let text = Memo::new(move |_| reader.read().story.text);
+    let is_asking = Memo::new(move |_| reader.read().is_asking());
     Effect::new(move |_| {
         if matches!(phase.get(), Phase::Ended | Phase::Turn) {
             completed.insert(listing.get().slug);
         }
     });
     parts::keep_in_view(state);
-    let is_finished = Memo::new(move |_| ends_course(state, &reading.read().story));
+    let is_finished = Memo::new(move |_| ends_course(state, &reader.read().story));
     view! {
         <section
             class="story"
@@ -82,34 +87,35 @@ pub fn Story() -> impl IntoView {
             class:absent=move || state.story.read().is_none()
             aria-label="Story"
         >
-            <style>{move || parts::highlights(&reading.read().story)}</style>
+            <style>{move || parts::highlights(&reader.read().story)}</style>
             <header>{catalogue::menu(listing)}</header>
             <div class="progress">
-                <ol>{steps(state, reading)}</ol>
+                <ol>{steps(state, reader)}</ol>
                 <span class="play" hidden=move || phase.get() == Phase::Ended><PlayButton /></span>
             </div>
             <div class="narration" aria-live="polite">
-                {move || reading.read().verdict().map(|verdict| view! { <p class="verdict">{verdict}</p> })}
+                {move || reader.read().verdict().map(|verdict| view! { <p class="verdict">{verdict}</p> })}
                 {move || narration(text.get())}
                 <p hidden=move || phase.get() != Phase::Ended || is_finished.get()>
                     <a href=move || state.subject.get().guide()>"Read the guide"</a>
                 </p>
-                {move || is_finished.get().then(farewell)}
+                {move || is_finished.get().then(closing_note)}
                 {move || (phase.get() == Phase::Turn).then(|| goal::view(state))}
             </div>
-            {move || is_asking.get().then(|| answers(state, &reading.read().story))}
-            {actions(state, reading)}
+            {move || is_asking.get().then(|| answers(state, &reader.read().story))}
+            {actions(state, reader)}
         </section>
     }
 }
 
+/// Whether the last chapter of the course has ended.
 fn ends_course(state: LabState, story: &StoryView) -> bool {
     story.phase == Phase::Ended
         && !url::is_embedded()
         && state.chapter_beside(story, Direction::Forward).is_none()
 }
 
-fn farewell() -> impl IntoView {
+fn closing_note() -> impl IntoView {
     view! {
         <p>
             <b>"That was the last chapter. "</b>"See what breaks without these rules, or follow the tutorial to "
@@ -118,26 +124,44 @@ fn farewell() -> impl IntoView {
     }
 }
 
-/// A button for each pause of the chapter, and one for the visitor's turn.
-fn steps(state: LabState, reading: Memo<Reading>) -> AnyView {
-    let current = Memo::new(move |_| reading.read().story.done);
-    let all = move || {
-        let story = &reading.read().story;
-        let turn = story.has_turn.then_some(story.steps.len());
-        let labels = ["Start"].iter().chain(&story.steps).enumerate();
-        let step = |(done, label): (usize, &&'static str)| {
-            (story.listing, done, *label, turn == Some(done))
+/// One button in the list of a chapter's steps.
+#[derive(Clone, Copy)]
+struct StepButton {
+    chapter: Listing,
+    /// The number of steps that are finished at the pause that the button opens.
+    done: usize,
+    label: &'static str,
+    /// Whether this is the visitor's turn, which shows its label instead of a number.
+    is_turn: bool,
+}
+
+/// Draws a button for each pause of the chapter, and one for the visitor's turn.
+fn steps(state: LabState, reader: Memo<ReaderState>) -> AnyView {
+    let current = Memo::new(move |_| reader.read().story.done);
+    let all_steps = move || {
+        let story = &reader.read().story;
+        let turn_index = story.has_turn.then_some(story.steps.len());
+        let labels = ["Start"].iter().chain(&story.steps).copied();
+        let step = |(done, label)| StepButton {
+            chapter: story.listing,
+            done,
+            label,
+            is_turn: turn_index == Some(done),
         };
-        labels.map(step).collect::<Vec<_>>()
+        labels.enumerate().map(step).collect::<Vec<_>>()
     };
-    let button = move |(chapter, done, label, is_turn): (Listing, usize, &'static str, bool)| {
+    let button = move |step: StepButton| {
+        let StepButton {
+            chapter,
+            done,
+            label,
+            is_turn,
+        } = step;
+        let number = done + 1;
         let (name, text) = if is_turn {
             (label.to_owned(), label.to_owned())
         } else {
-            (
-                format!("Step {}: {label}", done + 1),
-                (done + 1).to_string(),
-            )
+            (format!("Step {number}: {label}"), number.to_string())
         };
         view! {
             <li
@@ -156,13 +180,14 @@ fn steps(state: LabState, reading: Memo<Reading>) -> AnyView {
             </li>
         }
     };
-    view! { <For each=all key=|(chapter, done, ..)| (chapter.slug, *done) children=button /> }
+    view! { <For each=all_steps key=|step| (step.chapter.slug, step.done) children=button /> }
         .into_any()
 }
 
+/// Draws each line of `text` as a paragraph. Text between asterisks is bold.
 fn narration(text: &'static str) -> AnyView {
-    let part = |(place, part): (usize, &'static str)| {
-        if place % 2 == 1 {
+    let part = |(index, part): (usize, &'static str)| {
+        if index % 2 == 1 {
             view! { <b>{part}</b> }.into_any()
         } else {
             part.into_any()
@@ -172,13 +197,14 @@ fn narration(text: &'static str) -> AnyView {
     text.lines().map(paragraph).collect_view().into_any()
 }
 
+/// Draws the chapter's question, with a button for each answer.
 fn answers(state: LabState, story: &StoryView) -> AnyView {
-    let answer = |(place, text): (usize, &'static str)| {
+    let answer = |(index, text): (usize, &'static str)| {
         let choose = move |_| {
-            state.guess.set(Some(place));
+            state.guess.set(Some(index));
             state.write_url(Entry::Same);
         };
-        let is_chosen = move || (state.guess.get() == Some(place)).to_string();
+        let is_chosen = move || (state.guess.get() == Some(index)).to_string();
         view! { <button class="btn" type="button" aria-pressed=is_chosen on:click=choose>{text}</button> }
     };
     let buttons = story
@@ -194,17 +220,18 @@ fn answers(state: LabState, story: &StoryView) -> AnyView {
         .into_any()
 }
 
-/// No button is ever `disabled`, so that each keeps the focus from step to step.
-fn actions(state: LabState, reading: Memo<Reading>) -> AnyView {
-    let is_aside = move || reading.read().story.phase == Phase::Aside;
-    let is_playing = move || reading.read().story.phase == Phase::Playing && state.running.get();
+/// Draws the navigation buttons. They use `aria-disabled` instead of `disabled`, so that they keep the focus from step
+/// to step.
+fn actions(state: LabState, reader: Memo<ReaderState>) -> AnyView {
+    let is_aside = move || reader.read().story.phase == Phase::Aside;
+    let is_playing = move || reader.read().story.phase == Phase::Playing && state.running.get();
     let is_at_start = move || {
-        let story = &reading.read().story;
+        let story = &reader.read().story;
         (story.done, story.phase) == (0, Phase::Waiting)
             && state.chapter_beside(story, Direction::Back).is_none()
     };
     let label = move || {
-        let story = &reading.read().story;
+        let story = &reader.read().story;
         match story.phase {
             Phase::Waiting => story.steps[story.done],
             Phase::Playing if is_playing() => "Running…",
@@ -231,10 +258,10 @@ fn actions(state: LabState, reading: Memo<Reading>) -> AnyView {
             </button>
             <button
                 class="btn next"
-                class:primary=move || !is_aside() && reading.read().is_ready_to_go_on()
+                class:primary=move || !is_aside() && reader.read().is_ready_to_advance()
                 type="button"
                 aria-disabled=move || is_playing().to_string()
-                on:click=move |_| untrack(|| go_on(state, &reading.get().story))
+                on:click=move |_| untrack(|| advance(state, &reader.get().story))
             >
                 {label}
             </button>
@@ -247,8 +274,8 @@ fn actions(state: LabState, reading: Memo<Reading>) -> AnyView {
     .into_any()
 }
 
-/// What the main button does.
-fn go_on(state: LabState, story: &StoryView) {
+/// Handles a click on the main button.
+fn advance(state: LabState, story: &StoryView) {
     match story.phase {
         Phase::Waiting | Phase::Playing => state.ask(&Request::Continue),
         Phase::Aside if story.steps.is_empty() => state.start_over(),

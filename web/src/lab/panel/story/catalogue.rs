@@ -7,32 +7,36 @@ use crate::lab::state::LabState;
 use crate::protocol::RunSource;
 use crate::protocol::stories::Listing;
 
-/// The title of the `open` chapter, as a menu of the whole course, and its number.
+/// Draws a menu of all chapters with the `open` one selected, and that chapter's number.
 pub(super) fn menu(open: Memo<Listing>) -> AnyView {
     let state = expect_context::<LabState>();
     let completed = expect_context::<Completed>();
-    let all = state.of_run(|run| run.chapters.clone());
-    let option = move |it: Listing| {
+    let chapters = state.of_run(|run| run.chapters.clone());
+    let option = move |chapter: Listing| {
         view! {
-            <option value=it.slug prop:selected=move || open.get() == it>
-                {it.title}{move || completed.contains(it.slug).then_some(" ✓")}
+            <option value=chapter.slug prop:selected=move || open.get() == chapter>
+                {chapter.title}{move || completed.contains(chapter.slug).then_some(" ✓")}
             </option>
         }
     };
     let choose = move |event| {
         let slug = event_target_value(&event);
-        if let Some(it) = all.get_untracked().iter().find(|it| it.slug == slug) {
-            state.open(RunSource::Chapter((it.slug, 0)));
+        if let Some(chapter) = chapters
+            .get_untracked()
+            .iter()
+            .find(|chapter| chapter.slug == slug)
+        {
+            state.open(RunSource::Chapter((chapter.slug, 0)));
         }
     };
     let number = move || {
-        let all = all.read();
-        let index = all.iter().position(|it| *it == open.get())?;
-        Some(format!("Chapter {} of {}", index + 1, all.len()))
+        let chapters = chapters.read();
+        let index = chapters.iter().position(|chapter| *chapter == open.get())?;
+        Some(format!("Chapter {} of {}", index + 1, chapters.len()))
     };
     view! {
         <select class="input" aria-label="Chapter" on:change=choose>
-            {move || all.get().into_iter().map(option).collect_view()}
+            {move || chapters.get().into_iter().map(option).collect_view()}
         </select>
         <span class="sub">{number}</span>
     }

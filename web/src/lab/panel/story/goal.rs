@@ -1,4 +1,4 @@
-//! The box that judges the visitor's turn, and the sliders that the goal of Scaling needs.
+//! Shows whether the visitor has met a chapter's goal. For Scaling, also shows the sliders that the goal needs.
 
 use leptos::prelude::*;
 
@@ -8,7 +8,8 @@ use crate::protocol::Request;
 use crate::protocol::stories::Goal;
 use crate::subject::Subject;
 
-/// The box is part of the narration, so a screen reader announces its changes.
+/// Draws the goal's status and its buttons. They are inside the narration's live region, so screen readers announce
+/// changes.
 pub(super) fn view(state: LabState) -> AnyView {
     let goal = Memo::new(move |_| state.story.read().as_ref()?.goal.clone());
     let has_sliders = Memo::new(move |_| state.subject.get() == Subject::Scaling);

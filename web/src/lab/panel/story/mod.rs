@@ -1,7 +1,7 @@
-//! The stories: follow a few steps in a real run, predict the result, and read why.
+//! The stories: guided chapters in which the reader follows a real run, predicts its result and reads the explanation.
 //!
-//! The engine has the text and knows the reader's place. The page adds the guess, which travels in the link, and the
-//! list of completed chapters, which stays in the browser.
+//! The engine holds the text and the reader's position. The page holds the reader's guess, which is stored in the URL,
+//! and the list of completed chapters, which is stored in the browser.
 
 mod card;
 mod catalogue;

@@ -1,4 +1,4 @@
-//! Points at the parts of the page that a pause talks about.
+//! Highlights the parts of the page that a story's pause describes, and scrolls them into view.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -12,18 +12,19 @@ use crate::shared::url;
 /// The space that is left around the parts, in pixels.
 const MARGIN: f64 = 14.0;
 
-/// A style sheet that outlines what the headline of a pause names.
+/// Returns a style sheet that outlines the first part in the story's focus, while the story is paused.
 pub(super) fn highlights(story: &StoryView) -> String {
     let is_paused = matches!(story.phase, Phase::Waiting | Phase::Ended) && !story.is_seeking;
     let part = story.focus.split(' ').next().filter(|_| is_paused);
-    part.map_or_else(String::new, |it| {
-        ["[data-part~='", it, "']{outline:var(--highlight)}"].concat()
+    part.map_or_else(String::new, |name| {
+        ["[data-part~='", name, "']{outline:var(--highlight)}"].concat()
     })
 }
 
-/// In a narrow window, the pictures scroll between the headline and the card. Each pause scrolls to its parts.
+/// Scrolls to the described parts at each pause. This matters in a narrow window, where the stage scrolls between the
+/// headline and the story's card.
 pub(super) fn keep_in_view(state: LabState) {
-    // The goal changes while the visitor acts, and the page must not scroll then.
+    // The memo leaves out the goal. It changes while the visitor acts, and the page must not scroll then.
     let pause = Memo::new(move |_| {
         let story = state.story.get()?;
         let is_paused =
@@ -35,14 +36,19 @@ pub(super) fn keep_in_view(state: LabState) {
     });
     Effect::new(move |_| {
         if let Some(story) = pause.get().filter(|_| !url::is_embedded()) {
-            // Large pictures are drawn over several turns.
+            // A large stage is drawn over several frames, so wait until it is complete.
             turns::take_last(move || _ = scroll_to(&story));
         }
     });
 }
 
+/// Scrolls until the focused parts are above the card, but never moves their top under the headline. Returns `None` if
+/// it did not scroll.
 fn scroll_to(story: &StoryView) -> Option<()> {
-    let (headline, card) = (boxes(".lead").pop()?, boxes(".story").pop()?);
+    let (headline, card) = (
+        visible_rects(".lead").pop()?,
+        visible_rects(".story").pop()?,
+    );
     // In a wide window, the card is beside the stage and covers nothing.
     if card.left() >= headline.right() {
         return None;
@@ -50,28 +56,28 @@ fn scroll_to(story: &StoryView) -> Option<()> {
     let parts: Vec<_> = story
         .focus
         .split(' ')
-        .flat_map(|part| boxes(&format!("[data-part~='{part}']")))
+        .flat_map(|part| visible_rects(&format!("[data-part~='{part}']")))
         .collect();
-    let top = parts.iter().map(|it| it.top()).reduce(f64::min)?;
-    let bottom = parts.iter().map(|it| it.bottom()).reduce(f64::max)?;
+    let top = parts.iter().map(|rect| rect.top()).reduce(f64::min)?;
+    let bottom = parts.iter().map(|rect| rect.bottom()).reduce(f64::max)?;
     let mut distance = bottom + MARGIN - card.top();
-    // Once a chapter has begun, the pictures need the room of the navigation.
+    // After the first step, also scroll the masthead out of view, because the stage needs its space.
     if story.done > 0 {
-        distance = distance.max(boxes(".masthead").pop()?.bottom());
+        distance = distance.max(visible_rects(".masthead").pop()?.bottom());
     }
     window().scroll_by_with_x_and_y(0.0, distance.min(top - headline.height()));
     Some(())
 }
 
-/// Where the visible elements that match a selector are.
-fn boxes(selector: &str) -> Vec<DomRect> {
-    let Ok(all) = document().query_selector_all(selector) else {
+/// Returns the bounding rectangles of the visible elements that match `selector`.
+fn visible_rects(selector: &str) -> Vec<DomRect> {
+    let Ok(nodes) = document().query_selector_all(selector) else {
         return Vec::new();
     };
     let elements =
-        (0..all.length()).filter_map(|index| all.item(index)?.dyn_into::<Element>().ok());
+        (0..nodes.length()).filter_map(|index| nodes.item(index)?.dyn_into::<Element>().ok());
     elements
-        .map(|it| it.get_bounding_client_rect())
-        .filter(|it| it.height() > 0.0)
+        .map(|element| element.get_bounding_client_rect())
+        .filter(|rect| rect.height() > 0.0)
         .collect()
 }

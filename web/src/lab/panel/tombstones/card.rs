@@ -1,4 +1,4 @@
-//! The card of the tombstone that the headline is about: its stage, and what each node knows of it.
+//! The card of the featured tombstone: how close it is to being pruned, and which nodes have seen it.
 
 use leptos::prelude::*;
 use quorate_sim::Snapshot;
@@ -9,45 +9,47 @@ use crate::protocol::tombstones::{Featured, Life, NodeRow, Pruned, Reason};
 use crate::shared::icon::{Icon, IconName};
 use crate::tombstone::{Stage, Status};
 
-/// The stages of a tombstone's life.
-const STEPS: [&str; 4] = ["created", "spreading", "confirmed", "pruned"];
+/// The stages that a tombstone passes through.
+const STAGES: [&str; 4] = ["created", "spreading", "confirmed", "pruned"];
 
-const EMPTY: &str = "A removal leaves a record, called a tombstone. It tells the other replicas of the removal, \
-                     and is pruned once they all have it.";
+const EXPLAINER: &str = "A removal leaves a record, called a tombstone. It tells the other replicas of the removal, \
+                         and is pruned once they all have it.";
 
-/// The card.
+/// Shows the tombstone that the headline describes, or explains tombstones if there is none.
 #[component]
 pub fn TombstoneCard() -> impl IntoView {
     let state = expect_context::<LabState>();
     let shown = state.view(move |snapshot| {
         let featured = state.notes.read_untracked().featured.clone()?;
-        Some((Row::new(&featured.life, snapshot), featured))
+        Some((Summary::new(&featured.life, snapshot), featured))
     });
     let content = move || match shown.get() {
-        Some((row, featured)) => life(row, featured),
-        None => view! { <header><h2>"No tombstones"</h2></header><p>{EMPTY}</p> }.into_any(),
+        Some((summary, featured)) => details(summary, featured),
+        None => view! { <header><h2>"No tombstones"</h2></header><p>{EXPLAINER}</p> }.into_any(),
     };
     view! { <section class="sect tombstone" aria-label="Tombstone">{content}</section> }
 }
 
-fn life(row: Row, featured: Featured) -> AnyView {
-    let (stages, (question, answer)) = (row.stages(), featured.why);
+fn details(summary: Summary, featured: Featured) -> AnyView {
+    let stages = summary.stages();
+    let (question, answer) = featured.why;
     let omitted =
         (featured.omitted > 0).then(|| format::count(featured.omitted, "more node", "more nodes"));
     view! {
         <header>
-            <h2>"Tombstone of "<s>{row.element}</s></h2>
-            <span class="sub">{row.origin}</span>
+            <h2>"Tombstone of "<s>{summary.element}</s></h2>
+            <span class="sub">{summary.origin}</span>
         </header>
-        <p class="progress">{stages}{row.text}</p>
-        <ul class="witnesses">{featured.nodes.into_iter().map(node).collect_view()}</ul>
+        <p class="progress">{stages}{summary.text}</p>
+        <ul class="witnesses">{featured.nodes.into_iter().map(node_row).collect_view()}</ul>
         <p class="sub">{omitted}</p>
         <p class="callout accent"><span><b>{question}</b>" "{answer}</span></p>
     }
     .into_any()
 }
 
-fn node(row: NodeRow) -> AnyView {
+/// Draws whether one node has seen the tombstone, and the reason.
+fn node_row(row: NodeRow) -> AnyView {
     let (class, icon) = if row.has_seen {
         ("u-ok", IconName::Check)
     } else {
@@ -63,21 +65,22 @@ fn node(row: NodeRow) -> AnyView {
     .into_any()
 }
 
-/// One tombstone in words.
+/// One tombstone, formatted for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Row {
+struct Summary {
     element: String,
     origin: String,
-    /// The class of each of the [`STEPS`].
-    steps: [&'static str; 4],
+    /// The CSS class of each of the [`STAGES`].
+    stage_classes: [&'static str; 4],
     text: String,
 }
 
-impl Row {
+impl Summary {
     fn new(life: &Life, snapshot: &Snapshot) -> Self {
         let status = Status::of(snapshot, std::slice::from_ref(life), life.dot);
-        let steps = match (life.pruned.map(|pruned| pruned.reason), status.stage) {
+        let stage_classes = match (life.pruned.map(|pruned| pruned.reason), status.stage) {
             (Some(Reason::Stable), _) => ["done", "done", "done", "now ok"],
+            // Pruned without the confirmation of every node.
             (Some(_), _) => ["done", "done", "skipped", "now ok"],
             (None, Stage::Created) => ["now", "", "", ""],
             (None, Stage::Spreading) => ["done", "now", "", ""],
@@ -88,7 +91,7 @@ impl Row {
         Self {
             element: life.element.clone(),
             origin: format!("removed by {}, {age} ago", life.dot.replica.node),
-            steps,
+            stage_classes,
             text: format!("{status}{freed}"),
         }
     }
@@ -96,15 +99,20 @@ impl Row {
     /// The four stages, with the current one highlighted.
     fn stages(&self) -> AnyView {
         let step = |(name, class)| view! { <span class=class>{name}</span> };
-        let steps = STEPS.into_iter().zip(self.steps).map(step).collect_view();
+        let steps = STAGES
+            .into_iter()
+            .zip(self.stage_classes)
+            .map(step)
+            .collect_view();
         view! { <span class="steps" aria-hidden="true">{steps}</span> }.into_any()
     }
 }
 
-/// What pruning has freed, as the end of a status.
+/// Describes the space that pruning freed, as a suffix of the status text.
 fn freed(pruned: Pruned) -> String {
     let bytes = format::thousands(pruned.bytes as u64);
     let nodes = format::count(pruned.nodes, "node", "nodes");
+    // More than one tombstone per node was pruned, so the bytes are those of the whole batch.
     if pruned.tombstones > pruned.nodes {
         format!("; its batch freed {bytes} bytes on {nodes}")
     } else {

@@ -1,4 +1,5 @@
-//! The subject Tombstones: a card with the life of one, and a panel with their cost and the pruning settings.
+//! The card and the panel of the Tombstones subject. The card follows one tombstone, and the panel shows their total
+//! cost.
 
 mod card;
 mod settings;
@@ -13,7 +14,7 @@ use crate::tombstone;
 pub(super) use card::TombstoneCard;
 use settings::SettingsForm;
 
-/// The panel.
+/// Shows the cost charts, the pruning settings and the pruning rule.
 #[component]
 pub(super) fn TombstonesPanel() -> impl IntoView {
     let rule = expect_context::<LabState>().view(|snapshot| tombstone::rule(&snapshot.sets));

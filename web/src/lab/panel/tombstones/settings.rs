@@ -9,11 +9,12 @@ use crate::lab::state::LabState;
 use crate::protocol::RunSource;
 use crate::protocol::tombstones::{Experiment, Settings};
 
-/// A number in the form. The browser checks its range.
+/// A numeric input of the form. The browser validates its range.
 struct Field {
     label: &'static str,
     step: &'static str,
     max: &'static str,
+    /// Formats the field's current value.
     text: fn(Settings) -> String,
 }
 
@@ -38,7 +39,7 @@ const FIELDS: [Field; 3] = [
     },
 ];
 
-/// The settings. Applying them replays the run up to the current moment.
+/// The form. Submitting it replays the run up to the current moment with the new settings.
 #[component]
 pub(super) fn SettingsForm() -> impl IntoView {
     let state = expect_context::<LabState>();
@@ -46,12 +47,16 @@ pub(super) fn SettingsForm() -> impl IntoView {
     let inputs = [(); 3].map(|()| NodeRef::<Input>::new());
     let apply = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
-        let number = |input: NodeRef<Input>| input.get_untracked().map(|it| it.value_as_number());
-        if let [Some(age_limit), Some(interval), Some(most)] = inputs.map(number) {
+        let number = |input: NodeRef<Input>| {
+            input
+                .get_untracked()
+                .map(|element| element.value_as_number())
+        };
+        if let [Some(age_limit), Some(interval), Some(max_tombstones)] = inputs.map(number) {
             let settings = Settings {
-                interval: Micros::from_millis(whole(interval * 1_000.0).into()),
-                age_limit: Micros::from_millis(whole(age_limit * 1_000.0).into()),
-                max_tombstones: whole(most),
+                interval: Micros::from_millis(round_to_u32(interval * 1_000.0).into()),
+                age_limit: Micros::from_millis(round_to_u32(age_limit * 1_000.0).into()),
+                max_tombstones: round_to_u32(max_tombstones),
             };
             state.open(RunSource::Tombstones(Experiment::Settings(settings)));
         }
@@ -86,7 +91,7 @@ pub(super) fn SettingsForm() -> impl IntoView {
     }
 }
 
-/// Seconds without trailing zeros: `10`, `0.5`.
+/// Formats a duration as seconds without trailing zeros: `10`, `0.5`.
 fn seconds(span: Micros) -> String {
     let text = span.to_string();
     text.trim_end_matches('0').trim_end_matches('.').into()
@@ -97,6 +102,6 @@ fn seconds(span: Micros) -> String {
     clippy::cast_sign_loss,
     reason = "the form accepts only numbers in range"
 )]
-fn whole(number: f64) -> u32 {
+fn round_to_u32(number: f64) -> u32 {
     number.round() as u32
 }
