@@ -1,4 +1,4 @@
-//! What clients saw, as a history for an independent judge.
+//! Converts the clients' operations into a history for the independent linearizability checker.
 
 use std::sync::Arc;
 
@@ -8,70 +8,71 @@ use quorate_lincheck::{Answer, Call, History, Recorder, Value};
 use super::{Client, Operations, Performed};
 use crate::machine::{Operation, Reply};
 
-/// An end of an operation.
+/// The start or the end of an operation.
 #[derive(Clone, Copy, Debug)]
-enum End<'a> {
-    /// It is over.
-    Return(&'a Performed),
-    /// It begins.
+enum Endpoint<'a> {
     Call(NodeId, Operation),
+    Return(&'a Performed),
 }
 
-/// The history of all operations, those that are still in flight included: they may have happened.
+/// Returns the history of all operations. It includes those still in flight, because they may have taken effect.
 ///
-/// Of one instant the returns come first. Nothing arrives in the instant in which it is sent, so what
-/// is asked in an instant happens after it, and what was answered happened before.
+/// Within one instant, returns are ordered before calls. No message arrives in the instant in which it is sent, so an
+/// operation called at that instant takes effect later, and one that returns took effect earlier.
 pub(crate) fn history(operations: &Operations, clients: &[Client]) -> History<Call, Answer> {
-    let mut ends: Vec<(Micros, u8, End<'_>)> = Vec::new();
+    let mut endpoints: Vec<(Micros, Endpoint<'_>)> = Vec::new();
     for performed in operations.iter() {
-        let call = End::Call(performed.client, performed.operation);
-        ends.push((performed.invoked_at, 1, call));
-        ends.push((performed.returned_at, 0, End::Return(performed)));
+        let call = Endpoint::Call(performed.client, performed.operation);
+        endpoints.push((performed.invoked_at, call));
+        endpoints.push((performed.returned_at, Endpoint::Return(performed)));
     }
     for client in clients {
         if let Some((operation, since)) = client.in_flight() {
-            ends.push((since, 1, End::Call(client.id(), operation)));
+            endpoints.push((since, Endpoint::Call(client.id(), operation)));
         }
     }
-    ends.sort_by_key(|&(at, order, _)| (at, order));
+    endpoints.sort_by_key(|&(at, endpoint)| {
+        let is_call = matches!(endpoint, Endpoint::Call(..));
+        (at, is_call)
+    });
     let mut recorder = Recorder::default();
-    for (position, (.., end)) in (1..).zip(ends) {
-        let taken = match end {
-            End::Call(client, operation) => {
+    for (position, (_, endpoint)) in (1..).zip(endpoints) {
+        let result = match endpoint {
+            Endpoint::Call(client, operation) => {
                 let key: Arc<str> = format!("k{}", operation.key()).into();
-                recorder.call(position, client.0, key, asked(operation))
+                recorder.call(position, client.0, key, to_call(operation))
             }
-            End::Return(performed) => match performed.outcome {
-                Some((reply, _)) => recorder.answer(position, performed.client.0, told(reply)),
+            Endpoint::Return(performed) => match performed.outcome {
+                Some((reply, _)) => recorder.answer(position, performed.client.0, to_answer(reply)),
                 None => recorder.give_up(position, performed.client.0),
             },
         };
-        taken.expect("a client does one thing at a time");
+        result.expect("a client does one thing at a time");
     }
     recorder.finish()
 }
 
-fn asked(operation: Operation) -> Call {
+fn to_call(operation: Operation) -> Call {
     match operation {
-        Operation::Put { value, .. } => Call::Write(number(Some(value))),
+        Operation::Put { value, .. } => Call::Write(to_value(Some(value))),
         Operation::CompareAndSet {
             expected, value, ..
         } => Call::CompareAndSet {
-            expected: number(expected),
-            new: number(Some(value)),
+            expected: to_value(expected),
+            new: to_value(Some(value)),
         },
         Operation::Get { .. } => Call::Read,
     }
 }
 
-fn told(reply: Reply) -> Answer {
+fn to_answer(reply: Reply) -> Answer {
     match reply {
         Reply::Written => Answer::Done,
         Reply::Mismatch => Answer::Different,
-        Reply::Value(value) => Answer::Found(number(value)),
+        Reply::Value(value) => Answer::Found(to_value(value)),
     }
 }
 
-fn number(value: Option<u64>) -> Option<Value> {
+fn to_value(value: Option<u64>) -> Option<Value> {
     value.map(|value| Value::Integer(value.into()))
 }

@@ -1,7 +1,7 @@
-//! What clients saw: the black box that a history checker looks at.
+//! The log of finished client operations, which is the input of the history checker.
 //!
-//! A run is copied often, for checkpoints, and its history grows all the time. So it lies in pieces
-//! that copies share, and only the last, unfinished piece is copied.
+//! A run is cloned for every checkpoint while this log keeps growing. So the log is stored in chunks that clones share,
+//! and only the last, unfinished chunk is copied.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -50,27 +50,27 @@ impl fmt::Display for Performed {
 /// The finished operations of all clients, in order of completion.
 #[derive(Clone, Debug, Default)]
 pub struct Operations {
-    /// Full pieces of [`PIECE`] operations.
-    pieces: VecDeque<Arc<[Performed]>>,
-    /// Fewer than [`PIECE`].
+    /// The full chunks, each with [`CHUNK_LEN`] operations.
+    chunks: VecDeque<Arc<[Performed]>>,
+    /// The unfinished chunk.
     last: Vec<Performed>,
-    /// How many pieces are kept; nothing means all.
-    most: Option<usize>,
+    /// How many full chunks are kept, or `None` to keep all.
+    max_chunks: Option<usize>,
 }
 
-/// Operations in a piece.
-const PIECE: usize = 256;
+/// The number of operations in a full chunk.
+const CHUNK_LEN: usize = 256;
 
 impl Operations {
     /// Iterates over the finished client operations that the simulation still retains, in order of completion.
     pub fn iter(&self) -> impl Iterator<Item = &Performed> {
-        let pieces = self.pieces.iter().flat_map(|piece| piece.iter());
-        pieces.chain(&self.last)
+        let chunks = self.chunks.iter().flat_map(|chunk| chunk.iter());
+        chunks.chain(&self.last)
     }
 
     /// Returns the number of finished client operations that the simulation still retains.
     pub fn len(&self) -> usize {
-        self.pieces.len() * PIECE + self.last.len()
+        self.chunks.len() * CHUNK_LEN + self.last.len()
     }
 
     /// Returns whether the simulation retains no finished client operations.
@@ -80,25 +80,25 @@ impl Operations {
 
     pub(crate) fn push(&mut self, performed: Performed) {
         self.last.push(performed);
-        if self.last.len() == PIECE {
-            self.pieces
+        if self.last.len() == CHUNK_LEN {
+            self.chunks
                 .push_back(Arc::from(std::mem::take(&mut self.last)));
-            self.forget();
+            self.drop_old_chunks();
         }
     }
 
-    /// Keeps hardly more than the last `most` from now on.
-    pub(crate) fn keep(&mut self, most: usize) {
-        self.most = Some(most.div_ceil(PIECE));
-        self.forget();
+    /// From now on, keeps only the latest `limit` operations, rounded up to whole chunks, and the unfinished chunk.
+    pub(crate) fn keep(&mut self, limit: usize) {
+        self.max_chunks = Some(limit.div_ceil(CHUNK_LEN));
+        self.drop_old_chunks();
     }
 
-    fn forget(&mut self) {
-        let beyond = self
-            .pieces
+    fn drop_old_chunks(&mut self) {
+        let excess = self
+            .chunks
             .len()
-            .saturating_sub(self.most.unwrap_or(usize::MAX));
-        self.pieces.drain(..beyond);
+            .saturating_sub(self.max_chunks.unwrap_or(usize::MAX));
+        self.chunks.drain(..excess);
     }
 }
 

@@ -1,9 +1,8 @@
-//! The clients of the key-value store: what an application would link against.
+//! The client of the key-value store, as an application would embed it.
 //!
-//! A client writes in a session and numbers its writes, so it may send one again to another node when
-//! no answer comes, and it still happens once. It reads without the log, from whatever node it talks
-//! to. It goes on until it has an answer; the one thing it cannot know is what became of a write
-//! whose session was closed behind its back.
+//! A client numbers its writes within a session. So it can resend a write to another node after a timeout, and the
+//! write still takes effect once. Reads bypass the log and can go to any node. A client retries until it has a
+//! response. The outcome of a write is unknown only if its session has expired.
 
 mod history;
 mod log;
@@ -18,27 +17,27 @@ pub use log::{Operations, Performed};
 
 use crate::machine::{Operation, Reply};
 
-/// Who acts for the actions of a scenario, beside the clients of its workload.
+/// The ID of the client that carries out a scenario's actions. The workload's clients have the IDs above it.
 pub(crate) const OPERATOR: NodeId = NodeId(1_000);
 
-/// Whether a name is that of a client and not of a node.
+/// Returns whether `id` belongs to a client instead of a node.
 pub(crate) fn is_client(id: NodeId) -> bool {
     id >= OPERATOR
 }
 
-/// What a client sends to a node.
+/// A client's request to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Request {
     pub(crate) client: NodeId,
-    /// Counts what the client asks; an attempt to ask again has the same number.
+    /// The request's sequence number at its client. A retry has the same number.
     pub(crate) number: u32,
     pub(crate) ask: Ask,
 }
 
-/// What it asks for.
+/// The content of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Ask {
-    /// A session.
+    /// Opens a session.
     Open,
     /// A write in a session.
     Call {
@@ -50,24 +49,24 @@ pub(crate) enum Ask {
     Get { key: u32 },
 }
 
-/// What a node answers.
+/// A node's response to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Answer {
     /// A session is open.
     Opened { session: u64 },
-    /// It was done, at this index of the log or before.
+    /// The operation took effect at or before this log index.
     Done { reply: Reply, index: u64 },
-    /// Not here, not now.
+    /// The node cannot serve the request now, so the client should try another.
     Unavailable,
-    /// There is no such session any more.
+    /// The session no longer exists.
     Expired,
 }
 
-/// A client.
+/// A client, which runs one operation at a time.
 #[derive(Clone, Debug)]
 pub(crate) struct Client {
     id: NodeId,
-    /// The node it talks to.
+    /// The node that receives the client's requests.
     target: NodeId,
     session: Option<u64>,
     /// The number of the last write in the session.
@@ -76,13 +75,14 @@ pub(crate) struct Client {
     request: u32,
     /// How many operations it has begun.
     begun: u64,
-    current: Option<Current>,
+    current: Option<InFlight>,
+    /// The queued operations, each with the node to send it to.
     waiting: VecDeque<(NodeId, Operation)>,
 }
 
-/// What it is about at the moment.
+/// The operation in flight.
 #[derive(Clone, Copy, Debug)]
-struct Current {
+struct InFlight {
     operation: Operation,
     invoked_at: Micros,
     ask: Ask,
@@ -90,7 +90,7 @@ struct Current {
 }
 
 impl Client {
-    /// A client that talks to `target` first.
+    /// Creates a client that sends its first request to `target`.
     pub(crate) fn new(id: NodeId, target: NodeId) -> Self {
         Self {
             id,
@@ -104,39 +104,39 @@ impl Client {
         }
     }
 
-    /// Its name.
+    /// Returns the client's ID.
     pub(crate) fn id(&self) -> NodeId {
         self.id
     }
 
-    /// The node it talks to.
+    /// Returns the node that receives the client's requests.
     pub(crate) fn target(&self) -> NodeId {
         self.target
     }
 
-    /// How many operations it has begun.
+    /// Returns how many operations the client has begun.
     pub(crate) fn begun(&self) -> u64 {
         self.begun
     }
 
-    /// Whether it has nothing to do.
+    /// Returns whether no operation is in flight.
     pub(crate) fn is_idle(&self) -> bool {
         self.current.is_none()
     }
 
-    /// Puts an operation on its list, to be done through a node.
-    pub(crate) fn want(&mut self, through: NodeId, operation: Operation) {
+    /// Queues an operation, to be sent to the node `through`.
+    pub(crate) fn enqueue(&mut self, through: NodeId, operation: Operation) {
         self.waiting.push_back((through, operation));
     }
 
-    /// Begins the next operation on its list, if it is idle and there is one.
+    /// Begins and returns the next queued operation, if the client is idle.
     pub(crate) fn begin(&mut self, now: Micros) -> Option<Operation> {
         if !self.is_idle() {
             return None;
         }
         let (target, operation) = self.waiting.pop_front()?;
         self.target = target;
-        self.current = Some(Current {
+        self.current = Some(InFlight {
             operation,
             invoked_at: now,
             ask: self.ask_for(operation),
@@ -147,13 +147,13 @@ impl Client {
         Some(operation)
     }
 
-    /// The operation that it is about, and since when.
+    /// Returns the operation in flight and the time of its invocation.
     pub(crate) fn in_flight(&self) -> Option<(Operation, Micros)> {
         let current = self.current?;
         Some((current.operation, current.invoked_at))
     }
 
-    /// What it asks at the moment, and the number of the attempt.
+    /// Returns the current request and the number of its attempt.
     pub(crate) fn request(&self) -> Option<(Request, u32)> {
         let current = self.current?;
         let request = Request {
@@ -164,8 +164,8 @@ impl Client {
         Some((request, current.attempt))
     }
 
-    /// No answer has come to an attempt, or none that helps: the next goes to another node. `false`
-    /// if it does not wait for it any more.
+    /// Starts the next attempt, at `target`, after `attempt` has failed. Returns `false` if the client no longer waits
+    /// for that attempt.
     pub(crate) fn retry(&mut self, request: u32, attempt: u32, target: NodeId) -> bool {
         match &mut self.current {
             Some(current) if self.request == request && current.attempt == attempt => {
@@ -177,7 +177,8 @@ impl Client {
         }
     }
 
-    /// Takes an answer to the request that it waits for; the operation, once it is over.
+    /// Handles a response, and ignores it unless it is for the current request. Returns the operation if it has
+    /// finished.
     pub(crate) fn answered(
         &mut self,
         now: Micros,
@@ -206,16 +207,17 @@ impl Client {
         }
     }
 
-    /// A session is open: now for the write.
-    fn ask_next(&mut self, current: Current) {
+    /// Moves on to the write itself, after its session has opened.
+    fn ask_next(&mut self, current: InFlight) {
         self.request += 1;
-        self.current = Some(Current {
+        self.current = Some(InFlight {
             ask: self.ask_for(current.operation),
             attempt: 0,
             ..current
         });
     }
 
+    /// Returns the request for an operation. A write without a session must open one first.
     fn ask_for(&self, operation: Operation) -> Ask {
         match (operation, self.session) {
             (Operation::Get { key }, _) => Ask::Get { key },
@@ -228,7 +230,7 @@ impl Client {
         }
     }
 
-    fn end(&mut self, current: Current, now: Micros, outcome: Option<(Reply, u64)>) -> Performed {
+    fn end(&mut self, current: InFlight, now: Micros, outcome: Option<(Reply, u64)>) -> Performed {
         self.current = None;
         Performed {
             client: self.id,
@@ -242,7 +244,7 @@ impl Client {
 }
 
 impl Ask {
-    /// The body of the entry that it becomes; a read becomes none.
+    /// Returns the body of the request's log entry, or `None` for a read, which is not logged.
     pub(crate) fn body(&self) -> Option<std::sync::Arc<[u8]>> {
         match *self {
             Self::Open => Some(Command::Open.encode()),
@@ -278,8 +280,8 @@ mod tests {
     #[test]
     fn a_write_opens_a_session_first_and_is_numbered_in_it() {
         let mut client = Client::new(NodeId(1_001), NODE);
-        client.want(NODE, PUT);
-        client.want(NODE, PUT);
+        client.enqueue(NODE, PUT);
+        client.enqueue(NODE, PUT);
         assert_eq!(client.begin(Micros(5)), Some(PUT));
         assert_eq!(client.begin(Micros(5)), None, "one at a time");
         assert_eq!(ask(&client), Ask::Open);
@@ -311,7 +313,7 @@ mod tests {
     #[test]
     fn an_attempt_is_repeated_elsewhere_and_only_once() {
         let mut client = Client::new(NodeId(1_001), NODE);
-        client.want(NODE, Operation::Get { key: 1 });
+        client.enqueue(NODE, Operation::Get { key: 1 });
         client.begin(Micros(1));
         assert!(client.retry(1, 0, NodeId(2)));
         assert!(!client.retry(1, 0, NodeId(3)), "that attempt is over");
@@ -324,12 +326,12 @@ mod tests {
     #[test]
     fn a_lost_session_leaves_the_outcome_unknown() {
         let mut client = Client::new(NodeId(1_001), NODE);
-        client.want(NODE, PUT);
+        client.enqueue(NODE, PUT);
         client.begin(Micros(1));
         client.answered(Micros(2), 1, Answer::Opened { session: 3 });
         let performed = client.answered(Micros(3), 2, Answer::Expired).unwrap();
         assert_eq!(performed.outcome, None);
-        client.want(NODE, PUT);
+        client.enqueue(NODE, PUT);
         client.begin(Micros(4));
         assert_eq!(ask(&client), Ask::Open);
     }

@@ -1,11 +1,11 @@
-//! What survives a crash.
+//! A simulated disk, which decides which writes survive a crash.
 //!
-//! A disk takes requests in order and syncs them one after the other. What was asked for and not
-//! yet synced is lost when the machine dies: a program that acts on it before the sync acts on nothing.
-//! That is the disk of the textbook. Real ones do worse, and so can this one: a crash in the
-//! middle of a write leaves a part of it ([`Image::tear`]), and a sync can be reported that was
-//! only promised. What such a lie left out is lost by a crash, unless an honest sync came after
-//! it: a write cache that is flushed is flushed as a whole.
+//! A disk syncs requests one at a time, in order. A crash loses every request that is not yet synced. Two further
+//! faults can be injected:
+//!
+//! - A crash during a write leaves a part of that write ([`Image::tear`]).
+//! - A sync reports success but leaves the write in a cache. A crash loses the cache, unless a real sync has flushed
+//!   all of it first.
 
 mod replica;
 mod voter;
@@ -17,45 +17,45 @@ use quorate_base::{Micros, Random};
 pub(crate) use replica::ReplicaDisk;
 pub(crate) use voter::{RaftDisk, VoterImage, VoterSynced, VoterWrite};
 
-/// What is on a disk, and how requests change it.
+/// The contents of a disk, and how write requests change them.
 pub(crate) trait Image {
-    /// A request.
+    /// A write request.
     type Write;
-    /// What the process is told when the request is done.
+    /// The completion that the process receives for a request.
     type Synced;
-    /// What a crash in the middle of a request has left of it.
+    /// A description of the part of a request that survived a crash.
     type Torn;
 
-    /// What the process will be told when `write` is done.
+    /// Returns the completion for `write`.
     fn report(write: &Self::Write) -> Self::Synced;
 
-    /// Does all of `write`.
+    /// Applies `write` completely.
     fn write(&mut self, write: Self::Write);
 
-    /// Does the part of `write` that a crash in the middle of it leaves.
+    /// Applies a random part of `write`, as a crash during the write would.
     fn tear(&mut self, write: Self::Write, random: &mut Random) -> Self::Torn;
 }
 
-/// A log-structured device: what is durable, what is in flight, and when it is free again.
+/// A disk with its durable contents and its queue of requests.
 #[derive(Clone, Debug)]
 pub(crate) struct Disk<I: Image> {
     durable: I,
-    /// Reported as synced and not durable, oldest first.
+    /// Writes that were reported as synced but are not durable, oldest first.
     cached: VecDeque<I::Write>,
     pending: VecDeque<Pending<I::Write>>,
     busy_until: Micros,
-    /// The disk was replaced by an empty one since a process last started from it.
+    /// Whether the disk was replaced by an empty one since a process last started from it.
     is_blank: bool,
 }
 
-/// What a crash has made of the requests in flight.
+/// The effect of a crash on a disk's unfinished requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Remains<I: Image> {
-    /// How many requests are lost that were reported as durable.
+    /// How many requests were lost although they had been reported as durable.
     pub(crate) lost: usize,
-    /// Requests that are done and will never be reported, oldest first.
+    /// The requests that completed but will never be reported, oldest first.
     pub(crate) done: Vec<I::Synced>,
-    /// What is left of the request after those, if the crash came in the middle of it.
+    /// The surviving part of the next request, if the crash interrupted it.
     pub(crate) torn: Option<I::Torn>,
 }
 
@@ -69,23 +69,23 @@ struct Pending<W> {
 /// What a sync does with a write that it reports as durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SyncMode {
-    /// It makes it durable.
+    /// The write becomes durable.
     Durable,
-    /// It leaves it in a cache, which a crash loses.
+    /// The write stays in a cache, which a crash loses.
     Cached,
 }
 
 /// What a crash does to the writes in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tearing {
-    /// Nothing of them is left.
+    /// The writes are lost completely.
     Clean,
-    /// A prefix of them is.
+    /// A prefix of the writes survives.
     Torn,
 }
 
 impl<I: Image> Disk<I> {
-    /// A disk with something on it.
+    /// Creates a disk with these contents.
     pub(crate) fn new(durable: I) -> Self {
         Self {
             durable,
@@ -96,7 +96,7 @@ impl<I: Image> Disk<I> {
         }
     }
 
-    /// Takes a request, and says when it will be reported as durable.
+    /// Queues a request. Returns the time at which it will be reported as durable.
     pub(crate) fn submit(
         &mut self,
         now: Micros,
@@ -109,7 +109,7 @@ impl<I: Image> Disk<I> {
         self.busy_until
     }
 
-    /// The oldest request is done, or so the disk says; what to tell the process.
+    /// Completes the oldest request, and returns its completion. With [`SyncMode::Cached`] it is not durable yet.
     pub(crate) fn sync(&mut self) -> Option<I::Synced> {
         let Pending { write, mode } = self.pending.pop_front()?;
         let report = I::report(&write);
@@ -120,21 +120,21 @@ impl<I: Image> Disk<I> {
         Some(report)
     }
 
-    /// The process stops and the machine goes on: what was in flight is gone, and a write cache
-    /// is none of the process's business.
+    /// Drops the requests in flight when the process stops. The write cache survives, because it belongs to the
+    /// machine.
     pub(crate) fn lose_pending(&mut self) {
         self.pending.clear();
         self.busy_until = Micros::ZERO;
     }
 
-    /// The machine dies; what is left of the requests in flight.
+    /// Crashes the machine, and returns what remains of the requests in flight.
     pub(crate) fn crash(&mut self, tearing: Tearing, random: &mut Random) -> Remains<I> {
         let lost = self.cached.len();
         let (mut done, mut torn) = (Vec::new(), None);
-        // What follows a write that is lost cannot be there without it.
+        // Writes reach the disk in order, so no later write can survive if a cached one is lost.
         if tearing == Tearing::Torn && lost == 0 {
-            let whole = random.index(self.pending.len() + 1);
-            for Pending { write, .. } in self.pending.drain(..whole) {
+            let completed = random.index(self.pending.len() + 1);
+            for Pending { write, .. } in self.pending.drain(..completed) {
                 done.push(I::report(&write));
                 self.durable.write(write);
             }
@@ -155,7 +155,7 @@ impl<I: Image> Disk<I> {
         &mut self.durable
     }
 
-    /// The disk breaks and an empty one takes its place.
+    /// Replaces the disk with an empty one.
     pub(crate) fn replace(&mut self, empty: I) {
         *self = Self {
             is_blank: true,
@@ -163,31 +163,31 @@ impl<I: Image> Disk<I> {
         };
     }
 
-    /// Whether the disk was replaced since this was last asked.
+    /// Returns whether the disk was replaced since the last call.
     pub(crate) fn take_blank(&mut self) -> bool {
         std::mem::take(&mut self.is_blank)
     }
 
-    /// Whether something was reported as synced and is not.
+    /// Returns whether a write was reported as synced but is not durable.
     pub(crate) fn lies(&self) -> bool {
         !self.cached.is_empty()
     }
 
-    /// How long a write would wait for those before it.
+    /// Returns how long a new write would wait for the earlier ones.
     pub(crate) fn queue(&self, now: Micros) -> Micros {
         self.busy_until.since(now)
     }
 
-    /// What is durable.
+    /// Returns the durable contents.
     pub(crate) fn durable(&self) -> &I {
         &self.durable
     }
 }
 
 impl SyncMode {
-    /// Leaves so many writes of a thousand in the cache.
+    /// Draws the mode of a sync, which is `Cached` in `lying_permille` of 1,000 cases.
     pub(crate) fn draw(random: &mut Random, lying_permille: u32) -> Self {
-        // No draw where there is no choice: honest disks leave the generator alone.
+        // A disk without this fault must not consume a random number.
         if lying_permille > 0 && random.chance(lying_permille) {
             Self::Cached
         } else {

@@ -1,4 +1,4 @@
-//! A replica's disk: its state, changed by records that are all or nothing.
+//! The disk of a CRDT replica, which holds a [`Store`] and changes it by atomic writes.
 
 use quorate_base::Random;
 use quorate_crdt::Store;
@@ -26,7 +26,6 @@ impl Image for Store {
         }
     }
 
-    /// The contract of a replica asks for writes that are all or nothing (a record with a
-    /// checksum, say), so a torn one is as if never begun.
+    /// A replica requires atomic writes, such as records with a checksum, so a torn write has no effect.
     fn tear(&mut self, _: quorate_replica::Persist, _: &mut Random) {}
 }

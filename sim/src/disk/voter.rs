@@ -1,7 +1,7 @@
-//! A voter's disk: the files of its Raft host, as bytes.
+//! A voter's disk, which holds the files of its Raft host as bytes.
 //!
-//! Each job of the host is one request. A torn request leaves its first operations, so a rename may be lost, and a part
-//! of the bytes of the next.
+//! Each job of the host is one request. A crash during a request keeps its first operations and some bytes of the next
+//! one, so a later rename may be lost.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +14,11 @@ use super::{Disk, Image};
 /// A voter's disk.
 pub(crate) type RaftDisk = Disk<VoterImage>;
 
-/// What a voter has on disk.
+/// The files on a voter's disk.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct VoterImage {
     files: BTreeMap<File, Vec<u8>>,
-    /// Whether any write of the consensus has reached the journal.
+    /// Whether any Raft write has reached the journal.
     is_used: bool,
     /// Whether the journal has been rewritten to start from a snapshot.
     is_compacted: bool,
@@ -29,22 +29,22 @@ pub(crate) struct VoterImage {
 pub(crate) struct VoterWrite {
     pub(crate) job: JobId,
     pub(crate) operations: Vec<Operation>,
-    /// The writes of the consensus that the operations make durable, for the observer.
+    /// The Raft writes that the operations make durable, for the observer.
     pub(crate) persists: Vec<Persist>,
     /// The index up to which the log was compacted, if the operations replace the journal.
     pub(crate) compacted: Option<u64>,
 }
 
-/// A request that is done.
+/// The completion of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct VoterSynced {
     pub(crate) job: JobId,
-    /// The last write of the consensus in it.
+    /// The number of the last Raft write in the request.
     pub(crate) io: Option<u64>,
     pub(crate) compacted: Option<u64>,
 }
 
-/// What a crash has left of the writes of the consensus in a request.
+/// The Raft writes of a request that survived a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct TornWrite {
     /// The last write that is complete.
@@ -54,7 +54,7 @@ pub(crate) struct TornWrite {
 }
 
 impl VoterImage {
-    /// The disk of a node whose group starts with this membership.
+    /// Creates the disk of a node whose group starts with this membership.
     pub(crate) fn fresh(group: Membership) -> Self {
         let journal = Record::Snapshot(Restored::fresh(group).snapshot).encode();
         Self {
@@ -63,7 +63,7 @@ impl VoterImage {
         }
     }
 
-    /// Whether the consensus has never written to it.
+    /// Returns whether Raft has never written to this disk.
     pub(crate) fn is_blank(&self) -> bool {
         !self.is_used
     }
@@ -78,7 +78,7 @@ impl VoterImage {
         Stored::read(journal, roster, self.snapshots())
     }
 
-    /// An index at or before the one from which the node would restart.
+    /// Returns an index at or before the one from which the node would restart.
     pub(crate) fn oldest_snapshot(&self) -> u64 {
         self.snapshots()
             .next()
@@ -93,7 +93,7 @@ impl VoterImage {
         })
     }
 
-    /// The memory that the files take.
+    /// Returns the total size of the files.
     pub(crate) fn bytes(&self) -> usize {
         self.files.values().map(Vec::len).sum()
     }
@@ -142,18 +142,21 @@ impl Image for VoterImage {
 
     fn tear(&mut self, write: VoterWrite, random: &mut Random) -> TornWrite {
         let mut operations = write.operations;
-        // The records of an ordinary write are its first append. Most of the time goes into them.
+        // An ordinary write spends most of its time on its first append, which holds the records, so the crash hits
+        // that. A compaction can be interrupted at any operation.
         let is_append = |operation: &Operation| matches!(operation, Operation::Append { .. });
-        let records = operations.iter().position(is_append);
-        let records = records.filter(|_| write.compacted.is_none());
-        let last = records.unwrap_or_else(|| random.index(operations.len()));
+        let records_append = operations
+            .iter()
+            .position(is_append)
+            .filter(|_| write.compacted.is_none());
+        let last = records_append.unwrap_or_else(|| random.index(operations.len()));
         operations.truncate(last + 1);
         let mut whole_records = 0;
         if let Some(Operation::Append { bytes, .. } | Operation::Write { bytes, .. }) =
             operations.last_mut()
         {
             bytes.truncate(random.index(bytes.len() + 1));
-            whole_records = records.map_or(0, |_| count_records(bytes));
+            whole_records = records_append.map_or(0, |_| count_records(bytes));
         }
         for operation in operations {
             if matches!(
@@ -163,6 +166,7 @@ impl Image for VoterImage {
                     ..
                 }
             ) {
+                // The new journal has replaced the old one, so all of its records survive.
                 whole_records = usize::MAX;
             }
             self.perform(operation);
@@ -173,7 +177,7 @@ impl Image for VoterImage {
 }
 
 impl TornWrite {
-    /// What the first `records` records of these writes amount to.
+    /// Returns the writes and parts that the first `records` records of `persists` cover.
     fn of(persists: &[Persist], mut records: usize) -> Self {
         let mut torn = Self::default();
         for persist in persists {
@@ -182,7 +186,7 @@ impl TornWrite {
                 torn.parts = persist
                     .records()
                     .take(records)
-                    .map(|it| part(&it))
+                    .map(|record| part(&record))
                     .collect();
                 break;
             }

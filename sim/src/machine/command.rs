@@ -1,8 +1,7 @@
-//! What the replicated log carries, as bytes.
+//! The commands in the replicated log, and their encoding.
 //!
-//! Four kinds of authors share one log: clients write keys, replicas change their membership, the
-//! leader's autoscaler gives orders, and the leader notes what the platform has done. That is the
-//! point of it: whatever several nodes must agree on has one order.
+//! Clients write keys, replicas change their membership, the leader's autoscaler issues orders, and the leader stops
+//! workers. All of them share one log, so that every node sees these changes in the same order.
 
 use std::fmt;
 use std::sync::Arc;
@@ -19,20 +18,20 @@ use super::values::Operation;
 /// A command of the replicated state machine.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Command {
-    /// A client opens a session, or calls in one.
+    /// A client opens a session, or makes a call in one.
     Client(ClientCommand),
     /// The membership of the replicated sets changes.
     Replicas(quorate_crdt::Entry),
     /// A leader's autoscaler decided something.
     Scaling(Box<Scaling>),
-    /// The platform is to switch a worker off that has left the group and the sets.
+    /// Switches off a worker that has left the Raft group and the sets.
     Stop { worker: NodeId },
-    /// A visitor writes a value, without a session.
+    /// Writes a value without a session, for the `write` action.
     Write { value: u64 },
 }
 
-/// What a client wants, and by which name its request goes: the node that holds the request answers it
-/// when the entry is applied.
+/// A client's command, with the ID of its request. The node that received the request responds when it applies the
+/// entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ClientCommand {
     pub(crate) client: NodeId,
@@ -41,20 +40,20 @@ pub(crate) struct ClientCommand {
     pub(crate) body: Arc<[u8]>,
 }
 
-/// What a controller decided, together with what it must remember of it: one entry, so that no order
-/// is ever given by a controller that then forgets it.
+/// An autoscaler's orders together with its state. They share one entry, so that the saved state includes every order
+/// that was issued.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Scaling {
-    /// The term in which its author leads. Void in an entry of any other.
+    /// The term of the leader that decided. The command is ignored in an entry of any other term.
     pub(crate) term: u64,
-    /// When it was decided, by the author's clock.
+    /// The time of the decision.
     pub(crate) decided_at: Micros,
     pub(crate) orders: Vec<Effect>,
     pub(crate) state: SavedController,
 }
 
 impl Command {
-    /// The bytes that go into the log.
+    /// Encodes the command as the payload of a log entry.
     pub(crate) fn encode(&self) -> Arc<[u8]> {
         let bytes = frame(Kind::Command, |out| match self {
             Self::Client(command) => {

@@ -1,8 +1,7 @@
-//! What the autoscaler of a leader remembers, as the log carries it.
+//! The autoscaler's state in the form in which the log carries it.
 //!
-//! Every node has to keep it and only the next leader has to understand it. Read by every node at once,
-//! the decisions in it took more time than the rest of the log. So it stays the text that it is, and
-//! is read by who takes over.
+//! Every node stores this state, but only the next leader needs to parse it. Parsing it on every node would take longer
+//! than applying the rest of the log, so it stays JSON text until a leader takes over.
 
 use std::sync::Arc;
 
@@ -11,28 +10,28 @@ use quorate_base::codec::{DecodeError, Reader};
 use quorate_json as json;
 use quorate_json::FieldError;
 
-/// The state of a controller as JSON. A copy shares the text.
+/// The state of a controller as JSON. Clones share the text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct SavedController(Arc<str>);
 
 impl SavedController {
-    /// The saved state of a controller.
+    /// Serializes the state of a controller.
     pub(crate) fn of(state: &ControllerState) -> Self {
         let text = serde_json::to_string(state).expect("plain data has a JSON form");
         Self(text.into())
     }
 
-    /// What it says.
+    /// Parses the state.
     pub(crate) fn state(&self) -> Result<ControllerState, FieldError> {
         json::read(&json::tree(&self.0)?)
     }
 
-    /// The text.
+    /// Returns the JSON text.
     pub(crate) fn as_bytes(&self) -> &[u8] {
         self.0.as_bytes()
     }
 
-    /// The text again, whatever it says.
+    /// Reads the text without parsing it as JSON.
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let offset = reader.offset();
         let text = str::from_utf8(reader.bytes()?)

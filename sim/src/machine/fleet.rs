@@ -1,8 +1,7 @@
-//! The workers there should be, as the log says.
+//! The replicated record of which workers should exist, and in which state.
 //!
-//! A worker is ordered, serves, drains, and leaves; this says how far each is, so that the node which
-//! leads next goes on where the last leader stopped. An order has a number and is applied once, however
-//! often a controller asks for it.
+//! A worker is ordered, serves, drains and leaves. The log records each stage, so that a new leader continues where the
+//! last one stopped. Each order has a number and is applied once, however often a controller repeats it.
 
 use std::collections::BTreeMap;
 
@@ -10,18 +9,18 @@ use quorate_autoscale::controller::{Effect, OrderId};
 use quorate_base::NodeId;
 use quorate_base::codec::{DecodeError, Reader, put_varint};
 
-/// What is to become of a worker.
+/// The stage that the log assigns to a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WorkerState {
-    /// It works, or boots to do so.
+    /// The worker is serving or booting.
     Active,
-    /// By this order it takes no new work, finishes what it has, and may be called back.
+    /// The worker takes no new work and finishes its backlog. The drain can still be cancelled.
     Draining { order: OrderId },
-    /// By this order it hands over everything and is switched off.
+    /// The worker hands over its data and will be switched off.
     Leaving { order: OrderId },
 }
 
-/// A change of the size, by an order.
+/// A change of the fleet size, and the order that caused it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Sizing {
     pub(crate) order: OrderId,
@@ -29,7 +28,7 @@ pub(crate) struct Sizing {
     pub(crate) to: u32,
 }
 
-/// The workers, and how far the last order is.
+/// The workers, and the last order that was applied.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Fleet {
     workers: BTreeMap<NodeId, WorkerState>,
@@ -38,8 +37,8 @@ pub(crate) struct Fleet {
 }
 
 impl Fleet {
-    /// Applies an order. If it changes the size and was not applied before: how, and the workers to boot
-    /// for it. `free` are the nodes there could be.
+    /// Applies an order. For a new order that changes the size, returns the change and the workers to boot. `free`
+    /// lists the IDs that workers may have.
     pub(crate) fn apply(
         &mut self,
         effect: &Effect,
@@ -75,7 +74,7 @@ impl Fleet {
         None
     }
 
-    /// A worker is switched off; `false` if it was not leaving.
+    /// Removes a worker that is leaving. Returns `false` if it was not leaving.
     pub(crate) fn stop(&mut self, worker: NodeId) -> bool {
         let leaves = matches!(self.workers.get(&worker), Some(WorkerState::Leaving { .. }));
         if leaves {
@@ -84,23 +83,23 @@ impl Fleet {
         leaves
     }
 
-    /// The workers, in order.
+    /// Iterates over the workers in order of ID.
     pub(crate) fn workers(&self) -> impl Iterator<Item = (NodeId, WorkerState)> + '_ {
         self.workers.iter().map(|(&worker, &state)| (worker, state))
     }
 
-    /// What is to become of a worker; `None` if there should be no such worker.
+    /// Returns the state of a worker, or `None` if it is not part of the fleet.
     pub(crate) fn state(&self, worker: NodeId) -> Option<WorkerState> {
         self.workers.get(&worker).copied()
     }
 
-    /// Whether an order changed the size, and no worker that it removes is left.
+    /// Returns whether `order` was the last to change the size, and all workers that it removes are gone.
     pub(crate) fn is_carried_out(&self, order: OrderId) -> bool {
         let leaves = |state: &WorkerState| *state == WorkerState::Leaving { order };
         self.last_order == Some(order) && !self.workers.values().any(leaves)
     }
 
-    /// Puts the workers into a snapshot.
+    /// Appends the fleet to a snapshot.
     pub(crate) fn encode_into(&self, out: &mut Vec<u8>) {
         put_order(out, self.last_order);
         put_varint(out, self.workers.len() as u64);
@@ -116,7 +115,7 @@ impl Fleet {
         }
     }
 
-    /// Takes them out of it.
+    /// Reads what [`encode_into`](Self::encode_into) wrote.
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let last_order = read_order(reader)?;
         let mut workers = BTreeMap::new();
@@ -145,6 +144,7 @@ impl Fleet {
         }
     }
 
+    /// Adds up to `missing` workers with unused IDs from `free`, and returns them.
     fn start(&mut self, missing: u32, free: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
         let started: Vec<NodeId> = free
             .filter(|node| !self.workers.contains_key(node))

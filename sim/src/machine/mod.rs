@@ -1,9 +1,8 @@
-//! What every voter and learner makes of the log.
+//! The replicated state machine, to which every voter and learner applies the log.
 //!
-//! The parts of the service meet here, because what they must agree on stands in one log: the keys
-//! that clients write and the sessions in which they do so, who takes part in the replicated sets,
-//! and which workers there should be. Everything is a function of the entries applied, so two nodes
-//! that have applied as many have equal states, equal to the byte; a snapshot is those bytes.
+//! It holds everything that the nodes must agree on: the clients' keys and sessions, the membership of the replicated
+//! sets, and the fleet of workers. The state depends only on the applied entries, so two nodes at the same index have
+//! byte-identical snapshots.
 
 mod command;
 mod controller_state;
@@ -42,31 +41,31 @@ pub(crate) struct StateMachine {
     values: Values,
     sessions: Sessions,
     fleet: Fleet,
-    /// Who takes part in the sets, and the entries that made it so, for those who have not read
-    /// them.
+    /// The membership of the sets.
     table: Arc<Table>,
+    /// The entries that built `table`, kept for replicas that have not received them.
     admissions: Vec<(Epoch, Arc<quorate_crdt::Entry>)>,
-    /// What the autoscaler of the last leader remembered.
+    /// The autoscaler state that the last leader saved.
     controller: SavedController,
-    /// Workers have ids from one above the voters' to this.
+    /// The lowest and the highest ID that a worker can have.
     workers: (u64, u64),
     applied_index: u64,
     /// A hash of all entries applied, in order.
     digest: u64,
 }
 
-/// What an entry led to, beside a changed state.
+/// The effect of an applied entry, which the node must act on.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Applied {
     /// Nothing to do.
     Nothing,
-    /// A client's request has its answer.
+    /// A client's request has a response.
     Client {
         client: NodeId,
         request: u32,
         answer: Result<Outcome, SessionError>,
         executed: Option<Execution>,
-        /// The session that the entry has closed, or that had to go for another.
+        /// The session that the entry closed, or evicted to make room for another.
         ended: Option<u64>,
     },
     /// The membership of the sets has changed.
@@ -79,11 +78,12 @@ pub(crate) enum Applied {
         /// Whether it brought events of a replica that was already closed.
         reopens: bool,
     },
-    /// Orders for the platform, of a leader's autoscaler: those that change the size and were not
-    /// applied before, and the workers to boot.
+    /// An autoscaler issued orders for the platform.
     Scaling {
         scaling: Box<Scaling>,
+        /// The size changes of the orders that had not been applied before.
         sizes: Vec<Sizing>,
+        /// The workers to boot.
         boot: Vec<NodeId>,
     },
     /// The platform switches a worker off.
@@ -91,7 +91,7 @@ pub(crate) enum Applied {
 }
 
 impl Applied {
-    /// The call that was executed, and the session that has ended.
+    /// Returns the call that the entry executed and the session that it ended, if any.
     pub(crate) fn execution(&self) -> (Option<Execution>, Option<u64>) {
         match self {
             Self::Client {
@@ -103,7 +103,7 @@ impl Applied {
 }
 
 impl StateMachine {
-    /// The state before the first entry.
+    /// Creates the state before the first entry.
     pub(crate) fn new(scenario: &Scenario) -> Self {
         let voters = u64::from(scenario.voters);
         let table = Table::initial(scenario.voter_ids().map(ReplicaId::first));
@@ -120,7 +120,7 @@ impl StateMachine {
         }
     }
 
-    /// A state machine that breaks a rule of the kernel, if it is one of sessions.
+    /// Creates a state machine with an injected bug. Only the rules about sessions have an effect here.
     #[cfg(feature = "mutants")]
     pub(crate) fn breaking(scenario: &Scenario, rule: quorate_raft::Bug) -> Self {
         Self {
@@ -133,8 +133,8 @@ impl StateMachine {
     pub(crate) fn apply(&mut self, index: u64, entry: &Entry) -> Applied {
         self.passed(index, entry);
         match Command::decode(entry.payload()) {
-            Ok(Command::Client(command)) => self.client(index, &command),
-            Ok(Command::Replicas(change)) => self.replicas(Epoch(index), change),
+            Ok(Command::Client(command)) => self.apply_client_command(index, &command),
+            Ok(Command::Replicas(change)) => self.apply_membership_entry(Epoch(index), change),
             Ok(Command::Scaling(scaling)) => self.scale(entry.term(), scaling),
             Ok(Command::Stop { worker }) if self.fleet.stop(worker) => Applied::Stop { worker },
             Ok(Command::Write { value }) => {
@@ -143,33 +143,33 @@ impl StateMachine {
                 self.values.execute(index, Operation::Put { key, value });
                 Applied::Nothing
             }
-            // What cannot be read means nothing, on every node alike.
+            // Every node ignores an undecodable command, and a stop for a worker that is not leaving.
             Ok(Command::Stop { .. }) | Err(_) => Applied::Nothing,
         }
     }
 
-    /// Notes an entry that means nothing to this state machine.
+    /// Advances the applied index and the digest past an entry, without executing it.
     pub(crate) fn passed(&mut self, index: u64, entry: &Entry) {
         self.applied_index = index;
         self.digest = xxh3_64_with_seed(entry.payload(), self.digest ^ entry.term());
     }
 
-    /// The keys.
+    /// Returns the key-value store.
     pub(crate) fn values(&self) -> &Values {
         &self.values
     }
 
-    /// The workers there should be.
+    /// Returns the workers that should exist.
     pub(crate) fn fleet(&self) -> &Fleet {
         &self.fleet
     }
 
-    /// Who takes part in the sets.
+    /// Returns the membership of the sets.
     pub(crate) fn table(&self) -> &Arc<Table> {
         &self.table
     }
 
-    /// The entries that changed who takes part in the sets, above an epoch.
+    /// Returns the entries that changed the membership of the sets after `epoch`.
     pub(crate) fn admissions_above(&self, epoch: Epoch) -> &[(Epoch, Arc<quorate_crdt::Entry>)] {
         let first = self
             .admissions
@@ -177,28 +177,28 @@ impl StateMachine {
         &self.admissions[first..]
     }
 
-    /// What the autoscaler of the last leader remembered.
+    /// Returns the autoscaler state that the last leader saved.
     pub(crate) fn controller(&self) -> &SavedController {
         &self.controller
     }
 
-    /// The index of the last entry applied.
+    /// Returns the index of the last applied entry.
     pub(crate) fn applied_index(&self) -> u64 {
         self.applied_index
     }
 
-    /// A hash of all entries applied, in order.
+    /// Returns a hash of all applied entries, in order.
     pub(crate) fn digest(&self) -> u64 {
         self.digest
     }
 
-    fn client(&mut self, index: u64, command: &ClientCommand) -> Applied {
+    fn apply_client_command(&mut self, index: u64, command: &ClientCommand) -> Applied {
         let Ok(body) = sessions::Command::decode(&command.body) else {
             return Applied::Nothing;
         };
         let (values, mut wrote) = (&mut self.values, None);
         let answer = self.sessions.apply(index, body, |payload| {
-            // A client of another version finds that it is not understood.
+            // An operation that cannot be decoded, as from a client of another version, gets a mismatch.
             let reply = Operation::decode(payload).map_or(Reply::Mismatch, |operation| {
                 let reply = values.execute(index, operation);
                 wrote = operation.written().filter(|_| reply == Reply::Written);
@@ -228,8 +228,8 @@ impl StateMachine {
         }
     }
 
-    fn replicas(&mut self, index: Epoch, entry: quorate_crdt::Entry) -> Applied {
-        // A refused entry makes no table, here as everywhere.
+    fn apply_membership_entry(&mut self, index: Epoch, entry: quorate_crdt::Entry) -> Applied {
+        // Every node refuses the same entries, so their tables stay equal.
         let Ok(table) = self.table.apply(index, &entry) else {
             return Applied::Nothing;
         };
@@ -249,8 +249,8 @@ impl StateMachine {
         applied
     }
 
-    /// Applies the orders of a leader, unless it led in another term than the entry was written in: a
-    /// deposed leader's decision must not come true through its successor.
+    /// Applies a leader's orders, unless the entry was written in another term than the leader's. A deposed leader's
+    /// decision must not take effect through its successor.
     fn scale(&mut self, term: u64, scaling: Box<Scaling>) -> Applied {
         if scaling.term != term {
             return Applied::Nothing;

@@ -1,4 +1,4 @@
-//! The replicated state as bytes: what a snapshot of the log holds.
+//! Encodes and decodes snapshots of the replicated state machine.
 
 use std::sync::Arc;
 
@@ -9,13 +9,14 @@ use quorate_raft::sessions::Sessions;
 use super::{Fleet, SavedController, StateMachine, Values};
 
 impl StateMachine {
-    /// The state as a frame. Equal states have equal bytes.
+    /// Encodes the state as a frame. Equal states have equal bytes.
     pub(crate) fn encode(&self) -> Arc<[u8]> {
         let bytes = frame(Kind::HostState, |out| {
             put_varint(out, self.applied_index);
             out.extend_from_slice(&self.digest.to_le_bytes());
-            put_varint(out, self.workers.0);
-            put_varint(out, self.workers.1);
+            let (first_worker, last_worker) = self.workers;
+            put_varint(out, first_worker);
+            put_varint(out, last_worker);
             self.values.encode_into(out);
             self.fleet.encode_into(out);
             put_bytes(out, &self.sessions.encode());
@@ -30,7 +31,7 @@ impl StateMachine {
         Arc::from(bytes)
     }
 
-    /// The state that a disk or a leader kept. What one of these nodes wrote, all of them can read.
+    /// Decodes a snapshot from a disk or from a leader. Panics on invalid bytes, which no simulated node writes.
     pub(crate) fn restored(bytes: &[u8]) -> Self {
         Self::decode(bytes).expect("a state that was encoded here can be decoded here")
     }

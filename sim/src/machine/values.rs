@@ -1,8 +1,7 @@
-//! The keys that clients write through the log.
+//! The key-value store that clients write through the log, with its operations and replies.
 //!
-//! Every key has the index of the entry that wrote it last. A client that reads it can be held to
-//! that: the log is the order in which everything happened, so what a read may return is not a
-//! matter of opinion.
+//! Each key records the index of the entry that last wrote it. The log orders all writes, so an index determines which
+//! value a read must return.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -47,7 +46,7 @@ pub enum Reply {
     Value(Option<u64>),
 }
 
-/// The keys.
+/// The key-value store.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Values {
     by_key: BTreeMap<u32, Value>,
@@ -68,7 +67,7 @@ impl Operation {
         }
     }
 
-    /// The key and the value that it writes if it is successful.
+    /// Returns the key and the value that the operation writes if it succeeds.
     pub(crate) fn written(&self) -> Option<(u32, u64)> {
         match *self {
             Self::Put { key, value } | Self::CompareAndSet { key, value, .. } => Some((key, value)),
@@ -76,7 +75,7 @@ impl Operation {
         }
     }
 
-    /// The payload of a call.
+    /// Encodes the operation as the payload of a session call.
     pub(crate) fn encode(&self) -> Vec<u8> {
         let mut out = Vec::new();
         let (tag, key) = match *self {
@@ -123,7 +122,7 @@ impl Operation {
 }
 
 impl Reply {
-    /// The bytes that a session keeps: the reply, and the index of the entry that it is to.
+    /// Encodes the reply and the log index of its operation, for storage in the client's session.
     pub(crate) fn encode(&self, index: u64) -> Arc<[u8]> {
         let mut out = Vec::new();
         put_varint(&mut out, index);
@@ -154,7 +153,7 @@ impl Reply {
 }
 
 impl Values {
-    /// Does an operation of the entry at `index`.
+    /// Executes the operation of the log entry at `index`.
     pub(crate) fn execute(&mut self, index: u64, operation: Operation) -> Reply {
         match operation {
             Operation::Put { key, value } => {
@@ -176,12 +175,12 @@ impl Values {
         }
     }
 
-    /// The value of a key, if it was ever written.
+    /// Returns the value of a key, or `None` if it was never written.
     pub(crate) fn get(&self, key: u32) -> Option<u64> {
         self.by_key.get(&key).map(|value| value.value)
     }
 
-    /// Puts the keys into a snapshot.
+    /// Appends the keys and values to a snapshot.
     pub(crate) fn encode_into(&self, out: &mut Vec<u8>) {
         put_varint(out, self.by_key.len() as u64);
         for (key, value) in &self.by_key {
@@ -191,7 +190,7 @@ impl Values {
         }
     }
 
-    /// Takes them out of it.
+    /// Reads what [`encode_into`](Self::encode_into) wrote.
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let mut values = Self::default();
         for _ in 0..reader.count(3)? {

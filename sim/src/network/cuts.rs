@@ -1,24 +1,23 @@
-//! Which ways are cut.
+//! Tracks which directions of which links are cut.
 //!
-//! Every message asks twice whether its way is cut, so the answer must not cost a search. Ways
-//! between nodes are bits of a square: one look, and sixteen bytes a node to copy. A node that is not
-//! a node of the fleet (a client) is rare on a cut way and stands in a set.
+//! Every message is checked twice, so the lookup must be fast. Links between nodes are stored in a bit matrix, which
+//! takes one lookup to read and 16 bytes per node to clone. Links to clients are rarely cut, and are stored in a set.
 
 use std::collections::BTreeSet;
 
 use quorate_base::NodeId;
 
-/// The cut ways; each has a direction.
+/// The set of cut links. Each direction of a link is cut separately.
 #[derive(Clone, Debug)]
 pub(super) struct Cuts {
-    /// By sender: bit `i` is set if nothing gets to node `i + 1`.
+    /// One row per sender. Bit `i` is set if the link to node `i + 1` is cut.
     rows: Vec<u128>,
-    /// Cut ways with an end outside of the fleet.
+    /// The cut links that have an end outside the fleet, such as a client.
     outside: BTreeSet<(NodeId, NodeId)>,
 }
 
 impl Cuts {
-    /// No cut between the nodes from 1 to `fleet`, which are at most 128.
+    /// Creates an empty set for the nodes `1..=fleet`. `fleet` must be at most 128.
     pub(super) fn none(fleet: u32) -> Self {
         Self {
             rows: vec![0; fleet as usize],
@@ -26,17 +25,17 @@ impl Cuts {
         }
     }
 
-    /// Whether nothing gets from one end to the other. O(1) within the fleet.
+    /// Returns whether the link from `from` to `to` is cut. O(1) within the fleet.
     pub(super) fn contains(&self, from: NodeId, to: NodeId) -> bool {
-        match (self.place(from), self.place(to)) {
-            (Some(from), Some(to)) => has(self.rows[from], to),
+        match (self.position(from), self.position(to)) {
+            (Some(from), Some(to)) => has_bit(self.rows[from], to),
             _ => !self.outside.is_empty() && self.outside.contains(&(from, to)),
         }
     }
 
-    /// Cuts a way.
+    /// Cuts one direction of a link.
     pub(super) fn insert(&mut self, from: NodeId, to: NodeId) {
-        match (self.place(from), self.place(to)) {
+        match (self.position(from), self.position(to)) {
             (Some(from), Some(to)) => self.rows[from] |= 1 << to,
             _ => {
                 self.outside.insert((from, to));
@@ -44,9 +43,9 @@ impl Cuts {
         }
     }
 
-    /// Makes a way whole.
+    /// Restores one direction of a link.
     pub(super) fn remove(&mut self, from: NodeId, to: NodeId) {
-        match (self.place(from), self.place(to)) {
+        match (self.position(from), self.position(to)) {
             (Some(from), Some(to)) => self.rows[from] &= !(1 << to),
             _ => {
                 self.outside.remove(&(from, to));
@@ -54,44 +53,35 @@ impl Cuts {
         }
     }
 
-    /// Makes every way whole.
+    /// Restores all links.
     pub(super) fn clear(&mut self) {
         self.rows.fill(0);
         self.outside.clear();
     }
 
-    /// Cuts every way between two nodes that share no group, and no other between nodes. A node in
-    /// several groups is a bridge; a node in none is in the first.
+    /// Cuts the links between nodes that share no group, and restores all other links between nodes. A node in several
+    /// groups is a bridge. A node in no group belongs to the first.
     pub(super) fn partition(&mut self, groups: &[Vec<NodeId>]) {
-        let mut reached = vec![0_u128; self.rows.len()];
-        let mut first: u128 = 0;
-        let mut listed: u128 = 0;
-        let places = |group: &Vec<NodeId>| {
-            let places = group.iter().filter_map(|&node| self.place(node));
-            places.fold(0_u128, |bits, place| bits | 1 << place)
+        // Each set of nodes is a bit mask, like a row.
+        let mask_of = |group: &Vec<NodeId>| {
+            let positions = group.iter().filter_map(|&node| self.position(node));
+            positions.fold(0_u128, |mask, position| mask | 1 << position)
         };
-        for (at, members) in groups.iter().map(places).enumerate() {
-            listed |= members;
-            first |= if at == 0 { members } else { 0 };
-            for (place, row) in reached.iter_mut().enumerate() {
-                *row |= if members >> place & 1 == 1 {
-                    members
-                } else {
-                    0
-                };
-            }
+        let mut masks: Vec<u128> = groups.iter().map(mask_of).collect();
+        let all = (0..self.rows.len()).fold(0_u128, |mask, position| mask | 1 << position);
+        let listed = masks.iter().fold(0, |union, mask| union | mask);
+        match masks.first_mut() {
+            Some(first) => *first |= all & !listed,
+            None => masks.push(all),
         }
-        let everybody = (0..self.rows.len()).fold(0, |bits, place| bits | 1 << place);
-        let unlisted = everybody & !listed;
-        for (place, row) in reached.iter_mut().enumerate() {
-            if (unlisted | first) >> place & 1 == 1 {
-                *row |= unlisted | first;
-            }
-            self.rows[place] = everybody & !*row & !(1 << place);
+        for (position, row) in self.rows.iter_mut().enumerate() {
+            let own_groups = masks.iter().filter(|&&mask| has_bit(mask, position));
+            let reachable = own_groups.fold(0, |union, mask| union | mask);
+            *row = all & !reachable;
         }
     }
 
-    /// The cut ways, in order.
+    /// Iterates over the cut links as `(from, to)`, those within the fleet first.
     pub(super) fn iter(&self) -> impl Iterator<Item = (NodeId, NodeId)> + '_ {
         let within = self.rows.iter().enumerate().flat_map(|(from, &row)| {
             let cut = (0..self.rows.len()).filter(move |to| row >> to & 1 == 1);
@@ -100,25 +90,25 @@ impl Cuts {
         within.chain(self.outside.iter().copied())
     }
 
-    /// The row and the bit of a node of the fleet.
-    fn place(&self, node: NodeId) -> Option<usize> {
-        let place = usize::try_from(node.0.wrapping_sub(1)).ok()?;
-        (place < self.rows.len()).then_some(place)
+    /// Returns the row and bit number of a node, or `None` if it is outside the fleet.
+    fn position(&self, node: NodeId) -> Option<usize> {
+        let position = usize::try_from(node.0.wrapping_sub(1)).ok()?;
+        (position < self.rows.len()).then_some(position)
     }
 }
 
-/// Whether a bit of a row is set. Every message asks, and a row is too wide for WebAssembly to shift it by
-/// any number but a constant one.
-fn has(row: u128, place: usize) -> bool {
+/// Returns whether a bit of a row is set. This runs for every message, so it avoids shifting a `u128` by a variable
+/// amount, for which WebAssembly has no instruction.
+fn has_bit(row: u128, position: usize) -> bool {
     const HALF: usize = u64::BITS as usize;
-    let shifted = if place < HALF { row } else { row >> HALF };
+    let shifted = if position < HALF { row } else { row >> HALF };
     #[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
     let half = shifted as u64;
-    half >> (place % HALF) & 1 == 1
+    half >> (position % HALF) & 1 == 1
 }
 
-fn id(place: usize) -> NodeId {
-    NodeId(place as u64 + 1)
+fn id(position: usize) -> NodeId {
+    NodeId(position as u64 + 1)
 }
 
 #[cfg(test)]

@@ -1,14 +1,11 @@
-//! The links between nodes.
+//! The simulated network: the links between nodes, and the messages in flight.
 //!
-//! A link has two directions, and everything can be wrong with one of them alone: that is what
-//! networks do, and what protocols that were only tried on whole and cut links do not survive. A
-//! message has its fate drawn when it leaves: how long it takes, whether it is lost, whether it
-//! arrives twice, whether it overtakes. A cut is looked at when it leaves and when it would
-//! arrive, so a partition also catches what is in flight. Lost messages stay in the picture until
-//! they would have arrived.
+//! Each direction of a link can fail separately, as in real networks. When a message is sent, the network draws its
+//! latency and whether it is lost, duplicated or reordered. Cuts are checked both at sending and at arrival, so a
+//! partition also drops messages in flight. A lost message stays visible until it would have arrived.
 //!
-//! Every message draws the same two random words for its fate, whatever the settings are. So a
-//! run with a little more loss is the same run with a few more messages lost, and not another one.
+//! Every message draws the same two random numbers, whatever the loss rate is. So raising the loss rate drops more of
+//! the same messages, instead of producing an unrelated run.
 
 mod cuts;
 mod parcel;
@@ -27,7 +24,7 @@ use traffic::Traffic;
 
 pub(crate) use parcel::Parcel;
 
-/// A message in flight, but for what it says.
+/// The route and timing of a message in flight, without its content.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Flight {
     pub(crate) id: u64,
@@ -38,7 +35,7 @@ pub(crate) struct Flight {
     pub(crate) lost: bool,
 }
 
-/// A place for a message in flight.
+/// Storage for one message in flight.
 #[derive(Clone, Debug)]
 struct Slot {
     flight: Flight,
@@ -49,12 +46,12 @@ struct Slot {
 /// When a message arrives, and the slot to deliver.
 pub(crate) type Delivery = (Micros, u32);
 
-/// All links, and what is on them.
+/// All links, and the messages in flight on them.
 #[derive(Clone, Debug)]
 pub(crate) struct Network {
-    /// What a link is like that was not changed.
+    /// The default settings of a link.
     spec: NetworkSpec,
-    /// The links that are not like that, by direction.
+    /// The settings of the links that differ from the default, by direction.
     changed: BTreeMap<(NodeId, NodeId), NetworkSpec>,
     cuts: Cuts,
     traffic: Traffic,
@@ -65,11 +62,11 @@ pub(crate) struct Network {
     sent: u64,
 }
 
-/// What a message has drawn: four numbers of sixteen bits.
+/// A message's random draw: four 16-bit numbers that decide duplication, loss, extra delay and reordering.
 #[derive(Clone, Copy, Debug)]
 struct Fate(u64);
 
-/// What its fate makes of a message.
+/// When a message arrives, and whether it is lost.
 #[derive(Clone, Copy, Debug)]
 struct Passage {
     arrives: Micros,
@@ -77,7 +74,7 @@ struct Passage {
 }
 
 impl Network {
-    /// Whole links between the nodes from 1 to `fleet`, and to all others.
+    /// Creates a network without faults for the nodes `1..=fleet` and their clients.
     pub(crate) fn new(spec: NetworkSpec, fleet: u32, seed: u64) -> Self {
         Self {
             spec,
@@ -91,7 +88,7 @@ impl Network {
         }
     }
 
-    /// Sends a message. It is delivered once, or a second time if it is duplicated.
+    /// Sends a message. Returns its delivery, and a second one if the message is duplicated.
     #[inline]
     pub(crate) fn send(
         &mut self,
@@ -100,36 +97,41 @@ impl Network {
         to: NodeId,
         parcel: Parcel,
     ) -> (Delivery, Option<Delivery>) {
-        let way = (from, to);
+        let route = (from, to);
         let fate = Fate(self.random.next_u64());
-        let first = self.launch(now, way, fate, &parcel);
-        let again = fate.is_doubled(self.link(from, to)).then(|| parcel.clone());
-        let first = self.store(now, way, first, parcel);
-        (first, again.map(|parcel| self.send_again(now, way, parcel)))
+        let passage = self.launch(now, route, fate, &parcel);
+        let duplicate = fate
+            .is_duplicated(self.link(from, to))
+            .then(|| parcel.clone());
+        let first = self.store(now, route, passage, parcel);
+        (
+            first,
+            duplicate.map(|parcel| self.send_duplicate(now, route, parcel)),
+        )
     }
 
     #[cold]
-    fn send_again(&mut self, now: Micros, way: (NodeId, NodeId), parcel: Parcel) -> Delivery {
+    fn send_duplicate(&mut self, now: Micros, route: (NodeId, NodeId), parcel: Parcel) -> Delivery {
         let fate = Fate(self.random.next_u64());
-        let passage = self.launch(now, way, fate, &parcel);
-        self.store(now, way, passage, parcel)
+        let passage = self.launch(now, route, fate, &parcel);
+        self.store(now, route, passage, parcel)
     }
 
-    /// Takes a message off the net when its time has come.
+    /// Removes a message from its slot for delivery.
     #[inline]
     pub(crate) fn take(&mut self, slot: u32) -> Option<(Flight, Parcel)> {
-        let place = &mut self.slots[slot as usize];
-        let parcel = place.parcel.take()?;
+        let entry = &mut self.slots[slot as usize];
+        let parcel = entry.parcel.take()?;
         self.free.push(slot);
-        Some((place.flight, parcel))
+        Some((entry.flight, parcel))
     }
 
-    /// The message in a slot.
+    /// Returns the message in a slot.
     pub(crate) fn peek(&self, slot: u32) -> Option<(&Flight, &Parcel)> {
         self.slots[slot as usize].message()
     }
 
-    /// Whether nothing gets from one end to the other.
+    /// Returns whether the link from `from` to `to` is cut.
     pub(crate) fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         self.cuts.contains(from, to)
     }
@@ -139,13 +141,13 @@ impl Network {
         self.cuts.insert(from, to);
     }
 
-    /// Cuts between the nodes that share no group, and mends what is cut between others. Links
-    /// keep their settings, and clients reach all nodes.
+    /// Cuts the links between nodes that share no group, and restores the other links between nodes. Links keep their
+    /// settings, and the links of clients are not affected.
     pub(crate) fn partition(&mut self, groups: &[Vec<NodeId>]) {
         self.cuts.partition(groups);
     }
 
-    /// Makes both directions whole again, with the settings of the scenario.
+    /// Restores both directions of a link to the scenario's settings.
     pub(crate) fn mend(&mut self, a: NodeId, b: NodeId) {
         for (from, to) in [(a, b), (b, a)] {
             self.cuts.remove(from, to);
@@ -153,7 +155,7 @@ impl Network {
         }
     }
 
-    /// Changes one direction; what the change does not name stays as it is.
+    /// Changes the settings of one direction. Settings that `change` omits keep their values.
     pub(crate) fn change(&mut self, from: NodeId, to: NodeId, change: &LinkChange) {
         let changed = change.applied_to(self.link(from, to));
         if changed == self.spec {
@@ -163,31 +165,31 @@ impl Network {
         }
     }
 
-    /// Makes every link whole again, with the settings of the scenario.
+    /// Restores every link to the scenario's settings.
     pub(crate) fn heal(&mut self) {
         self.cuts.clear();
         self.changed.clear();
     }
 
-    /// About how many bytes a copy takes.
+    /// Estimates the size of a clone, in bytes.
     pub(crate) fn footprint(&self) -> usize {
         self.slots.len() * std::mem::size_of::<Slot>()
     }
 
-    /// Messages in flight, in the order they were sent.
+    /// Returns the messages in flight, in the order in which they were sent.
     pub(crate) fn flights(&self) -> Vec<(&Flight, &Parcel)> {
         let mut flights: Vec<_> = self.slots.iter().filter_map(Slot::message).collect();
         flights.sort_unstable_by_key(|(flight, _)| flight.id);
         flights
     }
 
-    /// When the oldest message in flight was sent. O(messages in flight).
+    /// Returns the send time of the oldest message in flight. O(messages in flight).
     pub(crate) fn oldest(&self) -> Option<Micros> {
         let flights = self.slots.iter().filter_map(Slot::message);
         flights.map(|(flight, _)| flight.sent).min()
     }
 
-    /// Links that are not whole, by their ends.
+    /// Returns the links that are cut or have changed settings, sorted by their ends.
     pub(crate) fn broken_links(&self) -> Vec<LinkView> {
         let mut ends: Vec<(NodeId, NodeId)> = (self.cuts.iter())
             .chain(self.changed.keys().copied())
@@ -217,100 +219,100 @@ impl Network {
         }
     }
 
-    /// The settings of one direction.
+    /// Returns the settings of one direction.
     pub(crate) fn link(&self, from: NodeId, to: NodeId) -> &NetworkSpec {
         link(&self.spec, &self.changed, (from, to))
     }
 
-    /// How long a message would wait for those before it.
+    /// Returns how long a new message would wait for the earlier ones on its link.
     pub(crate) fn queue(&self, now: Micros, from: NodeId, to: NodeId) -> Micros {
         self.traffic.queue(now, (from, to))
     }
 
-    /// When a message arrives, or would.
+    /// Computes when a message arrives, and whether it is lost.
     #[inline]
     fn launch(
         &mut self,
         now: Micros,
-        way: (NodeId, NodeId),
+        route: (NodeId, NodeId),
         fate: Fate,
         parcel: &Parcel,
     ) -> Passage {
-        let link = link(&self.spec, &self.changed, way);
-        let left = match link.bytes_per_second {
+        let (from, to) = route;
+        let link = link(&self.spec, &self.changed, route);
+        let departure = match link.bytes_per_second {
             0 => Some(now),
-            rate => self.traffic.transmit(now, way, parcel.bytes(), rate),
+            rate => self.traffic.transmit(now, route, parcel.bytes(), rate),
         };
         let mut latency = self.random.span(link.latency_min, link.latency_max);
         if fate.is_late(link) {
             latency = latency + delay::exponential(&mut self.random, link.tail_mean);
         }
-        let mut arrives = left.unwrap_or(now) + latency;
+        let mut arrives = departure.unwrap_or(now) + latency;
         if !fate.overtakes(link) {
-            arrives = self.traffic.line_up(way, arrives);
+            arrives = self.traffic.keep_order(route, arrives);
         }
         Passage {
             arrives,
-            lost: left.is_none() || fate.is_lost(link) || self.cuts.contains(way.0, way.1),
+            lost: departure.is_none() || fate.is_lost(link) || self.cuts.contains(from, to),
         }
     }
 
-    /// Puts a message into a slot, to be taken when it arrives.
+    /// Stores a message in a free slot until it arrives.
     #[inline]
     fn store(
         &mut self,
         now: Micros,
-        way: (NodeId, NodeId),
+        route: (NodeId, NodeId),
         passage: Passage,
         parcel: Parcel,
     ) -> Delivery {
         let Passage { arrives, lost } = passage;
+        let (from, to) = route;
         self.sent += 1;
         let flight = Flight {
             id: self.sent,
-            from: way.0,
-            to: way.1,
+            from,
+            to,
             sent: now,
             arrives,
             lost,
         };
         let parcel = Some(parcel);
         if let Some(slot) = self.free.pop() {
-            let place = &mut self.slots[slot as usize];
-            place.flight = flight;
-            place.parcel = parcel;
+            let entry = &mut self.slots[slot as usize];
+            entry.flight = flight;
+            entry.parcel = parcel;
             return (arrives, slot);
         }
         self.slots.push(Slot { flight, parcel });
-        let slot = u32::try_from(self.slots.len() - 1);
-        (
-            arrives,
-            slot.expect("fewer than 2^32 messages are in flight at once"),
-        )
+        let slot = u32::try_from(self.slots.len() - 1)
+            .expect("fewer than 2^32 messages are in flight at once");
+        (arrives, slot)
     }
 }
 
 impl Slot {
-    /// The message, if there is one.
+    /// Returns the message, or `None` if the slot is free.
     fn message(&self) -> Option<(&Flight, &Parcel)> {
         Some((&self.flight, self.parcel.as_ref()?))
     }
 }
 
-/// The settings of one direction, of those that were changed or of all others.
+/// Returns the settings of one direction: its own if they were changed, and otherwise the default `spec`.
 fn link<'a>(
     spec: &'a NetworkSpec,
     changed: &'a BTreeMap<(NodeId, NodeId), NetworkSpec>,
-    way: (NodeId, NodeId),
+    route: (NodeId, NodeId),
 ) -> &'a NetworkSpec {
     if changed.is_empty() {
         return spec;
     }
-    changed.get(&way).unwrap_or(spec)
+    changed.get(&route).unwrap_or(spec)
 }
 
 impl Fate {
-    fn is_doubled(self, link: &NetworkSpec) -> bool {
+    fn is_duplicated(self, link: &NetworkSpec) -> bool {
         self.happens(0, link.duplicate_permille)
     }
 
@@ -326,8 +328,8 @@ impl Fate {
         self.happens(48, link.overtake_permille)
     }
 
-    /// Whether one of the numbers lies in the lower `permille` thousandths of its range: never
-    /// for zero, always for a thousand.
+    /// Returns whether the 16-bit number at bit `shift` lies in the lowest `permille` thousandths of its range. That is
+    /// never true for 0, and always true for 1,000.
     fn happens(self, shift: u32, permille: u32) -> bool {
         permille > 0 && ((self.0 >> shift & 0xffff) * 1_000) >> 16 < u64::from(permille)
     }

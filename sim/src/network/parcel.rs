@@ -1,8 +1,8 @@
-//! What is sent, what it looks like, and what it weighs.
+//! The messages that nodes and clients exchange, with their labels and estimated sizes.
 //!
-//! A link of limited bandwidth has to know how long a message occupies it. Encoding every message
-//! for that would cost more than the simulation; the sizes here are estimates, close to what the
-//! kernel's binary format takes, and are asked for only where a bandwidth is set.
+//! A link with limited bandwidth needs the size of each message. Encoding every message would cost more than the rest
+//! of the simulation, so the sizes are estimates of the kernel's binary format. They are computed only for links with a
+//! bandwidth limit.
 
 use std::sync::Arc;
 
@@ -16,19 +16,19 @@ use crate::reports::{Duty, Report};
 use crate::sets::label;
 use crate::snapshot::FlightKind;
 
-/// What nodes send each other. It is moved several times on its way, so what is large and less frequent than
-/// messages of the consensus stands apart.
+/// The content of a message. A parcel is moved several times, so large variants that are rarer than Raft messages are
+/// boxed.
 #[derive(Clone, Debug)]
 pub(crate) enum Parcel {
     Raft(Message),
-    /// A snapshot of the log, with the state machine that stands behind it.
+    /// A Raft snapshot message, with the encoded state machine.
     Snapshot {
         message: Box<Message>,
         state: Arc<[u8]>,
     },
     Sync(Box<SyncMessage>),
     Report(Box<Report>),
-    /// A leader's word to a worker.
+    /// A leader tells a worker to drain or to serve.
     Duty {
         term: u64,
         duty: Duty,
@@ -40,7 +40,7 @@ pub(crate) enum Parcel {
     },
     /// Entries of the membership log, for a worker that does not read the log itself.
     Admissions(Vec<(Epoch, Arc<Entry>)>),
-    /// An entry that a replica wants in the membership log, on its way to a voter.
+    /// A membership entry that a replica forwards to a voter to propose.
     Admission(Box<Entry>),
     Request(Request),
     Answer {
@@ -49,18 +49,18 @@ pub(crate) enum Parcel {
     },
 }
 
-/// Up to this size a move is a few instructions in place of a call.
+/// Up to this size, a move compiles to a few instructions instead of a call.
 const _: () = assert!(size_of::<Option<Parcel>>() <= 128);
 
-/// What every message has: the headers of a transport, sender, receiver, kind and term.
+/// The bytes that every message takes: transport headers, sender, receiver, kind and term.
 const HEADER: u64 = 64;
-/// An entry beside its payload: term, kind and length.
+/// The bytes that a log entry takes besides its payload: term, kind and length.
 const ENTRY: u64 = 4;
-/// A replica's place in a version vector.
+/// The bytes that one replica takes in a version vector.
 const COUNTER: u64 = 10;
 
 impl Parcel {
-    /// What it is, as far as its picture goes.
+    /// Returns the category by which the message is drawn.
     pub(crate) fn kind(&self) -> FlightKind {
         match self {
             Self::Raft(message) => match &message.body {
@@ -100,7 +100,7 @@ impl Parcel {
         }
     }
 
-    /// An estimate of what it weighs on a link. O(size), and asked for only where that matters.
+    /// Estimates the size of the message on a link. O(size).
     pub(crate) fn bytes(&self) -> u64 {
         let body = match self {
             Self::Raft(message) => raft_bytes(&message.body),
@@ -116,7 +116,7 @@ impl Parcel {
         HEADER + body
     }
 
-    /// Its term; zero if it has none.
+    /// Returns the message's term, or zero if it has none.
     pub(crate) fn term(&self) -> u64 {
         match self {
             Self::Raft(message) => message.term,
@@ -126,7 +126,7 @@ impl Parcel {
         }
     }
 
-    /// A few words about it.
+    /// Returns a short description of the message.
     pub(crate) fn label(&self) -> String {
         match self {
             Self::Raft(message) => raft_label(message),
@@ -155,13 +155,13 @@ impl Parcel {
     }
 }
 
-/// A few words about a message between voters.
+/// Returns a short description of a Raft message.
 fn raft_label(message: &Message) -> String {
     match &message.body {
         Body::PreVote { .. } => "pre-vote?".into(),
-        Body::PreVoteReply { verdict, .. } => format!("pre-vote {}", word(*verdict)),
+        Body::PreVoteReply { verdict, .. } => format!("pre-vote {}", verdict_label(*verdict)),
         Body::Vote { .. } => format!("vote in term {}?", message.term),
-        Body::VoteReply { verdict } => format!("vote {}", word(*verdict)),
+        Body::VoteReply { verdict } => format!("vote {}", verdict_label(*verdict)),
         Body::Append {
             previous_index,
             entries,
@@ -190,7 +190,7 @@ fn raft_label(message: &Message) -> String {
     }
 }
 
-/// A few words about a message between replicas.
+/// Returns a short description of a message between replicas.
 fn sync_label(message: &SyncMessage) -> String {
     match message {
         SyncMessage::Ack { .. } => "version vector".into(),
@@ -203,14 +203,14 @@ fn sync_label(message: &SyncMessage) -> String {
     }
 }
 
-fn word(verdict: Verdict) -> &'static str {
+fn verdict_label(verdict: Verdict) -> &'static str {
     match verdict {
         Verdict::Granted => "granted",
         Verdict::Refused => "refused",
     }
 }
 
-/// An estimate of the encoding of an entry of the membership log.
+/// Estimates the encoded size of a membership entry.
 fn entry_bytes(entry: &Entry) -> u64 {
     match entry {
         Entry::Readmit { seen, .. } => 16 + vector_bytes(seen),
@@ -218,12 +218,12 @@ fn entry_bytes(entry: &Entry) -> u64 {
     }
 }
 
-/// An estimate of a vector's encoding.
+/// Estimates the encoded size of a version vector.
 fn vector_bytes(vector: &VersionVector) -> u64 {
     vector.iter().count() as u64 * COUNTER
 }
 
-/// An estimate of the encoding of a message between replicas, without its header.
+/// Estimates the encoded size of a message between replicas, without its header.
 fn sync_bytes(message: &SyncMessage) -> u64 {
     match message {
         SyncMessage::Ack { durable, .. } => vector_bytes(durable),
@@ -235,7 +235,7 @@ fn sync_bytes(message: &SyncMessage) -> u64 {
     }
 }
 
-/// An estimate of the encoding of a message between voters, without its header.
+/// Estimates the encoded size of a Raft message, without its header.
 fn raft_bytes(body: &Body) -> u64 {
     match body {
         Body::Append { entries, .. } => {
@@ -245,7 +245,7 @@ fn raft_bytes(body: &Body) -> u64 {
             32 + payloads.sum::<u64>()
         }
         Body::Propose { payload, .. } => payload.len() as u64 + ENTRY,
-        // The position and the group; the state is weighed where it is sent.
+        // This covers the position and the membership. `Parcel::bytes` adds the size of the state.
         Body::Snapshot { .. } => 128,
         _ => 16,
     }

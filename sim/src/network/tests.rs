@@ -1,4 +1,4 @@
-//! What a link promises, for all settings and all traffic.
+//! Tests the guarantees of a link, for arbitrary settings and traffic.
 
 use proptest::prelude::*;
 
@@ -13,7 +13,7 @@ fn whole() -> NetworkSpec {
     NetworkSpec::default()
 }
 
-/// Sends one message every `gap` microseconds from A to B; the flights in the order of sending.
+/// Sends one message every `gap` microseconds from A to B. Returns the flights in the order of sending.
 fn traffic(network: &mut Network, messages: u64, gap: u64) -> Vec<Flight> {
     let mut slots = Vec::new();
     for at in 0..messages {
@@ -33,7 +33,7 @@ fn traffic(network: &mut Network, messages: u64, gap: u64) -> Vec<Flight> {
     taken.collect()
 }
 
-/// Links of any kind that lose nothing.
+/// Generates arbitrary link settings without message loss.
 fn links() -> impl Strategy<Value = NetworkSpec> {
     let latency = (0..20_000_u64, 0..20_000_u64);
     let shares = (0..=1_000_u32, 0..=1_000_u32, 0..=1_000_u32);
@@ -63,8 +63,7 @@ proptest! {
         }
     }
 
-    /// Delay, doubling and reordering alone lose nothing, and no message arrives before the shortest
-    /// way is over.
+    /// Delay, duplication and reordering lose nothing, and no message arrives sooner than the minimum latency.
     #[test]
     fn only_loss_loses(link in links(), seed: u64, gap in 0..10_000_u64) {
         let mut network = Network::new(link, 5, seed);
@@ -81,7 +80,7 @@ proptest! {
         prop_assert!(flights.windows(2).all(|pair| pair[0].arrives <= pair[1].arrives));
     }
 
-    /// In no second does more leave a link than it carries.
+    /// A link never transmits more than its bandwidth.
     #[test]
     fn a_link_carries_no_more_than_its_bandwidth(seed: u64, rate in 64..100_000_u64, gap in 0..5_000_u64) {
         let latency = Micros(1_000);
@@ -100,7 +99,7 @@ proptest! {
         let delivered = flights.iter().filter(|flight| !flight.lost);
         let mut free = Micros::ZERO;
         for flight in delivered {
-            // It waits for those before it, and not longer.
+            // A message waits for the earlier ones, and no longer.
             free = free.max(flight.sent) + takes;
             prop_assert_eq!(flight.arrives, free + latency);
         }
@@ -109,7 +108,7 @@ proptest! {
         }
     }
 
-    /// Settings and cuts of one direction touch no other, and mending leaves nothing behind.
+    /// Settings and cuts affect only their own direction, and restoring a link undoes all of them.
     #[test]
     fn one_direction_is_one_direction(seed: u64, a in 1..=5_u64, b in 1..=5_u64) {
         prop_assume!(a != b);
@@ -129,7 +128,7 @@ proptest! {
         prop_assert!(network.broken_links().is_empty());
     }
 
-    /// A copy goes on exactly as the original does.
+    /// A clone continues exactly as the original does.
     #[test]
     fn a_copy_has_the_same_future(link in links(), seed: u64) {
         let mut network = Network::new(link, 5, seed);

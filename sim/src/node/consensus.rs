@@ -1,10 +1,11 @@
-//! A member's Raft steps as the observer and the history see them, and the entries that it applies.
+//! Steps a node's Raft instance, reports each step to the observer and the event log, and applies committed entries.
 
 use std::ops::Range;
 
 use quorate_raft::{Entry, EntryKind, Input, MemberChange, MembershipChange, Role, RoleChange};
 
 use super::Node;
+use super::driver::Installation;
 use crate::environment::Environment;
 use crate::machine::{Applied, Command};
 use crate::notice::NoticeKind;
@@ -12,8 +13,16 @@ use crate::queue::NodeEvent;
 use crate::situation::Situation;
 use crate::votes::RaftEvent;
 
+/// A log entry that a node has applied, and its effect.
+#[derive(Debug)]
+pub(crate) struct AppliedEntry {
+    pub(crate) index: u64,
+    pub(crate) term: u64,
+    pub(crate) applied: Applied,
+}
+
 impl Node {
-    /// Steps the consensus, and returns whether it has accepted the input. The host must then be [driven](Self::drive).
+    /// Steps Raft, and returns whether it accepted the input. The host must then be [driven](Self::drive).
     pub(crate) fn step_raft(&mut self, env: &mut Environment, input: Input) -> bool {
         let now = self.clock.local(env.now);
         let Some(host) = self.host.as_mut().filter(|_| !self.pause.is_paused()) else {
@@ -49,7 +58,10 @@ impl Node {
                 env.situations.insert(Situation::LogTruncated);
             }
             if let Some(snapshot) = &persist.snapshot {
-                self.driver.installing = Some((persist.io, snapshot.position.index));
+                self.driver.installing = Some(Installation {
+                    io: persist.io,
+                    index: snapshot.position.index,
+                });
             }
             self.driver.persists.push(persist.clone());
         }
@@ -61,7 +73,7 @@ impl Node {
         self.note_role(env, role);
     }
 
-    /// Keeps the role and the term for when the node is down, and tells of changes.
+    /// Logs a change of role or term, and saves both for display while the node is down.
     fn note_role(&mut self, env: &mut Environment, change: Option<RoleChange>) {
         let Some(raft) = self.raft() else { return };
         let (role, term) = (raft.role(), raft.term());
@@ -87,19 +99,21 @@ impl Node {
         env.notice(Some(self.id), kind);
     }
 
-    /// Applies committed entries, in order; the index and the term of each, and what it has led to.
+    /// Applies committed entries in order, and returns their effects.
     pub(crate) fn apply(
         &mut self,
         env: &mut Environment,
         committed: Range<u64>,
-    ) -> Vec<(u64, u64, Applied)> {
+    ) -> Vec<AppliedEntry> {
         let host = self.host.as_ref();
         let raft = host.expect("only a running member commits").raft();
         let last = committed.end - 1;
-        let mut all = Vec::new();
+        let mut entries = Vec::new();
         for index in committed {
-            let entry = raft.log().entry(index);
-            let entry = entry.expect("a committed entry is in the log");
+            let entry = raft
+                .log()
+                .entry(index)
+                .expect("a committed entry is in the log");
             let applied = if entry.kind() == EntryKind::Command {
                 self.machine.apply(index, entry)
             } else {
@@ -114,7 +128,11 @@ impl Node {
             }
             let (consensus, ledger) = (&mut observer.consensus, &mut observer.ledger);
             consensus.applied(ledger, self.id, index, self.machine.digest());
-            all.push((index, entry.term(), applied));
+            entries.push(AppliedEntry {
+                index,
+                term: entry.term(),
+                applied,
+            });
         }
         if raft.role() == Role::Leader && env.is_recorded() {
             let kind = NoticeKind::Committed {
@@ -124,11 +142,11 @@ impl Node {
             };
             env.notice(Some(self.id), kind);
         }
-        all
+        entries
     }
 
-    /// Sets a timer for the deadline that the consensus asked for, if it comes earlier than the armed
-    /// one. A deadline that moved back is looked at when the old one comes.
+    /// Arms the Raft timer if Raft's deadline is earlier than the armed one. A later deadline is picked up when the
+    /// armed timer fires.
     pub(crate) fn arm_raft_timer(&mut self, env: &mut Environment) {
         let Some(host) = &self.host else { return };
         let deadline = self.clock.world(host.deadline()).max(env.now);
@@ -138,7 +156,7 @@ impl Node {
         }
     }
 
-    /// What the entry at an index of the node's log does, in words.
+    /// Describes the entry at `index` of the node's log. Returns an empty string if there is none.
     pub(crate) fn describe(&self, index: u64) -> String {
         let raft = self.raft();
         match raft.and_then(|raft| raft.log().entry(index)) {
@@ -152,9 +170,9 @@ impl Node {
         }
     }
 
-    /// Compares logs with every member from the oldest entry it still has, as a leader may that knows
-    /// nothing of their logs. Leaders of this kernel find the place where two logs part at once, so none
-    /// of their appends ends before it.
+    /// Sends every member an empty append at the start of this node's log, as a leader may that knows nothing about
+    /// their logs. The kernel's leaders find the point where two logs diverge at once, so their own appends never end
+    /// before that point.
     #[cfg(feature = "mutants")]
     pub(crate) fn compare_from_afar(&self, env: &mut Environment) {
         let Some(raft) = self.raft() else { return };
@@ -179,7 +197,7 @@ impl Node {
     }
 }
 
-/// A change of the group in words.
+/// Describes a membership change.
 fn describe_change(entry: &Entry) -> String {
     let Ok(change) = MembershipChange::decode(entry.payload()) else {
         return "an unreadable membership change".into();
@@ -187,11 +205,11 @@ fn describe_change(entry: &Entry) -> String {
     if change.is_leave() {
         return "leave the joint configuration".into();
     }
-    let words = change.changes.iter().map(|change| match change {
+    let descriptions = change.changes.iter().map(|change| match change {
         MemberChange::AddVoter(node) => format!("{node} becomes a voter"),
         MemberChange::AddLearner(node) => format!("{node} becomes a learner"),
         MemberChange::AddWitness(node) => format!("{node} becomes a witness"),
         MemberChange::Remove(node) => format!("{node} leaves the group"),
     });
-    words.collect::<Vec<_>>().join(", ")
+    descriptions.collect::<Vec<_>>().join(", ")
 }

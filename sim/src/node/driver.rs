@@ -19,17 +19,26 @@ use crate::network::Parcel;
 use crate::queue::NodeEvent;
 use crate::situation::Situation;
 
-/// What a process remembers about its host's files.
+/// The in-memory state that a process keeps about its host's files.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Driver {
-    /// The writes of the consensus that are in no job yet.
+    /// The Raft writes that are not part of a job yet.
     pub(super) persists: Vec<Persist>,
     /// Operations that need no sync. They reach the disk with the next request.
     unsynced: Vec<Operation>,
     /// The contents of the snapshot files that may still be sent or loaded.
     states: BTreeMap<u64, Arc<[u8]>>,
-    /// The write that installs a leader's snapshot, and the index of that snapshot.
-    pub(super) installing: Option<(u64, u64)>,
+    /// The leader's snapshot that is being written to disk, if any.
+    pub(super) installing: Option<Installation>,
+}
+
+/// The installation of a leader's snapshot.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Installation {
+    /// The number of the Raft write that makes the snapshot durable.
+    pub(super) io: u64,
+    /// The log index of the snapshot.
+    pub(super) index: u64,
 }
 
 impl Node {
@@ -52,7 +61,9 @@ impl Node {
         for output in outputs {
             let done = match output {
                 Output::Store(job) => {
-                    job.operations.into_iter().for_each(|it| image.perform(it));
+                    for operation in job.operations {
+                        image.perform(operation);
+                    }
                     Input::Stored(job.id)
                 }
                 Output::Task(Task::Restore { index }) => {
@@ -105,7 +116,9 @@ impl Node {
                         Input::Report(Report::SnapshotWritten { bytes, digest }),
                     );
                 }
-                Output::SendSnapshot { index, message, .. } => self.ship(env, index, message),
+                Output::SendSnapshot { index, message, .. } => {
+                    self.send_snapshot(env, index, message);
+                }
                 Output::Warning(Warning::Rejected { error, .. }) => {
                     env.accepted::<(), _>(self.id, Err(error));
                 }
@@ -116,7 +129,7 @@ impl Node {
         }
     }
 
-    /// A leader's snapshot arrives, with its state unless it stands at index 0.
+    /// Passes a leader's snapshot to the host. A snapshot at index 0 has no state.
     pub(crate) fn receive_snapshot(
         &mut self,
         env: &mut Environment,
@@ -144,8 +157,12 @@ impl Node {
 
     /// Loads a leader's snapshot if this request has made it durable. Returns whether the state has changed.
     pub(crate) fn install_state(&mut self, env: &mut Environment, synced: VoterSynced) -> bool {
-        let installing = &mut self.driver.installing;
-        let Some((_, index @ 1..)) = installing.take_if(|(io, _)| Some(*io) <= synced.io) else {
+        let is_durable = |installation: &mut Installation| Some(installation.io) <= synced.io;
+        // A snapshot at index 0 has no state to load.
+        let Some(Installation {
+            index: index @ 1.., ..
+        }) = self.driver.installing.take_if(is_durable)
+        else {
             return false;
         };
         self.machine = StateMachine::restored(&self.driver.states[&index]);
@@ -156,6 +173,7 @@ impl Node {
         true
     }
 
+    /// Queues the write of a snapshot file, caches its contents, and drops the contents of obsolete snapshots.
     fn write_state(&mut self, index: u64, file: File, state: Arc<[u8]>) {
         let current = self.raft().map_or(0, |raft| raft.snapshot().position.index);
         let driver = &mut self.driver;
@@ -165,16 +183,17 @@ impl Node {
         driver.states.insert(index, state);
     }
 
+    /// Submits a job to the disk. A job without a sync completes at once, and is written with the next request.
     fn store(&mut self, env: &mut Environment, job: Job) {
         let has = |is_wanted: fn(&Operation) -> bool| job.operations.iter().any(is_wanted);
-        if !has(|it| matches!(it, Operation::Sync(_))) {
+        if !has(|operation| matches!(operation, Operation::Sync(_))) {
             self.driver.unsynced.extend(job.operations);
             return self.tell_host(env, Input::Stored(job.id));
         }
-        let appends = has(|it| matches!(it, Operation::Append { .. }));
-        let rewrites = has(|it| {
+        let appends = has(|operation| matches!(operation, Operation::Append { .. }));
+        let rewrites = has(|operation| {
             matches!(
-                it,
+                operation,
                 Operation::Rename {
                     to: File::Journal,
                     ..
@@ -188,7 +207,7 @@ impl Node {
             compacted: self
                 .raft()
                 .filter(|_| rewrites)
-                .map(|it| it.log().boundary().index),
+                .map(|raft| raft.log().boundary().index),
         };
         if appends {
             write.persists = std::mem::take(&mut self.driver.persists);
@@ -201,8 +220,8 @@ impl Node {
         self.schedule(env, done, NodeEvent::RaftSynced);
     }
 
-    /// The network can lose a snapshot without notice, so the transfer counts as failed after a deadline.
-    fn ship(&self, env: &mut Environment, index: u64, message: Message) {
+    /// Sends a snapshot. The network can lose it without notice, so the transfer counts as failed after a deadline.
+    fn send_snapshot(&self, env: &mut Environment, index: u64, message: Message) {
         let NodeId(peer) = message.to;
         let to = u16::try_from(peer).expect("there are few nodes");
         let wait = Micros(env.scenario.raft.election_timeout.0 * 4);

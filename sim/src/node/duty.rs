@@ -9,8 +9,9 @@ use crate::notice::NoticeKind;
 use crate::reports::{Duty, Report};
 
 impl Node {
-    /// Whether a leader's word is not older than the last one that was taken, which it is from now on.
-    pub(crate) fn accepts_word(&mut self, term: u64, sent: Micros) -> bool {
+    /// Accepts a leader's instruction unless it is older than the last accepted one, by term and then by send time.
+    /// Returns whether it was accepted.
+    pub(crate) fn accept_instruction(&mut self, term: u64, sent: Micros) -> bool {
         let is_newest = (term, sent) >= (self.duty_term, self.duty_sent);
         if is_newest {
             (self.duty_term, self.duty_sent) = (term, sent);
@@ -18,7 +19,7 @@ impl Node {
         is_newest
     }
 
-    /// A leader's word to a worker: to drain, or to serve.
+    /// Starts or stops draining, as a leader instructs. Initial voters ignore this.
     pub(crate) fn take_duty(&mut self, env: &mut Environment, term: u64, duty: Duty) {
         if self.id.0 <= u64::from(env.scenario.voters) || term < self.duty_term {
             return;
@@ -38,20 +39,20 @@ impl Node {
         env.notice(Some(self.id), kind);
     }
 
-    /// A worker drains for an order from now on, unless a later word has come before.
+    /// Starts draining for an order, unless a newer instruction has already arrived.
     pub(crate) fn take_handover(
         &mut self,
         env: &mut Environment,
         (term, sent): (u64, Micros),
         order: OrderId,
     ) {
-        if self.accepts_word(term, sent) {
+        if self.accept_instruction(term, sent) {
             self.take_duty(env, term, Duty::Drain);
             self.handover = Some(order);
         }
     }
 
-    /// What leaders have told the node to do was on a disk that is lost.
+    /// Forgets the leaders' instructions, because the disk that stored them is lost.
     pub(crate) fn forget_duty(&mut self) {
         self.duty_term = 0;
         self.duty_sent = Micros::ZERO;
@@ -61,12 +62,12 @@ impl Node {
         }
     }
 
-    /// What it tells the members of the group about itself; `None` if it takes no steps.
+    /// Returns the node's report for the members of the group, or `None` if the node is down or paused.
     pub(crate) fn report(&self, capacity: u32) -> Option<Report> {
         let replica = self.replica.as_ref().filter(|_| self.can_step())?;
         let store = replica.store();
         // Each session of the node has its own ID.
-        let made = || {
+        let own_events = || {
             let all = store.table().expand(store.context());
             all.iter().filter(|(id, _)| id.node == self.id).collect()
         };
@@ -83,7 +84,10 @@ impl Node {
             queue: self.service.queue(),
             epoch: store.retired().is_none().then(|| store.epoch()),
             duty,
-            drained: (self.handover).filter(|_| is_done).map(|it| (it, made())),
+            drained: self
+                .handover
+                .filter(|_| is_done)
+                .map(|order| (order, own_events())),
         })
     }
 }
@@ -117,13 +121,13 @@ mod tests {
         assert!(made.contains(dot));
     }
 
-    /// A word that is overtaken by a later one of the same leader, or of a later leader, is void.
+    /// An instruction is ignored if a later one from the same leader, or one from a later leader, has arrived.
     #[test]
     fn the_last_word_of_the_last_leader_counts() {
         let scenario = Scenario::quiet("words", 3);
         let mut node = Node::absent(NodeId(2), &scenario, Mutant::NONE);
         let words = [(2, 50), (2, 40), (1, 90), (3, 10), (3, 10), (2, 99)];
-        let taken = words.map(|(term, sent)| node.accepts_word(term, Micros(sent)));
+        let taken = words.map(|(term, sent)| node.accept_instruction(term, Micros(sent)));
         assert_eq!(taken, [true, false, false, true, true, false]);
     }
 }

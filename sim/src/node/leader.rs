@@ -1,6 +1,6 @@
-//! What a leader makes of the fleet: whom it tells what, who joins the group, who is due to leave.
+//! A leader's decisions about the fleet: which instructions to send, and which workers join or leave the group.
 //!
-//! Nothing is changed here but the leader's own autoscaler. What it wants goes through the log.
+//! These methods change only the leader's own autoscaler. Every other change goes through the log.
 
 use quorate_autoscale::controller::{Controller, ControllerSettings, Effects, Input, OrderId};
 use quorate_base::{Micros, NodeId};
@@ -17,14 +17,14 @@ use crate::scenario::Scenario;
 
 /// How many decisions are kept.
 pub(crate) const DECISIONS: usize = 64;
-/// A learner so many entries behind the commit index counts as caught up.
-const CAUGHT_UP: u64 = 10;
-/// Entries of the membership log in one message.
-const ADMISSIONS: usize = 64;
+/// A learner that is at most this many entries behind the commit index counts as caught up.
+const MAX_LEARNER_LAG: u64 = 10;
+/// The maximum number of membership entries in one message.
+const MAX_ADMISSIONS: usize = 64;
 
 impl Node {
-    /// A new leader's autoscaler goes on from where the last leader's was when it decided last; what to
-    /// tell it first. `None` if it leads already.
+    /// Restores a new leader's autoscaler from the last committed state, and returns its first input. Returns `None` if
+    /// the autoscaler already runs in this term, or cannot be restored yet.
     pub(crate) fn restore_controller(&mut self, env: &mut Environment) -> Option<Input> {
         let term = self.settled_term()?;
         if self.controller.as_ref().and_then(Controller::leads) == Some(term) {
@@ -42,7 +42,7 @@ impl Node {
         Some(Input::Lead { term })
     }
 
-    /// Takes a step of the autoscaler, if the node has one.
+    /// Steps the autoscaler, if the node has one.
     pub(crate) fn step_controller(
         &mut self,
         env: &mut Environment,
@@ -52,7 +52,7 @@ impl Node {
         env.accepted(self.id, effects).cloned()
     }
 
-    /// What is to be proposed after a step of the autoscaler: its orders, and what it must remember.
+    /// Returns the command to propose after a step of the autoscaler, if there are orders or state to save.
     pub(crate) fn scaling(&self, now: Micros, effects: &Effects) -> Option<Scaling> {
         if effects.orders.is_empty() && !effects.must_save {
             return None;
@@ -65,16 +65,16 @@ impl Node {
         })
     }
 
-    /// The order that the autoscaler has given last, while it is not done.
+    /// Returns the autoscaler's latest order if it is still open.
     pub(crate) fn open_order(&self) -> Option<OrderId> {
         self.controller.as_ref().and_then(Controller::open_order)
     }
 
-    /// Workers that are to be told to drain or to serve, or what has changed in the membership of the sets.
+    /// Returns the messages that workers need: instructions to drain or serve, and membership entries that they lack.
     pub(crate) fn messages_to_workers(&self, now: Micros) -> Vec<(NodeId, Parcel)> {
-        let mut words = Vec::new();
+        let mut messages = Vec::new();
         let Some(term) = self.settled_term() else {
-            return words;
+            return messages;
         };
         for (worker, state) in self.machine.fleet().workers() {
             let Some(report) = self.reports.fresh(now, worker) else {
@@ -85,34 +85,34 @@ impl Node {
                 WorkerState::Draining { .. } | WorkerState::Leaving { .. } => Duty::Drain,
             };
             if report.duty != duty {
-                words.push((worker, Parcel::Duty { term, duty }));
+                messages.push((worker, Parcel::Duty { term, duty }));
             }
             if let Some(epoch) = report.epoch.filter(|_| !self.is_in_group(worker)) {
                 let entries = self.machine.admissions_above(epoch);
                 if !entries.is_empty() {
-                    let entries = entries.iter().take(ADMISSIONS).cloned().collect();
-                    words.push((worker, Parcel::Admissions(entries)));
+                    let entries = entries.iter().take(MAX_ADMISSIONS).cloned().collect();
+                    messages.push((worker, Parcel::Admissions(entries)));
                 }
             }
         }
-        words
+        messages
     }
 
-    /// Whether a worker gets the log of the group, and with it the membership of the sets.
+    /// Returns whether a worker is in the Raft group, and so learns the membership of the sets from the log.
     pub(crate) fn is_in_group(&self, worker: NodeId) -> bool {
         let raft = self.raft();
         raft.is_some_and(|raft| raft.membership().standing(worker) != Standing::Outsider)
     }
 
-    /// Workers that drain for an order.
+    /// Returns the workers that drain for `order`.
     pub(crate) fn draining(&self, order: OrderId) -> Vec<NodeId> {
         let workers = self.machine.fleet().workers();
-        let draining = workers.filter(|(_, it)| *it == WorkerState::Draining { order });
+        let draining = workers.filter(|(_, state)| *state == WorkerState::Draining { order });
         draining.map(|(worker, _)| worker).collect()
     }
 
-    /// The events that a worker had made when it had nothing left to do for this order. What it said before
-    /// does not count: it may have been called back, and sent to drain again.
+    /// Returns the events that a worker had created when it finished draining for `order`. A report about an earlier
+    /// order does not count, because the worker may have served again in between.
     pub(crate) fn drained_at(
         &self,
         now: Micros,
@@ -124,9 +124,9 @@ impl Node {
         (*drained_for == order).then_some(made)
     }
 
-    /// Whether all that take part durably hold these events of a worker, as far as the
-    /// leader knows.
-    pub(crate) fn is_everywhere(&self, worker: NodeId, made: &VersionVector) -> bool {
+    /// Returns whether every other active replica durably holds the events `made` of a worker, as far as the leader
+    /// knows.
+    pub(crate) fn is_replicated_everywhere(&self, worker: NodeId, made: &VersionVector) -> bool {
         let Some(replica) = &self.replica else {
             return false;
         };
@@ -139,7 +139,7 @@ impl Node {
             })
     }
 
-    /// Workers that leave, and how far they are with the sets.
+    /// Returns the leaving workers, each with its status in the membership of the sets.
     pub(crate) fn leaving(&self) -> Vec<(NodeId, Option<Member>)> {
         let table = self.machine.table();
         let workers = self.machine.fleet().workers();
@@ -154,43 +154,49 @@ impl Node {
             .collect()
     }
 
-    /// The group grows into the fleet: a learner that has caught up is promoted while votes are
-    /// free, and a worker is taken in while there is a place.
-    pub(crate) fn next_member(&self, now: Micros, scenario: &Scenario) -> Option<MemberChange> {
+    /// Returns the next change that grows the Raft group. A learner that has caught up is promoted if there is room for
+    /// a voter. Otherwise a worker becomes a learner if there is room for one.
+    pub(crate) fn next_member_change(
+        &self,
+        now: Micros,
+        scenario: &Scenario,
+    ) -> Option<MemberChange> {
         let raft = self.raft()?;
         let membership = raft.membership();
         if membership.is_joint() {
             return None;
         }
         let fleet = self.machine.fleet();
-        let is_settled = |worker: NodeId| {
+        let is_eligible = |worker: NodeId| {
             fleet.state(worker) == Some(WorkerState::Active)
                 && self.machine.table().is_active(ReplicaId::first(worker))
                 && self.reports.fresh(now, worker).is_some()
         };
-        let most_voters = scenario.raft.max_voters.max(scenario.voters) as usize;
-        let free_votes = most_voters.saturating_sub(membership.incoming().len());
+        let max_voters = scenario.raft.max_voters.max(scenario.voters) as usize;
+        let voter_vacancies = max_voters.saturating_sub(membership.incoming().len());
         let has_caught_up = |learner: NodeId| {
             let progress = raft.progress(learner);
-            progress.is_some_and(|it| it.match_index + CAUGHT_UP >= raft.commit_index())
+            progress.is_some_and(|progress| {
+                progress.match_index + MAX_LEARNER_LAG >= raft.commit_index()
+            })
         };
         let learners = membership.learners();
-        let mut candidates = learners.iter().copied().filter(|_| free_votes > 0);
-        if let Some(next) = candidates.find(|&id| is_settled(id) && has_caught_up(id)) {
+        let mut candidates = learners.iter().copied().filter(|_| voter_vacancies > 0);
+        if let Some(next) = candidates.find(|&id| is_eligible(id) && has_caught_up(id)) {
             return Some(MemberChange::AddVoter(next));
         }
-        // A free vote is a place for one who learns in order to get it.
-        let places = (scenario.raft.max_learners as usize).max(free_votes.min(1));
-        if learners.len() >= places {
+        // A new voter starts as a learner, so a vacancy allows one learner even if the scenario allows none.
+        let max_learners_now = (scenario.raft.max_learners as usize).max(voter_vacancies.min(1));
+        if learners.len() >= max_learners_now {
             return None;
         }
         let mut workers = fleet.workers().map(|(worker, _)| worker);
-        let next = workers.find(|&worker| !self.is_in_group(worker) && is_settled(worker))?;
+        let next = workers.find(|&worker| !self.is_in_group(worker) && is_eligible(worker))?;
         Some(MemberChange::AddLearner(next))
     }
 
-    /// Replicas that have said nothing for longer than `limit`.
-    pub(crate) fn silent(&self, now: Micros, limit: Micros) -> Vec<NodeId> {
+    /// Returns the active replicas that have not reported for longer than `limit`.
+    pub(crate) fn silent_replicas(&self, now: Micros, limit: Micros) -> Vec<NodeId> {
         let active = self.machine.table().active().map(|replica| replica.node);
         active
             .filter(|&id| id != self.id && self.reports.silence(now, id) > limit)

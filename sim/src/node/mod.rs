@@ -1,6 +1,7 @@
-//! One simulated node: a process that may run or not, and the disks it leaves behind.
+//! A simulated node: a process that can start and crash, and the disks that outlive it.
 //!
-//! A node takes its steps by itself, with what surrounds it. What concerns others, too, it returns.
+//! A node takes its steps with only the [`Environment`]. It returns the effects that concern other components to the
+//! world.
 
 mod consensus;
 mod driver;
@@ -29,29 +30,30 @@ use crate::queue::{Event, NodeEvent};
 use crate::reports::Reports;
 use crate::scenario::{DiskSpec, Scenario};
 use crate::service::Service;
+pub(crate) use consensus::AppliedEntry;
 use driver::Driver;
 pub(crate) use leader::DECISIONS;
 use requests::Requests;
 
-/// Whether the process runs.
+/// The state of a node's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Process {
     /// Never ordered, or switched off.
     Absent,
-    /// Ordered, boots until the given time.
+    /// Ordered, and booting until the given time.
     Starting { until: Micros },
-    /// Runs and works.
+    /// Running and accepting work.
     Running,
-    /// Runs, takes no new work.
+    /// Running, but accepting no new work.
     Draining,
-    /// Died, and was working before.
+    /// Crashed while running.
     Crashed,
-    /// Died, and was draining before.
+    /// Crashed while draining. It resumes draining after a restart.
     CrashedDraining,
 }
 
 impl Process {
-    /// What becomes of it if it dies.
+    /// Returns the state after a crash.
     pub(crate) fn crashed(self) -> Self {
         match self {
             Self::Draining | Self::CrashedDraining => Self::CrashedDraining,
@@ -60,20 +62,21 @@ impl Process {
     }
 }
 
-/// A node.
+/// A simulated node, with its process, disks and clock.
 #[derive(Clone, Debug)]
 pub(crate) struct Node {
     pub(crate) id: NodeId,
     pub(crate) process: Process,
-    /// Counts the lives of the process: events set by an earlier life are ignored.
+    /// The generation of the process, which increases at every start and stop. Events of an earlier generation are
+    /// ignored.
     pub(crate) life: u32,
     /// How often the process has started. Each start has its own session.
     pub(crate) starts: u64,
-    /// Whether the process stands still, and what waits for it.
+    /// Whether the process is paused, and the input that is queued for it.
     pub(crate) pause: Pause,
-    /// The clock of the machine, which all steps of the process are taken by.
+    /// The machine's clock, which supplies the time for the process's steps.
     pub(crate) clock: Clock,
-    /// What the disks are like.
+    /// The latency and fault settings of both disks.
     pub(crate) disk: DiskSpec,
     /// The Raft host; `None` for a worker that was never asked to join, and while the process is
     /// down.
@@ -83,7 +86,7 @@ pub(crate) struct Node {
     pub(crate) stored: Arc<Restored>,
     pub(crate) raft_disk: RaftDisk,
     pub(crate) machine: StateMachine,
-    /// What the autoscaler remembers, while this node leads.
+    /// The autoscaler, once this node has become the leader.
     pub(crate) controller: Option<Controller>,
     pub(crate) reports: Reports,
     /// Requests of clients that this node will answer.
@@ -91,36 +94,35 @@ pub(crate) struct Node {
     /// The replica; `None` while the process is down.
     pub(crate) replica: Option<Replica>,
     pub(crate) replica_disk: ReplicaDisk,
-    /// Up to where the replica was given the entries of the membership log.
+    /// The index of the last membership entry that the replica has received.
     pub(crate) entered: Epoch,
-    /// The term of the last leader that told this node to drain or to serve. It lies on the disk
-    /// beside that duty, and survives a crash as the duty does: a worker that came back without it
-    /// would take the word of a leader that was deposed before.
+    /// The term of the last leader that told this node to drain or to serve. Like that instruction, it counts as stored
+    /// on disk and survives a crash. Otherwise a restarted worker could obey a deposed leader.
     pub(crate) duty_term: u64,
-    /// When that leader sent the last word that was taken: one that it sent before is overtaken.
+    /// The send time of that leader's last accepted instruction. Instructions sent earlier are ignored.
     pub(crate) duty_sent: Micros,
-    /// The last order for which it was asked to hand over what it has.
+    /// The last order for which the node was asked to hand over its data.
     pub(crate) handover: Option<OrderId>,
     /// How many times this worker has been scaled in.
     pub(crate) times_scaled_in: u32,
     /// Whether it was scaled in and no leader has added it to the group since. This is stored on its disk.
     pub(crate) has_left_group: bool,
     pub(crate) service: Service,
-    /// When the armed timers fire; the far future if none is armed.
+    /// When the armed timers fire, or `Micros::MAX` for a timer that is not armed.
     pub(crate) raft_timer: Micros,
     pub(crate) replica_timer: Micros,
     /// The replica starts no sync round before this time.
     pub(crate) no_sync_before: Micros,
-    /// What a view wants to know of the recent past.
+    /// The node's recent state, for display.
     pub(crate) last: LastSeen,
-    /// The rule that its program breaks.
+    /// The bug that is injected into this node, if any.
     pub(crate) mutant: Mutant,
 }
 
-/// The recent past of a node, for a view.
+/// A node's recent state, for display.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LastSeen {
-    /// The role and term it had last.
+    /// The node's latest role and term.
     pub(crate) role: Role,
     pub(crate) term: u64,
     /// When it last merged something new.
@@ -133,7 +135,7 @@ pub(crate) struct LastSeen {
 pub(crate) const FRESH: Micros = Micros::from_millis(600);
 
 impl Node {
-    /// A node that does not run yet.
+    /// Creates a node that does not run yet.
     pub(crate) fn absent(id: NodeId, scenario: &Scenario, mutant: Mutant) -> Self {
         let table = Table::initial(scenario.voter_ids().map(ReplicaId::first));
         let store = mutant.store(Store::member(ReplicaId::first(id), Arc::new(table)));
@@ -170,14 +172,14 @@ impl Node {
         }
     }
 
-    /// Lets something happen at the node, if its process lives until then.
+    /// Schedules an event for this node. The event is dropped if the process starts or stops before then.
     pub(crate) fn schedule(&self, env: &mut Environment, at: Micros, what: NodeEvent) {
         let (node, life) = (self.id, self.life);
         env.queue.schedule(at, Event::Node { node, life, what });
     }
 
-    /// Whether something that is due concerns the process no more, as a timer that was set again.
-    pub(crate) fn is_idle(&self, now: Micros, what: NodeEvent) -> bool {
+    /// Returns whether a due event is obsolete, such as a timer that has been reset.
+    pub(crate) fn is_stale(&self, now: Micros, what: NodeEvent) -> bool {
         match what {
             NodeEvent::RaftTimer => self.raft_timer != now,
             NodeEvent::ReplicaTimer => self.replica_timer != now,
@@ -186,11 +188,11 @@ impl Node {
         }
     }
 
-    /// About how many bytes a copy takes, as an allocator counts them.
+    /// Estimates the heap size of a clone, in bytes.
     pub(crate) fn footprint(&self) -> usize {
-        /// What is remembered of each other node: its last report, its place in the fleet.
+        /// The state kept for each other node: its last report and its entry in the fleet.
         const PEER: usize = 300;
-        /// What a controller remembers: mostly its last decisions.
+        /// The state of a controller, which is mostly its recent decisions.
         const CONTROLLER: usize = 34 << 10;
         let in_memory = self.raft().map_or(0, |raft| {
             let first = raft.log().boundary().index;
@@ -198,7 +200,7 @@ impl Node {
         });
         let on_disk = self.raft_disk.durable().bytes();
         let entries = in_memory * size_of::<quorate_raft::Entry>() + on_disk;
-        // Their lists have room to grow.
+        // The factor allows for the spare capacity of a store's vectors.
         let bytes = |store: &Store| {
             let size = store.size();
             3 * (size.content + size.dots + size.context + size.tombstones)
@@ -208,7 +210,7 @@ impl Node {
         let replica = self
             .replica
             .as_ref()
-            .map_or(0, |it| bytes(it.store()) + reports);
+            .map_or(0, |replica| bytes(replica.store()) + reports);
         size_of::<Self>()
             + entries
             + replica
@@ -217,22 +219,22 @@ impl Node {
             + self.controller.as_ref().map_or(0, |_| CONTROLLER)
     }
 
-    /// The consensus, if the node takes part in the group and its process runs.
+    /// Returns the Raft instance, if the process runs and takes part in the group.
     pub(crate) fn raft(&self) -> Option<&Raft> {
         self.host.as_ref().map(quorate_host::Node::raft)
     }
 
-    /// Whether the process runs at all.
+    /// Returns whether the process runs, even if it is paused or draining.
     pub(crate) fn is_up(&self) -> bool {
         matches!(self.process, Process::Running | Process::Draining)
     }
 
-    /// Whether it runs and does not stand still.
+    /// Returns whether the process runs and is not paused.
     pub(crate) fn can_step(&self) -> bool {
         self.is_up() && !self.pause.is_paused()
     }
 
-    /// Whether it has died and not been restarted.
+    /// Returns whether the process has crashed and not been restarted.
     pub(crate) fn is_crashed(&self) -> bool {
         matches!(self.process, Process::Crashed | Process::CrashedDraining)
     }
@@ -244,25 +246,25 @@ impl Node {
         !has_left && !self.raft_disk.durable().is_blank()
     }
 
-    /// Whether it takes work.
+    /// Returns whether the node accepts new work.
     pub(crate) fn is_ready(&self) -> bool {
         self.process == Process::Running
     }
 
-    /// Whether it leads, as far as it knows.
+    /// Returns whether the node considers itself the leader.
     pub(crate) fn leads(&self) -> bool {
         let raft = self.raft();
         raft.is_some_and(|raft| raft.role() == Role::Leader)
     }
 
-    /// Whether it knows whom to pass a proposal on to.
+    /// Returns whether the node knows a leader to forward proposals to.
     pub(crate) fn knows_leader(&self) -> bool {
         let raft = self.raft();
         raft.is_some_and(|raft| raft.leader().is_some())
     }
 
-    /// The term it leads with everything applied that was committed before: only then may it decide
-    /// by what its state machine says.
+    /// Returns the node's term if it is the leader and has applied all entries of earlier terms. Only then may it base
+    /// decisions on its state machine.
     pub(crate) fn settled_term(&self) -> Option<u64> {
         let raft = self.raft().filter(|_| self.leads())?;
         let term = raft.term();

@@ -1,6 +1,6 @@
-//! How a process starts and dies, what that makes of its disks, and the clock of its machine.
+//! Starts, stops and crashes a node's process, and injects faults into its disks and clock.
 //!
-//! What breaks an assumption of the fault model is noted where it is done.
+//! A method that breaks an assumption of the fault model also records the breach.
 
 use std::sync::Arc;
 
@@ -24,8 +24,7 @@ use crate::values;
 use crate::votes::RaftEvent;
 
 impl Node {
-    /// The process starts from what is on its disks. If they are in a state that no node can start from,
-    /// it is down again.
+    /// Starts the process from its disks. If they hold an invalid state, the process stays down.
     pub(crate) fn start(&mut self, env: &mut Environment) -> Result<(), ActionError> {
         self.note_lost_disks(env);
         let scenario = Arc::clone(&env.scenario);
@@ -68,8 +67,7 @@ impl Node {
         Ok(())
     }
 
-    /// A worker that the leader has taken in takes part in the group from now on. An error as for
-    /// [`start`](Self::start).
+    /// Starts Raft on a worker that the leader has added to the group. Fails like [`start`](Self::start).
     pub(crate) fn join_group(&mut self, env: &mut Environment) -> Result<(), ActionError> {
         self.start_raft(env)?;
         if std::mem::take(&mut self.has_left_group) {
@@ -82,7 +80,7 @@ impl Node {
     fn start_raft(&mut self, env: &mut Environment) -> Result<(), ActionError> {
         self.stored = Arc::default();
         self.open_host(env).map_err(|why| {
-            // A crash may leave much, but nothing like that, so something wrote in the wrong order.
+            // No crash may leave a disk that cannot be opened, so the writes must have been in the wrong order.
             self.halt(self.process.crashed());
             let (consensus, ledger) = env.consensus();
             consensus.start_refused(ledger, self.id, &why.to_string());
@@ -107,7 +105,7 @@ impl Node {
         }
     }
 
-    /// The process is gone, and with it all that was not synced.
+    /// Stops the process, which loses its memory and its unsynced writes. `process` is the new state.
     pub(crate) fn halt(&mut self, process: Process) {
         self.process = process;
         self.life += 1;
@@ -125,7 +123,7 @@ impl Node {
         self.last.fresh.clear();
     }
 
-    /// The worker has left the cluster and is switched off. It keeps its disks.
+    /// Switches off a worker that has left the cluster. It keeps its disks.
     pub(crate) fn scale_in(&mut self, env: &mut Environment) {
         self.halt(Process::Absent);
         env.report(RaftEvent::Stopped(self.id));
@@ -139,13 +137,13 @@ impl Node {
         }
     }
 
-    /// The machine crashes.
+    /// Crashes the machine, which may tear the writes in flight and loses any cached ones.
     pub(crate) fn crash(&mut self, env: &mut Environment) {
         if self.process == Process::Draining {
             env.situations.insert(Situation::CrashWhileDraining);
         }
         let random = &mut env.disk_random;
-        // One draw decides about both disks: they are parts of one machine.
+        // Both disks belong to one machine, so one draw decides for both.
         let tearing = if self.disk.torn_permille > 0 && random.chance(self.disk.torn_permille) {
             Tearing::Torn
         } else {
@@ -163,7 +161,7 @@ impl Node {
         }
     }
 
-    /// Tells the observer what a crash has left of the writes to the log, and that the process is gone.
+    /// Tells the observer that the process has crashed, and which writes to the log survived.
     fn observe_crash(&self, env: &mut Environment, log: &Remains<VoterImage>) {
         if log.torn.is_some() {
             env.situations.insert(Situation::TornWrite);
@@ -189,11 +187,11 @@ impl Node {
         consensus.crashed(ledger, self.id);
     }
 
-    /// Empty disks take the place of the node's disks.
+    /// Replaces both disks with empty ones.
     pub(crate) fn replace_disks(&mut self, env: &mut Environment) {
         let empty = Self::absent(self.id, &env.scenario, self.mutant);
         self.forget_duty();
-        // Who has written nothing yet loses nothing: a worker before it takes part.
+        // A worker that has not joined the group has no log to lose.
         if !self.raft_disk.durable().is_blank() {
             self.raft_disk.replace(empty.raft_disk.durable().clone());
             self.read_stored();
@@ -206,49 +204,49 @@ impl Node {
         }
     }
 
-    /// The node starts: if that is without what it had on its disks, an assumption is broken.
+    /// Records a breach of the fault model if the node starts with a replaced disk.
     fn note_lost_disks(&mut self, env: &mut Environment) {
-        let log = self.raft_disk.take_blank();
-        let sets = self.replica_disk.take_blank();
-        if log {
+        let is_log_lost = self.raft_disk.take_blank();
+        let is_replica_lost = self.replica_disk.take_blank();
+        if is_log_lost {
             let (consensus, ledger) = env.consensus();
             consensus.disk_lost(ledger, self.id);
         }
-        for (is_lost, loss) in [(log, Loss::Log), (sets, Loss::Replica)] {
+        for (is_lost, loss) in [(is_log_lost, Loss::Log), (is_replica_lost, Loss::Replica)] {
             if is_lost {
                 env.note_breach(Assumption::IdentityKeepsItsDisk, self.id, loss);
             }
         }
     }
 
-    /// The process goes on. What has waited for it is taken first, one by one.
+    /// Resumes a paused process. It first handles its queued input, one item at a time.
     pub(crate) fn resume(&mut self, env: &mut Environment) {
         self.pause.end();
         self.schedule_wake(env);
     }
 
-    /// Lets the process take the next thing that waits for it, if there is any.
+    /// Schedules the handling of the next queued input, if there is any.
     pub(crate) fn schedule_wake(&self, env: &mut Environment) {
         if self.pause.holds_back() {
             self.schedule(env, env.now, NodeEvent::Wake);
         }
     }
 
-    /// The clock runs at another speed from now on.
+    /// Sets the clock's drift, in parts per million.
     pub(crate) fn drift(&mut self, env: &mut Environment, ppm: i32) {
         self.clock.drift(env.now, ppm);
         self.note_drift(env);
         self.rearm_timers(env);
     }
 
-    /// A clock that drifts more than was stated breaks an assumption.
+    /// Records a breach of the fault model if the clock drifts by more than the scenario's bound.
     pub(crate) fn note_drift(&self, env: &mut Environment) {
         if self.clock.drift_ppm().unsigned_abs() > env.scenario.clocks.bound_ppm {
             env.note_breach(Assumption::DriftIsBounded, self.id, Loss::Time);
         }
     }
 
-    /// The clock jumps.
+    /// Moves the clock by `by` microseconds, which breaches the fault model.
     pub(crate) fn jump(&mut self, env: &mut Environment, by: i64) {
         self.clock.jump(env.now, by);
         if by != 0 {
@@ -265,7 +263,7 @@ impl Node {
         self.rearm_timers(env);
     }
 
-    /// Lets the replica start no sync round for a while.
+    /// Prevents the replica from starting a sync round for the duration `by`.
     pub(crate) fn delay_sync(&mut self, env: &mut Environment, by: Micros) {
         self.no_sync_before = env.now + by;
         self.rearm_timers(env);

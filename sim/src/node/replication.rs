@@ -1,4 +1,4 @@
-//! A replica's steps: what it asks for becomes writes, messages and entries of the membership log.
+//! Steps a node's CRDT replica, and turns its effects into disk writes, messages and membership entries.
 
 use std::sync::Arc;
 use std::vec::Drain;
@@ -19,8 +19,8 @@ use crate::situation::Situation;
 use crate::values::{counter_path, element_of, is_register};
 
 impl Node {
-    /// Takes one step of the replica: writes and sends what it asks for. The entries that it wants in the
-    /// membership log; `None` if it takes no steps, or refuses the input, which changes nothing.
+    /// Steps the replica, and carries out its writes and sends. Returns the membership entries that it wants proposed.
+    /// Returns `None`, and changes nothing, if the node is down or paused or the replica rejects the input.
     pub(crate) fn step_replica(
         &mut self,
         env: &mut Environment,
@@ -31,17 +31,18 @@ impl Node {
             _ => None,
         };
         let now = self.clock.local(env.now);
-        let replica = self.replica.as_mut();
-        let replica = replica.filter(|_| !self.pause.is_paused())?;
+        let replica = self.replica.as_mut().filter(|_| !self.pause.is_paused())?;
         let activity = env.set_activity.as_ref();
-        let is_watched = activity.is_some_and(|it| it.wants_merge(env.now, replica.store()));
+        let is_watched =
+            activity.is_some_and(|activity| activity.wants_merge(env.now, replica.store()));
         let before = is_watched.then(|| Before::of(replica.store(), &input));
         let tombstones_before = env
             .watcher
             .as_ref()
             .map(|_| replica.store().size().tombstones);
         let effects = env.accepted(self.id, replica.step(now, input))?;
-        // Most steps compare digests or take an acknowledgement. Their list of messages keeps its room.
+        // Fast path: most steps only compare digests or handle an acknowledgement. Draining the messages keeps their
+        // buffer allocated.
         if effects.persist.is_none() && !is_change(effects) {
             send(env, self.id, effects.send.drain(..));
             return Some(std::mem::take(&mut effects.propose));
@@ -67,7 +68,7 @@ impl Node {
             });
         }
         self.observe_sets(env, &effects);
-        self.tell_of_sets(env, from, &effects);
+        self.log_set_changes(env, from, &effects);
         if let Some(persist) = effects.persist {
             let (latency, mode) = env.draw_sync(&self.disk);
             let disk = &mut self.replica_disk;
@@ -78,10 +79,10 @@ impl Node {
         Some(effects.propose)
     }
 
-    /// The disk of the replica has written something; what to tell the replica.
+    /// Completes the oldest write on the replica's disk. Returns the input that tells the replica.
     pub(crate) fn replica_synced(&mut self, env: &mut Environment) -> Option<Input> {
         let io = self.replica_disk.sync()?;
-        // A disk that lies is believed until a crash shows it: it cannot be known before.
+        // The observer treats a cached write as durable, because the node cannot detect a skipped sync before a crash.
         let believed = match &self.replica {
             Some(replica) if self.replica_disk.lies() => replica.store(),
             _ => self.replica_disk.durable(),
@@ -90,9 +91,8 @@ impl Node {
         Some(Input::Persisted { io })
     }
 
-    /// Whether an entry may go into the membership log, by the newest table that the node knows and by the
-    /// reports that its replica has heard. A worker outside of the group leaves that to the member which it
-    /// passes the entry on to.
+    /// Returns whether a membership entry is valid, given the node's newest table and its replica's acknowledgements. A
+    /// worker outside the Raft group leaves this check to the member that it forwards the entry to.
     pub(crate) fn may_append(&self, entry: &Entry) -> bool {
         if self.host.is_none() {
             return true;
@@ -103,9 +103,9 @@ impl Node {
         table.check(entry, entered).is_ok()
     }
 
-    /// Whether a replica that wants to be admitted again belongs here. A worker that leaves asks for that as
-    /// long as it runs, and a worker that was not ordered takes no part.
-    pub(crate) fn is_welcome(&self, entry: &Entry, voters: u32) -> bool {
+    /// Returns `false` for a request to readmit a replica that does not belong in the fleet. A leaving worker keeps
+    /// sending such requests while it runs, and a worker that was not ordered must not join.
+    pub(crate) fn may_admit(&self, entry: &Entry, voters: u32) -> bool {
         let Entry::Readmit { replica, .. } = entry else {
             return true;
         };
@@ -113,8 +113,8 @@ impl Node {
             || self.machine.fleet().state(replica.node) == Some(WorkerState::Active)
     }
 
-    /// The replica is given an entry of the membership log; what to tell it. Nothing if it knows the entry
-    /// already, because a member that took it in knew it.
+    /// Returns the input that passes a membership entry to the replica. Returns `None` if the replica already has the
+    /// entry, for example from the member that admitted it.
     pub(crate) fn enter(&mut self, index: Epoch, entry: &Arc<Entry>) -> Option<Input> {
         let store = self.replica.as_ref()?.store();
         let known = match store.retired() {
@@ -126,7 +126,7 @@ impl Node {
         Some(Input::Enter { index, entry })
     }
 
-    /// Sets a timer, as for the consensus.
+    /// Arms the replica's timer if its deadline is earlier than the armed one.
     pub(crate) fn arm_replica_timer(&mut self, env: &mut Environment) {
         let Some(replica) = &self.replica else { return };
         let deadline = self.clock.world(replica.next_deadline());
@@ -137,7 +137,7 @@ impl Node {
         }
     }
 
-    /// Tells the observer what was touched in the sets, and which events are dead. It looks at the table, too.
+    /// Has the observer check the replica's membership table, the `touched` paths and the `removed` events.
     pub(crate) fn observe_change(
         &self,
         env: &mut Environment,
@@ -150,6 +150,7 @@ impl Node {
         }
     }
 
+    /// Has the observer check the local event, the merges and the prune of a step.
     fn observe_sets(&self, env: &mut Environment, effects: &Effects) {
         let (mut touched, mut removed): (Vec<Path>, Vec<Dot>) = (Vec::new(), Vec::new());
         if let Some(event) = &effects.event {
@@ -172,7 +173,8 @@ impl Node {
         }
     }
 
-    fn tell_of_sets(&mut self, env: &mut Environment, from: Option<NodeId>, effects: &Effects) {
+    /// Writes a step's changes to the event log, and remembers newly merged elements for display.
+    fn log_set_changes(&mut self, env: &mut Environment, from: Option<NodeId>, effects: &Effects) {
         let now: Micros = env.now;
         if let Some(event) = effects.event.as_ref().filter(|_| env.is_recorded()) {
             let text = describe(event);
@@ -205,7 +207,7 @@ impl Node {
     }
 }
 
-/// Whether a step has changed the store.
+/// Returns whether a step has changed the store.
 fn is_change(effects: &Effects) -> bool {
     effects.event.is_some() || !effects.merged.is_empty() || effects.pruned.is_some()
 }

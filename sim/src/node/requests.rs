@@ -1,8 +1,7 @@
-//! Requests of clients at a node.
+//! Handles clients' requests at a node.
 //!
-//! A node answers a write when it applies the entry, whichever node proposed that entry in the end, and a
-//! read when its leader has confirmed that it still leads. What a node promised and then forgot in a
-//! crash, the client asks for again.
+//! A node answers a write when it applies the entry, whichever node proposed it. It answers a read once the leader has
+//! confirmed that it still leads. A crash loses the pending requests, and the clients retry them.
 
 use std::collections::BTreeMap;
 
@@ -18,44 +17,45 @@ use crate::network::Parcel;
 use crate::observer::Confirmation;
 use crate::scenario::ReadSpec;
 
-/// Requests that wait for an entry to be applied or for leave to read: the latest of each client,
-/// since no client waits for an older one.
+/// The requests that wait for an entry to be applied or for a read to be confirmed. Only each client's latest request
+/// is kept, because no client waits for an older one.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Requests {
+    /// The number of each client's pending write request.
     writes: BTreeMap<NodeId, u32>,
-    /// By the name that the consensus knows the read by.
+    /// The pending reads, by the ID under which Raft knows them.
     reads: BTreeMap<u64, PendingRead>,
-    /// How many reads the process has asked the consensus about in this life.
+    /// How many reads the process has passed to Raft since it started.
     reads_asked: u32,
 }
 
-/// A read that waits for the consensus.
+/// A read that waits for Raft's confirmation.
 #[derive(Clone, Copy, Debug)]
 struct PendingRead {
     client: NodeId,
     request: u32,
     key: u32,
-    /// In which event it was asked.
+    /// The number of the event in which the read arrived.
     asked_in: u64,
 }
 
 impl Requests {
-    /// Takes a read; the name to ask the consensus by. Older questions of the client are forgotten.
+    /// Registers a read and drops the client's older requests. Returns the ID to pass to Raft.
     ///
-    /// A name is used once, in all lives of the process: the answer to a question of the last life may
-    /// still be in flight, and would confirm a read that was asked after it.
+    /// The ID includes `life`, so it is unique across restarts. Otherwise a response from before a restart could still
+    /// be in flight, and would confirm a read that began after it.
     fn take_read(&mut self, life: u32, read: PendingRead) -> u64 {
         self.reads
             .retain(|_, other| other.client != read.client || other.request == read.request);
         self.reads_asked += 1;
-        let name = (u64::from(life) << 32) | u64::from(self.reads_asked);
-        self.reads.insert(name, read);
-        name
+        let id = (u64::from(life) << 32) | u64::from(self.reads_asked);
+        self.reads.insert(id, read);
+        id
     }
 }
 
 impl Node {
-    /// A request arrives; what the consensus is to be asked for it.
+    /// Handles a client's request. Returns the input for Raft, or refuses the request if the node knows no leader.
     pub(crate) fn take_request(
         &mut self,
         env: &mut Environment,
@@ -91,7 +91,7 @@ impl Node {
         Some(Input::Propose { payload })
     }
 
-    /// An entry with a client's command was applied here: the client is answered, if it asked here.
+    /// Responds to a write whose entry this node has applied, if the client sent its request to this node.
     pub(crate) fn answer_write(
         &mut self,
         env: &mut Environment,
@@ -118,7 +118,7 @@ impl Node {
         self.answer(env, client, request, answer);
     }
 
-    /// Answers reads that may be served now, and refuses those that cannot be any more.
+    /// Answers the confirmed `reads`, and rejects the `refused` ones as unavailable.
     pub(super) fn answer_reads(&mut self, env: &mut Environment, reads: &[Read], refused: &[u64]) {
         for read in reads {
             let Some(pending) = self.requests.reads.remove(&read.id) else {
@@ -140,8 +140,10 @@ impl Node {
         }
     }
 
-    /// A leader that reads by its lease must not have been overtaken. It does so in the very step in
-    /// which it is asked: a read that has waited was confirmed by a quorum, and may be answered late.
+    /// Has the observer check that a leader which serves a read from its lease has not been deposed.
+    ///
+    /// A lease read is served in the step in which it arrives. A read that had to wait was confirmed by a quorum, and
+    /// may be answered late.
     fn observe_lease(&self, env: &mut Environment) {
         let reads = env.scenario.raft.reads;
         let Some(raft) = self.raft().filter(|_| reads == ReadSpec::Lease) else {

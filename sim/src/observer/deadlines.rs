@@ -1,4 +1,4 @@
-//! Invariants with a deadline: nodes catch up, and scaling orders come to an end.
+//! Checks the invariants that have a deadline: nodes catch up, and scaling orders finish.
 //!
 //! A cluster that has split in silence violates no safety property. These invariants bound how long a healthy
 //! node may stay behind.
@@ -12,21 +12,23 @@ use quorate_testkit::{Finding, Invariant, Ledger};
 /// How long a node may stay behind without progress. Scenarios with slow timers get more time.
 pub(crate) const CATCH_UP_LIMIT: Micros = Micros::from_secs(60);
 
-/// A node's way towards a fixed goal. The goal does not move with the leader, so a node that keeps making
-/// progress reaches it.
+/// A node's progress towards a fixed goal. The goal does not move with the leader, so a node that keeps making progress
+/// reaches it.
 #[derive(Clone, Debug)]
-struct Pursuit<Goal> {
+struct CatchUp<Goal> {
     goal: Goal,
     /// The shortest distance to the goal so far, and when the node reached it.
     distance: u64,
     since: Micros,
 }
 
-/// One pursuit for each node that is being watched.
+/// The catch-up of each watched node.
 #[derive(Clone, Debug, Default)]
-struct Pursuits<Goal>(BTreeMap<NodeId, Pursuit<Goal>>);
+struct CatchUps<Goal> {
+    by_node: BTreeMap<NodeId, CatchUp<Goal>>,
+}
 
-impl<Goal: Clone> Pursuits<Goal> {
+impl<Goal: Clone> CatchUps<Goal> {
     /// Measures a node's distance to its goal. A node that has no goal, or has reached it, gets `latest`.
     /// Returns the goal if the node has come no closer for more than `limit`.
     fn stalled(
@@ -35,26 +37,25 @@ impl<Goal: Clone> Pursuits<Goal> {
         latest: &Goal,
         distance_to: impl Fn(&Goal) -> u64,
     ) -> Option<Goal> {
-        if let Some(pursuit) = self.0.get_mut(&node) {
-            let distance = distance_to(&pursuit.goal);
-            if distance < pursuit.distance {
-                (pursuit.distance, pursuit.since) = (distance, now);
+        if let Some(catch_up) = self.by_node.get_mut(&node) {
+            let distance = distance_to(&catch_up.goal);
+            if distance < catch_up.distance {
+                (catch_up.distance, catch_up.since) = (distance, now);
             }
             if distance > 0 {
-                let is_late = now.since(pursuit.since) > limit;
-                return is_late
-                    .then(|| self.0.remove(&node))
-                    .flatten()
-                    .map(|late| late.goal);
+                if now.since(catch_up.since) <= limit {
+                    return None;
+                }
+                return self.by_node.remove(&node).map(|late| late.goal);
             }
         }
-        self.0.remove(&node);
+        self.by_node.remove(&node);
         let distance = distance_to(latest);
         if distance > 0 {
             let (goal, since) = (latest.clone(), now);
-            self.0.insert(
+            self.by_node.insert(
                 node,
-                Pursuit {
+                CatchUp {
                     goal,
                     distance,
                     since,
@@ -78,8 +79,8 @@ pub(crate) enum LogPosition {
 #[derive(Clone, Debug)]
 pub(crate) struct Deadlines {
     limit: Micros,
-    logs: Pursuits<u64>,
-    sets: Pursuits<VersionVector>,
+    logs: CatchUps<u64>,
+    sets: CatchUps<VersionVector>,
     /// The replicas that were connected at the last check.
     replicas: Vec<NodeId>,
     /// Whether one of them has since crashed or been cut off.
@@ -87,12 +88,12 @@ pub(crate) struct Deadlines {
 }
 
 impl Deadlines {
-    /// Invariants that allow `limit` without progress.
+    /// Creates a checker that lets a node go without progress for `limit`.
     pub(crate) fn new(limit: Micros) -> Self {
         Self {
             limit,
-            logs: Pursuits::default(),
-            sets: Pursuits::default(),
+            logs: CatchUps::default(),
+            sets: CatchUps::default(),
             replicas: Vec::new(),
             has_lost_replica: false,
         }
@@ -100,8 +101,8 @@ impl Deadlines {
 
     /// Stops the clocks of the nodes that are not expected to catch up at the moment.
     pub(crate) fn watch_only(&mut self, logs: &[NodeId], sets: &[NodeId]) {
-        self.logs.0.retain(|node, _| logs.contains(node));
-        self.sets.0.retain(|node, _| sets.contains(node));
+        self.logs.by_node.retain(|node, _| logs.contains(node));
+        self.sets.by_node.retain(|node, _| sets.contains(node));
         self.has_lost_replica |= self.replicas.iter().any(|node| !sets.contains(node));
         sets.clone_into(&mut self.replicas);
     }
@@ -147,9 +148,9 @@ impl Deadlines {
         all: &VersionVector,
     ) {
         if std::mem::take(&mut self.has_lost_replica) {
-            // It may have had the only copy of an event, which no replica can receive until it returns.
-            for pursuit in self.sets.0.values_mut() {
-                pursuit.goal = pursuit.goal.meet(all);
+            // The lost replica may have had the only copy of an event, which no other can receive until it returns.
+            for catch_up in self.sets.by_node.values_mut() {
+                catch_up.goal = catch_up.goal.meet(all);
             }
         }
         let limit = self.limit;

@@ -59,7 +59,7 @@ pub(crate) struct Setting {
 }
 
 impl Setting {
-    /// The setting in which a scenario starts.
+    /// Returns the setting at the start of a scenario.
     pub(crate) fn of(scenario: &Scenario) -> Self {
         let patience = Micros(scenario.raft.election_timeout.0.saturating_mul(40));
         Self {
@@ -89,11 +89,12 @@ impl Observer {
         self.ledger.advance(now);
     }
 
-    /// A node has applied the entry at an index, which executed this call, if any.
+    /// Checks the entry that node `id` has applied at `index`. `executed` is the client call that it executed, if any.
     pub(crate) fn applied(&mut self, id: NodeId, index: u64, executed: Option<Execution>) {
         let (clients, ledger) = (&mut self.clients, &mut self.ledger);
-        let wrote = executed.and_then(|call| call.wrote);
-        let wrote = wrote.map(|(key, value)| (key, Some(value)));
+        let wrote = executed
+            .and_then(|call| call.wrote)
+            .map(|(key, value)| (key, Some(value)));
         clients.registers.applied(index, wrote);
         let call = executed.map(|call| (call.session, call.sequence));
         clients.executions.applied(ledger, id, index, call);

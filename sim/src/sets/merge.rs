@@ -1,4 +1,4 @@
-//! One merge as data: local state + received updates = result, and the rule that applied to each element.
+//! Describes one merge for display: the local state, the received updates, the result, and the rule for each element.
 
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{Dot, VersionVector};
@@ -112,7 +112,7 @@ impl Rule {
         matches!(self, Self::AddWins { .. })
     }
 
-    /// How much a reader learns from it.
+    /// Ranks the rule by how informative it is to show. Higher is more informative.
     pub(super) const fn weight(self) -> u8 {
         match self {
             Self::AddWins { .. } => 5,
@@ -151,7 +151,7 @@ impl Merge {
         }
     }
 
-    /// Orders merges by how much a reader learns from them.
+    /// Returns a key that ranks merges by their most informative rule, and then by the number of affected elements.
     pub(super) fn weight(&self) -> (Option<u8>, usize) {
         let first = self.outcomes.first();
         (first.map(|outcome| outcome.rule.weight()), self.affected)

@@ -85,20 +85,22 @@ pub struct Prune {
     pub bytes: usize,
 }
 
-/// Returns the records that `store` keeps of removals from the replicated set, also for an element that another add
-/// keeps in the set.
+/// Returns the tombstones in `store` for removals from the replicated set, even if another add keeps the element in the
+/// set.
 pub fn removals(store: &Store) -> Vec<&Tombstone> {
     let set = set_path();
     let mut tombstones: Vec<_> = store
         .tombstones()
-        .filter(|it| it.path.is_under(&set))
+        .filter(|tombstone| tombstone.path.is_under(&set))
         .collect();
-    // An add that supersedes another has a record too. Unlike a removal, it is live, or was superseded in turn.
+    // An add that supersedes another has a tombstone too. Unlike a removal, it is live, or was superseded in turn.
     let superseded: BTreeSet<_> = tombstones
         .iter()
-        .flat_map(|it| it.removes.iter().copied())
+        .flat_map(|tombstone| tombstone.removes.iter().copied())
         .collect();
-    tombstones.retain(|it| store.get(it.dot).is_none() && !superseded.contains(&it.dot));
+    tombstones.retain(|tombstone| {
+        store.get(tombstone.dot).is_none() && !superseded.contains(&tombstone.dot)
+    });
     tombstones
 }
 
@@ -111,14 +113,14 @@ pub(crate) struct Step {
 }
 
 impl SetActivity {
-    /// Whether a merge into `store` is to be described now.
+    /// Returns whether a merge into `store` should be described now. Merges of a large set are sampled.
     pub(crate) fn wants_merge(&self, now: Micros, store: &Store) -> bool {
         let is_due = |last: &Arc<Merge>| now.since(last.at) >= SAMPLE_INTERVAL;
         store.live_len() + store.journal_len() <= LARGE_SET
             || self.merge.as_ref().is_none_or(is_due)
     }
 
-    /// Takes note of a replica's step, which left `store` behind. `before` is present if it received updates.
+    /// Records a replica's step. `store` is the state after the step, and `before` is present if it received updates.
     pub(crate) fn note(
         &mut self,
         step: Step,
@@ -164,13 +166,13 @@ impl SetActivity {
         if merge.changes_elements {
             self.changed_at = Some(merge.at);
         }
-        let stays = |featured: &Arc<Merge>| {
+        let outranks_new = |featured: &Arc<Merge>| {
             merge.at.since(featured.at) < BURST && featured.weight() > merge.weight()
         };
-        if !self.featured_merge.as_ref().is_some_and(stays) {
+        if !self.featured_merge.as_ref().is_some_and(outranks_new) {
             self.featured_merge = Some(Arc::clone(&merge));
         }
-        if !matches!(self.by_node.get(&merge.node), Some(Latest::Merge(own)) if stays(own)) {
+        if !matches!(self.by_node.get(&merge.node), Some(Latest::Merge(own)) if outranks_new(own)) {
             self.by_node
                 .insert(merge.node, Latest::Merge(Arc::clone(&merge)));
         }

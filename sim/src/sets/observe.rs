@@ -11,7 +11,7 @@ use super::{Item, Merge, Operand, Outcome, Rule, Step};
 use crate::values::{element_of, set_path};
 
 /// How many elements a [`Merge`] lists.
-const MOST_ELEMENTS: usize = 5;
+const MAX_ELEMENTS: usize = 5;
 
 /// The set of a replica that is about to receive updates.
 #[derive(Debug)]
@@ -29,9 +29,25 @@ struct Element<'a> {
     before: Vec<Dot>,
     received: Vec<Dot>,
     after: Vec<Dot>,
-    /// Its journal records in the message, and at the replica afterwards.
+    /// Its tombstones in the message, and at the replica afterwards.
     received_tombstones: Vec<&'a Tombstone>,
     tombstones: Vec<&'a Tombstone>,
+}
+
+/// The rule that applied to an element, and the add that the rule concerns.
+#[derive(Clone, Copy, Debug)]
+struct Resolution {
+    rule: Rule,
+    add: Dot,
+}
+
+/// An element that a [`Merge`] may list.
+#[derive(Debug)]
+struct Candidate<'a> {
+    path: PathRef<'a>,
+    element: &'a Element<'a>,
+    /// `None` if the merge brought nothing new for the element.
+    resolution: Option<Resolution>,
 }
 
 /// The updates that a step applied, by element.
@@ -73,53 +89,55 @@ impl Before {
             return None;
         }
         self.complete(&mut received.elements, store, &set);
-        let mut ranked: Vec<_> = (received.elements.iter())
-            .map(|(path, it)| (*path, it, it.rule(&self.version, &received.version)))
+        let mut ranked: Vec<Candidate<'_>> = received
+            .elements
+            .iter()
+            .map(|(path, element)| Candidate {
+                path: *path,
+                element,
+                resolution: element.resolve(&self.version, &received.version),
+            })
             .collect();
-        let affected = ranked.iter().filter(|(.., rule)| rule.is_some()).count();
+        let affected = ranked
+            .iter()
+            .filter(|candidate| candidate.resolution.is_some())
+            .count();
         if affected == 0 {
             return None;
         }
-        let changes_elements = ranked.iter().any(|(_, it, _)| it.before != it.after);
-        let is_received = |it: &Element<'_>| it.received.len() + it.received_tombstones.len() > 0;
-        let received_len = ranked.iter().filter(|(_, it, _)| is_received(it)).count();
-        ranked.sort_by_key(|(_, it, rule)| {
-            Reverse((rule.map(|(rule, _)| rule.weight()), !it.after.is_empty()))
-        });
-        ranked.truncate(MOST_ELEMENTS);
-        let outcomes = ranked.iter().filter_map(|(path, _, rule)| {
-            let (rule, add) = (*rule)?;
-            let element = element_of(*path);
-            Some(Outcome { element, rule, add })
-        });
-        let outcomes = outcomes.collect();
-        ranked.sort_unstable_by_key(|(path, ..)| *path);
+        let elements = || received.elements.values();
+        let changes_elements = elements().any(|element| element.before != element.after);
+        let received_len = elements().filter(|element| element.is_in_message()).count();
+
+        // Keep the most informative elements, and then list them by name.
+        ranked.sort_by_key(|candidate| Reverse(candidate.rank()));
+        ranked.truncate(MAX_ELEMENTS);
+        let outcomes = ranked.iter().filter_map(Candidate::outcome).collect();
+        ranked.sort_unstable_by_key(|candidate| candidate.path);
 
         let [mut local, mut message, mut result] =
             [&self.version, &received.version, store.context()].map(|version| Operand {
                 version: version.clone(),
                 ..Operand::default()
             });
-        for (path, it, _) in ranked {
-            let known = it
-                .removals(&it.tombstones)
-                .rfind(|it| self.version.contains(it.dot));
-            local.push(path, &it.before, known);
-            message.push(
-                path,
-                &it.received,
-                it.removals(&it.received_tombstones).next_back(),
-            );
-            result.push(path, &it.after, it.removals(&it.tombstones).next_back());
+        for Candidate { path, element, .. } in ranked {
+            let stored_removals = || element.removals(&element.tombstones);
+            let known_removal =
+                stored_removals().rfind(|removal| self.version.contains(removal.dot));
+            let received_removal = element.removals(&element.received_tombstones).next_back();
+            local.push(path, &element.before, known_removal);
+            message.push(path, &element.received, received_removal);
+            result.push(path, &element.after, stored_removals().next_back());
         }
         let paths = store.paths_from(&set);
         let result_len = paths.take_while(|path| path.is_under(set.as_ref())).count();
-        local.omitted = self.live.chunk_by(|a, b| a.0 == b.0).count() - local.live_len();
-        message.omitted = received_len
-            - message
-                .items
-                .chunk_by(|a, b| a.element == b.element)
-                .count();
+        let local_len = self.live.chunk_by(|(a, _), (b, _)| a == b).count();
+        let received_listed = message
+            .items
+            .chunk_by(|a, b| a.element == b.element)
+            .count();
+        local.omitted = local_len - local.live_len();
+        message.omitted = received_len - received_listed;
         result.omitted = result_len.saturating_sub(result.live_len());
         Some(Merge {
             at: step.at,
@@ -146,8 +164,11 @@ impl Before {
         let tombstones = store
             .tombstones()
             .filter(|tombstone| tombstone.path.is_under(set));
-        let live = self.live.iter().map(|(path, _)| path).take(MOST_ELEMENTS);
-        let removed = tombstones.clone().map(|it| &it.path).take(MOST_ELEMENTS);
+        let live = self.live.iter().map(|(path, _)| path).take(MAX_ELEMENTS);
+        let removed = tombstones
+            .clone()
+            .map(|tombstone| &tombstone.path)
+            .take(MAX_ELEMENTS);
         for path in live.chain(removed) {
             elements.entry(path.as_ref()).or_default();
         }
@@ -214,41 +235,70 @@ impl<'a> Received<'a> {
     }
 }
 
+impl Candidate<'_> {
+    /// Returns a key that ranks elements by how informative their rule is, and then live ones above absent ones.
+    fn rank(&self) -> (Option<u8>, bool) {
+        let weight = self.resolution.map(|resolution| resolution.rule.weight());
+        (weight, !self.element.after.is_empty())
+    }
+
+    fn outcome(&self) -> Option<Outcome> {
+        let Resolution { rule, add } = self.resolution?;
+        let element = element_of(self.path);
+        Some(Outcome { element, rule, add })
+    }
+}
+
 impl<'a> Element<'a> {
-    /// The rule that applied and the add that it is about, unless the merge brought nothing new for this element.
-    fn rule(&self, local: &VersionVector, sender: &VersionVector) -> Option<(Rule, Dot)> {
+    fn is_in_message(&self) -> bool {
+        !self.received.is_empty() || !self.received_tombstones.is_empty()
+    }
+
+    /// Returns the rule that applied, or `None` if the merge brought nothing new for this element.
+    fn resolve(&self, local: &VersionVector, sender: &VersionVector) -> Option<Resolution> {
         let mut removals = self.removals(&self.received_tombstones);
-        let removal = removals.rfind(|removal| !local.contains(removal.dot));
-        let is_new = |add: &&Dot| !self.before.contains(add);
-        let new_add = self.after.iter().find(is_new);
-        match (new_add.or(self.after.first()), self.before.first()) {
-            (None, Some(add)) => {
-                let removal = removal.map(|removal| removal.dot);
-                Some((Rule::Removed { removal }, *add))
+        let new_removal = removals.rfind(|removal| !local.contains(removal.dot));
+        let new_add = self.after.iter().find(|add| !self.before.contains(add));
+        let live_add = new_add.or(self.after.first());
+        match (live_add, self.before.first()) {
+            // The element was live, and is now absent.
+            (None, Some(&add)) => {
+                let removal = new_removal.map(|removal| removal.dot);
+                let rule = Rule::Removed { removal };
+                Some(Resolution { rule, add })
             }
+            // The element was absent, and still is.
             (None, None) => {
-                let stale = self.received.first().map(|add| (Rule::StaysRemoved, *add));
-                let absent =
-                    |it: &Tombstone| (Rule::AlreadyAbsent { removal: it.dot }, it.removes[0]);
-                stale.or(removal.map(absent))
+                let stays_removed = self.received.first().map(|&add| Resolution {
+                    rule: Rule::StaysRemoved,
+                    add,
+                });
+                let already_absent = new_removal.map(|removal| Resolution {
+                    rule: Rule::AlreadyAbsent {
+                        removal: removal.dot,
+                    },
+                    add: removal.removes[0],
+                });
+                stays_removed.or(already_absent)
             }
-            (Some(_), _) if self.before == self.after && removal.is_none() => None,
-            (Some(add), was_live) => self.conflict(local, sender).or_else(|| {
-                let rule = match self.after.iter().find(|other| *other != add) {
-                    Some(other) if new_add.is_some() => Rule::BothAdded { other: *other },
-                    _ if was_live.is_some() => Rule::Renewed,
+            (Some(_), _) if self.before == self.after && new_removal.is_none() => None,
+            // The element is live, and its adds have changed or a removal has arrived.
+            (Some(&add), earlier_add) => self.conflict(local, sender).or_else(|| {
+                let rule = match self.after.iter().find(|&&other| other != add) {
+                    Some(&other) if new_add.is_some() => Rule::BothAdded { other },
+                    _ if earlier_add.is_some() => Rule::Renewed,
                     _ => Rule::Added,
                 };
-                Some((rule, *add))
+                Some(Resolution { rule, add })
             }),
         }
     }
 
-    /// A live add and a concurrent removal that meet at this replica for the first time.
+    /// Finds a live add and a concurrent removal that meet at this replica for the first time.
     ///
     /// A removal that had seen the add would have removed it. The add had not seen the removal if one side holds the
     /// add without the removal, or if both superseded the same earlier add.
-    fn conflict(&self, local: &VersionVector, sender: &VersionVector) -> Option<(Rule, Dot)> {
+    fn conflict(&self, local: &VersionVector, sender: &VersionVector) -> Option<Resolution> {
         let is_conflict = |add: &Dot, removal: &Tombstone| {
             let is_rival = |tombstone: &&Tombstone| {
                 tombstone.dot == *add
@@ -266,11 +316,13 @@ impl<'a> Element<'a> {
         self.removals(&self.tombstones).rev().find_map(|removal| {
             let add = self.after.iter().find(|add| is_conflict(add, removal))?;
             let (removal, removed) = (removal.dot, removal.removes[0]);
-            Some((Rule::AddWins { removal, removed }, *add))
+            let rule = Rule::AddWins { removal, removed };
+            Some(Resolution { rule, add: *add })
         })
     }
 
-    /// The removals among `tombstones`. The other records belong to adds, which are live or were removed in turn.
+    /// Returns the removals among `tombstones`. The other tombstones belong to adds, which are live or were removed in
+    /// turn.
     fn removals(
         &self,
         tombstones: &[&'a Tombstone],
@@ -293,10 +345,13 @@ impl Operand {
             is_tombstone: removed.is_some(),
             removed,
         };
-        self.items
-            .extend((!adds.is_empty()).then(|| item(adds.to_vec(), None)));
-        self.items
-            .extend(removal.map(|it| item(vec![it.dot], Some(it.removes[0]))));
+        if !adds.is_empty() {
+            self.items.push(item(adds.to_vec(), None));
+        }
+        if let Some(removal) = removal {
+            self.items
+                .push(item(vec![removal.dot], Some(removal.removes[0])));
+        }
     }
 
     fn live_len(&self) -> usize {

@@ -1,16 +1,17 @@
-//! The actions of a run: those of its scenario, and those that were added by hand.
+//! The actions of a run: those in its scenario, and those that a user added while it ran.
 
 use quorate_base::{Micros, NodeId};
 
 use crate::action_error::ActionError;
 use crate::scenario::action::{Action, Target, TimedAction};
 
-/// Actions in order of time, and how many of them are done.
+/// Actions sorted by time, with a cursor at the next one.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ActionList {
     pub(super) all: Vec<TimedAction>,
+    /// How many actions in `all` have been taken.
     pub(super) done: usize,
-    /// Those that are done, with IDs in place of roles. An action with a vacant role is missing.
+    /// The actions taken so far, with IDs in place of roles. An action is missing if no node had its role.
     pub(super) past: Vec<(Micros, Action)>,
     /// The node that [`Target::OldLeader`] stands for.
     old_leader: Option<NodeId>,
@@ -24,17 +25,17 @@ impl ActionList {
         }
     }
 
-    /// Those that were done at a moment or later.
+    /// Returns the actions that were taken at or after `since`.
     pub(super) fn done_since(&self, since: Micros) -> &[(Micros, Action)] {
         &self.past[self.past.partition_point(|(at, _)| *at < since)..]
     }
 
-    /// The next one.
+    /// Returns the next action.
     pub(super) fn next(&self) -> Option<&TimedAction> {
         self.all.get(self.done)
     }
 
-    /// When the next one is due.
+    /// Returns the time of the next action.
     pub(super) fn next_at(&self) -> Option<Micros> {
         self.next().map(|timed| timed.at)
     }
@@ -55,7 +56,7 @@ impl ActionList {
         })
     }
 
-    /// Takes the next one, which is done now. Returns it with its roles resolved, or says why that is impossible.
+    /// Takes the next action. Returns it with its roles resolved, or an error message if no node has such a role.
     pub(super) fn take(&mut self, leader: Option<NodeId>) -> Result<Action, String> {
         let TimedAction { at, action } = self.all[self.done].clone();
         self.done += 1;
@@ -70,7 +71,7 @@ impl ActionList {
         Ok(resolved)
     }
 
-    /// Adds one, after those of the same moment.
+    /// Inserts an action after all others that have the same time.
     pub(super) fn insert(&mut self, at: Micros, action: Action<Target>) {
         let place = self.all.partition_point(|timed| timed.at <= at);
         self.all.insert(place, TimedAction { at, action });

@@ -1,8 +1,8 @@
-//! Whether the cluster gets on, and what keeps it from that.
+//! Detects outages, in which the cluster makes no progress, and finds their likely cause.
 //!
-//! A cluster without a leader violates nothing: for an hour every invariant may hold while nothing is
-//! committed. So the world looks once in a while whether the group gets on. What stands in its way is read
-//! from the settings and from what was measured; where neither explains it, no reason is given.
+//! A cluster without a leader violates no invariant, even if it commits nothing for an hour. So the world checks for
+//! progress once a second. The cause of an outage is derived from the settings and from measurements. If neither
+//! explains the outage, no cause is reported.
 
 use quorate_base::{Micros, NodeId};
 
@@ -12,26 +12,30 @@ use super::outage::{Outage, OutageCause};
 use crate::environment::Environment;
 use crate::scenario::NetworkSpec;
 
-/// When the group last got on, and what was seen since.
+/// The cluster's last progress, and the checks made since then.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Activity {
+    /// The time of the last check that found progress.
     since: Micros,
+    /// The commit index at that time.
     committed: u64,
+    /// The number of finished client operations at that time.
     answered: usize,
-    /// How often the world has looked since, and how often there was a majority.
-    looks: u32,
-    together: u32,
+    /// The number of checks since that time.
+    checks: u32,
+    /// How many of those checks found a running and connected majority.
+    checks_with_majority: u32,
 }
 
-/// A cluster that has worked is out of work after so many election timeouts.
-const PATIENCE: u64 = 20;
-/// With fewer losses a leader is elected sooner or later.
+/// Once a cluster has committed something, an outage is reported only after this many election timeouts.
+const OUTAGE_TIMEOUTS: u64 = 20;
+/// The message loss, in thousandths, that explains an outage. With less, a leader is elected eventually.
 const HEAVY_LOSS: u32 = 200;
 
 impl Activity {
-    /// Looks whether the group gets on. To be called once a second.
-    pub(super) fn look(&mut self, env: &Environment, nodes: &Nodes, clients: &Clients) {
-        if self.is_seen(env, nodes, clients) {
+    /// Checks whether the cluster has made progress. Call it once a second.
+    pub(super) fn check(&mut self, env: &Environment, nodes: &Nodes, clients: &Clients) {
+        if self.has_progressed(env, nodes, clients) {
             *self = Self {
                 since: env.now,
                 committed: env.observer.consensus.committed_index(),
@@ -39,12 +43,12 @@ impl Activity {
                 ..Self::default()
             };
         } else {
-            self.looks += 1;
-            self.together += u32::from(Voters::of(env, nodes).have_majority());
+            self.checks += 1;
+            self.checks_with_majority += u32::from(Voters::of(env, nodes).have_majority());
         }
     }
 
-    /// What the cluster has failed to do up to now.
+    /// Returns the current outage, if there is one.
     pub(super) fn outage(
         &self,
         env: &Environment,
@@ -54,8 +58,8 @@ impl Activity {
         let lasted = env.now.since(self.since);
         let timeout = env.scenario.raft.election_timeout;
         let has_worked = self.committed > 0;
-        let is_short = has_worked && lasted.0 < timeout.0.saturating_mul(PATIENCE);
-        if self.is_seen(env, nodes, clients) || is_short {
+        let is_short = has_worked && lasted.0 < timeout.0.saturating_mul(OUTAGE_TIMEOUTS);
+        if self.has_progressed(env, nodes, clients) || is_short {
             return None;
         }
         Some(Outage {
@@ -67,8 +71,9 @@ impl Activity {
         })
     }
 
-    /// Whether something was committed or answered since, or nothing is asked for.
-    fn is_seen(&self, env: &Environment, nodes: &Nodes, clients: &Clients) -> bool {
+    /// Returns whether an entry was committed or a client was answered since the last progress. A cluster that has a
+    /// leader and no waiting client also counts as making progress.
+    fn has_progressed(&self, env: &Environment, nodes: &Nodes, clients: &Clients) -> bool {
         env.observer.consensus.committed_index() > self.committed
             || clients.operations.len() > self.answered
             || nodes.leader().is_some() && clients.waiting() == 0
@@ -79,22 +84,28 @@ impl Activity {
         if self.committed == 0 && voters.env.now.0 <= election_timeout.0.saturating_mul(4) {
             return Some(OutageCause::ShortRun { election_timeout });
         }
-        if 2 * self.together <= self.looks && (self.looks > 0 || !voters.have_majority()) {
+        let lacked_majority = if self.checks == 0 {
+            !voters.have_majority()
+        } else {
+            2 * self.checks_with_majority <= self.checks
+        };
+        if lacked_majority {
             let is_down = |id: &NodeId| !voters.nodes[*id].can_step();
             return Some(OutageCause::NoMajority {
                 voters: voters.ids.len(),
                 down: voters.ids.iter().copied().filter(is_down).collect(),
-                together_s: self.together,
+                together_s: self.checks_with_majority,
             });
         }
-        let cause = voters.slow_elections().or_else(|| voters.heavy_loss());
-        cause
+        voters
+            .slow_elections()
+            .or_else(|| voters.heavy_loss())
             .or_else(|| voters.congestion())
             .or_else(|| voters.busy_disks())
     }
 }
 
-/// The voters, by the newest membership that any node has applied, and what lies between them.
+/// The voters of the newest membership that any node has applied, with access to their links and disks.
 struct Voters<'a> {
     ids: Vec<NodeId>,
     env: &'a Environment,
@@ -112,23 +123,25 @@ impl<'a> Voters<'a> {
         Self { ids, env, nodes }
     }
 
-    /// Whether some voter and others that run and reach it are a majority.
+    /// Returns whether some running voter is connected to enough running voters to form a majority.
     fn have_majority(&self) -> bool {
-        self.to_majority(|_, _| ()).is_some()
+        self.distance_to_majority(|_, _| ()).is_some()
     }
 
     fn slow_elections(&self) -> Option<OutageCause> {
         let election_timeout = self.env.scenario.raft.election_timeout;
-        let (longest, shortest) = self.to_majority(|a, b| {
-            let (there, back) = (self.env.network.link(a, b), self.env.network.link(b, a));
-            let [there, back] = [there, back].map(latency);
-            (there.1 + back.1, there.0 + back.0)
+        let (longest, shortest) = self.distance_to_majority(|a, b| {
+            let there = Latency::of(self.env.network.link(a, b));
+            let back = Latency::of(self.env.network.link(b, a));
+            (there.longest + back.longest, there.shortest + back.shortest)
         })?;
-        let disks = |id: NodeId| self.nodes[id].disk;
-        let (sync_max, sync_min) =
-            self.to_majority(|a, b| (disks(a).sync_max.max(disks(b).sync_max), disks(b).sync_min))?;
-        let takes = longest + sync_max + sync_max;
-        (takes >= election_timeout).then_some(OutageCause::SlowElections {
+        let disk = |id: NodeId| self.nodes[id].disk;
+        let (sync_max, sync_min) = self.distance_to_majority(|a, b| {
+            (disk(a).sync_max.max(disk(b).sync_max), disk(b).sync_min)
+        })?;
+        // The candidate and the voter each sync their vote.
+        let election_time = longest + sync_max + sync_max;
+        (election_time >= election_timeout).then_some(OutageCause::SlowElections {
             round_trip: (shortest, longest),
             sync: (sync_min, sync_max),
             election_timeout,
@@ -136,7 +149,7 @@ impl<'a> Voters<'a> {
     }
 
     fn heavy_loss(&self) -> Option<OutageCause> {
-        let permille = self.to_majority(|a, b| {
+        let permille = self.distance_to_majority(|a, b| {
             let (there, back) = (self.env.network.link(a, b), self.env.network.link(b, a));
             there.loss_permille.max(back.loss_permille)
         })?;
@@ -144,7 +157,7 @@ impl<'a> Voters<'a> {
     }
 
     fn congestion(&self) -> Option<OutageCause> {
-        let (waiting, bytes_per_second) = self.to_majority(|a, b| {
+        let (waiting, bytes_per_second) = self.distance_to_majority(|a, b| {
             let queue = |from, to| self.env.network.queue(self.env.now, from, to);
             let link = self.env.network.link(a, b);
             (queue(a, b).max(queue(b, a)), link.bytes_per_second)
@@ -158,37 +171,52 @@ impl<'a> Voters<'a> {
 
     fn busy_disks(&self) -> Option<OutageCause> {
         let queue = |id: NodeId| self.nodes[id].raft_disk.queue(self.env.now);
-        let waiting = self.to_majority(|a, b| queue(a).max(queue(b)))?;
+        let waiting = self.distance_to_majority(|a, b| queue(a).max(queue(b)))?;
         let is_long = waiting >= self.env.scenario.raft.election_timeout;
         is_long.then_some(OutageCause::BusyDisks { waiting })
     }
 
-    /// What separates the best placed voter from a majority: the worst of the best links to others. `None`
-    /// if none reaches a majority.
-    fn to_majority<T: Ord>(&self, distance: impl Fn(NodeId, NodeId) -> T) -> Option<T> {
-        let others = self.ids.len() / 2;
-        let runs = |id: &&NodeId| self.nodes[**id].can_step();
-        let far = |&from: &NodeId| {
+    /// Returns the smallest distance within which some running voter reaches a majority, or `None` if no voter reaches
+    /// one. `distance` measures the link between two voters.
+    fn distance_to_majority<T: Ord>(&self, distance: impl Fn(NodeId, NodeId) -> T) -> Option<T> {
+        let peers_needed = self.ids.len() / 2;
+        let is_running = |id: &&NodeId| self.nodes[**id].can_step();
+        let majority_distance_from = |&from: &NodeId| {
             let is_linked = |to: &&NodeId| {
                 **to != from
                     && !self.env.network.is_cut(from, **to)
                     && !self.env.network.is_cut(**to, from)
             };
-            let reached = self.ids.iter().filter(runs).filter(is_linked);
+            let reached = self.ids.iter().filter(is_running).filter(is_linked);
             let mut distances: Vec<T> = reached.map(|&to| distance(from, to)).collect();
             distances.sort_unstable();
-            distances.into_iter().nth(others.checked_sub(1)?)
+            distances.into_iter().nth(peers_needed.checked_sub(1)?)
         };
-        self.ids.iter().filter(runs).filter_map(far).min()
+        self.ids
+            .iter()
+            .filter(is_running)
+            .filter_map(majority_distance_from)
+            .min()
     }
 }
 
 /// The shortest and the longest time that most messages take.
-fn latency(link: &NetworkSpec) -> (Micros, Micros) {
-    let late = if link.tail_permille >= 500 {
-        link.tail_mean
-    } else {
-        Micros::ZERO
-    };
-    (link.latency_min + late, link.latency_max + late)
+struct Latency {
+    shortest: Micros,
+    longest: Micros,
+}
+
+impl Latency {
+    fn of(link: &NetworkSpec) -> Self {
+        let are_most_delayed = link.tail_permille >= 500;
+        let tail = if are_most_delayed {
+            link.tail_mean
+        } else {
+            Micros::ZERO
+        };
+        Self {
+            shortest: link.latency_min + tail,
+            longest: link.latency_max + tail,
+        }
+    }
 }

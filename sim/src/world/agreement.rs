@@ -1,4 +1,4 @@
-//! Whether the running nodes hold the same data at this moment.
+//! Measures whether the running nodes have converged on the same log and the same sets.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
-//! The users of the simulated service: an operator, clients that read and write keys, users of the cart.
+//! Generates the workload: the operator's requests, clients' reads and writes of keys, and edits of the cart.
 //!
-//! What a client does next stands in [`Client`]; here it is given something to do, and its requests and
-//! timers go out.
+//! [`Client`] decides what a client sends next. This module gives the clients their operations, sends their requests
+//! and sets their timers.
 
 use quorate_base::{Micros, NodeId, Random};
 use quorate_lincheck::History;
@@ -17,22 +17,22 @@ use crate::observer::{Answer as Observed, OperationId};
 use crate::queue::{Attempt, Event};
 use crate::values::{self, element_name};
 
-/// All clients, and what they have done.
+/// All clients, and the operations that they have finished.
 #[derive(Clone, Debug)]
 pub(super) struct Clients {
     /// The operator, then the clients of the workload.
     all: Vec<Client>,
     pub(super) operations: Operations,
     random: Random,
-    /// Requests go to one of the first so many nodes.
+    /// The number of initial voters. Clients pick their nodes from these.
     voters: u64,
 }
 
 impl Clients {
-    /// An operator and so many others, with nothing to do yet.
+    /// Creates the operator and `others` workload clients, all idle.
     pub(super) fn new(others: u32, voters: u32, seed: u64) -> Self {
         let voters = u64::from(voters);
-        let client = |at| Client::new(NodeId(OPERATOR.0 + at), NodeId(1 + at % voters));
+        let client = |index| Client::new(NodeId(OPERATOR.0 + index), NodeId(1 + index % voters));
         Self {
             all: (0..=u64::from(others)).map(client).collect(),
             operations: Operations::default(),
@@ -41,24 +41,24 @@ impl Clients {
         }
     }
 
-    /// What was asked and answered so far.
+    /// Returns the calls and responses so far.
     pub(super) fn history(&self) -> History<quorate_lincheck::Call, quorate_lincheck::Answer> {
         history(&self.operations, &self.all)
     }
 
-    /// How many wait for an answer.
+    /// Returns how many clients wait for a response.
     pub(super) fn waiting(&self) -> usize {
         let waiting = self.all.iter().filter(|client| !client.is_idle());
         waiting.count()
     }
 
-    /// Some voter.
+    /// Picks an initial voter at random.
     pub(super) fn draw_voter(&mut self) -> NodeId {
         NodeId(1 + self.random.below(self.voters))
     }
 
-    /// Schedules the next operation of a client or change of the cart. They come at random, twice the mean
-    /// gap apart at most; none at a rate of zero, and none once users have fallen silent.
+    /// Schedules the next client operation or cart edit, after a random gap of at most twice the mean. Schedules
+    /// nothing if the rate is zero or the workload has ended by then.
     pub(super) fn schedule(&mut self, env: &mut Environment, event: Event) {
         let workload = &env.scenario.workload;
         let per_second_milli = match event {
@@ -75,7 +75,8 @@ impl Clients {
         }
     }
 
-    /// A user adds to, removes from, counts in or writes a note on the cart at some replica that is ready.
+    /// Schedules the next cart edit, and draws the current one: an add, a removal, an increment or a note. Returns the
+    /// edit and its node, or `None` if no node is ready.
     pub(super) fn draw_change(
         &mut self,
         env: &mut Environment,
@@ -83,26 +84,28 @@ impl Clients {
     ) -> Option<(NodeId, Mutation)> {
         self.schedule(env, Event::SetOperation);
         let workload = &env.scenario.workload;
-        let ready = nodes.iter();
-        let ready = ready.filter(|node| node.is_ready() && node.can_step());
-        let ready: Vec<NodeId> = ready.map(|node| node.id).collect();
+        let ready: Vec<NodeId> = nodes
+            .iter()
+            .filter(|node| node.is_ready() && node.can_step())
+            .map(|node| node.id)
+            .collect();
         let element = element_name(self.random.index(workload.elements as usize));
         let choice = self.random.below(10);
-        let at = *ready.get(self.random.index(ready.len()))?;
+        let node = *ready.get(self.random.index(ready.len()))?;
         let registers_permille = workload.registers_permille;
-        // No draw where there is no choice.
-        let writes = registers_permille > 0 && self.random.chance(registers_permille);
+        // A workload without registers must not consume a random number here.
+        let writes_note = registers_permille > 0 && self.random.chance(registers_permille);
         let mutation = match choice {
-            _ if writes => values::write(&element),
+            _ if writes_note => values::write(&element),
             0..=4 => values::add(&element),
             5..=7 => values::remove(&element),
             _ => values::order(),
         };
-        Some((at, mutation))
+        Some((node, mutation))
     }
 
-    /// A client of the workload wants something, if one is free to.
-    pub(super) fn begin_some(&mut self, env: &mut Environment) {
+    /// Schedules the next client operation, and starts a random one now if a workload client is idle.
+    pub(super) fn begin_random_operation(&mut self, env: &mut Environment) {
         self.schedule(env, Event::ClientOperation);
         let workload = &env.scenario.workload;
         let random = &mut self.random;
@@ -123,60 +126,61 @@ impl Clients {
         };
         let through = self.draw_voter();
         let others = 1..self.all.len();
-        let idle: Vec<usize> = others.filter(|&at| self.all[at].is_idle()).collect();
-        if let Some(&at) = idle.get(self.random.index(idle.len())) {
-            self.all[at].want(through, operation);
-            self.begin_next(env, at);
+        let idle: Vec<usize> = others.filter(|&index| self.all[index].is_idle()).collect();
+        if let Some(&index) = idle.get(self.random.index(idle.len())) {
+            self.all[index].enqueue(through, operation);
+            self.begin_next(env, index);
         }
     }
 
-    /// The operator does something through a node, after all that it was told before.
+    /// Queues an operation that the operator sends to the node `through`, after its earlier operations.
     pub(super) fn operate(&mut self, env: &mut Environment, through: NodeId, operation: Operation) {
-        self.all[0].want(through, operation);
+        self.all[0].enqueue(through, operation);
         self.begin_next(env, 0);
     }
 
-    fn begin_next(&mut self, env: &mut Environment, at: usize) {
-        if let Some(operation) = self.all[at].begin(env.now) {
-            let (client, number) = (self.all[at].id(), self.all[at].begun());
+    /// Starts the next queued operation of the client at `index`, if the client is idle.
+    fn begin_next(&mut self, env: &mut Environment, index: usize) {
+        if let Some(operation) = self.all[index].begin(env.now) {
+            let (client, number) = (self.all[index].id(), self.all[index].begun());
             let registers = &mut env.observer.clients.registers;
             registers.invoked(OperationId {
                 client: client.0,
                 number,
             });
             env.notice(None, NoticeKind::Invoked { client, operation });
-            self.ask(env, at);
+            self.send_request(env, index);
         }
     }
 
-    /// Sends what a client asks, and sets its timer.
-    fn ask(&self, env: &mut Environment, at: usize) {
-        let client = &self.all[at];
+    /// Sends a client's current request, and sets its timeout.
+    fn send_request(&self, env: &mut Environment, index: usize) {
+        let client = &self.all[index];
         if let Some((request, attempt)) = client.request() {
             let timeout = env.scenario.workload.request_timeout;
-            set_timer(env, at, (request.number, attempt), timeout);
+            set_timer(env, index, (request.number, attempt), timeout);
             env.send(client.id(), client.target(), Parcel::Request(request));
         }
     }
 
-    /// Nothing has come back: the client tries another node.
+    /// Handles a client's timeout: the client retries at the next voter.
     pub(super) fn time_out(&mut self, env: &mut Environment, attempt: Attempt) {
-        let at = attempt.client as usize;
-        let next = NodeId(1 + self.all[at].target().0 % self.voters);
-        if self.all[at].retry(attempt.request, attempt.number, next) {
-            self.ask(env, at);
+        let index = attempt.client as usize;
+        let next = NodeId(1 + self.all[index].target().0 % self.voters);
+        if self.all[index].retry(attempt.request, attempt.number, next) {
+            self.send_request(env, index);
         }
     }
 
-    /// Whether a client still waits for an answer to this attempt.
+    /// Returns whether a client still waits for a response to this attempt.
     pub(super) fn is_awaited(&self, attempt: Attempt) -> bool {
         let current = self.all[attempt.client as usize].request();
-        current.is_some_and(|(asked, number)| {
-            (asked.number, number) == (attempt.request, attempt.number)
+        current.is_some_and(|(sent, number)| {
+            (sent.number, number) == (attempt.request, attempt.number)
         })
     }
 
-    /// An answer reaches a client.
+    /// Delivers a node's response to a client.
     pub(super) fn take_answer(
         &mut self,
         env: &mut Environment,
@@ -184,33 +188,35 @@ impl Clients {
         request: u32,
         answer: Answer,
     ) {
-        let at = usize::try_from(client.0 - OPERATOR.0).expect("there are few clients");
-        let before = self.all[at].request();
+        let index = usize::try_from(client.0 - OPERATOR.0).expect("there are few clients");
+        let before = self.all[index].request();
         if answer == Answer::Unavailable {
-            // It waits a little, so that an election has a chance, and asks another node.
+            // The client retries at another node after a short wait, which leaves time for an election.
             let wait = Micros(env.scenario.workload.request_timeout.0 / 8);
-            if let Some((asked, attempt)) = before.filter(|(asked, _)| asked.number == request) {
-                set_timer(env, at, (asked.number, attempt), wait);
+            if let Some((sent, attempt)) = before.filter(|(sent, _)| sent.number == request) {
+                set_timer(env, index, (sent.number, attempt), wait);
             }
             return;
         }
-        if let Some(performed) = self.all[at].answered(env.now, request, answer) {
-            self.end(env, from, performed);
-            self.begin_next(env, at);
-        } else if before != self.all[at].request() {
-            self.ask(env, at);
+        if let Some(performed) = self.all[index].answered(env.now, request, answer) {
+            self.finish(env, from, performed);
+            self.begin_next(env, index);
+        } else if before != self.all[index].request() {
+            // The session has opened, so the write itself follows.
+            self.send_request(env, index);
         }
     }
 
-    fn end(&mut self, env: &mut Environment, by: NodeId, performed: Performed) {
+    /// Records a finished operation, and has the observer check the response that node `by` gave.
+    fn finish(&mut self, env: &mut Environment, by: NodeId, performed: Performed) {
         let observer = &mut env.observer;
         let registers = &mut observer.clients.registers;
         let operation = OperationId {
             client: performed.client.0,
             number: performed.number,
         };
-        match told(&performed) {
-            Some(told) => registers.returned(&mut observer.ledger, by, operation, told),
+        match observed_answer(&performed) {
+            Some(answer) => registers.returned(&mut observer.ledger, by, operation, answer),
             None => registers.given_up(operation),
         }
         self.operations.push(performed);
@@ -218,18 +224,18 @@ impl Clients {
     }
 }
 
-/// A client is to be looked at again, if it still waits for an answer to this attempt then.
-fn set_timer(env: &mut Environment, at: usize, (request, number): (u32, u32), after: Micros) {
+/// Sets the timeout for attempt `number` of a client's request.
+fn set_timer(env: &mut Environment, index: usize, (request, number): (u32, u32), after: Micros) {
     let attempt = Attempt {
-        client: u32::try_from(at).expect("there are few clients"),
+        client: u32::try_from(index).expect("there are few clients"),
         request,
         number,
     };
     env.schedule_in(after, Event::ClientTimer(attempt));
 }
 
-/// What a client was told, as the observer sees it; `None` if it will never know.
-fn told(performed: &Performed) -> Option<Observed> {
+/// Converts an operation's outcome for the observer. Returns `None` if the outcome is unknown.
+fn observed_answer(performed: &Performed) -> Option<Observed> {
     let (reply, index) = performed.outcome?;
     let key = performed.operation.key();
     Some(match (reply, performed.operation) {

@@ -1,4 +1,4 @@
-//! What happens next, in words: for users who step through a run, and for comparisons of two.
+//! Describes the next event, for users who step through a run and for comparisons of two runs.
 
 use super::World;
 use crate::queue::{Event, NodeEvent};
@@ -10,12 +10,13 @@ impl World {
         if let Some(next) = self.actions.next().filter(|next| next.at <= at) {
             return Some(next.action.to_string());
         }
-        // Whether a timer is still awaited is asked at its time.
+        // Whether a timer is stale depends on the current time, so move the clock to each event and restore it
+        // afterwards.
         let before = self.env.now;
         let mut next = None;
         while let Some((at, event)) = self.env.queue.peek() {
             self.env.now = at;
-            if !self.is_idle(event) {
+            if !self.is_stale(event) {
                 next = Some(self.describe_event(event));
                 break;
             }

@@ -1,9 +1,8 @@
-//! The event loop: one queue, one seed, all nodes.
+//! The event loop of the simulation.
 //!
-//! Threads and clocks make a failure impossible to see twice. Here everything that happens is an
-//! event with a time; the loop takes the next one, lets the node it concerns take one step of the
-//! real kernel, turns the effects into further events, and asks the observer. Two runs of one
-//! scenario are equal event by event.
+//! Real threads and clocks make failures impossible to reproduce, so everything here is a timed event in one queue. The
+//! loop takes the next event, steps the real kernel on the affected node, turns the effects into further events, and
+//! runs the observer's checks. Two runs of one scenario are identical, event by event.
 
 use std::sync::Arc;
 
@@ -21,7 +20,7 @@ use crate::queue::{Event, NodeEvent, RandomFault};
 use crate::scenario::action::Action;
 
 impl World {
-    /// Starts the voters, and all that happens again and again.
+    /// Starts the voters, and schedules the first of each periodic event.
     pub(super) fn begin(&mut self) {
         let scenario = Arc::clone(&self.env.scenario);
         for id in scenario.node_ids() {
@@ -63,7 +62,7 @@ impl World {
                 let next = self.env.queue.pop();
                 next.expect("there is a next time, so there is an event")
             };
-            if !self.is_idle(event) {
+            if !self.is_stale(event) {
                 self.process(event);
                 return true;
             }
@@ -71,26 +70,28 @@ impl World {
         false
     }
 
-    /// Does what happens now, and everything that is done about any event.
+    /// Handles an event, adds it to the digest, and reports any violations that it caused.
     fn process(&mut self, event: Event) {
         self.env.events += 1;
         self.last_event = self.env.now;
         self.env.observer.advance(self.env.now);
         let node = self.dispatch(event);
         self.absorb(event, node);
-        if let (Some(_), Some(node)) = (self.latest_write(), node) {
+        if let Some(node) = node
+            && self.latest_write().is_some()
+        {
             self.follow_writes(node);
         }
         self.env.report_violations();
     }
 
-    /// Whether the event concerns no process any more: a timer that was set again, a process that has
-    /// died. Such an event is no event.
-    pub(super) fn is_idle(&self, event: Event) -> bool {
+    /// Returns whether an event is obsolete, such as a timer that was reset or an event for a process that has crashed.
+    /// A stale event is skipped and not counted.
+    pub(super) fn is_stale(&self, event: Event) -> bool {
         match event {
             Event::Node { node, life, what } => {
                 let node = &self.nodes[node];
-                node.life != life || node.is_idle(self.env.now, what)
+                node.life != life || node.is_stale(self.env.now, what)
             }
             Event::Reunite { count } => self.random_faults.is_replaced(count),
             Event::ClientTimer(attempt) => !self.clients.is_awaited(attempt),
@@ -98,7 +99,7 @@ impl World {
         }
     }
 
-    /// Does what the event is about; the node it concerned.
+    /// Passes an event to its handler. Returns the affected node, if there is one.
     fn dispatch(&mut self, event: Event) -> Option<NodeId> {
         let env = &mut self.env;
         match event {
@@ -107,20 +108,20 @@ impl World {
                 if what.can_wait() && self.nodes[node].pause.holds_back() {
                     self.nodes[node].pause.hold(Waiting::Event(what));
                 } else {
-                    self.do_at(node, what);
+                    self.handle_node_event(node, what);
                 }
                 return Some(node);
             }
             Event::Action => return self.do_next_action(),
             Event::RandomFault(kind) => return self.do_random_fault(kind),
             Event::Reunite { .. } => {
-                return self.act_by_itself(Action::Partition { groups: Vec::new() });
+                return self.apply_action(Action::Partition { groups: Vec::new() });
             }
             Event::Serve => self.serve(),
             Event::Report => self.report(),
             Event::Evaluate => self.evaluate(),
             Event::Prune => self.prune_all(),
-            Event::ClientOperation => self.clients.begin_some(env),
+            Event::ClientOperation => self.clients.begin_random_operation(env),
             Event::ClientTimer(attempt) => self.clients.time_out(env, attempt),
             Event::SetOperation => {
                 if let Some((node, mutation)) = self.clients.draw_change(env, &self.nodes) {
@@ -131,11 +132,11 @@ impl World {
         None
     }
 
-    /// Once a second: the service works, and leaders look after the others.
+    /// Runs the work that is due once a second: liveness checks, the leaders' duties, and serving the load.
     fn serve(&mut self) {
         self.env.schedule_in(SERVE_INTERVAL, Event::Serve);
         reach::observe(&mut self.env, &self.nodes);
-        self.activity.look(&self.env, &self.nodes, &self.clients);
+        self.activity.check(&self.env, &self.nodes, &self.clients);
         reach::observe_leadership(&mut self.env, &self.actions);
         let orders = &self.platform.orders;
         self.progress.check(&mut self.env, &self.nodes, orders);
@@ -145,15 +146,19 @@ impl World {
         self.show_to_watcher();
     }
 
-    /// Every node reports to all nodes that may lead.
+    /// Sends each node's report to every node that may become the leader.
     fn report(&mut self) {
         let scenario = Arc::clone(&self.env.scenario);
         self.env
             .schedule_in(scenario.service.report_interval, Event::Report);
-        let is_member =
+        let may_lead =
             |node: &&Node| node.host.is_some() || node.id.0 <= u64::from(scenario.voters);
-        let listeners = self.nodes.iter().filter(is_member);
-        let listeners: Vec<NodeId> = listeners.map(|node| node.id).collect();
+        let listeners: Vec<NodeId> = self
+            .nodes
+            .iter()
+            .filter(may_lead)
+            .map(|node| node.id)
+            .collect();
         for from in scenario.node_ids() {
             let capacity = scenario.service.capacity_per_node;
             let Some(report) = self.nodes[from].report(capacity) else {
@@ -169,9 +174,8 @@ impl World {
                 }
             }
         }
-        // The oldest message that no replica has taken yet.
-        let held = self.nodes.iter();
-        let held = held.filter_map(|node| node.pause.oldest());
+        // The observer needs the send time of the oldest message that is in flight or queued at a paused node.
+        let held = self.nodes.iter().filter_map(|node| node.pause.oldest());
         let oldest = held.chain(self.env.network.oldest()).min();
         let sets = &mut self.env.observer.sets;
         sets.in_flight_since(oldest.unwrap_or(self.env.now));
@@ -186,38 +190,38 @@ impl World {
         }
     }
 
-    /// Takes the event into the digest, with the state it left at the node it concerned.
+    /// Adds an event to the run's digest, together with the resulting state of the affected node.
     fn absorb(&mut self, event: Event, node: Option<NodeId>) {
-        let mut words = [0; 6];
-        words[0] = tag(event);
+        let mut fields = [0; 6];
+        fields[0] = tag(event);
         if let Some(id) = node {
             let node = &self.nodes[id];
-            words[1] = id.0;
+            fields[1] = id.0;
             if let Some(raft) = node.raft() {
                 let hash = raft.log().last_prefix_hash();
-                words[2] = raft.term() << 2 | raft.role() as u64;
-                words[3] = raft.commit_index();
-                words[4] = u64::try_from(hash >> 64).unwrap_or(0) ^ raft.stable_index();
+                fields[2] = raft.term() << 2 | raft.role() as u64;
+                fields[3] = raft.commit_index();
+                fields[4] = u64::try_from(hash >> 64).unwrap_or(0) ^ raft.stable_index();
             }
             if let Some(replica) = &node.replica {
-                words[5] = replica.store().live_hash();
+                fields[5] = replica.store().live_hash();
             }
         }
-        self.digest.absorb(self.env.now, words);
+        self.digest.absorb(self.env.now, fields);
     }
 
-    /// Starts a process from its disks and takes its first step. If the disks are in a state that no
-    /// node can start from, the process is down again.
+    /// Starts a process from its disks and takes its first step. If the disks hold an invalid state, the process stays
+    /// down.
     pub(super) fn start_process(&mut self, id: NodeId) -> Result<(), ActionError> {
         self.nodes[id].start(&mut self.env)?;
-        // The first tick says what is to be applied again, and sets the timer.
+        // The first tick replays the committed entries and sets the timer.
         self.step_raft(id, quorate_raft::Input::Tick);
         self.feed_replica(id);
         self.nodes[id].arm_timers(&mut self.env);
         Ok(())
     }
 
-    /// A worker's boot is over.
+    /// Starts a worker that has finished booting.
     pub(super) fn boot(&mut self, id: NodeId) {
         self.platform
             .orders
@@ -233,7 +237,7 @@ impl World {
     }
 }
 
-/// What stands for an event's kind in the digest. The order is part of the digest's definition.
+/// Returns the number that represents an event's kind in the digest. Changing a number changes every digest.
 fn tag(event: Event) -> u64 {
     match event {
         Event::Deliver { .. } => 1,

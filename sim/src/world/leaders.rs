@@ -1,14 +1,15 @@
-//! Leaders look after the others, by entries of the log.
+//! Drives the leaders' management of the fleet, which they carry out through log entries.
 //!
-//! A worker that has booted is admitted to the sets, joins the group as a learner, catches up, and is
-//! promoted if a vote is free. A worker that leaves is fenced and closed, leaves the group, and is
-//! switched off. A replica that is silent for long is fenced, so that it holds up no other; when it
-//! returns it is admitted again. A leader takes one step at a time and looks again a second later:
-//! what it proposed may be lost, and what it sees may be its predecessor's doing.
+//! A worker that has booted is admitted to the sets, joins the Raft group as a learner, catches up, and is promoted if
+//! the group has room for a voter. A worker that leaves is fenced and closed, leaves the group, and is switched off. A
+//! replica that is silent for too long is fenced so that it blocks no other, and is admitted again when it returns.
 //!
-//! A decision of the autoscaler and what that must remember are one proposal. It takes effect when it is
-//! applied: a deposed leader's decision is never committed, or is void because its term is over, and
-//! a new leader's autoscaler goes on from what the last committed decision left.
+//! A leader takes one step at a time and checks again a second later, because its proposal may be lost and its
+//! predecessor may have taken some of the steps.
+//!
+//! One proposal carries both an autoscaler's decision and its state, and takes effect when it is applied. A deposed
+//! leader's decision is either never committed, or ignored because its term is over. A new leader's autoscaler resumes
+//! from the state in the last committed decision.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +23,7 @@ use quorate_crdt::{Entry, Member, ReplicaId};
 use quorate_raft::{MemberChange, MembershipChange};
 
 use super::World;
-use super::platform::name;
+use super::platform::order_name;
 use crate::environment::SERVE_INTERVAL;
 use crate::machine::{Command, Scaling, WorkerState};
 use crate::network::Parcel;
@@ -31,7 +32,7 @@ use crate::situation::Situation;
 use crate::snapshot::DecisionView;
 
 impl World {
-    /// Leaders look after the others.
+    /// Runs each leader's periodic duties: scaling orders, membership changes and the fencing of silent replicas.
     pub(super) fn run_leaders(&mut self) {
         for leader in self.settled_leaders() {
             self.restore_controller(leader);
@@ -40,12 +41,12 @@ impl World {
             self.check_drains(leader);
             self.remove_leaving(leader);
             let (now, scenario) = (self.env.now, &self.env.scenario);
-            if let Some(change) = self.nodes[leader].next_member(now, scenario) {
+            if let Some(change) = self.nodes[leader].next_member_change(now, scenario) {
                 self.change_group(leader, change);
             }
             let limit = self.env.scenario.sets.fence_after;
             if limit > Micros::ZERO {
-                for id in self.nodes[leader].silent(now, limit) {
+                for id in self.nodes[leader].silent_replicas(now, limit) {
                     self.env.situations.insert(Situation::SilentReplicaFenced);
                     self.fence(leader, id);
                 }
@@ -53,7 +54,7 @@ impl World {
         }
     }
 
-    /// The leader looks at the fleet; the autoscaler says whether that is to be evaluated.
+    /// Passes the fleet's metrics to each leader's autoscaler, which decides whether to evaluate them.
     pub(super) fn evaluate(&mut self) {
         let interval = self.env.scenario.autoscale.evaluation_interval();
         self.env
@@ -80,13 +81,16 @@ impl World {
         let mut metrics = BTreeMap::new();
         if is_knative && let Some(point) = self.platform.points.back() {
             let work = point.rate_milli / u64::from(scenario.service.capacity_per_node);
-            let name = MetricName::new(SERVED).expect("the kernel's own name is valid");
-            metrics.insert(name, Metric::Fresh(i64::try_from(work).unwrap_or(i64::MAX)));
+            let metric = MetricName::new(SERVED).expect("the kernel's own name is valid");
+            metrics.insert(
+                metric,
+                Metric::Fresh(i64::try_from(work).unwrap_or(i64::MAX)),
+            );
         }
         metrics
     }
 
-    /// Those who lead, as far as they know, and know all that was committed before.
+    /// Returns the nodes that consider themselves leaders and have applied all entries of earlier terms.
     fn settled_leaders(&self) -> Vec<NodeId> {
         let nodes = self.nodes.iter();
         let settled = nodes.filter(|node| node.settled_term().is_some());
@@ -99,7 +103,7 @@ impl World {
         }
     }
 
-    /// Takes a step of a leader's autoscaler, and proposes what follows.
+    /// Steps a leader's autoscaler, proposes the resulting orders and state, and records its decisions.
     fn step_controller(&mut self, id: NodeId, input: Input) {
         let node = &mut self.nodes[id];
         let open = node.open_order();
@@ -146,7 +150,7 @@ impl World {
         self.env.scenario.voters + active.sum::<u32>()
     }
 
-    /// Proposes a decision; where it stands in the log, if it gives an order.
+    /// Proposes a decision. Returns its log index if it contains an order.
     fn propose_scaling(&mut self, id: NodeId, scaling: Scaling) -> Option<u64> {
         let is_order = !scaling.orders.is_empty();
         self.propose(id, &Command::Scaling(Box::new(scaling)));
@@ -154,7 +158,7 @@ impl World {
         is_order.then(|| raft.last_index())
     }
 
-    /// Tells the observer which orders were given, and which are over.
+    /// Tells the observer which orders were issued, completed or failed.
     fn observe_orders(&mut self, id: NodeId, effects: &Effects) {
         for event in &effects.events {
             let size = self.logged_size(id);
@@ -162,7 +166,7 @@ impl World {
             match event {
                 ControllerEvent::ScaleOutCompleted { order, to, .. }
                 | ControllerEvent::ScaleInCompleted { order, to, .. } => {
-                    scaling.closed(name(*order));
+                    scaling.closed(order_name(*order));
                     // Too few machines were free, and the controller waits for the others to appear.
                     if size < *to {
                         let until = ledger.now() + ControllerSettings::default().settle_timeout;
@@ -184,7 +188,7 @@ impl World {
                     failure,
                     retry_at,
                 } => {
-                    scaling.closed(name(*order));
+                    scaling.closed(order_name(*order));
                     let action = Action::between(*from, *to);
                     scaling.stalls.excuse(action, *retry_at);
                     let orders = &mut self.platform.orders;
@@ -198,7 +202,7 @@ impl World {
                 }
                 ControllerEvent::ScaleOutStarted { order, .. }
                 | ControllerEvent::ScaleInStarted { order, .. } => {
-                    scaling.ordered(ledger, id, name(*order));
+                    scaling.ordered(ledger, id, order_name(*order));
                 }
                 ControllerEvent::Evaluated { decision } => {
                     scaling.decided(ledger, id, decision.current, decision.target);
@@ -207,8 +211,9 @@ impl World {
         }
     }
 
-    /// A decision was applied at a node: its author learns what is done already.
-    pub(super) fn scaled(&mut self, id: NodeId, scaling: &Scaling) {
+    /// Follows up on a decision that node `id` has applied. If that node made the decision, its autoscaler learns which
+    /// orders are already complete.
+    pub(super) fn on_scaling_applied(&mut self, id: NodeId, scaling: &Scaling) {
         let is_author = self.nodes[id].settled_term() == Some(scaling.term);
         for order in &scaling.orders {
             match order {
@@ -221,7 +226,7 @@ impl World {
         }
     }
 
-    /// A worker was switched off: the order for that may be done.
+    /// Checks whether a leader's open order is complete, after a worker was switched off.
     pub(super) fn check_open_order(&mut self, id: NodeId) {
         let node = &self.nodes[id];
         let leads = node.settled_term().is_some();
@@ -230,7 +235,7 @@ impl World {
         }
     }
 
-    /// Tells a leader's autoscaler that its order is done, if it is.
+    /// Notifies a leader's autoscaler if its order is complete.
     fn check_order(&mut self, id: NodeId, order: OrderId) {
         if self.nodes[id].machine.fleet().is_carried_out(order) {
             self.step_controller(id, Input::Executed { order });
@@ -247,7 +252,7 @@ impl World {
         }
     }
 
-    /// Workers that drain and have finished are reported to the leader's autoscaler.
+    /// Asks draining workers to hand over, and reports those that have finished to the leader's autoscaler.
     fn check_drains(&mut self, leader: NodeId) {
         let Some(order) = self.nodes[leader].open_order() else {
             return;
@@ -255,7 +260,9 @@ impl World {
         for worker in self.nodes[leader].draining(order) {
             let (now, node) = (self.env.now, &self.nodes[leader]);
             match node.drained_at(now, worker, order) {
-                Some(made) if node.is_everywhere(worker, made) && self.can_retire(leader) => {
+                Some(made)
+                    if node.is_replicated_everywhere(worker, made) && self.can_retire(leader) =>
+                {
                     let node = worker;
                     self.step_controller(leader, Input::Drained { order, node });
                 }
@@ -273,7 +280,7 @@ impl World {
         let (scenario, node) = (&self.env.scenario, &self.nodes[leader]);
         let mut replicas = node.machine.table().active();
         scenario.sets.fence_after > Micros::ZERO
-            || replicas.all(|it| node.reports.fresh(self.env.now, it.node).is_some())
+            || replicas.all(|replica| node.reports.fresh(self.env.now, replica.node).is_some())
     }
 
     fn ask_for_handover(&mut self, leader: NodeId, worker: NodeId, order: OrderId) {
@@ -282,19 +289,20 @@ impl World {
         };
         let env = &mut self.env;
         if worker == leader {
-            let word = (term, env.now);
-            self.nodes[worker].take_handover(env, word, order);
+            let sent = env.now;
+            self.nodes[worker].take_handover(env, (term, sent), order);
         } else {
             env.send(leader, worker, Parcel::Handover { term, order });
         }
     }
 
-    /// A worker that leaves: fence it, wait until it is closed, take it out of the group, stop it.
+    /// Takes the next step for each leaving worker: fence it, wait until it is closed, remove it from the group, stop
+    /// it.
     fn remove_leaving(&mut self, leader: NodeId) {
         for (worker, member) in self.nodes[leader].leaving() {
             match member {
                 Some(Member::Active) => self.fence(leader, worker),
-                // The first of the active replicas proposes to close it when all hold as much.
+                // The first active replica proposes to close it once all replicas hold the same events from it.
                 Some(Member::Fenced { .. }) => {}
                 Some(Member::Closed { .. } | Member::Expired { .. }) | None => {
                     if self.nodes[leader].is_in_group(worker) {

@@ -1,14 +1,14 @@
-//! A simulated cluster: its parts, and what can be asked of it.
+//! Defines [`World`], a simulated cluster, and its public API.
 //!
 //! # Layout
 //!
-//! - `environment`: what all nodes and clients share: time, events to come, the network, the observer.
-//! - [`Node`], `nodes`: nodes take their steps with the environment alone.
-//! - `clients`, `platform`, `random_faults`, `activity`: parts with fields of their own, as well.
-//! - `events`, `steps`, `leaders`, `faults`, `writes`: what joins them. An event leads to a step of a node,
-//!   and that to what others have to do.
-//! - `progress`: which nodes and orders must make progress, and by when.
-//! - `reach`, `record`, `outage`, `agreement`, `description`: what is told of a run.
+//! - `crate::environment`: the state that all nodes and clients share: time, event queue, network and observer.
+//! - `nodes`: the collection of [`Node`]s. A node needs only the environment to take a step.
+//! - `clients`, `platform`, `random_faults`, `activity`, `action_list`: components with their own state.
+//! - `events`, `steps`, `leaders`, `faults`, `writes`: the code that connects the components. An event makes a node
+//!   take a step, whose effects go to other components.
+//! - `progress`, `reach`: which nodes and orders must make progress, and by when.
+//! - `record`, `outage`, `agreement`, `description`: reports about a run.
 
 mod action_list;
 mod activity;
@@ -91,7 +91,7 @@ pub struct World {
     random_faults: RandomFaults,
     activity: Activity,
     progress: Progress,
-    /// When the last event happened; time may have moved on since.
+    /// The time of the last event. The current time may be later.
     last_event: Micros,
     digest: Digest,
 }
@@ -150,18 +150,23 @@ impl World {
         Ok(world)
     }
 
-    /// About how many bytes a copy of this world takes, as an allocator counts them.
+    /// Estimates the heap size of a clone of this world, in bytes.
     pub(crate) fn footprint(&self) -> usize {
-        /// What clients, the platform and those who watch them remember.
-        const FLAT: usize = 150 << 10;
-        /// What the observer remembers of the sets of each node.
-        const OBSERVED: usize = 10 << 10;
+        /// The state of the clients, the platform and their checkers.
+        const FIXED: usize = 150 << 10;
+        /// The observer's state for the sets of one node.
+        const OBSERVER_PER_NODE: usize = 10 << 10;
         let nodes: usize = self.nodes.iter().map(Node::footprint).sum();
-        FLAT + self.running() * OBSERVED
+        FIXED
+            + self.running() * OBSERVER_PER_NODE
             + nodes
             + self.env.network.footprint()
-            + self.env.watcher.as_ref().map_or(0, |it| it.bytes())
-            + (self.env.election_watcher.as_ref()).map_or(0, |it| it.footprint())
+            + self
+                .env
+                .watcher
+                .as_ref()
+                .map_or(0, |watcher| watcher.bytes())
+            + (self.env.election_watcher.as_ref()).map_or(0, |watcher| watcher.footprint())
             + self.env.queue.len() * size_of::<(Micros, u64, Event)>()
     }
 
@@ -219,7 +224,7 @@ impl World {
         &self.clients.operations
     }
 
-    /// Forgets what clients have done but for the last operations, also from now on.
+    /// Limits the history of client operations to about the latest `most`, now and for the rest of the run.
     pub fn keep_operations(&mut self, most: usize) {
         self.clients.operations.keep(most);
     }
@@ -308,13 +313,13 @@ impl World {
         }
     }
 
-    /// How many of the actions are done.
+    /// Returns the index of the next action, which is the number of actions taken.
     #[cfg(feature = "mutants")]
     pub(crate) fn next_action(&self) -> usize {
         self.actions.done
     }
 
-    /// The leader compares logs with all others from afar.
+    /// Makes the leader probe every member's log from the start of its own. See [`Node::compare_from_afar`].
     #[cfg(feature = "mutants")]
     pub(crate) fn compare_from_afar(&mut self) {
         if let Some(leader) = self.leader() {

@@ -1,4 +1,4 @@
-//! The nodes of a world.
+//! The collection of a world's nodes, indexed by ID.
 
 use std::ops::{Index, IndexMut};
 
@@ -6,28 +6,28 @@ use quorate_base::NodeId;
 
 use crate::node::{Node, Process};
 
-/// All nodes there can be, in order of their ids.
+/// Every node that can exist in the run, including absent workers, sorted by ID.
 #[derive(Clone, Debug)]
 pub(crate) struct Nodes(Vec<Node>);
 
 impl Nodes {
-    /// The nodes, in order.
+    /// Iterates over the nodes in order of ID.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Node> {
         self.0.iter()
     }
 
-    /// The nodes, to be changed.
+    /// Iterates mutably over the nodes in order of ID.
     pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Node> {
         self.0.iter_mut()
     }
 
-    /// How many nodes have been ordered and not switched off.
+    /// Returns how many nodes have been ordered and not switched off.
     pub(crate) fn fleet_size(&self) -> usize {
         let present = self.iter().filter(|node| node.process != Process::Absent);
         present.count()
     }
 
-    /// The node that leads the highest term.
+    /// Returns the leader with the highest term.
     pub(crate) fn leader(&self) -> Option<NodeId> {
         let leaders = self.iter().filter(|node| node.leads());
         let newest = leaders.max_by_key(|node| node.last.term);
@@ -45,16 +45,16 @@ impl Index<NodeId> for Nodes {
     type Output = Node;
 
     fn index(&self, id: NodeId) -> &Node {
-        &self.0[place(id)]
+        &self.0[position(id)]
     }
 }
 
 impl IndexMut<NodeId> for Nodes {
     fn index_mut(&mut self, id: NodeId) -> &mut Node {
-        &mut self.0[place(id)]
+        &mut self.0[position(id)]
     }
 }
 
-fn place(id: NodeId) -> usize {
+fn position(id: NodeId) -> usize {
     usize::try_from(id.0 - 1).expect("node ids are small")
 }

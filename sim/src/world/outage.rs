@@ -1,4 +1,4 @@
-//! An outage in words: for how long a cluster did nothing, and what kept it from that.
+//! Describes an outage: how long the cluster has made no progress, and the likely cause.
 
 use std::fmt;
 
@@ -80,13 +80,13 @@ impl OutageCause {
     }
 }
 
-/// A time for people: `400 ms`, `12.5 s`.
+/// Formats a duration: `400 ms`, `12.5 s`.
 struct Span(Micros);
 
-/// From here on times are told in seconds.
-const SECONDS: Micros = Micros::from_secs(3);
+/// Durations of at least this length are shown in seconds.
+const SECONDS_THRESHOLD: Micros = Micros::from_secs(3);
 
-/// The shortest and the longest time that something takes: `400 to 600 ms`.
+/// Formats the shortest and the longest duration as a range: `400 to 600 ms`.
 struct Range((Micros, Micros));
 
 impl fmt::Display for Range {
@@ -95,7 +95,7 @@ impl fmt::Display for Range {
         let to = Span(longest);
         match shortest.0 / 1_000 {
             0 => write!(f, "up to {to}"),
-            _ if longest >= SECONDS => write!(f, "{} to {to}", Span(shortest)),
+            _ if longest >= SECONDS_THRESHOLD => write!(f, "{} to {to}", Span(shortest)),
             millis => write!(f, "{millis} to {to}"),
         }
     }
@@ -105,7 +105,7 @@ impl fmt::Display for Span {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(time) = *self;
         let micros = time.0;
-        if time >= SECONDS {
+        if time >= SECONDS_THRESHOLD {
             write!(f, "{}.{} s", micros / 1_000_000, micros / 100_000 % 10)
         } else if micros.is_multiple_of(1_000) {
             write!(f, "{} ms", micros / 1_000)
@@ -165,7 +165,7 @@ impl fmt::Display for OutageCause {
                 round_trip,
                 sync,
                 election_timeout,
-            } => fmt_slow(f, *round_trip, *sync, *election_timeout),
+            } => fmt_slow_elections(f, *round_trip, *sync, *election_timeout),
             Self::Loss { permille } => {
                 write!(f, "{permille} of 1000 messages are lost")
             }
@@ -184,19 +184,21 @@ impl fmt::Display for OutageCause {
     }
 }
 
-/// Names what takes long: the way, the disks, or only both together.
-fn fmt_slow(
+/// Explains slow elections by the network, the disks, or both. If neither alone is too slow, it names both.
+fn fmt_slow_elections(
     f: &mut fmt::Formatter<'_>,
     round_trip: (Micros, Micros),
     sync: (Micros, Micros),
     election_timeout: Micros,
 ) -> fmt::Result {
-    let is_far = round_trip.1 >= election_timeout;
-    let is_slow = sync.1 + sync.1 >= election_timeout;
-    if is_far || !is_slow {
+    let (_, longest_round_trip) = round_trip;
+    let (_, longest_sync) = sync;
+    let is_network_slow = longest_round_trip >= election_timeout;
+    let is_disk_slow = longest_sync + longest_sync >= election_timeout;
+    if is_network_slow || !is_disk_slow {
         write!(f, "a round trip takes {}, ", Range(round_trip))?;
     }
-    if is_slow || !is_far {
+    if is_disk_slow || !is_network_slow {
         let sync = Range(sync);
         write!(f, "a disk sync takes {sync} (an election needs two), ")?;
     }

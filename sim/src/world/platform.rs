@@ -1,6 +1,6 @@
-//! The platform that the service runs on: it brings load to the nodes, and boots and stops workers.
+//! The simulated cloud platform, which distributes load to the nodes, and boots and stops workers.
 //!
-//! What leaders order takes effect when it is applied, once, wherever that happens first.
+//! A leader's order takes effect once, when the first node applies its log entry.
 
 use std::collections::VecDeque;
 
@@ -38,7 +38,7 @@ pub struct Scalings {
     pub stopped: u64,
 }
 
-/// The platform, and what a chart shows of its past.
+/// The platform's state, and the history that the charts show.
 #[derive(Clone, Debug)]
 pub(crate) struct Platform {
     pub(crate) load: LoadCurve,
@@ -55,7 +55,7 @@ pub(crate) struct Platform {
 }
 
 impl Platform {
-    /// A platform that has ordered nothing yet.
+    /// Creates a platform that has received no orders.
     pub(super) fn new(load: LoadCurve) -> Self {
         Self {
             load,
@@ -70,14 +70,14 @@ impl Platform {
         }
     }
 
-    /// Every node works for a second on its share of what arrives.
+    /// Lets every node serve its share of the load for one second, and records the result.
     pub(super) fn serve(&mut self, env: &Environment, nodes: &mut Nodes, rate_milli: u64) {
         let ready = nodes.iter().filter(|node| node.is_ready()).count() as u64;
         let share = rate_milli / ready.max(1);
         let capacity = u64::from(env.scenario.service.capacity_per_node) * 1_000;
         for node in nodes.iter_mut().filter(|node| node.is_up()) {
             let arrivals = if node.is_ready() { share } else { 0 };
-            // Who stands still serves nothing, and the balancer does not know yet.
+            // A paused node serves nothing, but the load balancer still sends it requests.
             let capacity = if node.can_step() { capacity } else { 0 };
             node.service.serve(arrivals, capacity);
         }
@@ -138,8 +138,8 @@ impl Platform {
         self.decisions.push_back(view);
     }
 
-    /// A node applies orders that stand at an index of the log, written in a term: workers are booted, if it
-    /// is the first to do so.
+    /// Carries out the orders in the log entry at `index`, written in `term`, which node `by` has applied. Does nothing
+    /// if another node applied the entry first.
     pub(super) fn scale(
         &mut self,
         env: &mut Environment,
@@ -154,7 +154,7 @@ impl Platform {
         let observer = &mut env.observer;
         for Sizing { order, from, to } in sizes {
             let (scaling, ledger) = (&mut observer.scaling, &mut observer.ledger);
-            scaling.executed(ledger, by, name(*order), term, (*from, *to));
+            scaling.executed(ledger, by, order_name(*order), term, (*from, *to));
         }
         for text in self.orders.decisions.drop_before(env.now, term) {
             env.notice(None, NoticeKind::Impossible { text });
@@ -165,9 +165,9 @@ impl Platform {
         for &worker in boot {
             self.boot(env, nodes, worker);
         }
-        let there = u32::try_from(nodes.fleet_size()).expect("at most 100 nodes");
+        let fleet_size = u32::try_from(nodes.fleet_size()).expect("at most 100 nodes");
         let (scaling, ledger) = env.scaling();
-        scaling.sized(ledger, there);
+        scaling.sized(ledger, fleet_size);
     }
 
     /// Records what an applied effect means for its order. `sizes` has the orders that changed the fleet.
@@ -179,10 +179,11 @@ impl Platform {
             }
             Effect::CancelDrain { order, .. } => {
                 if let Some(abandoned) = orders.cancelled(now, *order) {
-                    report(env, abandoned);
+                    report_abandoned(env, abandoned);
                 }
             }
-            Effect::ScaleTo { order, .. } if sizes.iter().all(|it| it.order != *order) => {}
+            // The order had been applied before, so it has not changed the fleet.
+            Effect::ScaleTo { order, .. } if sizes.iter().all(|sizing| sizing.order != *order) => {}
             Effect::ScaleTo {
                 order,
                 from,
@@ -205,7 +206,7 @@ impl Platform {
                     boot.len(),
                     to - from
                 );
-                report(env, orders.abandon(now, *order, text, reason));
+                report_abandoned(env, orders.abandon(now, *order, text, reason));
             }
         }
     }
@@ -222,7 +223,8 @@ impl Platform {
         env.notice(Some(worker), NoticeKind::Ordered);
     }
 
-    /// A node applies the order to switch a worker off, which is done if it is the first to do so.
+    /// Switches a worker off, as the log entry at `index` orders. Does nothing if another node applied the entry before
+    /// node `by`.
     pub(super) fn stop(
         &mut self,
         env: &mut Environment,
@@ -236,8 +238,8 @@ impl Platform {
         self.last_order = index;
         self.scalings.stopped += 1;
         self.orders.node_done(env.now, worker, &Stage::Leaving);
-        let others = nodes[by].machine.table().active();
-        let others: Vec<NodeId> = others.map(|replica| replica.node).collect();
+        let table = nodes[by].machine.table();
+        let others: Vec<NodeId> = table.active().map(|replica| replica.node).collect();
         let (sets, ledger) = env.sets();
         sets.switched_off(ledger, worker, others);
         nodes[worker].scale_in(env);
@@ -247,13 +249,13 @@ impl Platform {
     }
 }
 
-fn report(env: &mut Environment, abandoned: &AbandonedOrder) {
+fn report_abandoned(env: &mut Environment, abandoned: &AbandonedOrder) {
     env.situations.insert(Situation::OrderAbandoned);
     let text = abandoned.to_string();
     env.notice(None, NoticeKind::Impossible { text });
 }
 
-/// How the service is doing now.
+/// Measures the current load and the state of the fleet.
 fn measure(now: Micros, rate_milli: u64, nodes: &Nodes) -> LoadPoint {
     let count = |wanted: fn(&Process) -> bool| {
         let matching = nodes.iter().filter(|node| wanted(&node.process));
@@ -274,12 +276,14 @@ fn measure(now: Micros, rate_milli: u64, nodes: &Nodes) -> LoadPoint {
     }
 }
 
-/// Ignores small changes of a long queue, so that a lasting overload does not add a sample every second.
+/// Returns whether two samples differ enough to record both. Small changes of a long queue are ignored, so that a
+/// lasting overload does not add a sample every second.
 fn differ(last: &FleetSample, next: &FleetSample) -> bool {
     (last.paid, last.is_holding) != (next.paid, next.is_holding)
         || last.waiting.abs_diff(next.waiting) > last.waiting / 128
 }
 
+/// Returns whether a decision adds no nodes and is bound by a rule that delays scaling.
 fn is_holding(view: &DecisionView) -> bool {
     use StrategyRule::{Hpa, Kpa, Quorate};
     matches!(
@@ -292,8 +296,8 @@ fn is_holding(view: &DecisionView) -> bool {
     ) && view.decision.target <= view.decision.current
 }
 
-/// An order's name, as the observer knows it.
-pub(super) fn name(order: OrderId) -> OrderName {
+/// Converts an order's ID to the observer's type.
+pub(super) fn order_name(order: OrderId) -> OrderName {
     OrderName {
         term: order.term,
         number: order.number,

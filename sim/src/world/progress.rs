@@ -22,11 +22,20 @@ use crate::scenario::Scenario;
 #[derive(Clone, Debug)]
 pub(super) struct Progress {
     deadlines: Deadlines,
-    /// The leader's term, commit index and last index at the previous check.
-    previous: (u64, u64, u64),
-    /// Since when one leader has been committing, and since when every replica has been connected as well.
+    /// The leader's log at the previous check.
+    previous: LeaderLog,
+    /// The time since which one leader has been committing.
     led_since: Micros,
-    whole_since: Micros,
+    /// The time since which every replica has been connected as well.
+    all_connected_since: Micros,
+}
+
+/// The state of the leader's log at one check.
+#[derive(Clone, Copy, Debug, Default)]
+struct LeaderLog {
+    term: u64,
+    commit_index: u64,
+    last_index: u64,
 }
 
 /// The part of the cluster that must make progress.
@@ -36,16 +45,16 @@ struct Healthy<'a> {
     /// The nodes that can reach the others, without the workers that are leaving.
     connected: Vec<&'a Node>,
     /// Whether every active replica is connected. Replicas join and leave only when all others have reported.
-    is_whole: bool,
+    is_fully_connected: bool,
 }
 
 impl Progress {
     pub(super) fn new(scenario: &Scenario) -> Self {
         Self {
             deadlines: Deadlines::new(limit(scenario)),
-            previous: (0, 0, 0),
+            previous: LeaderLog::default(),
             led_since: Micros::ZERO,
-            whole_since: Micros::ZERO,
+            all_connected_since: Micros::ZERO,
         }
     }
 
@@ -77,27 +86,33 @@ impl Progress {
         self.restart_clocks(env, Healthy::of(env, nodes).as_ref());
     }
 
-    /// Whether the leader is the one of the previous check, and has committed something if it had to.
+    /// Returns whether the term is unchanged since the previous check, and the leader has committed something if it had
+    /// uncommitted entries.
     fn keeps_committing(&mut self, leader: &Raft) -> bool {
-        let now = (leader.term(), leader.commit_index(), leader.last_index());
-        let (term, committed, last) = std::mem::replace(&mut self.previous, now);
-        term == leader.term() && (committed == last || committed < leader.commit_index())
+        let current = LeaderLog {
+            term: leader.term(),
+            commit_index: leader.commit_index(),
+            last_index: leader.last_index(),
+        };
+        let previous = std::mem::replace(&mut self.previous, current);
+        let was_idle = previous.commit_index == previous.last_index;
+        previous.term == current.term && (was_idle || previous.commit_index < current.commit_index)
     }
 
     fn restart_clocks(&mut self, env: &Environment, healthy: Option<&Healthy<'_>>) {
         let Some(healthy) = healthy else {
-            (self.led_since, self.whole_since) = (env.now, env.now);
+            (self.led_since, self.all_connected_since) = (env.now, env.now);
             return self.deadlines.watch_only(&[], &[]);
         };
-        if !healthy.is_whole {
-            self.whole_since = env.now;
+        if !healthy.is_fully_connected {
+            self.all_connected_since = env.now;
         }
         let logs: Vec<NodeId> = healthy.logs(&env.scenario).map(|(id, _)| id).collect();
         let mut sets: Vec<NodeId> = healthy.replicas().map(|node| node.id).collect();
         // Without sync rounds, a lost delta is not sent again, and a worker that leaves is not closed.
         if healthy.replicas().any(|node| node.no_sync_before > env.now) {
             sets.clear();
-            self.whole_since = env.now;
+            self.all_connected_since = env.now;
         }
         self.deadlines.watch_only(&logs, &sets);
     }
@@ -111,7 +126,7 @@ impl Progress {
                 Stage::Booting => (Micros::ZERO, env.scenario.service.startup, "booting"),
                 Stage::Draining => (self.led_since, drain_timeout, "draining"),
                 Stage::Cancelling(_) => (self.led_since, Micros::ZERO, "being cancelled"),
-                Stage::Leaving => (self.whole_since, Micros::ZERO, "leaving"),
+                Stage::Leaving => (self.all_connected_since, Micros::ZERO, "leaving"),
             };
             let waited = env.now.since(since.max(order.since));
             self.deadlines.check_order(&mut env.observer.ledger, waited.since(allowed), || Finding {
@@ -125,44 +140,44 @@ impl Progress {
 }
 
 impl<'a> Healthy<'a> {
-    /// `None` if there is no working leader, or if an assumption of the fault model was broken.
+    /// Returns `None` if there is no working leader, or if an assumption of the fault model was broken.
     fn of(env: &Environment, nodes: &'a Nodes) -> Option<Self> {
         let leader = &nodes[nodes.leader()?];
         let raft = leader.raft()?;
         let mut connected = reach::connected(env, nodes, leader);
-        let has = |id: NodeId| connected.iter().any(|node| node.id == id);
-        if !has(leader.id) || !env.faults.breaches().is_empty() {
+        let is_connected = |id: NodeId| connected.iter().any(|node| node.id == id);
+        if !is_connected(leader.id) || !env.faults.breaches().is_empty() {
             return None;
         }
         // A new replica knows only the first voters.
-        let is_whole = env.scenario.voter_ids().any(has)
+        let is_fully_connected = env.scenario.voter_ids().any(is_connected)
             && leader
                 .machine
                 .table()
                 .active()
-                .all(|replica| has(replica.node));
+                .all(|replica| is_connected(replica.node));
         let fleet = leader.machine.fleet();
         connected.retain(|node| !matches!(fleet.state(node.id), Some(WorkerState::Leaving { .. })));
         Some(Self {
             leader,
             raft,
             connected,
-            is_whole,
+            is_fully_connected,
         })
     }
 
-    /// The nodes that must have the log: the members of the group, and workers for which it has a place.
+    /// Returns the nodes that must have the log: the members of the group, and workers for which it has room.
     fn logs(&self, scenario: &Scenario) -> impl Iterator<Item = (NodeId, LogPosition)> {
         let group = self.raft.membership();
         let (voters, learners) = (group.incoming().len(), group.learners().len());
-        let has_place = learners < scenario.raft.max_learners as usize
+        let has_room = learners < scenario.raft.max_learners as usize
             || learners == 0 && voters < scenario.raft.max_voters as usize;
         self.connected.iter().filter_map(move |node| {
             let position = if group.standing(node.id) == Standing::Outsider {
                 let serves =
                     self.leader.machine.fleet().state(node.id) == Some(WorkerState::Active);
                 let members = (voters + learners) as u64;
-                (has_place && serves && self.is_whole)
+                (has_room && serves && self.is_fully_connected)
                     .then_some(LogPosition::Waiting { members })?
             } else {
                 let applied = node.raft().map_or(0, Raft::applied_index);
@@ -172,15 +187,15 @@ impl<'a> Healthy<'a> {
         })
     }
 
-    /// The nodes that must have each other's set events.
+    /// Returns the nodes that must have each other's set events.
     fn replicas(&self) -> impl Iterator<Item = &'a Node> {
         let table = self.leader.machine.table();
         let is_admitted = |node: &Node| {
             table.is_active(ReplicaId::first(node.id))
-                && store(node).is_some_and(|it| it.retired().is_none())
+                && store(node).is_some_and(|store| store.retired().is_none())
         };
         let connected = self.connected.iter().copied();
-        connected.filter(move |node| self.is_whole || is_admitted(node))
+        connected.filter(move |node| self.is_fully_connected || is_admitted(node))
     }
 }
 

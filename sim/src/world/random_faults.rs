@@ -1,8 +1,7 @@
-//! Faults that come by themselves.
+//! Draws random faults at the rates that the scenario sets.
 //!
-//! A list of actions says exactly what breaks when; that is what a failing run is reduced to.
-//! Before there is one, faults are wanted in numbers and without a plan, from a few rates. They
-//! are drawn here, from a generator of their own, and done as the same actions a hand would do.
+//! A search needs many unplanned faults, whereas a failing run is later reduced to an exact list of actions. Random
+//! faults use their own generator, and are applied as the same actions that a scenario can list.
 
 use quorate_base::{Micros, NodeId, Random};
 
@@ -13,16 +12,17 @@ use crate::queue::{Event, NodeEvent, RandomFault};
 use crate::scenario::action::Action;
 use crate::scenario::{FaultSpec, Scenario};
 
-/// Draws faults, and when they come and end.
+/// The generator of random faults, with their start and end times.
 #[derive(Clone, Debug)]
 pub(super) struct RandomFaults {
     random: Random,
-    /// Counts partitions: the end of one that was replaced ends nothing.
+    /// The number of partitions so far. It identifies the current one, so that the end of a replaced partition is
+    /// ignored.
     partitions: u32,
 }
 
 impl RandomFaults {
-    /// The faults of a seed.
+    /// Creates a generator from a seed.
     pub(super) fn new(seed: u64) -> Self {
         Self {
             random: Random::new(seed),
@@ -43,7 +43,7 @@ impl RandomFaults {
         }
     }
 
-    /// What is to be done for a fault of a kind; nothing if no node runs.
+    /// Draws the action for a fault of this kind. Returns `None` if the fault needs a running node and there is none.
     pub(super) fn draw(
         &mut self,
         scenario: &Scenario,
@@ -61,20 +61,24 @@ impl RandomFaults {
             }
             RandomFault::Jump => {
                 let node = self.draw_node(nodes)?;
-                let by = draw_between(&mut self.random, scenario.faults.jump_max.0);
+                let by = draw_signed(&mut self.random, scenario.faults.jump_max.0);
                 Action::Jump { node, by }
             }
         })
     }
 
-    /// Some node that runs.
+    /// Picks a node that is running and not paused.
     fn draw_node(&mut self, nodes: &Nodes) -> Option<NodeId> {
-        let running = nodes.iter().filter(|node| node.can_step());
-        let running: Vec<NodeId> = running.map(|node| node.id).collect();
+        let running: Vec<NodeId> = nodes
+            .iter()
+            .filter(|node| node.can_step())
+            .map(|node| node.id)
+            .collect();
         running.get(self.random.index(running.len())).copied()
     }
 
-    /// Schedules the end of a fault that has one, and was done. `life` is that of the process it was done to.
+    /// Schedules the end of a crash, pause or partition. `life` is the affected node's
+    /// [`life`](crate::node::Node::life) after the fault.
     pub(super) fn schedule_end(&mut self, env: &mut Environment, action: &Action, life: u32) {
         let faults = &env.scenario.faults;
         let at_node = |node, what| Event::Node { node, life, what };
@@ -96,7 +100,7 @@ impl RandomFaults {
         env.queue.schedule(at, end);
     }
 
-    /// Whether a partition that came by itself was replaced by another.
+    /// Returns whether a later random partition has replaced partition number `count`.
     pub(super) fn is_replaced(&self, count: u32) -> bool {
         count != self.partitions
     }
@@ -105,19 +109,22 @@ impl RandomFaults {
         now + exponential(&mut self.random, mean) + Micros(1)
     }
 
-    /// Two sides, cut both ways or one, or joined by a bridge.
+    /// Splits the nodes into two sides. The cut is one-way in a quarter of the cases, and has a bridge node on both
+    /// sides in another quarter.
     fn draw_partition(&mut self, scenario: &Scenario) -> Action {
+        const ONE_WAY: u64 = 0;
+        const BRIDGED: u64 = 1;
         let mut sides = [Vec::new(), Vec::new()];
         for node in scenario.node_ids() {
             sides[self.random.index(2)].push(node);
         }
         let form = self.random.below(4);
         let [mut one, mut other] = sides;
-        if form == 0 {
+        if form == ONE_WAY {
             let (from, to) = (one, other);
             return Action::CutOneWay { from, to };
         }
-        if form == 1
+        if form == BRIDGED
             && let Some(&bridge) = one.first().or(other.first())
         {
             one.push(bridge);
@@ -129,7 +136,7 @@ impl RandomFaults {
 }
 
 impl RandomFault {
-    /// The mean time between two faults of the kind.
+    /// Returns the mean time between two faults of this kind.
     pub(crate) fn interval(self, faults: &FaultSpec) -> Micros {
         match self {
             Self::Crash => faults.crash_interval,
@@ -141,13 +148,14 @@ impl RandomFault {
     }
 }
 
-/// A drift within the bound, either way.
+/// Draws a clock drift in `-max_ppm..=max_ppm`.
 pub(super) fn draw_drift(random: &mut Random, max_ppm: u32) -> i32 {
-    let drift = draw_between(random, u64::from(max_ppm));
+    let drift = draw_signed(random, u64::from(max_ppm));
     i32::try_from(drift).expect("a checked drift is below half a million")
 }
 
-fn draw_between(random: &mut Random, max: u64) -> i64 {
+/// Draws a number in `-max..=max`.
+fn draw_signed(random: &mut Random, max: u64) -> i64 {
     let drawn = random.below(2 * max + 1);
     i64::try_from(drawn).expect("checked spans are short") - i64::try_from(max).expect("as above")
 }

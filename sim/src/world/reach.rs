@@ -1,6 +1,6 @@
-//! What the observer is told of the cluster's health: who is well, who reaches whom, what was disturbed.
+//! Tells the observer which nodes are healthy, which can reach each other, and when the cluster was disturbed.
 //!
-//! By that it judges whether there has to be a leader, and how often there may be elections.
+//! The observer uses this to decide whether there must be a leader, and how often elections may happen.
 
 use quorate_base::{Micros, NodeId};
 
@@ -15,23 +15,23 @@ use crate::scenario::Scenario;
 use crate::scenario::action::{Action, DiskChange};
 use crate::snapshot::{LinkState, LinkView};
 
-/// So many millionths of drift change nothing about elections.
-const MILD_DRIFT: u32 = 10_000;
+/// The largest clock drift, in parts per million, that does not affect elections.
+const MILD_DRIFT_PPM: u32 = 10_000;
 
-/// How many election timeouts a quorum that is well and connected may be without a leader. Every second election
-/// fails, at worst, and messages may get lost.
-const PATIENCE: u64 = 60;
+/// How many election timeouts a healthy, connected quorum may be without a leader. At worst every second election
+/// fails, and messages may be lost.
+const LEADERLESS_TIMEOUTS: u64 = 60;
 
-/// Of so many messages in a thousand that are lost, an election still succeeds every few tries.
-const MOST_LOSS: u32 = 300;
+/// The highest message loss, in thousandths, at which an election still succeeds every few attempts.
+const MAX_LOSS_PERMILLE: u32 = 300;
 
-/// Tells the observer that elections may follow from what was done, or goes on being done; and at once
-/// which nodes reach each other, since a fault may be over before the next look.
+/// Tells the observer that a passing or lasting fault may cause elections. It also updates the connectivity at once,
+/// because the fault may be over before the next periodic check.
 pub(super) fn note_disturbance(env: &mut Environment, nodes: &Nodes) {
     let links = broken_links(env);
     let scenario = &env.scenario;
     let voters = || scenario.voter_ids().map(|id| &nodes[id]);
-    let disturbance = if voters().all(|node| is_well(env, node, 0)) && links.is_empty() {
+    let disturbance = if voters().all(|node| is_healthy(env, node, 0)) && links.is_empty() {
         Disturbance::Passing
     } else {
         Disturbance::Lasting
@@ -44,15 +44,16 @@ pub(super) fn note_disturbance(env: &mut Environment, nodes: &Nodes) {
     observe(env, nodes);
 }
 
-/// Tells the observer who is well and who reaches whom, and it sees whether there is a leader.
+/// Tells the observer which nodes are healthy and connected, so that it can check that they have a leader.
 pub(super) fn observe(env: &mut Environment, nodes: &Nodes) {
-    let bound = env.scenario.clocks.bound_ppm.min(MILD_DRIFT);
+    let bound = env.scenario.clocks.bound_ppm.min(MILD_DRIFT_PPM);
     let running = || nodes.iter().filter(|node| node.can_step());
-    let well = running().filter(|node| is_well(env, node, bound));
-    // Over links that are merely slow or unreliable a leader may well lead, but no group has to elect one.
+    let well = running().filter(|node| is_healthy(env, node, bound));
+    // A leader may keep leading over slow or lossy links, but a group need not manage to elect one over them.
     let is_led = running().any(Node::leads);
-    let broken = broken_links(env).into_iter();
-    let broken = broken.filter(|link| !is_led || lets_nothing_through(link.state));
+    let broken = broken_links(env)
+        .into_iter()
+        .filter(|link| !is_led || lets_nothing_through(link.state));
     let reach = Reach {
         running: running().map(|node| node.id).collect(),
         well: well.map(|node| node.id).collect(),
@@ -63,7 +64,8 @@ pub(super) fn observe(env: &mut Environment, nodes: &Nodes) {
     consensus.check_led(ledger, reach);
 }
 
-/// Once every [`SERVE_INTERVAL`]: while a majority of the voters lives and is connected, one of them leads.
+/// Checks that a running, connected majority of the voters elects a leader in time. Call it once every
+/// [`SERVE_INTERVAL`].
 pub(super) fn observe_leadership(env: &mut Environment, actions: &ActionList) {
     let Some(patience) = leaderless_patience(&env.scenario) else {
         return;
@@ -74,17 +76,17 @@ pub(super) fn observe_leadership(env: &mut Environment, actions: &ActionList) {
     consensus.check_waiting(ledger, patience, is_disturbed);
 }
 
-/// Whether nothing keeps a voter from being made the leader: it is well, and reaches all others.
+/// Returns whether a voter can become the leader: it is healthy, and none of its links is broken.
 pub(super) fn can_take_over(env: &Environment, node: &Node) -> bool {
     let links = broken_links(env);
-    let is_whole = |link: &LinkView| link.a != node.id && link.b != node.id;
-    is_well(env, node, MILD_DRIFT) && links.iter().all(is_whole)
+    let is_elsewhere = |link: &LinkView| link.a != node.id && link.b != node.id;
+    is_healthy(env, node, MILD_DRIFT_PPM) && links.iter().all(is_elsewhere)
 }
 
-/// The nodes that are well and can exchange messages with the leader and with each other. The list is empty if
-/// the network loses too many messages to promise anything.
+/// Returns the healthy nodes that can exchange messages with the leader and with each other. The list is empty if the
+/// network loses too many messages to guarantee progress.
 pub(super) fn connected<'a>(env: &Environment, nodes: &'a Nodes, leader: &Node) -> Vec<&'a Node> {
-    if env.scenario.network.loss_permille > MOST_LOSS {
+    if env.scenario.network.loss_permille > MAX_LOSS_PERMILLE {
         return Vec::new();
     }
     let backlog = env.scenario.raft.election_timeout;
@@ -96,10 +98,11 @@ pub(super) fn connected<'a>(env: &Environment, nodes: &'a Nodes, leader: &Node) 
             env.network.queue(env.now, a, b),
             env.network.queue(env.now, b, a),
         ];
-        is_well(env, node, MILD_DRIFT) && queues.iter().all(|queue| *queue < backlog)
+        is_healthy(env, node, MILD_DRIFT_PPM) && queues.iter().all(|queue| *queue < backlog)
     };
     let mut connected: Vec<&Node> = nodes.iter().filter(is_usable).collect();
     let links = broken_links(env);
+    // Drop the nodes with a broken link to the leader, and then both ends of each broken link among the rest.
     for link in links
         .iter()
         .filter(|link| link.a == leader.id || link.b == leader.id)
@@ -116,26 +119,25 @@ pub(super) fn connected<'a>(env: &Environment, nodes: &'a Nodes, leader: &Node) 
     connected
 }
 
-/// Links between nodes that are not as the scenario has them.
+/// Returns the links between nodes that are cut or differ from the scenario's settings.
 fn broken_links(env: &Environment) -> Vec<LinkView> {
     let mut links = env.network.broken_links();
     links.retain(|link| !is_client(link.a) && !is_client(link.b));
     links
 }
 
-/// Whether a node takes steps, with disks as the scenario has them and a clock that drifts by so many
-/// millionths at most.
-fn is_well(env: &Environment, node: &Node, drift: u32) -> bool {
-    let is_true = node.clock.drift_ppm().unsigned_abs() <= drift;
-    node.can_step() && node.disk == env.scenario.disk && is_true
+/// Returns whether a node takes steps, has the scenario's disk settings, and drifts by at most `max_drift_ppm`.
+fn is_healthy(env: &Environment, node: &Node, max_drift_ppm: u32) -> bool {
+    let is_clock_accurate = node.clock.drift_ppm().unsigned_abs() <= max_drift_ppm;
+    node.can_step() && node.disk == env.scenario.disk && is_clock_accurate
 }
 
 fn lets_nothing_through(link: LinkState) -> bool {
     link.is_cut() || link == LinkState::Lossy(1_000)
 }
 
-/// How long a quorum that is well and connected may be without a leader; `None` if the scenario leaves too little
-/// time for an election, or loses so many messages or strikes so often that there may never be one.
+/// Returns how long a healthy, connected quorum may be without a leader. Returns `None` if an election may never
+/// succeed, because the timeout is too short or message loss and faults are too frequent.
 fn leaderless_patience(scenario: &Scenario) -> Option<Micros> {
     let network = &scenario.network;
     let late = match network.tail_permille {
@@ -151,13 +153,13 @@ fn leaderless_patience(scenario: &Scenario) -> Option<Micros> {
     };
     let has_time = 2 * round_trip + scenario.raft.heartbeat_interval.0 <= timeout.0
         && network.bytes_per_second == 0
-        && network.loss_permille <= MOST_LOSS
+        && network.loss_permille <= MAX_LOSS_PERMILLE
         && RandomFault::ALL.into_iter().all(is_rare);
-    has_time.then(|| Micros(timeout.0.saturating_mul(PATIENCE)))
+    has_time.then(|| Micros(timeout.0.saturating_mul(LEADERLESS_TIMEOUTS)))
 }
 
 impl Action {
-    /// Whether this may keep these nodes from electing one of them for a moment.
+    /// Returns whether this action may briefly prevent `nodes` from electing a leader among themselves.
     fn disturbs(&self, nodes: &[NodeId]) -> bool {
         let has = |node: &NodeId| nodes.contains(node);
         match self {

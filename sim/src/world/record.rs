@@ -1,8 +1,7 @@
-//! What is kept of a run: notices of what happened, and what broke.
+//! Gives access to the record of a run: its event log, statistics and invariant violations.
 //!
-//! To put into words what happens takes longer than to let it happen. So nothing is put into words
-//! unless it is recorded: a run that is only checked, or repeated up to a known moment, says
-//! nothing but what broke.
+//! Describing an event takes longer than simulating it, so events are described only while recording is on. A run that
+//! is only checked, or replayed up to a known moment, reports nothing but violations.
 
 use quorate_base::Micros;
 
@@ -50,17 +49,17 @@ impl World {
         })
     }
 
-    /// What happened since it was last [forgotten](Self::forget_notices).
+    /// Returns the entries of the event log since it was last [cleared](Self::forget_notices).
     pub(crate) fn notices(&self) -> &[Notice] {
         &self.env.notices
     }
 
-    /// Forgets what happened, which was read.
+    /// Clears the event log.
     pub(crate) fn forget_notices(&mut self) {
         self.env.notices.clear();
     }
 
-    /// From now on keeps notices, or no longer does.
+    /// Turns the recording of the event log on or off.
     pub(crate) fn set_recording(&mut self, recording: Recording) {
         self.env.recording = recording;
     }

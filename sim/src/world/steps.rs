@@ -1,8 +1,7 @@
-//! Steps of nodes, and what follows from them for others.
+//! Steps nodes, and routes the effects that reach beyond one component.
 //!
-//! A message arrives, a timer fires or a disk is done: the node takes a step of its consensus or of its
-//! replica. What it asks for beyond itself, it gets here: an entry of one leads to a step of the other, and
-//! orders of the log go to the platform.
+//! When a message arrives, a timer fires or a disk write completes, a node steps its Raft instance or its replica. This
+//! module passes membership entries between the two, and passes committed orders to the platform.
 
 use std::sync::Arc;
 
@@ -17,6 +16,7 @@ use crate::clients::is_client;
 use crate::machine::{Applied, Command};
 use crate::mutant::HostRule;
 use crate::network::Parcel;
+use crate::node::AppliedEntry;
 use crate::notice::NoticeKind;
 use crate::pause::Waiting;
 use crate::queue::NodeEvent;
@@ -25,8 +25,8 @@ use crate::situation::Situation;
 use crate::votes::{Obstacle, RaftEvent};
 
 impl World {
-    /// A message arrives, unless it was lost, or caught by a cut, or no node is there: its node takes
-    /// it, now or when it goes on. The node that it concerns, unless it is for a client.
+    /// Delivers a message, unless it was lost, its link is cut, or its node is down. A paused node queues the message.
+    /// Returns the recipient, or `None` if that is a client.
     pub(super) fn deliver(&mut self, slot: u32) -> Option<NodeId> {
         let env = &mut self.env;
         let taken = env.network.take(slot);
@@ -45,7 +45,7 @@ impl World {
                 self.clients.take_answer(env, (from, to), request, answer);
             }
         } else if self.nodes[to].pause.holds_back() {
-            // Taken when it goes on.
+            // The node handles the message when it resumes.
             env.report_blocked(&parcel, Obstacle::Paused);
             let parcel = Box::new(parcel);
             let message = Waiting::Message { from, sent, parcel };
@@ -58,7 +58,7 @@ impl World {
         to_node
     }
 
-    /// A running node takes a message, which was sent at a time.
+    /// Handles a message at a running node.
     #[inline]
     pub(super) fn receive(&mut self, to: NodeId, (from, sent): (NodeId, Micros), parcel: Parcel) {
         match parcel {
@@ -80,7 +80,7 @@ impl World {
             }
             Parcel::Duty { term, duty } => {
                 let node = &mut self.nodes[to];
-                if node.accepts_word(term, sent) {
+                if node.accept_instruction(term, sent) {
                     node.take_duty(&mut self.env, term, duty);
                 }
             }
@@ -88,8 +88,8 @@ impl World {
                 self.nodes[to].take_handover(&mut self.env, (term, sent), order);
             }
             Parcel::Admissions(entries) => {
-                // The leader sends these only to nodes outside the group. Such a node may still run Raft,
-                // because a deposed leader has called on it, but it will never find them in its log.
+                // The leader sends these only to nodes outside the group. Such a node may still run Raft, because a
+                // deposed leader has contacted it, but it will never find these entries in its log.
                 let node = &self.nodes[to];
                 if node.host.is_none() || !node.mutant.breaks(HostRule::OldLogIsNotMembership) {
                     self.enter(to, &entries);
@@ -106,11 +106,12 @@ impl World {
         }
     }
 
-    /// A message of the group. A worker that the leader has just taken in starts to take part.
+    /// Handles a Raft message. A worker outside the group joins it when a leader first contacts it.
     #[inline]
     fn receive_raft(&mut self, id: NodeId, message: Message) {
-        if self.nodes[id].host.is_none() && !(message.body.is_from_leader() && self.join_group(id))
-        {
+        let is_member =
+            self.nodes[id].host.is_some() || (message.body.is_from_leader() && self.join_group(id));
+        if !is_member {
             return self.env.report(RaftEvent::Blocked {
                 message: &message,
                 obstacle: Obstacle::NotJoined,
@@ -119,7 +120,7 @@ impl World {
         self.step_raft(id, Input::Receive(message));
     }
 
-    /// A worker starts to take part in the group, if it can.
+    /// Starts Raft on a worker. Returns whether that succeeded.
     #[cold]
     fn join_group(&mut self, id: NodeId) -> bool {
         let node = &self.nodes[id];
@@ -135,7 +136,7 @@ impl World {
         true
     }
 
-    /// A process that stood still takes the next thing that has waited for it.
+    /// Handles the next input that was queued while a node was paused.
     fn wake(&mut self, id: NodeId) {
         let node = &mut self.nodes[id];
         let Some(waiting) = node.pause.take() else {
@@ -144,12 +145,12 @@ impl World {
         node.schedule_wake(&mut self.env);
         match waiting {
             Waiting::Message { from, sent, parcel } => self.receive(id, (from, sent), *parcel),
-            Waiting::Event(what) => self.do_at(id, what),
+            Waiting::Event(what) => self.handle_node_event(id, what),
         }
     }
 
-    /// Does what is due at a node.
-    pub(super) fn do_at(&mut self, id: NodeId, what: NodeEvent) {
+    /// Handles a timer, a completed disk write or another event of one node.
+    pub(super) fn handle_node_event(&mut self, id: NodeId, what: NodeEvent) {
         match what {
             NodeEvent::RaftTimer => {
                 self.nodes[id].raft_timer = Micros::MAX;
@@ -166,21 +167,22 @@ impl World {
                 }
             }
             NodeEvent::SnapshotDeadline { to } => {
-                // If it was taken over after all, the kernel knows.
+                // The kernel ignores this failure if the peer has installed the snapshot in the meantime.
                 let (to, outcome) = (NodeId(to.into()), SnapshotOutcome::Failed);
                 self.step_raft(id, Input::SnapshotSent { to, outcome });
             }
             NodeEvent::Wake => self.wake(id),
             NodeEvent::Boot => self.boot(id),
             NodeEvent::Restart => {
-                self.act_by_itself(Action::Restart { node: id });
+                self.apply_action(Action::Restart { node: id });
             }
             NodeEvent::Resume => {
-                self.act_by_itself(Action::Resume { node: id });
+                self.apply_action(Action::Resume { node: id });
             }
         }
     }
 
+    /// Completes the oldest write on a node's Raft disk, and tells the observer and the host.
     fn raft_synced(&mut self, id: NodeId) {
         let Some(synced) = self.nodes[id].raft_disk.sync() else {
             return;
@@ -201,33 +203,32 @@ impl World {
         self.drive(id);
     }
 
-    /// No node starts from before its last snapshot, so none executes again what lies before all of
-    /// them. Nothing is kept for one that is far behind.
+    /// Discards the observer's records of commands before the oldest snapshot of any member. No node restarts from an
+    /// earlier index, so none executes them again. Records are not kept for a node that is far behind.
     fn forget_executions(&mut self) {
         // A node's latest snapshot may not be in its journal yet, and then it restarts from an earlier one.
         let members = self.nodes.iter().filter(|node| node.host.is_some());
-        let oldest = members.map(|node| node.raft_disk.durable().oldest_snapshot());
+        let snapshots = members.map(|node| node.raft_disk.durable().oldest_snapshot());
         let forgotten = self.env.observer.consensus.forgotten_index();
-        let oldest = oldest.min().unwrap_or(0).max(forgotten);
+        let oldest = snapshots.min().unwrap_or(0).max(forgotten);
         self.env.observer.clients.executions.forget(oldest);
     }
 
-    /// Takes a step of a node's consensus, and does what follows from it.
+    /// Steps a node's Raft instance, and carries out the effects.
     pub(super) fn step_raft(&mut self, id: NodeId, input: Input) {
         if self.nodes[id].step_raft(&mut self.env, input) {
             self.drive(id);
         }
     }
 
-    /// Carries out what a node's host asks for.
+    /// Carries out the outputs of a node's host, and applies the entries that it commits.
     fn drive(&mut self, id: NodeId) {
         while let Some(last_index) = self.nodes[id].drive(&mut self.env) {
             self.apply(id, last_index);
         }
     }
 
-    /// Proposes a command at a node. If that does not know where to pass it on to, it is lost: the node
-    /// that wants something proposes it again.
+    /// Proposes a command at a node. The command is dropped if the node knows no leader, so the caller must retry.
     pub(super) fn propose(&mut self, id: NodeId, command: &Command) {
         if self.nodes[id].knows_leader() {
             let payload = command.encode();
@@ -235,7 +236,7 @@ impl World {
         }
     }
 
-    /// Applies committed entries at a node, and does what they ask for.
+    /// Applies a node's committed entries up to `last_index`, and carries out their effects.
     fn apply(&mut self, id: NodeId, last_index: u64) {
         let (env, node) = (&mut self.env, &mut self.nodes[id]);
         let commands = node.apply(env, node.machine.applied_index() + 1..last_index + 1);
@@ -247,12 +248,18 @@ impl World {
                 entries,
             }),
         );
-        for (index, term, applied) in commands {
-            self.follow_up(id, (index, term), applied);
+        for entry in commands {
+            self.follow_up(id, entry);
         }
     }
 
-    fn follow_up(&mut self, id: NodeId, (index, term): (u64, u64), applied: Applied) {
+    /// Carries out the effects of an entry that node `id` has applied.
+    fn follow_up(&mut self, id: NodeId, entry: AppliedEntry) {
+        let AppliedEntry {
+            index,
+            term,
+            applied,
+        } = entry;
         let (env, nodes) = (&mut self.env, &mut self.nodes);
         match applied {
             Applied::Nothing => {}
@@ -287,7 +294,7 @@ impl World {
                 let by = (id, index, term);
                 self.platform
                     .scale(env, nodes, by, (&scaling.orders, &sizes, &boot));
-                self.scaled(id, &scaling);
+                self.on_scaling_applied(id, &scaling);
             }
             Applied::Stop { worker } => {
                 nodes[id].reports.forget(worker);
@@ -297,7 +304,7 @@ impl World {
         }
     }
 
-    /// Takes a step of a node's replica, and proposes the entries that it wants in the membership log.
+    /// Steps a node's replica, and proposes the membership entries that it requests.
     pub(super) fn step_replica(&mut self, id: NodeId, input: quorate_replica::Input) {
         let Some(entries) = self.nodes[id].step_replica(&mut self.env, input) else {
             return;
@@ -310,13 +317,12 @@ impl World {
         self.nodes[id].arm_replica_timer(&mut self.env);
     }
 
-    /// An entry that a replica wants in the membership log. Its node proposes it, or passes it on to
-    /// one that can.
+    /// Proposes a replica's membership entry. A node outside the Raft group forwards it to a random voter instead.
     fn propose_entry(&mut self, id: NodeId, entry: Entry) {
         let node = &self.nodes[id];
         if node.knows_leader() {
             let voters = self.env.scenario.voters;
-            if node.is_welcome(&entry, voters) && node.may_append(&entry) {
+            if node.may_admit(&entry, voters) && node.may_append(&entry) {
                 self.propose(id, &Command::Replicas(entry));
             }
             return;
@@ -328,14 +334,14 @@ impl World {
         }
     }
 
-    /// Gives a replica the entries of the membership log that its node has applied and it has not had.
+    /// Passes the membership entries that a node has newly applied to its replica.
     pub(super) fn feed_replica(&mut self, id: NodeId) {
         let node = &self.nodes[id];
         let entries = node.machine.admissions_above(node.entered).to_vec();
         self.enter(id, &entries);
     }
 
-    /// Gives a replica entries of the membership log, in order.
+    /// Passes membership entries to a node's replica, in order.
     fn enter(&mut self, id: NodeId, entries: &[(Epoch, Arc<Entry>)]) {
         for (index, entry) in entries {
             if let Some(input) = self.nodes[id].enter(*index, entry) {

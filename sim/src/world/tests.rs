@@ -1,11 +1,11 @@
-//! Whole runs under the observer: nothing breaks, and nothing goes unasked.
+//! Runs whole scenarios, and tests that no invariant is violated and that every invariant is checked.
 
 use quorate_base::Micros;
 
 use crate::observer::Invariant;
 use crate::{ReadSpec, Recording, Scenario, World, presets};
 
-/// A whole run, in which nothing breaks.
+/// Runs a scenario to its end, and asserts that no invariant is violated.
 fn run(scenario: Scenario) -> World {
     let mut world = World::new(scenario, None, Recording::Off).unwrap();
     while world.step() {}
@@ -25,15 +25,13 @@ fn preset(slug: &str) -> Scenario {
     scenario
 }
 
-/// How often an invariant was asked.
+/// Returns how often an invariant was checked.
 fn checks(world: &World, invariant: Invariant) -> u64 {
     world.invariants()[invariant as usize].checks
 }
 
-/// Invariants that no run of a preset asks: no preset reads by leases, has a budget of changes or writes
-/// to registers, and
-/// the others are asked by whoever drives the run, when it has settled or was done again. Each has a
-/// test below.
+/// The invariants that no preset checks. No preset reads by lease, has a change budget or writes to registers. The
+/// others are checked by the code that drives a run, after it has settled or was repeated. Each has a test below.
 const SILENT: [Invariant; 5] = [
     Invariant::LeaseSafety,
     Invariant::Determinism,
@@ -88,7 +86,7 @@ fn a_policy_with_a_budget_asks_whether_it_is_kept() {
     assert!(world.scalings().out <= 2);
 }
 
-/// Users fall silent, the group comes to rest, and has all that clients were told.
+/// After the workload ends, the group settles and holds every acknowledged write.
 #[test]
 fn a_cluster_that_nobody_uses_any_more_settles_with_every_write() {
     let mut scenario = preset("leader-cut-off");
@@ -101,7 +99,7 @@ fn a_cluster_that_nobody_uses_any_more_settles_with_every_write() {
     assert!(witness.is_some(), "n1 and n2 are cut off");
     assert_eq!(broken(&world, Invariant::NoLostWrite), None);
 
-    // Autoscalers write to the log, too, so there is rest only now and then.
+    // Autoscalers also write to the log, so the group is settled only intermittently.
     let mut world = World::new(world.scenario().clone(), None, Recording::Off).unwrap();
     while world.now() < Micros::from_secs(52) || !world.is_settled() {
         assert!(world.step(), "the run is over");

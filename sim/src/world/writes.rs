@@ -1,4 +1,4 @@
-//! Carries out the action `write`, and follows the latest writes through the logs.
+//! Carries out the `write` action, and tracks the latest writes as they replicate.
 
 use quorate_base::{Micros, NodeId};
 use quorate_raft::quorum::majority;
@@ -15,12 +15,12 @@ const FOLLOWED_WRITES: usize = 2;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Writes {
     all: Vec<Write>,
-    /// The index and the term of each.
+    /// The log index and the term of each write.
     entries: Vec<(u64, u64)>,
 }
 
 impl World {
-    /// Returns the latest write that an action `write` has made.
+    /// Returns the latest write that a `write` action has made.
     pub fn latest_write(&self) -> Option<&Write> {
         self.writes.all.last()
     }
@@ -46,7 +46,7 @@ impl World {
             **voter == leader || self.nodes[**voter].is_up() && !is_cut
         };
         let is_from_minority = voters.iter().filter(is_reached).count() < majority(voters.len());
-        let value = self.latest_write().map_or(1, |it| it.value + 1);
+        let value = self.latest_write().map_or(1, |latest| latest.value + 1);
         self.writes.entries.push((index, term));
         self.writes.all.push(Write {
             value,
@@ -76,6 +76,7 @@ impl World {
     }
 }
 
+/// Updates a write's holders and status from one node's log.
 fn follow(write: &mut Write, raft: &Raft, now: Micros) {
     let id = raft.id();
     let before = (write.holders.len(), write.is_committed, write.is_superseded);
@@ -97,7 +98,7 @@ fn follow(write: &mut Write, raft: &Raft, now: Micros) {
     }
     let committed = raft.commit_index().min(write.index);
     write.is_committed |= holds && committed == write.index;
-    // Terms never decrease along a log, so a later term at or before its index leaves no place for the entry.
+    // Terms never decrease along a log, so a later term at or before its index means that the entry can never commit.
     write.is_superseded |= term_at(raft, committed).is_some_and(|term| term > write.term);
     if before != (write.holders.len(), write.is_committed, write.is_superseded) {
         write.changed_at = now;

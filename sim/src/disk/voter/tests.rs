@@ -1,4 +1,4 @@
-//! What a voter's disk keeps: everything that was synced, and a prefix of the rest at most.
+//! Tests that a voter's disk keeps everything that was synced, and at most a prefix of the rest.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Linearizability by log index, while the run goes on.
+//! Checks linearizability during the run, using log indexes as the order of operations.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -47,23 +47,23 @@ pub(crate) enum Answer {
     },
 }
 
-/// The value of a key since an index.
+/// The log index of a write to a key, and the value that it wrote.
 type Version = (u64, Option<u64>);
 
 /// A linearizability checker that compares clients' responses with the register values in the log.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Registers {
-    /// The values of every key by the index that wrote them, as far back as a client may ask.
+    /// The versions of each key, oldest first, as far back as a response can still refer.
     versions: BTreeMap<u32, VecDeque<Version>>,
-    /// Up to here the log was replayed.
+    /// The highest log index that has been recorded.
     replayed: u64,
-    /// The highest index that any client has been told of.
+    /// The highest index in any response so far. An operation that starts now must not take effect before it.
     lower_bound: u64,
-    /// Operations in flight: the lower bound when they were called.
+    /// The operations in flight, each with the value of `lower_bound` at its invocation.
     open: BTreeMap<OperationId, u64>,
-    /// How many operations use a lower bound.
+    /// How many operations in flight have each lower bound.
     lower_bounds: BTreeMap<u64, u32>,
-    /// The highest index that a client was told its write is at.
+    /// The highest index of an acknowledged write.
     acknowledged: u64,
 }
 
@@ -79,7 +79,7 @@ impl Registers {
             let oldest = self.oldest_lower_bound();
             let versions = self.versions.entry(key).or_default();
             versions.push_back((index, value));
-            // Of what lies at or before the oldest lower bound only the last can still be read.
+            // Of the versions at or before the oldest lower bound, only the last can still be read.
             while versions.get(1).is_some_and(|(since, _)| *since <= oldest) {
                 versions.pop_front();
             }
@@ -109,23 +109,24 @@ impl Registers {
         let Some(lower_bound) = self.close(operation) else {
             return;
         };
-        let (_, index) = answer.place();
-        let is_late = match answer {
+        let (_, index) = answer.key_and_index();
+        // A read may share its index with an earlier operation. A write needs a log entry of its own.
+        let is_stale = match answer {
             Answer::Read { .. } => index < lower_bound,
             Answer::Written { .. } | Answer::Mismatched { .. } => index <= lower_bound,
         };
-        let broken = is_late.then(|| {
+        let broken = is_stale.then(|| {
             let OperationId { client, number } = operation;
-            let words = format!(
+            let message = format!(
                 "{by} answered operation {number} of client {client} at index {index}, but a client had \
                  seen index {lower_bound} before that operation began"
             );
-            Finding::of(by, words)
+            Finding::of(by, message)
         });
         ledger.check(Invariant::Linearizability, broken);
-        let broken = self.contradiction(answer).map(|truth| {
-            let words = format!("{by} answered that {answer}, but the log shows that {truth}");
-            Finding::of(by, words)
+        let broken = self.contradiction(answer).map(|actual| {
+            let message = format!("{by} answered that {answer}, but the log shows that {actual}");
+            Finding::of(by, message)
         });
         ledger.check(Invariant::Linearizability, broken);
         self.lower_bound = self.lower_bound.max(index);
@@ -138,39 +139,39 @@ impl Registers {
     /// committed log up to `kept`.
     pub(crate) fn check_settled(&self, ledger: &mut Ledger, leader: NodeId, kept: u64) {
         let broken = (self.acknowledged > kept).then(|| {
-            let words = format!(
+            let message = format!(
                 "a write was acknowledged at index {}, but the healed cluster kept entries only up to \
                  index {kept}",
                 self.acknowledged
             );
-            Finding::of(leader, words)
+            Finding::of(leader, message)
         });
         ledger.check(Invariant::NoLostWrite, broken);
     }
 
-    /// What the log says, if the answer says something else.
+    /// Describes what the log shows, if that contradicts the response.
     fn contradiction(&self, answer: Answer) -> Option<String> {
-        let (key, index) = answer.place();
+        let (key, index) = answer.key_and_index();
         if index > self.replayed {
             return Some(format!("no node has applied index {index}"));
         }
         match answer {
             Answer::Read { value, .. } => {
-                let truth = self.value_at(key, index);
-                (truth != value).then(|| format!("it is {}", shown(truth)))
+                let actual = self.value_at(key, index);
+                (actual != value).then(|| format!("it is {}", format_value(actual)))
             }
             Answer::Written { value, .. } => {
                 let version = self.version_at(key, index);
                 (version != Some((index, value))).then(|| match version {
-                    Some((since, truth)) => {
-                        format!("{} was written at index {since}", shown(truth))
+                    Some((since, actual)) => {
+                        format!("{} was written at index {since}", format_value(actual))
                     }
                     None => "the key was not written".into(),
                 })
             }
             Answer::Mismatched { expected, .. } => {
-                let truth = self.value_at(key, index);
-                (truth == expected).then(|| "it had that value".into())
+                let actual = self.value_at(key, index);
+                (actual == expected).then(|| "it had that value".into())
             }
         }
     }
@@ -179,13 +180,14 @@ impl Registers {
         self.version_at(key, index).and_then(|(_, value)| value)
     }
 
-    /// The last version of a key at or before an index.
+    /// Returns the last version of a key at or before `index`.
     fn version_at(&self, key: u32, index: u64) -> Option<Version> {
         let versions = self.versions.get(&key)?;
         let later = versions.partition_point(|(since, _)| *since <= index);
         versions.get(later.checked_sub(1)?).copied()
     }
 
+    /// Removes an operation from those in flight, and returns its lower bound.
     fn close(&mut self, operation: OperationId) -> Option<u64> {
         let lower_bound = self.open.remove(&operation)?;
         if let Some(users) = self.lower_bounds.get_mut(&lower_bound) {
@@ -197,7 +199,7 @@ impl Registers {
         Some(lower_bound)
     }
 
-    /// The lowest index that an answer can still be about.
+    /// Returns the lowest index that a valid response can still have.
     fn oldest_lower_bound(&self) -> u64 {
         self.lower_bounds
             .keys()
@@ -208,8 +210,8 @@ impl Registers {
 }
 
 impl Answer {
-    /// Its key, and its index.
-    fn place(self) -> (u32, u64) {
+    /// Returns the key and the log index.
+    fn key_and_index(self) -> (u32, u64) {
         match self {
             Self::Written { key, index, .. }
             | Self::Read { key, index, .. }
@@ -222,27 +224,35 @@ impl std::fmt::Display for Answer {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match *self {
             Self::Written { key, value, index } => {
-                write!(f, "k{key} was set to {} at index {index}", shown(value))
+                write!(
+                    f,
+                    "k{key} was set to {} at index {index}",
+                    format_value(value)
+                )
             }
             Self::Read { key, value, index } => {
-                write!(f, "k{key} is {} at index {index}", shown(value))
+                write!(f, "k{key} is {} at index {index}", format_value(value))
             }
             Self::Mismatched {
                 key,
                 expected,
                 index,
-            } => write!(f, "k{key} was not {} at index {index}", shown(expected)),
+            } => write!(
+                f,
+                "k{key} was not {} at index {index}",
+                format_value(expected)
+            ),
         }
     }
 }
 
-fn shown(value: Option<u64>) -> String {
+fn format_value(value: Option<u64>) -> String {
     value.map_or_else(|| "absent".into(), |value| value.to_string())
 }
 
 #[cfg(test)]
 mod tests {
-    //! Histories that break it in one way each.
+    //! Each test history violates linearizability in one way.
 
     use super::*;
 

@@ -1,10 +1,11 @@
-//! What clients are told, held against the log.
+//! Checks the responses that clients receive against the log.
 //!
-//! Deciding whether a history is linearizable is hard in general, because it is not known in which
-//! order the operations took effect. Here it is: the index of the log is the order. So it
-//! is enough that every operation's index lies between the highest index that any client had been
-//! told of when it was called and the time of its answer, and that the answer is what the log says
-//! at that index. Each of these is a comparison.
+//! Deciding linearizability is hard in general, because the order in which operations took effect is unknown. Here the
+//! log index gives that order, so three comparisons suffice for each operation:
+//!
+//! - Its index is not below any index that a client had received before its invocation.
+//! - Its index was applied before its response.
+//! - Its response matches the log at that index.
 
 mod linearizability;
 mod sessions;

@@ -1,4 +1,4 @@
-//! Exactly once: a command that a session repeats takes effect once.
+//! Checks that a session's command takes effect only once, however often the client repeats it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,22 +10,22 @@ use crate::observer::{Finding, Invariant, Ledger};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Executions {
     sessions: BTreeMap<u64, Executed>,
-    /// The executions by index, as far back as a node may still apply them.
+    /// The session and sequence number executed at each log index, as far back as a node may still apply entries.
     by_index: BTreeMap<u64, (u64, u64)>,
-    /// A node has applied everything up to here.
+    /// The highest index that any node has applied.
     seen_upto: u64,
-    /// No node applies anything up to here again.
+    /// The index up to which `by_index` has been discarded.
     forgotten: u64,
 }
 
 /// The commands of a session that were executed.
 #[derive(Clone, Debug, Default)]
 struct Executed {
-    /// All up to here were, or will never be.
+    /// Every sequence number up to this one has been executed.
     upto: u64,
-    /// Those beyond.
+    /// The executed sequence numbers above `upto`.
     beyond: BTreeSet<u64>,
-    /// The session was closed, or had to go for another: none may be executed any more.
+    /// Whether the session was closed or evicted, after which none of its commands may be executed.
     has_ended: bool,
 }
 
@@ -48,24 +48,25 @@ impl Executions {
                 return;
             };
             let commands = self.sessions.entry(session).or_default();
-            let before = commands.takes(sequence).err();
-            let broken = before.map(|what| {
-                let words = format!(
-                    "{id} executed command {sequence} of session {session} at index {index}, but {what}"
+            let conflict = commands.record(sequence).err();
+            let broken = conflict.map(|reason| {
+                let message = format!(
+                    "{id} executed command {sequence} of session {session} at index {index}, but {reason}"
                 );
-                Finding::of(id, words)
+                Finding::of(id, message)
             });
             ledger.check(Invariant::ExactlyOnce, broken);
             self.by_index.insert(index, (session, sequence));
         } else if index > self.forgotten {
+            // Another node applied this entry first, and both must have executed the same command.
             let first = self.by_index.get(&index).copied();
             let broken = (first != executed).then(|| {
-                let words = format!(
+                let message = format!(
                     "{id} executed {} at index {index}, but other nodes executed {}",
-                    shown(executed),
-                    shown(first)
+                    format_command(executed),
+                    format_command(first)
                 );
-                Finding::of(id, words)
+                Finding::of(id, message)
             });
             ledger.check(Invariant::ExactlyOnce, broken);
         }
@@ -88,8 +89,8 @@ impl Executions {
 }
 
 impl Executed {
-    /// Takes a command that is executed now; `Err` says what came before it and must not have.
-    fn takes(&mut self, sequence: u64) -> Result<(), &'static str> {
+    /// Records the execution of a command. Returns the reason as an error if it must not have been executed.
+    fn record(&mut self, sequence: u64) -> Result<(), &'static str> {
         if self.has_ended {
             return Err("the session had ended");
         }
@@ -103,7 +104,7 @@ impl Executed {
     }
 }
 
-fn shown(command: Option<(u64, u64)>) -> String {
+fn format_command(command: Option<(u64, u64)>) -> String {
     match command {
         Some((session, sequence)) => format!("command {sequence} of session {session}"),
         None => "nothing".into(),

@@ -1,8 +1,7 @@
-//! The size of the fleet, held against the promises of the autoscaler.
+//! Checks the autoscaler's safety invariants.
 //!
-//! An autoscaler is usually judged by how well it follows the load. Before that it must do no harm:
-//! stay within its bounds and budgets, not flap, not act twice or for a leader that was deposed,
-//! and not switch off a node that has something which no other has.
+//! However well an autoscaler follows the load, it must stay within its bounds, cooldown and change budgets. It must
+//! also have one open order at most, and never execute an order twice or for a deposed leader.
 
 mod stalls;
 
@@ -33,14 +32,22 @@ pub(crate) struct Scaling {
     budgets: Vec<ChangeWindow>,
     /// The order that is open, and the node that gave it.
     open: Option<(OrderName, NodeId)>,
-    /// The newest term that anything was ordered in.
+    /// The highest term in which a leader was elected or issued an order.
     newest_term: u64,
     /// The orders of the newest term that were carried out.
     done: BTreeSet<OrderName>,
     last_change: Option<Micros>,
-    /// Changes within the longest window of the budget: when, the size before, the size after.
-    changes: VecDeque<(Micros, u32, u32)>,
+    /// The size changes within the longest budget window, oldest first.
+    changes: VecDeque<SizeChange>,
     pub(crate) stalls: Stalls,
+}
+
+/// An executed change of the fleet size.
+#[derive(Clone, Copy, Debug)]
+struct SizeChange {
+    at: Micros,
+    from: u32,
+    to: u32,
 }
 
 impl Scaling {
@@ -87,14 +94,14 @@ impl Scaling {
     /// leader may repeat it but may not issue another.
     pub(crate) fn ordered(&mut self, ledger: &mut Ledger, id: NodeId, order: OrderName) {
         if order.term < self.newest_term {
-            // It is deposed and does not know: its order is void.
+            // The leader is deposed but does not know it yet, and its order will be ignored.
             return;
         }
         self.newest_term = order.term;
-        let second = self
+        let other_open = self
             .open
             .filter(|(open, _)| *open != order && open.term >= self.newest_term);
-        let broken = second.map(|(open, by)| {
+        let broken = other_open.map(|(open, by)| {
             let words = format!(
                 "{id} issued order {} of term {} while order {} of term {}, issued by {by}, was open",
                 order.number, order.term, open.number, open.term
@@ -151,6 +158,7 @@ impl Scaling {
             Finding::of(id, words)
         });
         ledger.check(Invariant::ScaleFencing, again);
+        // Orders of older terms count as stale anyway, so only those of the newest term are kept.
         let first = OrderName {
             term: newest.max(order.term),
             number: 0,
@@ -189,44 +197,43 @@ impl Scaling {
 
     fn check_budget(&mut self, ledger: &mut Ledger, id: NodeId, from: u32, to: u32) {
         let now = ledger.now();
-        self.changes.push_back((now, from, to));
-        let longest = self.budgets.iter().map(|budget| budget.window).max();
-        let longest = longest.unwrap_or(Micros::ZERO);
-        while self
-            .changes
-            .front()
-            .is_some_and(|(at, ..)| now.since(*at) >= longest && self.changes.len() > 1)
-        {
+        self.changes.push_back(SizeChange { at: now, from, to });
+        let windows = self.budgets.iter().map(|budget| budget.window);
+        let longest = windows.max().unwrap_or(Micros::ZERO);
+        while self.changes.len() > 1 && now.since(self.changes[0].at) >= longest {
             self.changes.pop_front();
         }
         for budget in &self.budgets {
-            let within = || {
-                let changes = self.changes.iter();
-                changes.filter(|(at, ..)| now.since(*at) < budget.window)
+            let in_window = || {
+                self.changes
+                    .iter()
+                    .filter(|change| now.since(change.at) < budget.window)
             };
-            let base = within().next().map_or(from, |(_, from, _)| *from);
-            let added: u32 = within().map(|(_, from, to)| to.saturating_sub(*from)).sum();
-            let removed: u32 = within().map(|(_, from, to)| from.saturating_sub(*to)).sum();
-            let over = |done: u32, limit: Option<u32>| limit.filter(|limit| done > *limit);
-            let broken = over(added, limit_of(budget.added, base))
-                .map(|limit| ("added", added, limit))
-                .or_else(|| {
-                    let limit = over(removed, limit_of(budget.removed, base))?;
-                    Some(("removed", removed, limit))
-                })
-                .map(|(what, done, limit)| {
-                    let words = format!(
-                        "{done} nodes were {what} within {} s, but the budget is {limit}",
+            let base = in_window().next().map_or(from, |first| first.from);
+            let added: u32 = in_window()
+                .map(|change| change.to.saturating_sub(change.from))
+                .sum();
+            let removed: u32 = in_window()
+                .map(|change| change.from.saturating_sub(change.to))
+                .sum();
+            let violation = |verb: &str, count: u32, limit: ChangeLimit| {
+                let allowed = limit_of(limit, base)?;
+                (count > allowed).then(|| {
+                    let message = format!(
+                        "{count} nodes were {verb} within {} s, but the budget is {allowed}",
                         budget.window
                     );
-                    Finding::of(id, words)
-                });
+                    Finding::of(id, message)
+                })
+            };
+            let broken = violation("added", added, budget.added)
+                .or_else(|| violation("removed", removed, budget.removed));
             ledger.check(Invariant::ScaleBudget, broken);
         }
     }
 }
 
-/// How many nodes a limit is, for a fleet of `base` before the first change in the window.
+/// Converts a limit to a number of nodes. `base` is the fleet size before the first change in the window.
 fn limit_of(limit: ChangeLimit, base: u32) -> Option<u32> {
     let share = limit.permille.map(|permille| {
         let nodes = u64::from(base) * u64::from(permille) / 1_000;
@@ -237,7 +244,7 @@ fn limit_of(limit: ChangeLimit, base: u32) -> Option<u32> {
 
 #[cfg(test)]
 mod tests {
-    //! Every promise, broken once.
+    //! Each test violates one invariant.
 
     use quorate_autoscale::guard::{ChangeBudget, GuardSettings};
     use quorate_autoscale::{Guards, Threshold, ThresholdSettings};
@@ -278,7 +285,7 @@ mod tests {
         OrderName { term, number }
     }
 
-    /// A scaling as it should be, at a second of the run.
+    /// Runs one scaling through all its stages, at the given second.
     fn scale(
         scaling: &mut Scaling,
         ledger: &mut Ledger,

@@ -37,15 +37,15 @@ impl Stalls {
             record => record.nodes(),
         });
         let mut verdicts = decision.chain.guards.verdicts();
-        let is_guarded =
-            verdicts.any(|it| it.binds() && !matches!(it.numbers, GuardNumbers::Bounds(_)));
+        let is_guarded = verdicts
+            .any(|verdict| verdict.binds() && !matches!(verdict.numbers, GuardNumbers::Bounds(_)));
         let is_due = ledger.now() >= *self.not_before(Action::between(size, proposed));
         let broken = (proposed != size && is_due && !is_guarded).then(|| {
-            let words = format!(
+            let message = format!(
                 "{leader} gave no order, although its strategy proposed {proposed} nodes instead of {size}, and no \
                  order, backoff or guard was in the way"
             );
-            Finding::of(leader, words)
+            Finding::of(leader, message)
         });
         ledger.check(Invariant::ScalingResumes, broken);
     }

@@ -1,4 +1,4 @@
-//! Membership tables: every replica has the same, and agrees with the others on what it closes.
+//! Checks that all replicas have the same membership table in each epoch, and agree on the events of closed replicas.
 
 use std::sync::Arc;
 
@@ -7,12 +7,12 @@ use quorate_crdt::{ReplicaId, Table};
 
 use super::{Finding, Invariant, Ledger, Seen, Sets};
 
-/// So many tables are kept for comparison.
-const TABLES: usize = 64;
+/// How many of the latest tables are kept for comparison.
+const MAX_TABLES: usize = 64;
 
 impl Sets {
-    /// A replica may have entered another table. Without a list of members there is nothing to
-    /// agree on.
+    /// Checks a replica's membership table if it has changed. An unmanaged table lists no members, so it is not
+    /// checked.
     pub(super) fn check_epoch(
         &mut self,
         ledger: &mut Ledger,
@@ -21,8 +21,8 @@ impl Sets {
         table: &Arc<Table>,
         before: &Seen,
     ) {
-        let known = before.table.as_ref();
-        if !table.is_managed() || known.is_some_and(|known| Arc::ptr_eq(known, table)) {
+        let previous = before.table.as_ref();
+        if !table.is_managed() || previous.is_some_and(|previous| Arc::ptr_eq(previous, table)) {
             return;
         }
         let first = self
@@ -30,33 +30,34 @@ impl Sets {
             .entry(table.epoch())
             .or_insert_with(|| Arc::clone(table));
         let differs = **first != **table;
-        if self.tables.len() > TABLES {
+        if self.tables.len() > MAX_TABLES {
             self.tables.pop_first();
         }
-        let words = if differs {
+        let problem = if differs {
             Some(format!(
                 "a membership table that differs from other nodes' for epoch {}",
                 table.epoch()
             ))
         } else {
             let closed = table.closed();
-            let was_open = |replica| known.is_none_or(|known| known.closed_at(replica).is_none());
+            let was_open =
+                |replica| previous.is_none_or(|previous| previous.closed_at(replica).is_none());
             closed
                 .filter(|(replica, _)| was_open(*replica))
                 .find_map(|(replica, at)| disagreement(before, own, (replica, at)))
         };
-        let broken = words.map(|words| {
+        let broken = problem.map(|problem| {
             Finding::of(
                 node,
-                format!("{node} entered epoch {} with {words}", table.epoch()),
+                format!("{node} entered epoch {} with {problem}", table.epoch()),
             )
         });
         ledger.check(Invariant::EpochAgreement, broken);
     }
 }
 
-/// What a replica has of one that is closed, if that is not what was agreed. Who takes part must have
-/// exactly that; who comes back, at most.
+/// Describes the problem if replica `own` holds the wrong number of events from `replica`, which was closed at `at`
+/// events. An active replica must hold exactly that many, and a returning one at most that many.
 fn disagreement(before: &Seen, own: ReplicaId, (replica, at): (ReplicaId, u64)) -> Option<String> {
     let held = before.context.get(replica);
     let takes_part = |table: &Arc<Table>| table.is_active(own);

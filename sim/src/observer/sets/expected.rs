@@ -14,7 +14,7 @@ use super::facts::Facts;
 pub(super) struct Expected {
     /// The payload events that no event in the version removes.
     live: BTreeMap<Path, BTreeSet<Dot>>,
-    /// The write with the highest stamp at each register, dead or live.
+    /// The write with the highest stamp at each register, even if it has been superseded.
     newest: BTreeMap<Path, (Stamp, Dot)>,
 }
 
@@ -26,14 +26,14 @@ impl Expected {
         expected
     }
 
-    /// Moves from the version `before` to `context`. O(events between them), unless the version has fallen.
+    /// Moves from the version `before` to `context`. O(events between them), unless the version has decreased.
     pub(super) fn advance(
         &mut self,
         facts: &Facts,
         before: &VersionVector,
         context: &VersionVector,
     ) {
-        // A replica that gives up events may have to show again what they removed.
+        // A replica that loses events may have to show again what those events removed.
         if !context.covers(before) {
             *self = Self::of(facts, context);
             return;
@@ -66,7 +66,7 @@ impl Expected {
     pub(super) fn live_under(&self, path: &Path) -> BTreeSet<Dot> {
         self.live
             .range(path.clone()..)
-            .take_while(|(place, _)| place.is_under(path))
+            .take_while(|(other, _)| other.is_under(path))
             .flat_map(|(_, dots)| dots)
             .copied()
             .collect()

@@ -1,4 +1,4 @@
-//! All events, by name and by place.
+//! The observer's record of all set events, indexed by dot and by path.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,28 +6,29 @@ use quorate_crdt::{Dot, Event, Path, Removes, ReplicaId, Stamp, VersionVector};
 
 use crate::values::is_register;
 
-/// An event that a replica may still hear of.
+/// The observer's record of one event.
 #[derive(Clone, Debug)]
 pub(super) struct Fact {
     pub(super) path: Path,
+    /// The earlier events that this event removes or supersedes.
     pub(super) removes: Removes,
     pub(super) has_payload: bool,
-    /// When it was written, if it is a write to a register.
+    /// The event's timestamp, if it writes to a register.
     pub(super) stamp: Option<Stamp>,
 }
 
-/// All of them.
+/// Every event that a replica may still hold or receive.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Facts {
     events: BTreeMap<Dot, Fact>,
-    /// Payload events by path.
+    /// The events with a payload (adds and writes) at each path.
     payloads: BTreeMap<Path, BTreeSet<Dot>>,
-    /// Who removes an event.
+    /// For each event, the events that remove it.
     removers: BTreeMap<Dot, Vec<Dot>>,
 }
 
 impl Facts {
-    /// An event was made.
+    /// Records a newly created event.
     pub(super) fn add(&mut self, event: &Event) {
         if event.payload.is_some() {
             let dots = self.payloads.entry(event.path.clone()).or_default();
@@ -53,33 +54,33 @@ impl Facts {
         self.events.get(&dot).map(|fact| &fact.path)
     }
 
-    /// All events, by dot.
+    /// Iterates over all events in order of their dots.
     pub(super) fn iter(&self) -> impl Iterator<Item = (Dot, &Fact)> {
         self.events.iter().map(|(dot, fact)| (*dot, fact))
     }
 
-    /// The paths at which something was ever put, as far as that may still matter.
+    /// Iterates over the paths that have a recorded event with a payload.
     pub(super) fn paths(&self) -> impl Iterator<Item = &Path> {
         self.payloads.keys()
     }
 
-    /// The payload events at a path.
+    /// Returns the events with a payload at `path`.
     pub(super) fn payloads_at(&self, path: &Path) -> Option<&BTreeSet<Dot>> {
         self.payloads.get(path)
     }
 
-    /// An event in `context` that removes `dot`.
+    /// Returns an event in `context` that removes `dot`, if there is one.
     pub(super) fn remover(&self, dot: Dot, context: &VersionVector) -> Option<Dot> {
         let mut removers = self.removers.get(&dot)?.iter().copied();
         removers.find(|remover| context.contains(*remover))
     }
 
-    /// All events that remove `dot`.
+    /// Returns all events that remove `dot`.
     pub(super) fn removers(&self, dot: Dot) -> &[Dot] {
         self.removers.get(&dot).map_or(&[], Vec::as_slice)
     }
 
-    /// The events that `after` has and `before` has not.
+    /// Iterates over the events that are in `after` but not in `before`.
     pub(super) fn between<'a>(
         &'a self,
         before: &'a VersionVector,
@@ -95,14 +96,15 @@ impl Facts {
         })
     }
 
-    /// How many removing events `after` has and `before` has not.
+    /// Counts the events that remove another, and are in `after` but not in `before`.
     pub(super) fn removing_between(&self, before: &VersionVector, after: &VersionVector) -> usize {
         let new = self.between(before, after);
         new.filter(|(_, fact)| !fact.removes.is_empty()).count()
     }
 
-    /// The events of a replica after the first `kept` are gone, and no other replica has heard of them.
-    pub(super) fn lose(&mut self, replica: ReplicaId, kept: u64) {
+    /// Discards the events of `replica` after the first `kept`, as if they had never been created. Call it when a crash
+    /// has lost them before any other replica received them.
+    pub(super) fn discard_lost(&mut self, replica: ReplicaId, kept: u64) {
         let lost = Dot::new(replica, kept + 1)..=Dot::new(replica, u64::MAX);
         let dots: Vec<Dot> = self.events.range(lost).map(|(dot, _)| *dot).collect();
         for &dot in dots.iter().rev() {
@@ -116,7 +118,7 @@ impl Facts {
         }
     }
 
-    /// No replica can refer to the event any more.
+    /// Discards an event that no replica can refer to any more.
     pub(super) fn forget(&mut self, dot: Dot) {
         let Some(fact) = self.events.remove(&dot) else {
             return;
@@ -131,7 +133,7 @@ impl Facts {
     }
 }
 
-/// The stamp of a write to a register; `None` if the event is something else.
+/// Returns the timestamp of a write to a register, or `None` for any other event.
 pub(super) fn stamp_of(event: &Event) -> Option<Stamp> {
     let payload = event
         .payload

@@ -1,21 +1,22 @@
-//! What a replica remembers beside the sets: contexts, horizons, journals, and what it forgets.
+//! Checks a replica's metadata: its version vector, pruning horizon, tombstones and pruning certificates.
 
 use quorate_base::NodeId;
 use quorate_crdt::{Dot, PruneCertificate, Store, VersionVector};
 
 use super::{Finding, Invariant, Ledger, Seen, Sets};
 
-/// The most that a live dot takes, in bytes.
+/// The maximum size of a live dot, in bytes.
 const PER_LIVE: usize = 32;
-/// The most that a replica takes in context and horizon.
+/// The maximum size of one replica's entries in the version vector and the pruning horizon.
 const PER_REPLICA: usize = 48;
-/// The most that a record takes beside its path and the dots it removes.
+/// The maximum size of a tombstone, without its path and the dots that it removes.
 const PER_TOMBSTONE: usize = 80;
-/// The most that a removed dot takes in a record.
+/// The maximum size of a removed dot in a tombstone.
 const PER_REMOVED_DOT: usize = 24;
 
 impl Sets {
-    /// Contexts hold only what was made and never fall; horizons lie within them and never fall.
+    /// Checks that the version vector `context` covers only events that were created, that the pruning horizon lies
+    /// within it, and that neither has decreased.
     pub(super) fn check_vectors(
         &self,
         ledger: &mut Ledger,
@@ -28,8 +29,8 @@ impl Sets {
             let made = self.made.get(replica).copied().unwrap_or(0);
             *seen > made
         });
-        let fallen = fallen(store, &before.context, context);
-        let broken = match (invented, fallen) {
+        let regression = first_regression(store, &before.context, context);
+        let broken = match (invented, regression) {
             (Some((replica, seen)), _) => {
                 let made = self.made.get(&replica).copied().unwrap_or(0);
                 Some(format!(
@@ -43,21 +44,22 @@ impl Sets {
         };
         ledger.check(
             Invariant::NoGaps,
-            broken.map(|words| Finding::of(node, words)),
+            broken.map(|message| Finding::of(node, message)),
         );
-        let sunk = self::fallen(store, &before.horizon, horizon);
-        let broken = (!context.covers(horizon) || sunk.is_some()).then(|| {
-            let words = format!(
+        let has_horizon_regressed = first_regression(store, &before.horizon, horizon).is_some();
+        let broken = (!context.covers(horizon) || has_horizon_regressed).then(|| {
+            let message = format!(
                 "{node}'s pruning horizon {horizon} is not between its previous horizon {} and its version \
                  {context}",
                 before.horizon
             );
-            Finding::of(node, words)
+            Finding::of(node, message)
         });
         ledger.check(Invariant::ValidHorizon, broken);
     }
 
-    /// How many records the journal must have, after a horizon has risen and removing events are new.
+    /// Returns how many tombstones a replica must have, given its new pruning horizon and the `new` removing events
+    /// that it has just seen.
     pub(super) fn tombstones_after(
         &self,
         before: &Seen,
@@ -83,8 +85,8 @@ impl Sets {
         self.check_certificate(ledger, node, store, certificate);
         let frontier = store.table().expand(&certificate.frontier);
         let context = store.table().expand(store.context());
-        let open = store.context().len().max(store.horizon().len());
-        let lacking: usize = self
+        let replicas = store.context().len().max(store.horizon().len());
+        let unreplicated: usize = self
             .facts
             .between(&frontier, &context)
             .filter(|(_, fact)| !fact.removes.is_empty())
@@ -93,21 +95,21 @@ impl Sets {
                 PER_TOMBSTONE + fact.path.as_bytes().len() + removes
             })
             .sum();
-        let bound = PER_LIVE * store.live_len() + PER_REPLICA * open + lacking;
+        let bound = PER_LIVE * store.live_len() + PER_REPLICA * replicas + unreplicated;
         let metadata = store.size().metadata();
         let broken = (metadata > bound).then(|| {
-            let words = format!(
+            let message = format!(
                 "{node} holds {metadata} bytes of metadata after pruning, but the limit is {bound} for {} \
-                 elements, {open} replicas and {lacking} bytes of unreplicated tombstones",
+                 elements, {replicas} replicas and {unreplicated} bytes of unreplicated tombstones",
                 store.live_len()
             );
-            Finding::of(node, words)
+            Finding::of(node, message)
         });
         ledger.check(Invariant::BoundedMetadata, broken);
     }
 
-    /// A certificate names what it rests on: rows that their owners durably hold, their meet, and
-    /// ranges within it.
+    /// Checks a pruning certificate. Each row must be durable at its owner, the frontier must be the meet of the rows,
+    /// the pruned ranges must lie within the frontier, and every active replica must have a row.
     fn check_certificate(
         &self,
         ledger: &mut Ledger,
@@ -115,14 +117,14 @@ impl Sets {
         store: &Store,
         certificate: &PruneCertificate,
     ) {
-        let lies = certificate.rows.iter().find(|(owner, row)| {
+        let undurable_row = certificate.rows.iter().find(|(owner, row)| {
             let durable = self.seen.get(&owner.node).map(|seen| &seen.disk);
             !durable.is_some_and(|durable| durable.covers(row)) && !row.is_empty()
         });
         let mut rows = certificate.rows.iter().map(|(_, row)| row);
         let first = rows.next().cloned().unwrap_or_default();
         let meet = rows.fold(first, |meet, row| meet.meet(row));
-        let beyond = certificate
+        let beyond_frontier = certificate
             .pruned
             .iter()
             .find(|(replica, range)| *range.end() > certificate.frontier.get(*replica));
@@ -130,14 +132,14 @@ impl Sets {
             .table()
             .active()
             .find(|replica| !certificate.rows.iter().any(|(owner, _)| owner == replica));
-        let words = if let Some((owner, row)) = lies {
+        let problem = if let Some((owner, row)) = undurable_row {
             Some(format!("{owner} does not have version {row} on disk"))
         } else if meet != certificate.frontier {
             Some(format!(
                 "the frontier {} differs from the replicas' common version {meet}",
                 certificate.frontier
             ))
-        } else if let Some((replica, range)) = beyond {
+        } else if let Some((replica, range)) = beyond_frontier {
             Some(format!(
                 "it pruned {replica} up to {}, beyond the frontier",
                 range.end()
@@ -145,10 +147,10 @@ impl Sets {
         } else {
             uncertified.map(|replica| format!("it omits the active replica {replica}"))
         };
-        let broken = words.map(|words| {
+        let broken = problem.map(|problem| {
             Finding::of(
                 node,
-                format!("{node}'s pruning certificate is invalid: {words}"),
+                format!("{node}'s pruning certificate is invalid: {problem}"),
             )
         });
         ledger.check(Invariant::PruneCertificates, broken);
@@ -162,12 +164,12 @@ impl Sets {
         node: NodeId,
         others: impl IntoIterator<Item = NodeId>,
     ) {
-        let Some(left) = self.seen.get(&node) else {
+        let Some(stopped) = self.seen.get(&node) else {
             return;
         };
         let lacking = |other: NodeId| {
             let durable = &self.seen.get(&other)?.disk;
-            let mut own = left
+            let mut own = stopped
                 .context
                 .iter()
                 .filter(|(replica, _)| replica.node == node);
@@ -176,27 +178,31 @@ impl Sets {
                 (held < made).then_some((other, replica, made, held))
             })
         };
-        let broken = others
+        let first_gap = others
             .into_iter()
             .filter(|other| *other != node)
             .find_map(lacking);
-        let broken = broken.map(|(other, replica, made, held)| {
-            let words = format!(
+        let broken = first_gap.map(|(other, replica, made, held)| {
+            let message = format!(
                 "{node} was stopped, but {other} has only {held} of the {made} events from {replica} on disk"
             );
-            Finding::about([node, other], words)
+            Finding::about([node, other], message)
         });
         ledger.check(Invariant::SafeDrain, broken);
     }
 }
 
-/// The first entry of `before` that `after` no longer has, unless the table has given it up; and
-/// what `after` has.
-fn fallen(store: &Store, before: &VersionVector, after: &VersionVector) -> Option<(Dot, u64)> {
+/// Finds the first replica whose counter is lower in `after` than in `before`, ignoring expired replicas. Returns its
+/// last dot in `before` and its counter in `after`.
+fn first_regression(
+    store: &Store,
+    before: &VersionVector,
+    after: &VersionVector,
+) -> Option<(Dot, u64)> {
     if after.covers(before) {
         return None;
     }
-    let is_given_up = |replica| {
+    let is_expired = |replica| {
         store
             .table()
             .expired()
@@ -204,12 +210,13 @@ fn fallen(store: &Store, before: &VersionVector, after: &VersionVector) -> Optio
     };
     before
         .iter()
-        .filter(|(replica, _)| !is_given_up(*replica))
+        .filter(|(replica, _)| !is_expired(*replica))
         .find(|(replica, seen)| after.get(*replica) < *seen)
         .map(|(replica, seen)| (Dot::new(replica, seen), after.get(replica)))
 }
 
-/// The journal must have every removing event above the horizon. O(1): as many as there are.
+/// Checks that a replica has a tombstone for every removing event above its pruning horizon. It compares only the
+/// counts, so it takes O(1).
 pub(super) fn check_tombstones(
     ledger: &mut Ledger,
     node: NodeId,
@@ -218,14 +225,14 @@ pub(super) fn check_tombstones(
 ) {
     let broken = (store.journal_len() != tombstones).then(|| {
         let kept = store.journal_len();
-        let words = if kept < tombstones {
+        let message = if kept < tombstones {
             format!(
                 "{node} discarded tombstones that others may need: it has {kept} of {tombstones}"
             )
         } else {
             format!("{node} has more tombstones than unpruned removals: {kept} for {tombstones}")
         };
-        Finding::of(node, words)
+        Finding::of(node, message)
     });
     ledger.check(Invariant::CompleteJournals, broken);
 }

@@ -1,11 +1,11 @@
-//! The replicated sets, held against every event that was ever made.
+//! Checks the replicated sets against a record of every event that was created.
 //!
-//! What a replica shows must be a function of the events it has seen: the payload events among
-//! them that no remover among them removes. The observer keeps all events, so it can compute that
-//! function without any replica's journal, for just the paths that an event may have changed.
+//! A replica's contents must depend only on the events that it has seen: it shows each event with a payload that none
+//! of those events removes. The observer records all events, so it can compute the contents without any replica's
+//! tombstones. It does so only for the paths that an event may have changed.
 //!
-//! Vectors are kept *expanded*: with the replicas that a membership table closed written out, so
-//! that two vectors mean the same whatever tables they come from.
+//! Version vectors are stored *expanded*, with explicit entries for the replicas that a membership table has closed. So
+//! vectors from different tables can be compared.
 
 mod epochs;
 mod expected;
@@ -32,48 +32,56 @@ use super::{Finding, Invariant, Ledger};
 pub(crate) struct Sets {
     seen: BTreeMap<NodeId, Seen>,
     facts: Facts,
-    /// How many events each replica has made, as far as they can still be heard of.
+    /// How many events each replica has created, without those that were lost before it sent them.
     made: BTreeMap<ReplicaId, u64>,
-    /// What was settled everywhere at the last sweep.
+    /// The events that were obsolete at the last sweep.
     settled: BTreeSet<Dot>,
-    /// What the sets were for a context, for the contexts seen most recently, and who had it first.
-    states: BTreeMap<u64, (u64, NodeId)>,
+    /// The contents that were first shown for each recent version vector, by the hash of that vector.
+    states: BTreeMap<u64, FirstState>,
+    /// The keys of `states`, oldest first.
     recent: VecDeque<u64>,
-    /// The table of every epoch that was entered lately.
+    /// The membership tables of the latest epochs.
     tables: BTreeMap<Epoch, Arc<Table>>,
-    /// When the oldest message was sent that no replica has taken yet.
+    /// The send time of the oldest message in flight.
     in_flight_since: Micros,
     last_sweep: Micros,
 }
 
-/// What is known of a replica.
+/// The contents of the first replica that reached a version vector.
+#[derive(Clone, Copy, Debug)]
+struct FirstState {
+    live_hash: u64,
+    node: NodeId,
+}
+
+/// The observer's record of one replica.
 #[derive(Clone, Debug, Default)]
 struct Seen {
     /// The events it has seen.
     context: VersionVector,
-    /// What those events make of the sets.
+    /// The contents that those events must produce.
     expected: Expected,
     /// The events on its disk.
     disk: VersionVector,
-    /// Up to where it has forgotten its records, in memory and on disk.
+    /// Its pruning horizon, in memory and on disk.
     horizon: VersionVector,
     disk_horizon: VersionVector,
-    /// How many records its journal must have.
+    /// How many tombstones it must have.
     tombstones: usize,
-    /// The highest event of its own that it has told others of, and under which name.
+    /// The last of its own events that it has sent to others.
     exposed: Option<Dot>,
     /// Whether it has restarted in a session, and so never writes under an earlier ID again.
     has_session: bool,
-    /// The table it is in, or was in before it was retired.
+    /// Its current membership table, or its last one if it is retired.
     table: Option<Arc<Table>>,
     /// Whether it was retired, and waits to be admitted.
     is_retired: bool,
 }
 
-/// How many contexts are remembered for comparison.
-const RECENT: usize = 4_096;
-/// How often settled events are swept out.
-const SWEEP: Micros = Micros::from_secs(30);
+/// How many version vectors are kept for the convergence check.
+const MAX_RECENT_VERSIONS: usize = 4_096;
+/// The time between two sweeps for obsolete events.
+const SWEEP_INTERVAL: Micros = Micros::from_secs(30);
 
 impl Sets {
     /// Creates a checker for these nodes, with no events recorded yet.
@@ -96,11 +104,11 @@ impl Sets {
         let replica = event.dot.replica;
         let made = self.made.entry(replica).or_default();
         let broken = (event.dot.counter != *made + 1).then(|| {
-            let words = format!(
+            let message = format!(
                 "{node} created event {}, but {replica} had created {made} events before it",
                 event.dot
             );
-            Finding::of(node, words)
+            Finding::of(node, message)
         });
         *made = (*made).max(event.dot.counter);
         ledger.check(Invariant::UniqueDots, broken);
@@ -172,7 +180,7 @@ impl Sets {
     ///
     /// O(replicas) for an acknowledgement, O(log replicas) otherwise.
     pub(crate) fn sent(&mut self, ledger: &mut Ledger, node: NodeId, message: &SyncMessage) {
-        let (told, acknowledged) = match message {
+        let (sent_events, acknowledged) = match message {
             SyncMessage::Delta(delta) => (Some((delta.sender, &delta.upto)), None),
             SyncMessage::Full(full) | SyncMessage::Admission { full, .. } => {
                 (Some((full.sender, &full.context)), None)
@@ -184,7 +192,7 @@ impl Sets {
             }
         };
         let seen = self.seen.entry(node).or_default();
-        if let Some((own, upto)) = told {
+        if let Some((own, upto)) = sent_events {
             let dot = Dot::new(own, upto.get(own));
             // Its sessions have other IDs on the same node.
             let authors = upto
@@ -195,9 +203,9 @@ impl Sets {
                 .find(|dot| dot.counter > seen.disk.get(dot.replica))
                 .map(|dot| {
                     let durable = seen.disk.get(dot.replica);
-                    let words =
+                    let message =
                         format!("{node} sent {dot} with only {durable} of its events on disk");
-                    Finding::of(node, words)
+                    Finding::of(node, message)
                 });
             ledger.check(Invariant::PersistBeforeExpose, broken);
             if seen
@@ -209,11 +217,11 @@ impl Sets {
         }
         if let Some(durable) = acknowledged {
             let broken = (!seen.disk.covers(durable)).then(|| {
-                let words = format!(
+                let message = format!(
                     "{node} acknowledged {durable}, but has only {} on disk",
                     seen.disk
                 );
-                Finding::of(node, words)
+                Finding::of(node, message)
             });
             ledger.check(Invariant::PersistBeforeExpose, broken);
         }
@@ -232,19 +240,20 @@ impl Sets {
         let lost = exposed.filter(|dot| dot.replica == own && !kept.contains(*dot));
         let has_session = self.seen.get(&node).is_some_and(|seen| seen.has_session);
         let broken = lost.filter(|_| !has_session).map(|dot| {
-            let words = format!(
+            let message = format!(
                 "{node} restarted as {own} with {} of its own events, but had already sent {dot}",
                 kept.get(own)
             );
-            Finding::of(node, words)
+            Finding::of(node, message)
         });
         ledger.check(Invariant::UniqueDots, broken);
         if lost.is_none() {
-            self.facts.lose(own, kept.get(own));
+            self.facts.discard_lost(own, kept.get(own));
             self.made.insert(own, kept.get(own));
         }
-        // No other replica has seen what was lost, and other events will take the same dots.
-        self.states.retain(|_, &mut (_, first)| first != node);
+        // No other replica has seen the lost events, and new events may reuse their dots. So the contents that this
+        // node recorded for a version vector no longer apply.
+        self.states.retain(|_, first| first.node != node);
         let horizon = store.table().expand(store.horizon());
         let tombstones = self.facts.removing_between(&horizon, &kept);
         let seen = Seen {

@@ -1,4 +1,4 @@
-//! What a replica must show, from the events it has seen.
+//! Checks a replica's events and contents against the contents that its seen events must produce.
 
 use std::collections::BTreeSet;
 
@@ -7,11 +7,11 @@ use quorate_crdt::{Dot, Event, Path, ReplicaId, Store, VersionVector};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::facts::stamp_of;
-use super::{Finding, Invariant, Ledger, RECENT, Seen, Sets};
+use super::{Finding, FirstState, Invariant, Ledger, MAX_RECENT_VERSIONS, Seen, Sets};
 
 impl Sets {
-    /// A mutation removes exactly what was live under its path where it was made: what it did not
-    /// remove was concurrent, and wins. An event with a payload may remove nothing, as a counter's do.
+    /// Checks that a new event removes exactly the events that were live under its path at its replica. All others are
+    /// concurrent, and survive. An event with a payload may also remove nothing, as a counter's increment does.
     pub(super) fn check_removes(&self, ledger: &mut Ledger, node: NodeId, event: &Event) {
         if event.payload.is_some() && event.removes.is_empty() {
             return;
@@ -20,39 +20,39 @@ impl Sets {
         let expected =
             seen.map_or_else(BTreeSet::new, |seen| seen.expected.live_under(&event.path));
         let broken = (!expected.iter().eq(event.removes.iter())).then(|| {
-            let words = format!(
+            let message = format!(
                 "{node}'s event {} at {} supersedes {}, but the live events there were {}",
                 event.dot,
                 event.path,
                 list(event.removes.iter()),
                 list(expected.iter())
             );
-            Finding::of(node, words)
+            Finding::of(node, message)
         });
         ledger.check(Invariant::AddWins, broken);
     }
 
-    /// A write to a register is stamped above all that its writer has seen there, dead or live:
-    /// otherwise one of those could show again in its place.
+    /// Checks that a write to a register has a higher stamp than every write that its replica has seen there, even a
+    /// superseded one. Otherwise an older write could reappear in its place.
     pub(super) fn check_stamp(&self, ledger: &mut Ledger, node: NodeId, event: &Event) {
         let Some(stamp) = stamp_of(event) else {
             return;
         };
         let seen = self.seen.get(&node);
         let newest = seen.and_then(|seen| seen.expected.newest(&event.path));
-        let above = newest.filter(|(newest, _)| *newest >= stamp);
-        let broken = above.map(|(newest, dot)| {
-            let words = format!(
+        let not_older = newest.filter(|(newest, _)| *newest >= stamp);
+        let broken = not_older.map(|(newest, dot)| {
+            let message = format!(
                 "{node} stamped write {} with {} s, although it had seen {dot}, stamped {} s",
                 event.dot, stamp.time, newest.time
             );
-            Finding::of(node, words)
+            Finding::of(node, message)
         });
         ledger.check(Invariant::LastWriterWins, broken);
     }
 
-    /// Events that are new to a replica: it must have seen what they remove. Adds to `paths` where
-    /// they may have changed anything; the vector up to which they were new.
+    /// Checks that a replica has seen everything that its new events remove. Adds the paths that those events may have
+    /// changed to `paths`, and returns the new events that remove something.
     pub(super) fn check_new_events(
         &self,
         ledger: &mut Ledger,
@@ -75,20 +75,22 @@ impl Sets {
                 .iter()
                 .find(|removed| !context.contains(**removed));
             let broken = unseen.map(|removed| {
-                let words = format!("{node} has seen {dot} but not {removed}, which it supersedes");
-                Finding::of(node, words)
+                let message =
+                    format!("{node} has seen {dot} but not {removed}, which it supersedes");
+                Finding::of(node, message)
             });
             ledger.check(Invariant::CausalRemovals, broken);
-            let places = fact
+            let removed_paths = fact
                 .removes
                 .iter()
                 .filter_map(|removed| self.facts.path(*removed));
-            paths.extend(places.cloned());
+            paths.extend(removed_paths.cloned());
         }
         removing
     }
 
-    /// What is live at a path must be what the events seen make of it. `before.expected` is already that of `context`.
+    /// Checks that the live events at `path` are the expected ones. `before.expected` must already be advanced to
+    /// `context`.
     pub(super) fn check_path(
         &self,
         ledger: &mut Ledger,
@@ -103,30 +105,30 @@ impl Sets {
             |dot: &Dot| !shown.contains(dot) && self.facts.remover(*dot, context).is_none();
         let lost = before.expected.live_at(path).find(is_lost);
         let broken = lost.map(|dot| {
-            let words = format!("{node} has seen {dot}, which adds {path}, but does not show it");
-            Finding::of(node, words)
+            let message = format!("{node} has seen {dot}, which adds {path}, but does not show it");
+            Finding::of(node, message)
         });
         ledger.check(Invariant::NoLostAdd, broken);
-        let dead = shown.iter().find_map(|dot| {
+        let shown_but_removed = shown.iter().find_map(|dot| {
             let remover = self.facts.remover(*dot, context)?;
             Some((*dot, remover))
         });
-        // Who had seen the removal before has shown the add as gone.
-        let (back, kept) = match dead {
-            Some((_, remover)) if before.context.contains(remover) => (dead, None),
-            _ => (None, dead),
+        // If the replica had seen the removal before this step, the add had disappeared and has come back.
+        let (resurrected, never_removed) = match shown_but_removed {
+            Some((_, remover)) if before.context.contains(remover) => (shown_but_removed, None),
+            _ => (None, shown_but_removed),
         };
-        let broken = kept.map(|(dot, remover)| {
-            let words = format!(
+        let broken = never_removed.map(|(dot, remover)| {
+            let message = format!(
                 "{node} still shows {path} (added by {dot}) after seeing its removal {remover}"
             );
-            Finding::of(node, words)
+            Finding::of(node, message)
         });
         ledger.check(Invariant::NoLostRemoval, broken);
-        // A live event is never swept out, so this one was dead everywhere.
+        // A sweep never discards a live event, so an unknown event was removed everywhere or never created.
         let is_known = |dot: &Dot| made.is_some_and(|made| made.contains(dot));
         let unknown = shown.iter().copied().find(|dot| !is_known(dot));
-        let broken = match (back, unknown) {
+        let broken = match (resurrected, unknown) {
             (Some((dot, remover)), _) => Some(format!(
                 "{node} shows {path} (added by {dot}) again after {remover} removed it"
             )),
@@ -137,11 +139,11 @@ impl Sets {
         };
         ledger.check(
             Invariant::NoResurrection,
-            broken.map(|words| Finding::of(node, words)),
+            broken.map(|message| Finding::of(node, message)),
         );
     }
 
-    /// Two replicas that have seen the same events show the same.
+    /// Checks that replicas which have seen the same events have the same contents.
     pub(super) fn check_convergence(
         &mut self,
         ledger: &mut Ledger,
@@ -150,19 +152,25 @@ impl Sets {
         context: &VersionVector,
     ) {
         let key = hash(context);
-        let (state, first) = *self.states.entry(key).or_insert_with(|| {
+        let FirstState {
+            live_hash,
+            node: first,
+        } = *self.states.entry(key).or_insert_with(|| {
             self.recent.push_back(key);
-            (store.live_hash(), node)
+            FirstState {
+                live_hash: store.live_hash(),
+                node,
+            }
         });
-        if self.recent.len() > RECENT
+        if self.recent.len() > MAX_RECENT_VERSIONS
             && let Some(oldest) = self.recent.pop_front()
         {
             self.states.remove(&oldest);
         }
-        let broken = (state != store.live_hash()).then(|| {
-            let words =
+        let broken = (live_hash != store.live_hash()).then(|| {
+            let message =
                 format!("{first} and {node} have both seen {context} and show different sets");
-            Finding::about([node, first], words)
+            Finding::about([node, first], message)
         });
         ledger.check(Invariant::Convergence, broken);
     }

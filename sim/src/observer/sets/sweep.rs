@@ -1,12 +1,12 @@
-//! Forgetting what no replica can refer to any more.
+//! Discards the observer's records of events that no replica can refer to any more.
 //!
-//! A payload event is done once every replica that has seen it has also seen a remover of it, in memory
-//! and on disk. A removing event is done once that holds of everything that it removes, and every replica
-//! that has seen it has it below the horizon. It may go if that was so at the last sweep already: what was
-//! in flight then has arrived since.
+//! An event with a payload is *obsolete* once every replica that has seen it has also seen an event that removes it,
+//! both in memory and on disk. A removing event is obsolete once the same holds for everything that it removes, and
+//! every replica that has seen it has pruned its tombstone. An event is discarded if it was already obsolete at the
+//! previous sweep, because the messages that were in flight then have arrived since.
 //!
-//! A removing event does not wait until what it removes is forgotten. Writes to one path remove each other in a
-//! chain, and a replica that is switched off with the first of them would keep them all.
+//! A removing event does not wait until the events that it removes are discarded. Writes to one path supersede each
+//! other in a chain, so a replica that was switched off with the first write would retain the whole chain.
 
 use std::collections::BTreeSet;
 
@@ -15,40 +15,47 @@ use quorate_crdt::{Dot, VersionVector};
 
 use super::expected::Expected;
 use super::facts::Fact;
-use super::{SWEEP, Sets};
+use super::{SWEEP_INTERVAL, Sets};
 
 impl Sets {
-    /// Sweeps, if it is time. O(events known · replicas).
+    /// Discards obsolete events if a sweep is due and all messages from before the last one have arrived. O(recorded
+    /// events · replicas).
     pub(super) fn sweep(&mut self, now: Micros) {
-        if now < self.last_sweep + SWEEP || self.in_flight_since <= self.last_sweep {
+        if now < self.last_sweep + SWEEP_INTERVAL || self.in_flight_since <= self.last_sweep {
             return;
         }
         self.last_sweep = now;
-        let done = |(dot, fact): &(Dot, &Fact)| self.is_done(*dot, fact);
-        let done: BTreeSet<Dot> = self.facts.iter().filter(done).map(|(dot, _)| dot).collect();
-        for dot in done.intersection(&self.settled) {
+        let obsolete: BTreeSet<Dot> = self
+            .facts
+            .iter()
+            .filter(|(dot, fact)| self.is_obsolete(*dot, fact))
+            .map(|(dot, _)| dot)
+            .collect();
+        for dot in obsolete.intersection(&self.settled) {
             self.facts.forget(*dot);
         }
-        self.settled = done;
+        self.settled = obsolete;
         for seen in self.seen.values_mut() {
             seen.expected = Expected::of(&self.facts, &seen.context);
         }
     }
 
-    fn is_done(&self, dot: Dot, fact: &Fact) -> bool {
-        let mut removes = fact.removes.iter();
-        removes.all(|removed| self.facts.get(*removed).is_none() || self.is_dead(*removed))
+    fn is_obsolete(&self, dot: Dot, fact: &Fact) -> bool {
+        let is_gone = |removed: &Dot| {
+            self.facts.get(*removed).is_none() || self.is_removed_everywhere(*removed)
+        };
+        fact.removes.iter().all(is_gone)
             && (fact.removes.is_empty() || self.is_below_horizons(dot))
-            && (!fact.has_payload || self.is_dead(dot))
+            && (!fact.has_payload || self.is_removed_everywhere(dot))
     }
 
-    /// Whether the event is dead wherever it was seen.
-    fn is_dead(&self, dot: Dot) -> bool {
+    /// Returns whether one remover of the event has reached every replica that has seen the event.
+    fn is_removed_everywhere(&self, dot: Dot) -> bool {
         let mut removers = self.facts.removers(dot).iter();
-        removers.any(|remover| self.is_dead_by(dot, *remover))
+        removers.any(|remover| self.is_removed_everywhere_by(dot, *remover))
     }
 
-    /// Whether every replica that has seen the event has forgotten its record.
+    /// Returns whether every replica that has seen the event has pruned its tombstone.
     fn is_below_horizons(&self, dot: Dot) -> bool {
         self.seen.values().all(|seen| {
             let is_below = |context: &VersionVector, horizon: &VersionVector| {
@@ -58,8 +65,8 @@ impl Sets {
         })
     }
 
-    /// Whether every replica that has seen the event has seen this remover of it.
-    fn is_dead_by(&self, dot: Dot, remover: Dot) -> bool {
+    /// Returns whether every replica that has seen the event has also seen `remover`, in memory and on disk.
+    fn is_removed_everywhere_by(&self, dot: Dot, remover: Dot) -> bool {
         let mut contexts = self
             .seen
             .values()

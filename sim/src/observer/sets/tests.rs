@@ -1,4 +1,4 @@
-//! The checkers of the sets: healthy stores against a slow oracle, and stores that were lied to.
+//! Tests the set checkers on correct stores, against a slow oracle, and on corrupted stores.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,13 +24,13 @@ fn milk() -> Path {
     Path::of(["cart", "milk"])
 }
 
-/// Three replicas, what is on their disks, the observer, and everything that ever happened.
+/// Three replicas with their disks, the observer, and the full history of events.
 struct Story {
     stores: Vec<Store>,
     disks: Vec<Store>,
     sets: Sets,
     ledger: Ledger,
-    /// Every event with what its maker had seen, for the slow oracle.
+    /// Every event with the version that its author had seen, for the slow oracle.
     events: BTreeMap<Dot, (Event, VersionVector)>,
 }
 
@@ -66,7 +66,7 @@ impl Story {
         NodeId(at as u64 + 1)
     }
 
-    /// A user writes at a replica; what became an event.
+    /// Applies a user's edit at a replica, and returns the resulting event.
     fn write(&mut self, at: usize, path: &Path, write: Write) -> Option<Event> {
         let context = self.stores[at].context().clone();
         let event = self.stores[at]
@@ -98,7 +98,7 @@ impl Story {
         self.sets.synced(Self::node(at), &self.disks[at]);
     }
 
-    /// One replica gets what it lacks from another, as a delta if that can be.
+    /// Sends a replica what it lacks from another, as a delta if possible.
     fn pull(&mut self, to: usize, from: usize) {
         self.sync(from);
         let message = match self.stores[from].delta_since(self.stores[to].context()) {
@@ -114,7 +114,7 @@ impl Story {
         self.look(to);
     }
 
-    /// A delta that covers what `from` has seen and tells nothing of it arrives at `to`.
+    /// Delivers a delta to `to` that claims to cover the version of `from`, but contains no events.
     fn lie(&mut self, to: usize, from: usize) {
         let (to_store, from) = (&self.stores[to], &self.stores[from]);
         let delta = Delta {
@@ -133,8 +133,8 @@ impl Story {
         self.ledger.broken()
     }
 
-    /// The specification, over everything that ever happened: an element is present if some add of
-    /// it was seen that no removal among those seen had seen; and the whole of rule F.
+    /// The specification, evaluated over the full history: an element is present if the replica has seen an add of it
+    /// that none of the seen removals had observed. It also covers all of rule F.
     fn agrees_with_the_oracle(&self, at: usize) -> bool {
         let store = &self.stores[at];
         let table = store.table();
@@ -181,7 +181,7 @@ fn a_check_visits_only_live_events_however_long_the_history_is() {
     for node in [A, B] {
         assert_eq!(live(&story.sets.seen[&node].expected), [last]);
     }
-    // A version that falls brings back what its lost events had removed.
+    // When a version decreases, the elements that its lost events had removed come back.
     let mut seen = story.sets.seen[&B].clone();
     seen.expected
         .advance(&story.sets.facts, &seen.context, &early);
@@ -285,7 +285,7 @@ fn a_resurrection_is_seen() {
     assert_eq!(story.broken(), [Invariant::NoResurrection]);
 }
 
-/// An event that was swept out is known to be dead everywhere: a replica that shows it is wrong.
+/// A swept event was removed everywhere, so a replica that shows it violates an invariant.
 #[test]
 fn a_resurrection_is_seen_after_the_sweep() {
     let mut story = Story::new();
@@ -465,7 +465,7 @@ fn a_close_without_agreement_is_seen() {
         if entered.is_ok() {
             story.look(1);
         } else {
-            // The kernel refuses; another would not. Its table, and what it had seen:
+            // The kernel refuses this entry, so the test passes the table and the seen events to the checker itself.
             let mut table = Table::initial((1..=3).map(id));
             table = table.apply(Epoch(1), &fence).unwrap();
             table = table.apply(Epoch(2), &close).unwrap();
@@ -497,7 +497,7 @@ fn a_certificate_that_lies_and_a_pruning_that_leaves_too_much_are_seen() {
     }
     let frontier = acks.frontier(&table);
     let certificate = PruneCertificate::of(&acks, &table, &VersionVector::new(), &frontier);
-    // Every replica has the removal, and its record is still there.
+    // Every replica has seen the removal, and its tombstone is still there.
     story
         .sets
         .pruned(&mut story.ledger, A, &story.stores[0], &certificate);

@@ -1,4 +1,4 @@
-//! What is done to the cluster from outside.
+//! Validates and applies actions: the faults and operations that a scenario or a user injects.
 
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::PruneOptions;
@@ -30,7 +30,7 @@ impl World {
         node.map_or(Ok(()), |node| check_at_node(node, action))
     }
 
-    /// Does an action now, if it can be done.
+    /// Applies an action now, or returns why that is impossible.
     fn try_action(&mut self, action: &Action) -> Result<(), ActionError> {
         self.check_action(action)?;
         let (env, nodes) = (&mut self.env, &mut self.nodes);
@@ -49,7 +49,7 @@ impl World {
         Ok(())
     }
 
-    /// Does a checked action that may disturb the cluster.
+    /// Applies a validated action that may disturb the cluster, and tells the liveness checks about it.
     fn disturb(&mut self, action: &Action) -> Result<(), ActionError> {
         let (env, nodes) = (&mut self.env, &mut self.nodes);
         match action {
@@ -109,10 +109,10 @@ impl World {
         Ok(())
     }
 
-    /// Does the action of the scenario that is due. Returns the node that it is about.
+    /// Applies the scenario's next action. Returns the affected node.
     pub(super) fn do_next_action(&mut self) -> Option<NodeId> {
         match self.actions.take(self.leader()) {
-            Ok(action) => self.act_by_itself(self.with_first_group(action)),
+            Ok(action) => self.apply_action(self.with_first_group(action)),
             Err(text) => {
                 self.env.notice(None, NoticeKind::Impossible { text });
                 None
@@ -120,8 +120,8 @@ impl World {
         }
     }
 
-    /// Does an action; one that cannot be done now changes nothing. The node it is about.
-    pub(super) fn act_by_itself(&mut self, action: Action) -> Option<NodeId> {
+    /// Applies an action and logs it. An impossible action is only logged. Returns the affected node.
+    pub(super) fn apply_action(&mut self, action: Action) -> Option<NodeId> {
         let node = action.node();
         let kind = match self.try_action(&action) {
             Ok(()) => NoticeKind::Acted { action },
@@ -135,12 +135,12 @@ impl World {
         node
     }
 
-    /// Does one fault that comes by itself, and schedules its end and the next of its kind.
+    /// Injects a random fault, and schedules its end and the next fault of its kind.
     pub(super) fn do_random_fault(&mut self, kind: RandomFault) -> Option<NodeId> {
         let env = &mut self.env;
         self.random_faults.schedule(env, kind);
         let action = (self.random_faults).draw(&env.scenario, &self.nodes, kind)?;
-        let node = self.act_by_itself(action.clone());
+        let node = self.apply_action(action.clone());
         let life = node.map_or(0, |id| self.nodes[id].life);
         let env = &mut self.env;
         self.random_faults.schedule_end(env, &action, life);
@@ -154,12 +154,20 @@ impl World {
             && groups.first().is_some_and(Vec::is_empty)
         {
             let listed = groups.concat();
-            let present = self.nodes.iter().filter(|it| it.is_up() || it.is_crashed());
-            groups[0].extend(present.map(|it| it.id).filter(|id| !listed.contains(id)));
+            let present = self
+                .nodes
+                .iter()
+                .filter(|node| node.is_up() || node.is_crashed());
+            groups[0].extend(
+                present
+                    .map(|node| node.id)
+                    .filter(|id| !listed.contains(id)),
+            );
         }
         action
     }
 
+    /// Makes every replica prune now, ignoring the configured age and count thresholds.
     fn prune_everything(&mut self) {
         let usual = self.env.scenario.prune_options();
         let forced = PruneOptions {
@@ -181,23 +189,24 @@ impl World {
         self.env.is_pruning_forced = false;
     }
 
-    /// The leader hands over, if there is one.
+    /// Asks the leader, if there is one, to transfer its leadership to `to`.
     fn transfer(&mut self, to: NodeId) {
         let Some(leader) = self.leader().filter(|leader| *leader != to) else {
             return;
         };
-        let is_likely = reach::can_take_over(&self.env, &self.nodes[to]);
+        let is_healthy = reach::can_take_over(&self.env, &self.nodes[to]);
         let consensus = &mut self.env.observer.consensus;
-        let is_first = !consensus.is_election_asked(self.env.now);
+        let is_uncontested = !consensus.is_election_asked(self.env.now);
         consensus.election_asked(self.env.now);
-        if is_likely && is_first {
+        // The observer expects `to` to win only if it is healthy and no other requested election competes.
+        if is_healthy && is_uncontested {
             consensus.asked_to_lead(self.env.now, to);
         }
         self.step_raft(leader, Input::TransferLeadership { to });
     }
 }
 
-/// Whether a node is in a state in which an action can be done to it.
+/// Checks that the state of `node` permits an action.
 fn check_at_node(node: &Node, action: &Action) -> Result<(), ActionError> {
     let id = node.id;
     let require = |holds: bool, error| if holds { Ok(()) } else { Err(error) };
@@ -205,7 +214,7 @@ fn check_at_node(node: &Node, action: &Action) -> Result<(), ActionError> {
         require(node.is_up(), ActionError::NotRunning(id))?;
         require(node.can_step(), ActionError::Paused(id))
     };
-    // A worker that drains has told how much it has made; a change that came on top would leave with it.
+    // A draining worker has already reported its events, so a further change would be lost when it leaves.
     let takes_changes = || {
         takes_steps()?;
         let text = format!("{id} is draining and accepts no changes");
@@ -239,14 +248,14 @@ fn check_at_node(node: &Node, action: &Action) -> Result<(), ActionError> {
         Action::Remove { element, .. } => {
             takes_changes()?;
             let (replica, path) = (node.replica.as_ref(), element_path(element));
-            let is_there = replica.is_some_and(|it| it.store().is_live_under(&path));
+            let is_there = replica.is_some_and(|replica| replica.store().is_live_under(&path));
             require(is_there, ActionError::NotThere(id))
         }
         _ => Ok(()),
     }
 }
 
-/// Does an action that is about links.
+/// Applies an action that changes network links.
 fn change_network(env: &mut Environment, action: &Action) {
     let network = &mut env.network;
     match action {
