@@ -1,18 +1,18 @@
-//! What the user sees when the program itself breaks: never nothing.
+//! Reports a panic to the user.
 //!
-//! A panic in wasm leaves a dead instance behind; whatever the page showed stays there and no longer answers. So
-//! the message goes to a few lines of script in `lab.html`, which need no wasm and show a card with what
-//! happened, the link that reproduces it and a button that reloads.
+//! After a panic, the wasm instance is unusable: the page keeps its contents but no longer responds. So the message
+//! goes to a small script in `lab.html`, which needs no wasm. It shows a card with the error, a link that reproduces
+//! it, and a button that reloads the page.
 
 use std::panic::{self, PanicHookInfo};
 
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
-/// The script's function: `quorateFailed(title, detail)`.
+/// The name of the script's function `quorateFailed(title, detail)`.
 const HANDLER: &str = "quorateFailed";
 
-/// Shows every panic from now on in the console, and gives it to `show` with a title.
+/// Installs a panic hook that logs the panic to the console and calls `show` with a title and a description.
 pub fn install_hook(show: fn(&str, &str)) {
     panic::set_hook(Box::new(move |info| {
         console_error_panic_hook::hook(info);
@@ -20,17 +20,17 @@ pub fn install_hook(show: fn(&str, &str)) {
     }));
 }
 
-/// Has the script show what happened.
+/// Calls the page's script to display an error.
 pub fn show(title: &str, detail: &str) {
     let global = js_sys::global();
     let handler = Reflect::get(&global, &JsValue::from_str(HANDLER));
     if let Some(handler) = handler.ok().as_ref().and_then(JsCast::dyn_ref::<Function>) {
-        // Nothing is left to do if even this fails: the console has the message.
+        // If the call fails, the message is still in the console.
         let _ = handler.call2(&global, &title.into(), &detail.into());
     }
 }
 
-/// `core/raft/src/log.rs:81: an entry after the end`.
+/// Formats a panic with its location: `core/raft/src/log.rs:81: an entry after the end`.
 fn describe(info: &PanicHookInfo<'_>) -> String {
     let payload = info.payload();
     let message = payload

@@ -1,21 +1,21 @@
-//! Numbers, times and sizes in words, the same all over the page.
+//! Formats numbers, times and sizes consistently across the page.
 
 use quorate_base::Micros;
 use quorate_base::number::Grouped;
 
-/// `8412` as `8,412`.
+/// Formats `8412` as `8,412`.
 pub fn thousands(number: u64) -> String {
     Grouped(number).to_string()
 }
 
-/// A moment of a run that ends at `end`: `0:12.384`, or `0:00:12.384` in a run of an hour or more.
+/// Formats a time in a run that ends at `end`: `0:12.384`, or `0:00:12.384` in a run of an hour or more.
 ///
 /// Every moment on the page is written in this way, so the last field is always seconds. Durations have units instead.
 pub fn moment(at: Micros, end: Micros) -> String {
     tick(at, Micros::from_millis(1), end)
 }
 
-/// A moment on an axis whose ticks are `step` apart: as [`moment`], with only the decimals that the step needs.
+/// Formats a tick label like [`moment`], with only the decimals that ticks `step` apart need.
 pub fn tick(at: Micros, step: Micros, end: Micros) -> String {
     let decimals = match step.0 {
         0..1_000 => 4,
@@ -36,7 +36,7 @@ pub fn tick(at: Micros, step: Micros, end: Micros) -> String {
     text
 }
 
-/// The fields of a [`moment`], as the name of an axis.
+/// Returns the units of the fields of a [`moment`], for an axis label.
 pub const fn axis_unit(end: Micros) -> &'static str {
     if has_hours(end) { "h:min:s" } else { "min:s" }
 }
@@ -45,7 +45,7 @@ const fn has_hours(end: Micros) -> bool {
     end.as_secs() >= 3_600
 }
 
-/// How long something lasted or ago it was: `9 ms`, `0.6 s`, `42 s`, `14 min 56 s`, `3 h 20 min`.
+/// Formats a duration: `9 ms`, `0.6 s`, `42 s`, `14 min 56 s`, `3 h 20 min`.
 pub fn span(span: Micros) -> String {
     let millis = span.as_millis();
     match millis {
@@ -55,7 +55,7 @@ pub fn span(span: Micros) -> String {
     }
 }
 
-/// The same in whole seconds, for what is read at a glance and must not flicker.
+/// Formats a duration without fractions of a second, so that a label does not flicker.
 pub fn age(span: Micros) -> String {
     let seconds = span.as_secs();
     match seconds {
@@ -66,7 +66,7 @@ pub fn age(span: Micros) -> String {
     }
 }
 
-/// A setting that is a length of time: `5 min`, `90 s`, `24 h`.
+/// Formats a configured duration in its largest whole unit: `5 min`, `90 s`, `24 h`.
 pub fn setting(span: Micros) -> String {
     let seconds = span.as_secs();
     match seconds {
@@ -77,7 +77,7 @@ pub fn setting(span: Micros) -> String {
     }
 }
 
-/// `155 B`, `12.3 kB`.
+/// Formats a size: `155 B`, `12.3 kB`.
 pub fn bytes(count: usize) -> String {
     if count < 10_000 {
         format!("{count} B")
@@ -92,17 +92,17 @@ pub fn digest(digest: u64) -> String {
     format!("{} {}", &digits[..4], &digits[4..8])
 }
 
-/// `470` as `47.0`.
+/// Formats a number of tenths: `470` becomes `47.0`.
 pub fn tenths(tenths: u64) -> String {
     format!("{}.{}", thousands(tenths / 10), tenths % 10)
 }
 
-/// Thousandths as a percentage: `94%`.
+/// Formats thousandths as a percentage: `94%`.
 pub fn percent(permille: u32) -> String {
     format!("{}%", (permille + 5) / 10)
 }
 
-/// Thousandths of requests per second: `0.4`, `73`, `6.1 k`.
+/// Formats a rate that is given in thousandths of a request per second: `0.4`, `73`, `6.1 k`.
 pub fn rate(milli: u64) -> String {
     match milli {
         0..10_000 => format!("{}.{}", milli / 1_000, milli / 100 % 10),
@@ -111,7 +111,7 @@ pub fn rate(milli: u64) -> String {
     }
 }
 
-/// The same without rounding to thousands: `0.4`, `73`, `6,140`.
+/// Formats a rate like [`rate`], without rounding to thousands: `0.4`, `73`, `6,140`.
 pub fn exact_rate(milli: u64) -> String {
     match milli {
         1..10_000 => rate(milli),
@@ -119,31 +119,32 @@ pub fn exact_rate(milli: u64) -> String {
     }
 }
 
-/// An error's words as a sentence of its own: errors begin in lower case, to stand after a colon. The name of a
-/// node or a field stays as it is.
-pub fn sentence(words: &str) -> String {
-    let mut sentence = words.to_owned();
-    let first = words.split([' ', ':']).next().unwrap_or_default();
-    let is_name = first.contains(|letter: char| "._".contains(letter) || letter.is_ascii_digit());
+/// Capitalizes an error message, so that it can stand alone as a sentence. A message that starts with the name of a
+/// node or a field is not changed.
+pub fn sentence(message: &str) -> String {
+    let mut sentence = message.to_owned();
+    let first_word = message.split([' ', ':']).next().unwrap_or_default();
+    let is_name =
+        first_word.contains(|letter: char| "._".contains(letter) || letter.is_ascii_digit());
     if let Some(first) = sentence.get_mut(..1).filter(|_| !is_name) {
         first.make_ascii_uppercase();
     }
     sentence
 }
 
-/// A number as a style sheet writes it, without its unit. The browser reads it: to read one here takes 10 kB of tables.
+/// Parses a CSS number without its unit. This uses the browser's parser, because Rust's adds 10 kB of tables.
 #[cfg(target_arch = "wasm32")]
 pub fn number(text: &str) -> Option<f64> {
     Some(js_sys::Number::parse_float(text)).filter(|number| number.is_finite())
 }
 
-/// The same without a browser.
+/// Parses a number in native builds, which have no browser.
 #[cfg(not(target_arch = "wasm32"))]
 pub fn number(text: &str) -> Option<f64> {
     text.parse().ok()
 }
 
-/// `1 entry`, `2,000 entries`: the number with the right word.
+/// Formats a number with a singular or plural noun: `1 entry`, `2,000 entries`.
 pub fn count(number: usize, one: &str, many: &str) -> String {
     let word = if number == 1 { one } else { many };
     format!("{} {word}", thousands(number as u64))

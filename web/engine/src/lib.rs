@@ -4,10 +4,10 @@
 //!
 //! - [`run`]: the simulation and the worker around it.
 //! - [`protocol`], [`notice`], [`speed`], [`subject`], [`tab`]: the messages between the page and the worker.
-//! - [`format`](mod@format), [`link`](mod@link), [`story`], [`tombstone`]: text that both produce.
+//! - [`format`](mod@format), [`link`](mod@link), [`story`], [`tombstone`]: text formatting for the page and the worker.
 //! - [`builder`]: the settings form.
-//! - [`failure`]: panic reports, which both need.
-//! - [`partition`]: where both cut a cluster in two.
+//! - [`failure`]: panic reports.
+//! - [`partition`]: the choice of sides for a network partition.
 
 #[cfg(all(test, target_family = "wasm"))]
 #[macro_use(test)]

@@ -1,4 +1,4 @@
-//! Bytes in a link: zlib, then URL-safe base64.
+//! Encodes bytes for use in a link: zlib compression, then URL-safe base64.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -10,7 +10,7 @@ pub fn encode(bytes: &[u8], level: u8) -> String {
     URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(bytes, level))
 }
 
-/// Returns `None` if the text is damaged, or holds more than `max_bytes`.
+/// Reverses [`encode`]. Returns `None` if the text is damaged, or decompresses to more than `max_bytes`.
 pub fn decode(text: &str, max_bytes: usize) -> Option<Vec<u8>> {
     decompress_to_vec_zlib_with_limit(&URL_SAFE_NO_PAD.decode(text).ok()?, max_bytes).ok()
 }

@@ -1,4 +1,4 @@
-//! What the page has to say to its user outside the simulation: a bad file, a copied link.
+//! Notices that the page shows to the user, for example about an invalid file or a copied link.
 
 use quorate_sim::{wire_enum, wire_struct};
 
@@ -7,26 +7,26 @@ use quorate_sim::{wire_enum, wire_struct};
 pub struct Notice {
     /// How serious it is.
     pub kind: NoticeKind,
-    /// A few words: `The file was not read`.
+    /// A short summary, such as `The file was not read`.
     pub title: String,
     /// What was wrong and where, or what to do next.
     pub detail: String,
-    /// What the user can do about it besides dismissing.
+    /// The buttons that the notice has, besides the one that dismisses it.
     pub offers: Vec<Offer>,
-    /// A table below it, its head first; mostly none.
+    /// The rows of a table below the text, starting with the header. Most notices have none.
     pub table: Vec<Vec<String>>,
 }
 
 /// How serious a notice is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoticeKind {
-    /// Something worked; it goes away by itself.
+    /// An operation succeeded. The notice disappears by itself.
     Info,
-    /// Something is being done.
+    /// An operation is in progress.
     Busy,
     /// The user has to do something before what they asked for can happen.
     Wanted,
-    /// Something was refused; nothing changed.
+    /// A request was refused, and nothing changed.
     Error,
 }
 
@@ -37,7 +37,7 @@ pub enum Offer {
     ChooseFile,
     /// Opens the panel of invariants.
     ShowInvariants,
-    /// Reads the file again, with an answer to what it left open: its number, and the answer in words.
+    /// Reads an ambiguous file again in one of the possible ways. Holds the index and the label of that answer.
     Answer((usize, String)),
 }
 
@@ -61,7 +61,7 @@ wire_enum!(Offer {
 });
 
 impl Notice {
-    /// Something worked.
+    /// Creates a notice that reports a success.
     pub fn info(title: impl Into<String>, detail: impl Into<String>) -> Self {
         Self {
             kind: NoticeKind::Info,
@@ -72,7 +72,7 @@ impl Notice {
         }
     }
 
-    /// Something that takes a while to read: it stays until it is dismissed.
+    /// Creates a longer notice, which stays until the user dismisses it.
     pub fn told(title: impl Into<String>, detail: impl Into<String>) -> Self {
         Self {
             kind: NoticeKind::Wanted,
@@ -80,7 +80,7 @@ impl Notice {
         }
     }
 
-    /// Something is being done.
+    /// Creates a notice about an operation in progress.
     pub fn busy(title: impl Into<String>, detail: impl Into<String>) -> Self {
         Self {
             kind: NoticeKind::Busy,
@@ -88,7 +88,7 @@ impl Notice {
         }
     }
 
-    /// Something was refused; nothing changed.
+    /// Creates a notice that a request was refused.
     pub fn error(title: impl Into<String>, detail: impl Into<String>) -> Self {
         Self {
             kind: NoticeKind::Error,
@@ -96,22 +96,22 @@ impl Notice {
         }
     }
 
-    /// The user has to do something first.
+    /// Creates a notice that asks the user to act, with a button for that.
     pub fn wanted(title: impl Into<String>, detail: impl Into<String>, offer: Offer) -> Self {
         Self::told(title, detail).offering(offer)
     }
 
-    /// Whether it tells of something that is being done.
+    /// Whether the notice is about an operation in progress.
     pub fn is_busy(&self) -> bool {
         self.kind == NoticeKind::Busy
     }
 
-    /// Whether it only says that something was refused.
+    /// Whether the notice is an error without any button.
     pub fn is_refusal(&self) -> bool {
         self.kind == NoticeKind::Error && self.offers.is_empty()
     }
 
-    /// The same notice with a button.
+    /// Adds a button to the notice.
     #[must_use]
     pub fn offering(mut self, offer: Offer) -> Self {
         self.offers.push(offer);

@@ -1,19 +1,20 @@
-//! Where to cut a cluster in two.
+//! Chooses the two sides of a network partition.
 //!
-//! "Partition" on a button needs no dialog if the cut is the interesting one: the node at hand
-//! ends up on the side without a quorum, with as much company as that side can have.
+//! The Partition button has no dialog. It picks the most instructive split: the given node ends up on the side without
+//! a quorum, and that side is as large as possible.
 
 use quorate_base::NodeId;
 use quorate_sim::Snapshot;
 
-/// The two sides of a cut that puts `node` into the largest possible minority of voters: first
-/// the side that keeps its quorum, then the other.
+/// Returns the two sides of a partition that puts `node` into the largest possible minority of voters. The side that
+/// keeps its quorum comes first.
 ///
-/// Crashed voters join it first, so that the other side can still elect a leader. Then come those that follow `node`
-/// on the ring, so that the sides lie side by side. Workers and learners stay with the majority, except `node` itself.
+/// Crashed voters join the minority first, so that the majority can still elect a leader. Next are the voters that
+/// follow `node` on the ring, so that each side is drawn as one arc. Workers and learners stay with the majority,
+/// except `node` itself.
 pub fn around(snapshot: &Snapshot, node: NodeId) -> Vec<Vec<NodeId>> {
     let voters = &snapshot.log.voters;
-    let seats = voters.len().saturating_sub(1) / 2;
+    let minority_size = voters.len().saturating_sub(1) / 2;
     let is_down = |voter: &NodeId| {
         snapshot
             .log
@@ -30,8 +31,9 @@ pub fn around(snapshot: &Snapshot, node: NodeId) -> Vec<Vec<NodeId>> {
                 .take(voters.len())
                 .copied()
                 .collect();
+            // `node` stays first. The sort is stable, so the running voters keep their order on the ring.
             ring[1..].sort_by_key(|voter| !is_down(voter));
-            ring.truncate(seats.max(1));
+            ring.truncate(minority_size.max(1));
             ring
         }
         None => vec![node],

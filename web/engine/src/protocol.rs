@@ -1,8 +1,8 @@
-//! What the page and the engine say to each other.
+//! The messages between the laboratory page and the engine.
 //!
-//! The run lives in a worker, so that the page never waits for it. The page sends a [`Request`], and each is
-//! answered by one [`Reply`] that brings whatever is new. Both sides are built together, and exchange bytes by
-//! [`quorate_sim::wire`].
+//! The engine runs in a web worker, so that it never blocks the page. The page sends a [`Request`], and the engine
+//! answers each with one [`Reply`] that contains whatever has changed. Both sides are built together, and encode their
+//! messages with [`quorate_sim::wire`].
 
 pub mod ballots;
 pub mod bugs;
@@ -28,19 +28,19 @@ use crate::tab::Tab;
 
 pub use scaling::{DecisionMark, DecisionWords};
 
-/// What the page asks for.
+/// A request from the page to the engine.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Request {
-    /// Go on for a moment, in which the wall clock of the page shows so many milliseconds.
+    /// Simulate for one turn: a short slice of wall-clock time, usually one animation frame.
     Turn {
-        /// How often turns come.
+        /// How often the page requests turns.
         cadence: Cadence,
-        /// The time of this one.
+        /// The page's wall clock at this turn, in milliseconds.
         wall_ms: f64,
     },
     /// Open a run.
     Open(RunSource),
-    /// Read the file again that left a question open, with this one of its answers.
+    /// Read an ambiguous file again, using the answer with this index.
     Answer(usize),
     /// Do something on the stage, and show its effect.
     Gesture(stage::Gesture),
@@ -55,15 +55,15 @@ pub enum Request {
         /// Whether the visitor still holds the slider, so that more values will follow.
         is_dragging: bool,
     },
-    /// Put the story aside.
+    /// Leave the story, and let the visitor explore the run freely.
     Explore,
-    /// Take the last action back.
+    /// Undo the last action.
     Undo,
-    /// Do it again.
+    /// Redo the last undone action.
     Redo,
-    /// Show the future that an action in the past had replaced, and keep this one instead.
+    /// Switch to the other branch of the run. An action in the past creates a branch.
     SwapFutures,
-    /// Tell where both futures part, and what differs now.
+    /// Report where the two branches diverge, and how they differ now.
     CompareFutures,
     /// Go to a moment.
     Seek(Micros),
@@ -77,7 +77,7 @@ pub enum Request {
     ToggleRunning,
     /// Run at another speed.
     SetSpeed(Speed),
-    /// Concentrate on this subject.
+    /// Switch to this subject.
     SetSubject(Subject),
     /// Pause right after each event that leaves a mark of one of these kinds.
     PauseOn(Vec<MarkKind>),
@@ -85,15 +85,15 @@ pub enum Request {
     GoToMerge(Direction),
     /// Keep the cards of these nodes open, wherever the action is.
     HoldCards(Vec<NodeId>),
-    /// Look at this part of the log.
+    /// Show this part of the log.
     SetFocus(Focus),
-    /// Look at the decision of this moment, or at the latest.
+    /// Show the scaling decision made at this time. `None` selects the latest.
     SetDecision(Option<Micros>),
-    /// Pause, and look at the ballot with this number until the run moves.
+    /// Pause, and show the ballot with this number until the run moves.
     ShowBallot(u64),
     /// Apply the entries of the cluster builder's form.
     Build(builder::Submission),
-    /// Write the scenario as a file.
+    /// Return the scenario as JSON, in [`Reply::text`].
     Write,
     /// Replay the current run without its injected bug.
     RemoveBug,
@@ -102,57 +102,57 @@ pub enum Request {
 /// Where a run comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RunSource {
-    /// The run that is shown where nothing else was asked for.
+    /// The default run, which is the first preset.
     Default,
-    /// By a link: the run, and the moment in it, at which it stands still.
+    /// The run that a link describes, paused at the link's time if it has one.
     Link(Link),
-    /// From the list of scenarios, by its name there.
+    /// The preset with this slug.
     Preset(String),
     /// The run that was last shown under a subject, or else its story.
     Subject(Subject),
-    /// The same after a visit to another page. If the engine no longer has the run, the link restores it.
+    /// Like `Subject`, after a visit to another page. If the engine no longer has the run, the link restores it.
     Resume((Subject, Link)),
     /// A new cluster of this many nodes, for the current subject.
     Nodes(u32),
-    /// As the present one up to now, under the default policy of this kind.
+    /// The current run up to now, under the scaling policy of this kind.
     Policy(String),
-    /// As the present one, with nodes of another size or number.
+    /// The current scenario with a different node capacity or fleet size.
     Fleet(Fleet),
     /// The chapter with this name, after this number of its steps, or after all if it has fewer.
     Chapter((&'static str, usize)),
     /// The run that shows the bug with this name.
     Bug(String),
-    /// As the present one, by another seed.
+    /// The current scenario with a different seed.
     Seed(u64),
-    /// As the present one, under another load.
+    /// The current scenario with a different load pattern.
     Load(LoadKind),
-    /// As the present one, under the trace at hand: from another place, at another speed.
+    /// The current scenario with the loaded trace, replayed from a different start or at a different speed.
     Trace(TracePlay),
     /// An experiment with tombstones.
     Tombstones(tombstones::Experiment),
 }
 
-/// The nodes that the autoscaler orders.
+/// The capacity and the size limits of the autoscaled fleet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Fleet {
-    /// How many requests one of them serves in a second.
+    /// The requests per second that one node serves.
     pub capacity: u32,
-    /// The fewest.
+    /// The minimum number of nodes.
     pub least: u32,
-    /// The most.
+    /// The maximum number of nodes.
     pub most: u32,
 }
 
-/// What a link asks the engine for.
+/// The parts of a link that the engine needs to open its run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
     /// The scenario, as [`Run::address`] writes it.
     pub scenario: String,
-    /// The moment; without one it runs from its beginning.
+    /// The time at which to pause. With `None`, the run plays from its beginning.
     pub at: Option<Micros>,
-    /// How fast it is to run from there.
+    /// The playback speed.
     pub speed: Option<Speed>,
-    /// The rule that its nodes break.
+    /// The name of the bug to inject.
     pub rule: Option<String>,
     /// Its recorded load, as [`Run::linked_load`] writes it.
     pub load: Option<String>,
@@ -160,16 +160,16 @@ pub struct Link {
     pub old_actions: Option<String>,
 }
 
-/// Where in a trace a run begins, and how many times faster than recorded it is played.
+/// The start and the speed of a trace's replay.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TracePlay {
-    /// A date; nothing means the first row.
+    /// The date at which to start. `None` means the first row.
     pub from: Option<String>,
-    /// How much faster.
+    /// How many times faster than recorded the trace is replayed.
     pub speed: u32,
 }
 
-/// One side of now.
+/// A direction in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
     /// Earlier.
@@ -178,7 +178,7 @@ pub enum Direction {
     Forward,
 }
 
-/// How often turns come, which decides how long one may take.
+/// How often the page requests turns. This determines how long one turn may take.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cadence {
     /// Once per animation frame.
@@ -190,67 +190,67 @@ pub enum Cadence {
 /// A kind of load, as on the buttons of the Scaling panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum LoadKind {
-    /// Always the same.
+    /// A constant rate.
     #[default]
     Constant,
-    /// Day and night.
+    /// A daily cycle.
     Diurnal,
-    /// A crowd that comes and goes.
+    /// A temporary traffic spike.
     FlashCrowd,
-    /// A file.
+    /// A recorded trace from a file.
     Trace,
 }
 
-/// What comes from the engine.
+/// A message from the engine to the page.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
     /// The answer to a request.
     Reply(Box<Reply>),
-    /// A file is being read: its name, and how much of it is done, in hundredths.
+    /// The progress of reading a file: its name, and the percentage read.
     Reading((String, u64)),
 }
 
-/// What the engine answers.
+/// The engine's answer to one [`Request`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Reply {
-    /// The run, if it is another one or was changed by hand.
+    /// The run's description, if a new run was opened or the visitor changed the current one.
     pub run: Option<Run>,
-    /// The picture, if it is another one.
+    /// The frame to draw, if it has changed.
     pub picture: Option<Picture>,
-    /// Whether the run moves by itself.
+    /// Whether the run is playing, as opposed to paused.
     pub running: bool,
     /// How far a seek has come, in thousandths, while one is in progress.
     pub seeking: Option<u32>,
-    /// How fast it is to move.
+    /// The selected playback speed.
     pub speed: Speed,
-    /// What it reaches of that, in thousandths, if that is clearly less.
+    /// The achieved speed in thousandths of the selected one, if it falls clearly short.
     pub reached: Option<u32>,
-    /// What a new run is about, if no panel needs to open for it.
+    /// The subject to switch to for a new run, without opening a panel.
     pub subject: Option<Subject>,
-    /// The panel that shows what the run is about.
+    /// The panel to open for a new run.
     pub tab: Option<Tab>,
-    /// What there is to say.
+    /// A notice to show to the user.
     pub notice: Option<Notice>,
     /// The scenario as a file, if it was asked for.
     pub text: Option<String>,
     /// The cluster builder's form, if it was submitted.
     pub form: Option<builder::Form>,
-    /// The name of a recorded load that a run waits for.
+    /// The name of a trace file that a run needs before it can open.
     pub wanted: Option<String>,
 }
 
-/// What stays the same while a run goes on.
+/// The description of a run: the data that does not change as simulated time passes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Run {
-    /// Tells runs apart.
+    /// A number that increases with every run that is opened.
     pub number: u32,
     /// Its name.
     pub name: String,
-    /// Its name in the list of scenarios; empty if it is not from there.
+    /// The slug of its preset. Empty if the run is not a preset.
     pub slug: &'static str,
-    /// What it is about, if that is known.
+    /// The description of its preset. Empty if the run is not a preset.
     pub about: &'static str,
-    /// The names and titles of all scenarios of the list.
+    /// The slug and the title of every preset.
     pub presets: Vec<(&'static str, &'static str)>,
     /// The bugs that can be injected.
     pub bugs: Vec<bugs::Bug>,
@@ -258,7 +258,7 @@ pub struct Run {
     pub broken: Option<String>,
     /// The chapters of all stories, in order.
     pub chapters: Vec<stories::Listing>,
-    /// Whether its subject returns to it after a visit to another.
+    /// Whether the engine keeps the run while the visitor looks at another subject.
     pub is_kept: bool,
     /// Whether it has actions that its chapter or preset does not script.
     pub is_edited: bool,
@@ -266,40 +266,40 @@ pub struct Run {
     pub seed: u64,
     /// When it ends.
     pub end: Micros,
-    /// How long a follower waits for its leader.
+    /// The election timeout.
     pub patience: Micros,
     /// How long a new node takes to boot.
     pub startup: Micros,
-    /// What drives it.
+    /// The load pattern.
     pub load: LoadKind,
-    /// The nodes that it may have.
+    /// The capacity and the size limits of its fleet.
     pub fleet: Fleet,
     /// How its trace is played, if it has one.
     pub trace: Option<TracePlay>,
-    /// What reproduces it, actions by hand included: the end of a link.
+    /// The URL fragment that reproduces the run, including the visitor's actions.
     pub address: String,
     /// Its recorded load for a link, if it has one that is small enough.
     pub linked_load: Option<String>,
-    /// The future that an action in the past has replaced, if there is one.
+    /// The other branch, if an action in the past has created one.
     pub other: Option<OtherFuture>,
-    /// What can be undone, and what can be redone.
+    /// A description of the action that Undo would revert.
     pub undo: Option<String>,
-    /// See `undo`.
+    /// A description of the action that Redo would repeat.
     pub redo: Option<String>,
 }
 
-/// A future of the run that was left, and is kept.
+/// A summary of the branch of the run that is not shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OtherFuture {
-    /// Where it leaves the one that is shown.
+    /// The time at which the branches diverge.
     pub from: Micros,
-    /// How far it has come.
+    /// The time up to which this branch has been simulated.
     pub to: Micros,
-    /// Who leads in it.
+    /// The leaders of this branch from `from` on.
     pub leaders: Vec<LeaderTerm>,
 }
 
-/// A run at one moment, and what is new in its history.
+/// One frame: everything that the page needs to draw the run at one moment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Picture {
     /// The cluster.
@@ -308,15 +308,15 @@ pub struct Picture {
     pub merge: Option<merges::MergeView>,
     /// The ballot that is shown, while elections are the subject.
     pub ballot: Option<ballots::BallotView>,
-    /// What the page's copy of the history lacks.
+    /// The changes to the history since the previous frame.
     pub history: Update,
     /// The chapter that the run belongs to.
     pub story: Option<stories::StoryView>,
     /// The last checks of the autoscaler, and its last decisions to resize the fleet, oldest first.
     pub decisions: Vec<DecisionMark>,
-    /// The one that the page looks at.
+    /// The selected scaling decision, as text.
     pub decision: Option<DecisionWords>,
-    /// Why what broke had to, if that is so: an assumption was broken.
+    /// If an invariant failed because the scenario broke one of its assumptions: that assumption.
     pub excuse: Option<String>,
     /// In a run from the list of bugs: what a user sees with and without the bug.
     pub comparison: Option<bugs::Comparison>,

@@ -1,8 +1,8 @@
-//! How fast simulated time passes.
+//! The playback speed: how fast simulated time passes.
 //!
-//! A cluster lives between microseconds and days, so speeds are spread on a logarithmic scale.
-//! A continuous slider would never land exactly on the speeds people ask for (1×, 10×); the
-//! scale is therefore a list of stops, 1-2-5 per decade, and the slider and the keys walk it.
+//! Events in a cluster take from microseconds to days, so the scale is logarithmic. A continuous slider would never
+//! land exactly on round speeds such as 1× and 10×. The scale is therefore a list of stops, 1-2-5 per decade, and the
+//! slider and the keys move from stop to stop.
 
 use core::fmt;
 
@@ -49,18 +49,19 @@ impl Speed {
     /// Slow enough to see messages travel, fast enough to see an election within seconds.
     pub const INITIAL: Self = Self { stop: 1 };
 
-    /// The stop with this number; beyond the end of the scale, its end.
+    /// Returns the stop with this index, or the fastest if the index is too large.
     pub fn at(stop: usize) -> Self {
         Self {
             stop: stop.min(STOPS.len() - 1),
         }
     }
 
-    /// The stop at which `simulated` takes about so much time of the wall clock, or a little less.
+    /// Returns the slowest speed that plays `simulated` within the wall-clock time `wall`, or else the fastest.
     pub fn to_show(simulated: Micros, wall: Micros) -> Self {
-        let stops = (0..STOPS.len()).map(Self::at);
-        let mut stops = stops.skip_while(|speed| speed.simulated(wall) < simulated);
-        stops.next().unwrap_or(Self::FASTEST)
+        (0..STOPS.len())
+            .map(Self::at)
+            .find(|speed| speed.simulated(wall) >= simulated)
+            .unwrap_or(Self::FASTEST)
     }
 
     /// Its number on the scale, from zero.
@@ -68,13 +69,13 @@ impl Speed {
         self.stop
     }
 
-    /// One stop up, or the same at the end.
+    /// Returns the next faster speed, or `self` if there is none.
     #[must_use]
     pub fn faster(self) -> Self {
         Self::at(self.stop + 1)
     }
 
-    /// One stop down, or the same at the start.
+    /// Returns the next slower speed, or `self` if there is none.
     #[must_use]
     pub const fn slower(self) -> Self {
         Self {
@@ -90,7 +91,7 @@ impl Speed {
 }
 
 impl fmt::Display for Speed {
-    /// `1/20 ×`, `10 ×`.
+    /// Formats the speed as `1/20 ×` or `10 ×`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match STOPS[self.stop] {
             (numerator, 1) => write!(f, "{numerator} ×"),

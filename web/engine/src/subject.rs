@@ -4,7 +4,7 @@ use quorate_sim::{MarkKind, wire_enum};
 
 use crate::tab::Tab;
 
-/// What the page concentrates on.
+/// The topic that the page currently shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Subject {
     /// Replicas of a set exchange deltas and converge.

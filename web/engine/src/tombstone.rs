@@ -1,4 +1,4 @@
-//! The stages of a tombstone and the pruning rule, in the words that the whole page uses.
+//! Describes the status of a tombstone and the pruning rule, in the same terms for the whole page.
 
 use std::fmt;
 
@@ -9,7 +9,7 @@ use quorate_sim::{ProcessState, SetsView, Snapshot};
 use crate::format;
 use crate::protocol::tombstones::{Life, Reason};
 
-/// How far a tombstone has come. `Display` gives its text.
+/// How far a tombstone has spread. `Display` formats it for the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Status {
     /// The stage.
@@ -34,9 +34,10 @@ pub enum Stage {
 }
 
 impl Status {
-    /// The status of the tombstone with this dot. Only `lives` know whether some node has pruned it already.
+    /// Returns the status of the tombstone with this dot. The snapshot does not show whether a node has already pruned
+    /// it, so that comes from the tombstone histories in `lives`.
     ///
-    /// Takes time linear in the number of nodes and lives.
+    /// Takes time linear in the number of nodes and histories.
     pub fn of(snapshot: &Snapshot, lives: &[Life], dot: Dot) -> Self {
         let sets = &snapshot.sets;
         let (mut have, mut waiting_for) = (Vec::new(), Vec::new());
@@ -48,8 +49,10 @@ impl Status {
             }
         }
         // A crashed node has no replica in the snapshot, but the others still wait for it.
-        let nodes = snapshot.nodes.iter();
-        let crashed = nodes.filter(|node| node.process == ProcessState::Crashed);
+        let crashed = snapshot
+            .nodes
+            .iter()
+            .filter(|node| node.process == ProcessState::Crashed);
         waiting_for.extend(crashed.map(|node| node.id));
         let stage = match have.len() {
             _ if sets.frontier.contains(dot) => Stage::Safe,

@@ -21,18 +21,20 @@ pub(super) struct Draft {
 }
 
 impl Draft {
+    /// Starts a draft from `scenario`. A load pattern without a peak gets default rates, in case the user switches to
+    /// one that has a peak.
     pub(super) fn of(scenario: &Scenario) -> Self {
         let (min_nodes, max_nodes) = scenario.fleet_bounds();
-        let steady = |rate: u64| (rate, rate.saturating_mul(3));
+        let with_default_peak = |rate: u64| (rate, rate.saturating_mul(3));
         let half_capacity =
             u64::from(scenario.service.capacity_per_node) * u64::from(min_nodes) / 2;
         let (load, (base_load, peak_load)) = match scenario.load {
             LoadSpec::Constant {
                 requests_per_second,
-            } => (LoadKind::Constant, steady(requests_per_second)),
+            } => (LoadKind::Constant, with_default_peak(requests_per_second)),
             LoadSpec::Diurnal { low, high, .. } => (LoadKind::Diurnal, (low, high)),
             LoadSpec::FlashCrowd { base, peak, .. } => (LoadKind::FlashCrowd, (base, peak)),
-            LoadSpec::Trace(_) => (LoadKind::Trace, steady(half_capacity)),
+            LoadSpec::Trace(_) => (LoadKind::Trace, with_default_peak(half_capacity)),
         };
         Self {
             scenario: scenario.clone(),
@@ -64,7 +66,7 @@ impl Draft {
         Some(scenario)
     }
 
-    /// An unchanged strategy keeps its own settings. A new one starts with its defaults.
+    /// Builds the scaling policy. An unchanged strategy keeps its own settings. A new one starts with its defaults.
     fn policy(&self) -> Option<Policy> {
         let old = &self.scenario.autoscale;
         let bounds = Bounds::new(self.min_nodes, self.max_nodes).ok()?;
@@ -76,7 +78,7 @@ impl Draft {
         }
     }
 
-    /// An unchanged pattern keeps its timing. A new one is timed to fit into the run.
+    /// Builds the load. An unchanged pattern keeps its timing. A new one is timed to fit into the run.
     fn load(&self) -> LoadSpec {
         let mut load = self.scenario.load.clone();
         let (base, peak) = (self.base_load, self.peak_load);

@@ -40,7 +40,7 @@ const HEARTBEATS_PER_TIMEOUT: u64 = 6;
 /// A timeout that the form chooses is a multiple of this.
 const TIMEOUT_STEP: Micros = Micros::from_millis(50);
 
-/// A form, and what it describes.
+/// The filled-in form, and the scenario that it describes.
 #[derive(Debug)]
 pub(crate) struct Built {
     pub form: Form,
@@ -77,7 +77,7 @@ pub(crate) fn build(base: &Scenario, entries: &[(&str, String)]) -> Built {
     }
 }
 
-/// A draft, and what has happened to its settings, by label.
+/// A draft, with the labels of the settings that the user entered, that were adjusted, or that have an error.
 struct Editor {
     draft: Draft,
     entered: Vec<&'static str>,
@@ -87,9 +87,10 @@ struct Editor {
 }
 
 impl Editor {
+    /// Parses the user's entries into the draft, skipping settings that do not apply.
     fn enter(&mut self, entries: &[(&str, String)]) {
         for (_, setting) in settings::all() {
-            let entry = entries.iter().find(|entry| entry.0 == setting.label);
+            let entry = entries.iter().find(|(label, _)| *label == setting.label);
             let Some((_, text)) = entry.filter(|_| setting.applies(&self.draft)) else {
                 continue;
             };
@@ -110,7 +111,7 @@ impl Editor {
     }
 
     fn has_error(&self, label: &str) -> bool {
-        self.errors.iter().any(|error| error.0 == label)
+        self.errors.iter().any(|(invalid, _)| *invalid == label)
     }
 
     /// Changes a setting and notes why. Returns false, and changes nothing, if the user has entered it.
@@ -135,6 +136,8 @@ impl Editor {
         self.errors.push((label, error));
     }
 
+    /// Ensures that `low` does not exceed `high`, by adjusting one that the user did not enter. If the user entered
+    /// both, this reports an error.
     fn keep_ordered(&mut self, low: &'static str, high: &'static str) {
         let (low_value, high_value) = (self.value(low), self.value(high));
         let is_skipped = |label| self.has_error(label) || !find(label).applies(&self.draft);
@@ -148,16 +151,19 @@ impl Editor {
         }
     }
 
-    /// A new policy or a varying load has no effect on a fleet of fixed size.
+    /// Doubles the maximum of a fixed-size fleet if the user chose a policy or a varying load, which would otherwise
+    /// have no effect.
     fn leave_room_to_scale(&mut self) {
-        let is_wanted =
-            self.is_entered(POLICY) || self.is_entered(LOAD_PATTERN) && self.draft.has_peak();
+        let wants_scaling =
+            self.is_entered(POLICY) || (self.is_entered(LOAD_PATTERN) && self.draft.has_peak());
         let size = self.value(MIN_NODES);
-        if is_wanted && size == self.value(MAX_NODES) && size <= 50 {
+        // The form allows at most 100 nodes.
+        if wants_scaling && size == self.value(MAX_NODES) && size <= 50 {
             self.adjust(MAX_NODES, 2 * size, "so that the fleet can grow");
         }
     }
 
+    /// Keeps the heartbeat interval below the election timeout.
     fn fit_heartbeat(&mut self) {
         let (heartbeat, timeout) = (self.value(HEARTBEAT), self.value(ELECTION_TIMEOUT));
         if heartbeat < timeout || self.has_error(HEARTBEAT) || self.has_error(ELECTION_TIMEOUT) {
@@ -171,7 +177,8 @@ impl Editor {
         }
     }
 
-    /// Leaves time for two round trips with their disk writes. A shorter timeout is allowed, with a warning.
+    /// If the latency has grown, raises the timeouts to allow two round trips with their disk writes. The user may
+    /// enter a shorter election timeout, and gets a warning if it is below one round trip.
     fn fit_timeouts(&mut self, base: &Scenario) {
         let Scenario { network, disk, .. } = &self.draft.scenario;
         let is_slower = network.latency_max > base.network.latency_max;
@@ -190,6 +197,7 @@ impl Editor {
         }
     }
 
+    /// Returns the edited scenario without the actions that no longer fit it, or the first error.
     fn finish(&mut self, base: &Scenario) -> Result<Scenario, String> {
         if let Some((_, error)) = self.errors.first() {
             return Err(error.clone());
@@ -222,7 +230,10 @@ impl Editor {
 
     fn fields(&self) -> Vec<Field> {
         let field = |(group, setting): (&'static str, &settings::Setting)| {
-            let error = self.errors.iter().find(|error| error.0 == setting.label);
+            let error = self
+                .errors
+                .iter()
+                .find(|(label, _)| *label == setting.label);
             Field {
                 group,
                 label: setting.label,
@@ -231,7 +242,7 @@ impl Editor {
                 text: setting.text(&self.draft),
                 is_hidden: !setting.applies(&self.draft),
                 is_adjusted: self.adjusted.contains(&setting.label),
-                error: error.map(|error| error.1.clone()),
+                error: error.map(|(_, message)| message.clone()),
             }
         };
         settings::all().map(field).collect()

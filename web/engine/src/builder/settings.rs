@@ -40,8 +40,9 @@ pub(super) struct Setting {
 enum Kind {
     /// A number between two inclusive limits.
     Range(u64, u64),
-    /// The same, or zero for "off".
+    /// A number between two inclusive limits, or zero for "off".
     OffOr(u64, u64),
+    /// A drop-down. The function returns the labels of its options.
     Choice(fn(&Draft) -> Vec<&'static str>),
 }
 
@@ -68,11 +69,11 @@ macro_rules! choice {
             label: $label,
             unit: COUNT,
             kind: Kind::Choice(|_draft| {
-                $options.iter().map(|option| option.0)$(.take($count(_draft)))?.collect()
+                $options.iter().map(|(label, _)| *label)$(.take($count(_draft)))?.collect()
             }),
             applies: |_| true,
             get: |draft| {
-                let index = $options.iter().position(|option| option.1 == draft.$($path).+);
+                let index = $options.iter().position(|(_, value)| *value == draft.$($path).+);
                 index.map_or(u64::MAX, |index| index as u64)
             },
             set: |draft, index| draft.$($path).+ = $options[u32::narrow(index) as usize].1,
@@ -90,6 +91,7 @@ const LOADS: [(&str, LoadKind); 4] = [
     ("Traffic spike", LoadKind::FlashCrowd),
     ("Recorded trace", LoadKind::Trace),
 ];
+/// The label and the strategy kind of each scaling policy.
 pub(super) const POLICIES: [(&str, &str); 7] = [
     ("Quorate", "quorate"),
     ("Threshold", "threshold"),
@@ -152,24 +154,33 @@ static GROUPS: [(&str, &[Setting]); 7] = [
     ]),
 ];
 
-/// The last pattern, a recorded trace, is available only if the scenario has one.
+/// Returns how many of [`LOADS`] to offer. The last, a recorded trace, is available only if the scenario has one.
 fn available_loads(draft: &Draft) -> usize {
-    LOADS.len() - usize::from(!matches!(draft.scenario.load, LoadSpec::Trace(_)))
+    let has_trace = matches!(draft.scenario.load, LoadSpec::Trace(_));
+    if has_trace {
+        LOADS.len()
+    } else {
+        LOADS.len() - 1
+    }
 }
 
 /// Every setting with the heading of its group, in the order of the form.
 pub(super) fn all() -> impl Iterator<Item = (&'static str, &'static Setting)> {
-    let groups = GROUPS.iter();
-    groups.flat_map(|&(group, settings)| settings.iter().map(move |setting| (group, setting)))
+    GROUPS
+        .iter()
+        .flat_map(|&(group, settings)| settings.iter().map(move |setting| (group, setting)))
 }
 
 /// The setting with this label.
 pub(super) fn find(label: &str) -> &'static Setting {
-    let found = all().find(|(_, setting)| setting.label == label);
-    found.expect("labels come from the table").1
+    let (_, setting) = all()
+        .find(|(_, setting)| setting.label == label)
+        .expect("labels come from the table");
+    setting
 }
 
 impl Setting {
+    /// Makes the setting apply only to drafts that meet a condition.
     const fn when(self, applies: fn(&Draft) -> bool) -> Self {
         Self { applies, ..self }
     }
@@ -189,8 +200,10 @@ impl Setting {
     /// The current value, as the field shows it.
     pub(super) fn text(&self, draft: &Draft) -> String {
         let value = (self.get)(draft);
-        let choice = (0..).zip(self.choices(draft)).find(|it| it.0 == value);
-        choice.map_or_else(|| self.unit.number(value), |it| it.1.to_owned())
+        let choice = (0..)
+            .zip(self.choices(draft))
+            .find(|(index, _)| *index == value);
+        choice.map_or_else(|| self.unit.number(value), |(_, label)| label.to_owned())
     }
 
     /// Reads what the user typed, or explains what the field accepts.
@@ -200,12 +213,15 @@ impl Setting {
             Range(min, max) => (min, max, ""),
             OffOr(min, max) => (min, max, "0 (off) or "),
             Kind::Choice(choices) => {
-                let choice = (0..).zip(choices(draft)).find(|it| it.1 == text);
+                let choice = (0..)
+                    .zip(choices(draft))
+                    .find(|(_, option)| *option == text);
                 let error = || format!("{label} cannot be “{text}” in this scenario.");
-                return choice.map(|it| it.0).ok_or_else(error);
+                return choice.map(|(index, _)| index).ok_or_else(error);
             }
         };
-        let is_valid = |value: &u64| (min..=max).contains(value) || *value == 0 && !off.is_empty();
+        let can_be_off = matches!(self.kind, OffOr(..));
+        let is_valid = |value: &u64| (min..=max).contains(value) || (can_be_off && *value == 0);
         unit.parse(text).filter(is_valid).ok_or_else(|| {
             let (whole, precision) = match unit.decimals {
                 0 => ("whole ", ""),
@@ -221,7 +237,9 @@ impl Setting {
     #[cfg(test)]
     pub(super) fn extremes(&self, draft: &Draft) -> Vec<String> {
         match self.kind {
-            Range(min, max) | OffOr(min, max) => [min, max].map(|it| self.unit.number(it)).into(),
+            Range(min, max) | OffOr(min, max) => {
+                [min, max].map(|limit| self.unit.number(limit)).into()
+            }
             Kind::Choice(choices) => choices(draft).into_iter().map(String::from).collect(),
         }
     }

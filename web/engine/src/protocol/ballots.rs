@@ -67,9 +67,9 @@ impl Answer {
 pub struct LeaderlessTerm {
     /// The term.
     pub term: u64,
-    /// When its first candidate stood.
+    /// When its first candidate started to campaign.
     pub from: Micros,
-    /// When its last candidate gave up, or `None` if one still stands.
+    /// When its last candidate gave up, or `None` if one is still campaigning.
     pub to: Option<Micros>,
     candidates: usize,
 }
@@ -96,7 +96,7 @@ impl LeaderlessTerm {
         terms.into_values().collect()
     }
 
-    /// What came of it, in a word or two.
+    /// A short label for the term's outcome.
     pub const fn outcome(&self) -> &'static str {
         match (self.to, self.candidates) {
             (None, _) => "no leader yet",

@@ -1,4 +1,4 @@
-//! The messages of the list of bugs.
+//! The messages about injected bugs: their list, and the comparison of a run with and without its bug.
 
 use quorate_base::Micros;
 use quorate_sim::wire_struct;
@@ -21,7 +21,7 @@ pub struct Bug {
     pub precedent: Option<(&'static str, &'static str)>,
 }
 
-/// The run of a card with and without its bug, at the moment that the page shows.
+/// A bug's demonstration run with and without the bug, at the moment that the page shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
     /// The name of the bug.

@@ -16,7 +16,7 @@ pub const CHART_SPAN: Micros = Micros::from_secs(25);
 pub enum Request {
     /// Lets this much time pass.
     Advance(Micros),
-    /// Describes the present moment.
+    /// Asks for a view of the current moment.
     Look,
     /// Takes over the run, and acts on it. A control that has become impossible since it was offered has no effect.
     Act(Control),
@@ -55,7 +55,7 @@ pub enum Element {
 }
 
 impl Element {
-    /// All elements, in the order of their places in a node.
+    /// All elements, in the order in which a node displays them.
     pub const ALL: [Self; 4] = [Self::Apple, Self::Lemon, Self::Grapes, Self::Pear];
 
     /// The string that the set holds.
@@ -72,7 +72,7 @@ impl Element {
     pub fn named(name: &[u8]) -> Option<Self> {
         Self::ALL
             .into_iter()
-            .find(|it| it.name().as_bytes() == name)
+            .find(|element| element.name().as_bytes() == name)
     }
 }
 
@@ -92,7 +92,8 @@ pub struct Frame {
     pub now: Micros,
     /// The messages to draw.
     pub flights: Vec<Flight>,
-    /// Everything else. It comes ten times a second, and after every request other than [`Request::Advance`].
+    /// The state of the cluster. It is sent ten times a second, and after every request other than
+    /// [`Request::Advance`].
     pub view: Option<View>,
     /// The run as parts of a link, if those have changed.
     pub address: Option<Address>,
@@ -131,7 +132,7 @@ pub enum Cargo {
     PreVote,
     /// A request for a vote.
     Vote,
-    /// The answer to either: whether it is granted.
+    /// The reply to a vote or pre-vote request: whether it is granted.
     Answer(bool),
     /// A delta or a full state of the set.
     Update(Vec<Item>),
@@ -148,21 +149,21 @@ pub struct View {
     pub sentence: Sentence,
     /// The nodes, by ID.
     pub nodes: Vec<Node>,
-    /// The nodes before the latest one came or went.
+    /// The nodes before the latest change of the fleet.
     pub earlier_nodes: Vec<NodeId>,
-    /// When that happened.
+    /// The time of that change.
     pub resized_at: Micros,
     /// Each leader with each voter that it reaches.
     pub links: Vec<(NodeId, NodeId)>,
     /// The latest rows of the event log, oldest first.
     pub log: Vec<EventRow>,
-    /// The tile Merges.
+    /// The contents of the Merges tile.
     pub merges: Merges,
-    /// The tile Tombstones.
+    /// The contents of the Tombstones tile.
     pub tombstones: Tombstones,
-    /// The tile Elections.
+    /// The contents of the Elections tile.
     pub elections: Elections,
-    /// The tile Scaling.
+    /// The contents of the Scaling tile.
     pub scaling: Scaling,
     /// The six buttons, in the order of [`Purpose::ALL`].
     pub buttons: Vec<Button>,
@@ -188,7 +189,7 @@ pub struct Node {
     pub id: NodeId,
     /// Its part in Raft, which gives it its shape.
     pub rank: Rank,
-    /// What is said beside its name.
+    /// The status label beside its name.
     pub condition: Condition,
     /// Its CPU usage in thousandths, and its queued requests, while it runs.
     pub usage: Option<(u32, u64)>,
@@ -209,7 +210,7 @@ pub enum Rank {
     Worker,
 }
 
-/// The most notable fact about a node. Of several that apply, the first counts.
+/// The status label of a node. If several apply, the first variant wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Condition {
     /// It is down.
@@ -261,7 +262,7 @@ pub struct Tombstones {
     pub chips: Vec<(NodeId, bool)>,
 }
 
-/// The present ballot.
+/// The state of the current election.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Elections {
     /// The summary.
@@ -275,7 +276,7 @@ pub struct Elections {
 pub struct Scaling {
     /// What was decided.
     pub text: String,
-    /// Why.
+    /// The reason for that decision.
     pub reason: String,
     /// The samples that reach into the last [`CHART_SPAN`], oldest first.
     pub samples: Vec<Sample>,

@@ -3,7 +3,7 @@
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{wire_enum, wire_struct};
 
-/// What the picture History shows.
+/// The contents of the History diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lanes {
     /// The nodes that have a card, each with its presence before the first of the events.
@@ -48,7 +48,7 @@ pub enum Kind {
     Merge(Transfer),
     /// A message is on its way to the replica.
     InFlight(Transfer),
-    /// A message arrived, and changed nothing. Only a story about that shows it.
+    /// A message arrived, and changed nothing. This is shown only where a story explains such messages.
     Ignored(Transfer),
     /// The replica pruned tombstones.
     Prune,

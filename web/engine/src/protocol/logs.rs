@@ -1,20 +1,20 @@
-//! What the table "Logs and votes" and the ring show beyond the logs themselves.
+//! Annotations of the Raft logs, for the table "Logs and votes" and the ring of nodes.
 
 use quorate_base::NodeId;
 use quorate_sim::{wire_enum, wire_struct};
 
-/// What the Raft logs mean at this moment.
+/// The annotations of the Raft logs at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogNote {
     /// Whether simulated clients write to the log too.
     pub has_clients: bool,
-    /// Under Scaling, the index of the latest order.
+    /// The log index of the latest scaling order. It is set only under the subject Scaling.
     pub order: Option<u64>,
     /// The index and the term of each of the visitor's writes, oldest first.
     pub written: Vec<(u64, u64)>,
     /// The nodes on which the latest of them was overwritten, each with the entry that did it.
     pub overwritten: Vec<(NodeId, String)>,
-    /// The copies of the last two writes.
+    /// How many voters hold each of the last two writes.
     pub meters: Vec<Meter>,
     /// The latest appends that changed a log.
     pub appends: Vec<Arrow>,
@@ -33,7 +33,7 @@ pub struct Meter {
     pub verdict: Verdict,
 }
 
-/// What has become of a write or a candidate.
+/// The outcome of a write or a campaign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// The write is final.
@@ -67,7 +67,7 @@ impl Verdict {
     }
 }
 
-/// A message that has arrived, and stays on the ring.
+/// A delivered message, which the ring of nodes keeps showing as an arrow.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Arrow {
     /// The sender.

@@ -14,7 +14,7 @@ pub struct MergeView {
     pub from: NodeId,
     /// The ID of each add that has a column.
     pub adds: Vec<String>,
-    /// The position of the add that the rule is about.
+    /// The index in `adds` of the add that [`MergeTable::rule`] explains.
     pub deciding: usize,
     /// How many elements the merge affected beyond those in the columns.
     pub omitted: usize,
@@ -40,9 +40,9 @@ pub struct MergeTable {
 pub struct Cell {
     /// The kind of knowledge.
     pub knowledge: Knowledge,
-    /// Its name, or the element.
+    /// The cell's text: the element, or a label for the kind of knowledge.
     pub text: String,
-    /// A second line, or nothing.
+    /// A second line, which may be empty.
     pub note: String,
 }
 

@@ -41,7 +41,7 @@ pub struct DecisionWords {
     pub mark: DecisionMark,
     /// The one measurement that caused it, with its time, as a sentence.
     pub cause: String,
-    /// How far it has come.
+    /// The progress of its order.
     pub status: Status,
     /// The details of that status: the log entry, the times, or the reason for a failure.
     pub outcome: String,
@@ -49,7 +49,7 @@ pub struct DecisionWords {
     pub steps: Vec<StepWords>,
     /// The smallest change that would have led to another target, as a sentence.
     pub what_would_change_it: String,
-    /// The way from the measurement to the order.
+    /// The summary from the measurement to the order, in four columns.
     pub columns: Columns,
     /// Whether the visitor chose it. Otherwise it is the latest.
     pub is_chosen: bool,
@@ -70,7 +70,7 @@ pub struct Columns {
     pub limits: Vec<(String, bool)>,
     /// What was ordered, such as `Add 3`.
     pub order: String,
-    /// What became of that.
+    /// The result of the order.
     pub effect: String,
 }
 
@@ -87,7 +87,7 @@ pub struct Gauge {
     pub mark: i64,
 }
 
-/// How far a decision has come.
+/// The progress of a decision's order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
     /// It keeps the size of the fleet.

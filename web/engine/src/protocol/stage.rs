@@ -19,7 +19,7 @@ pub const POLICIES: [(&str, &str, &str); 4] = [
     ("quorate", "Quorate", "Forecasts from CPU"),
 ];
 
-/// The reasons why a fleet's capacity does not follow the load at once: a key, and its label.
+/// The reasons why a fleet's capacity lags behind the load, each as a key and a label.
 pub const WAITS: [(&str, &str); 7] = [
     ("check", "Next check"),
     ("boot", "Boot"),
@@ -30,11 +30,11 @@ pub const WAITS: [(&str, &str); 7] = [
     ("unordered", "No order placed"),
 ];
 
-/// The name of the strategy of this kind.
+/// Returns the display name of a strategy kind, or the kind itself if it is not in [`POLICIES`].
 pub fn policy_name(kind: &'static str) -> &'static str {
     POLICIES
         .iter()
-        .find(|(it, ..)| *it == kind)
+        .find(|(listed, ..)| *listed == kind)
         .map_or(kind, |(_, name, _)| name)
 }
 
@@ -63,19 +63,19 @@ pub enum Gesture {
 /// The details of the current subject's stage. Those of the other subjects are empty.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StageNotes {
-    /// One for each node, under Merges and Tombstones.
+    /// A note for each node, under the subjects Merges and Tombstones.
     pub replicas: Vec<ReplicaNote>,
     /// The nodes that have a card, and their history.
     pub lanes: Lanes,
     /// What each group of equal replicas holds. The one that has seen the most edits comes first.
     pub groups: Vec<String>,
-    /// Which replicas agree.
+    /// A sentence that says which replicas agree.
     pub agreement: String,
-    /// Whether all of them do.
+    /// Whether all running replicas have converged.
     pub is_converged: bool,
-    /// Under Scaling.
+    /// The state of the autoscaler, under the subject Scaling.
     pub fleet: FleetNote,
-    /// Under Elections.
+    /// The annotations of the Raft logs, under the subject Elections.
     pub log: LogNote,
     /// Whether time is slowed, so that messages can be followed.
     pub is_slowed: bool,
@@ -84,7 +84,9 @@ pub struct StageNotes {
 impl StageNotes {
     /// Whether any replica has a tombstone.
     pub fn has_tombstones(&self) -> bool {
-        self.replicas.iter().any(|it| it.tombstone_count > 0)
+        self.replicas
+            .iter()
+            .any(|replica| replica.tombstone_count > 0)
     }
 }
 
@@ -99,7 +101,7 @@ pub struct ReplicaNote {
     pub group: Option<usize>,
     /// What is on its disk, if it has crashed.
     pub stored: Option<ReplicaView>,
-    /// Its first tombstones: the element and the add that each removes, and whether every node has confirmed it.
+    /// Its newest tombstones, as `((element, removed add), is confirmed by every node)`.
     pub tombstones: Vec<((String, Dot), bool)>,
     /// The number of all its tombstones.
     pub tombstone_count: usize,
@@ -116,12 +118,13 @@ pub struct FleetNote {
     pub next_check: Micros,
     /// The time at the right edge of the chart.
     pub span: Micros,
-    /// The load in thousandths of a request per second, from each sample at which it changed.
+    /// The load in thousandths of a request per second. Like `waits`, it lists only the samples at which the value
+    /// changed.
     pub load: Vec<(Micros, u64)>,
-    /// What the fleet waits for, from each sample at which that changed: the key of one of [`WAITS`], or nothing.
+    /// The reason why the fleet waits, over time: a key of [`WAITS`], or an empty string.
     pub waits: Vec<(Micros, &'static str)>,
-    /// The fewest and the most nodes that suited the load at each recent check. It is empty if the strategy has no
-    /// band.
+    /// The smallest and the largest fleet size that suited the load at each recent evaluation. It is empty if the
+    /// strategy computes no such band.
     pub band: Vec<(Micros, (u32, u32))>,
     /// How each policy is doing under that load. The selected one comes first.
     pub scores: Vec<Score>,
@@ -140,13 +143,13 @@ pub struct Score {
     pub node_seconds: u64,
     /// The seconds in which the load exceeded the capacity.
     pub overloaded_seconds: u64,
-    /// The number of ready nodes, from each sample at which it changed.
+    /// The number of ready nodes over time. It lists only the samples at which the number changed.
     pub ready: Vec<(Micros, u64)>,
-    /// The same for the nodes that cost money, which include those that boot or drain.
+    /// Like `ready`, for all nodes that cost money, including those that boot or drain.
     pub paid: Vec<(Micros, u64)>,
     /// The requests in all queues, at each sample.
     pub waiting: Vec<(Micros, u64)>,
-    /// The most that have waited at the same time.
+    /// The largest number of requests that were queued at the same time.
     pub most_waiting: u64,
     /// How far its simulation has come, while that is behind the run.
     pub behind: Option<Micros>,

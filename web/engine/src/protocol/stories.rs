@@ -45,11 +45,11 @@ pub struct StoryView {
     pub question: &'static str,
     /// The answers to choose from.
     pub answers: Vec<&'static str>,
-    /// The position of the right answer.
+    /// The index of the correct answer.
     pub right: usize,
-    /// The state of the goal, during the visitor's turn.
+    /// The state of the chapter's goal, during the visitor's turn.
     pub goal: Option<Goal>,
-    /// Whether the run is still on its way to this step, so that the stage shows an earlier moment.
+    /// Whether the run is still seeking to this step, so that the stage shows an earlier moment.
     pub is_seeking: bool,
 }
 
@@ -83,7 +83,7 @@ pub enum Phase {
 impl StoryView {
     /// Whether the story points at the elements that have this word in their attribute `data-part`.
     pub fn is_about(&self, part: &str) -> bool {
-        self.phase != Phase::Aside && self.focus.split(' ').any(|it| it == part)
+        self.phase != Phase::Aside && self.focus.split(' ').any(|focused| focused == part)
     }
 
     /// Whether the page must leave out the explanations that would give away the answer.

@@ -1,4 +1,4 @@
-//! The data of the subject Tombstones.
+//! The data that the page shows under the subject Tombstones.
 
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::Dot;
@@ -31,9 +31,9 @@ pub struct Report {
     pub settings: Settings,
     /// How many removals there have been.
     pub removals: u64,
-    /// The tombstones of some of them, newest first.
+    /// The tombstone histories of some of those removals, newest first.
     pub lives: Vec<Life>,
-    /// The longest journal of any node, to which `max_tombstones` applies.
+    /// The largest number of tombstones on any one node. `max_tombstones` applies to this number.
     pub most_tombstones: usize,
     /// Measurements from the start of the run. The last is of the current moment.
     pub samples: Vec<Sample>,
@@ -43,7 +43,7 @@ pub struct Report {
     pub classic_tombstones: Vec<(NodeId, Vec<String>)>,
 }
 
-/// The tombstone of one removal.
+/// The history of one tombstone, from the removal to its pruning.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Life {
     /// The removed element.
@@ -69,7 +69,7 @@ pub struct Featured {
     pub nodes: Vec<NodeRow>,
     /// How many nodes `nodes` omits.
     pub omitted: usize,
-    /// Why it stays or could go: a short question, and the answer.
+    /// A short question and its answer, which explain why the tombstone is kept or can be pruned.
     pub why: (String, String),
 }
 
@@ -80,22 +80,22 @@ pub struct NodeRow {
     pub node: NodeId,
     /// Whether the node is running and has seen the removal.
     pub has_seen: bool,
-    /// The same in a word or two.
+    /// A short label for `has_seen`.
     pub answer: String,
     /// The reason, as a sentence.
     pub reason: String,
 }
 
-/// The sums of the kernel's prune reports that included a tombstone.
+/// The totals of all prune reports that included one tombstone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pruned {
     /// Why the first node pruned it.
     pub reason: Reason,
     /// The number of reports, one for each node.
     pub nodes: usize,
-    /// The tombstones that they pruned. More than `nodes` means that it went in a batch.
+    /// The number of tombstones in those reports. If it exceeds `nodes`, the tombstone was pruned together with others.
     pub tombstones: usize,
-    /// The bytes that they freed.
+    /// The bytes freed, according to those reports.
     pub bytes: usize,
 }
 
@@ -117,11 +117,11 @@ pub enum Reason {
 pub struct Sample {
     /// The moment.
     pub at: Micros,
-    /// Our set, had it kept every tombstone.
+    /// The cost of Quorate's set if it never pruned a tombstone.
     pub never_pruned: Cost,
     /// The classic OR-Set, unless it has grown too large to follow.
     pub classic: Option<Cost>,
-    /// Our set.
+    /// The cost of Quorate's set.
     pub ours: Cost,
 }
 

@@ -1,4 +1,4 @@
-//! Which replicas hold the same set, and when they converged.
+//! Groups replicas by the set that they hold, and describes whether they have converged.
 
 use std::collections::BTreeMap;
 
@@ -9,8 +9,10 @@ use quorate_sim::{Lab, ProcessState, ReplicaView, Snapshot};
 use crate::protocol::stage::ReplicaNote;
 use crate::{format, tombstone};
 
-/// The most groups of [`holdings`] with a colour of their own, and the most elements that each names.
-const MOST: usize = 3;
+/// The number of groups that get a colour of their own. All other replicas form one last group.
+const MAX_COLOURED_GROUPS: usize = 3;
+/// The maximum number of elements that the description of a group names.
+const MAX_NAMED_ELEMENTS: usize = 3;
 
 /// The running replicas, grouped by the set that they hold, largest group first.
 #[derive(Debug)]
@@ -22,7 +24,7 @@ pub(super) struct Agreement {
 }
 
 impl Agreement {
-    /// Compares live dots: a dot belongs to one add, so equal dots mean equal elements.
+    /// Groups the replicas by their live dots. A dot identifies one add, so equal dots imply equal elements.
     pub(super) fn of(snapshot: &Snapshot) -> Self {
         let mut by_dots: BTreeMap<Vec<&[Dot]>, Vec<NodeId>> = BTreeMap::new();
         for replica in &snapshot.sets.replicas {
@@ -48,7 +50,7 @@ impl Agreement {
         self.is_synced && matches!(&self.groups[..], [all] if all.len() > 1)
     }
 
-    /// `All 3 replicas agree`, if they do and none is down.
+    /// Returns a text such as `All 3 replicas agree`, if they have converged and none is down.
     pub(super) fn announcement(&self) -> Option<String> {
         match &self.groups[..] {
             _ if self.is_any_down || !self.is_converged() => None,
@@ -58,7 +60,7 @@ impl Agreement {
         }
     }
 
-    /// One sentence, without its full stop.
+    /// Describes which replicas agree, in one sentence without a full stop.
     pub(super) fn describe(&self, lab: &Lab) -> String {
         let count: usize = self.groups.iter().map(Vec::len).sum();
         let running = if self.is_any_down { "running " } else { "" };
@@ -68,16 +70,19 @@ impl Agreement {
             2 => format!("Both {running}replicas"),
             _ => format!("All {count} {running}replicas"),
         };
-        let changed_at = lab.world().set_activity().and_then(|it| it.changed_at);
+        let changed_at = lab
+            .world()
+            .set_activity()
+            .and_then(|activity| activity.changed_at);
         match (&self.groups[..], changed_at) {
             ([_], _) if !self.is_synced => format!("{all} hold the same elements"),
             ([_], Some(at)) => format!("{all} converged at {}", format::moment(at, lab.end())),
             ([_], None) => format!("{all} are empty"),
             (groups, _) if groups.len() == count => format!("{all} differ"),
             (groups, _) => {
-                let (most, others) = (&groups[0], groups[1..].concat());
-                let agree = match most.len() {
-                    2 => tombstone::names(most),
+                let (largest, others) = (&groups[0], groups[1..].concat());
+                let agree = match largest.len() {
+                    2 => tombstone::names(largest),
                     many => format!("{many} replicas"),
                 };
                 let verb = if others.len() == 1 {
@@ -91,69 +96,101 @@ impl Agreement {
     }
 }
 
-/// The running replicas, grouped by their elements and tombstones, and a description of each group.
+/// Running replicas that hold the same elements and the same number of tombstones.
+pub(super) struct Holding {
+    pub(super) nodes: Vec<NodeId>,
+    /// A text such as `2 hold eggs, milk`.
+    pub(super) description: String,
+}
+
+/// Groups the running replicas by their elements and their number of tombstones.
 ///
-/// The group that has seen the most comes first, so an edit keeps its colour while it spreads.
-pub(super) fn holdings(snapshot: &Snapshot, cards: &[ReplicaNote]) -> Vec<(Vec<NodeId>, String)> {
-    let cards: BTreeMap<_, _> = cards.iter().map(|it| (it.node, it)).collect();
-    let tombstones = |it: &ReplicaView| cards[&it.node].tombstone_count;
-    let mut rest: Vec<_> = snapshot.sets.replicas.iter().collect();
-    let seen = |it: &&ReplicaView| it.context.iter().map(|(_, edits)| edits).sum::<u64>();
-    let progress = |it: &&ReplicaView| (seen(it), std::cmp::Reverse(tombstones(it)));
+/// The group that has seen the most edits comes first, so an edit keeps its colour while it spreads.
+pub(super) fn holdings(snapshot: &Snapshot, replica_notes: &[ReplicaNote]) -> Vec<Holding> {
+    let replicas = &snapshot.sets.replicas;
+    let note_of: BTreeMap<_, _> = replica_notes.iter().map(|note| (note.node, note)).collect();
+    let tombstone_count = |replica: &ReplicaView| note_of[&replica.node].tombstone_count;
+    // Of two replicas that have seen equally many edits, the one that has pruned more is ahead.
+    let progress = |replica: &&ReplicaView| {
+        let edits_seen: u64 = replica.context.iter().map(|(_, edits)| edits).sum();
+        (edits_seen, std::cmp::Reverse(tombstone_count(replica)))
+    };
+    let mut ungrouped: Vec<_> = replicas.iter().collect();
     let mut groups = Vec::new();
-    while let Some(first) = rest.iter().copied().max_by_key(progress) {
-        let is_last = groups.len() == MOST;
-        let is_equal = |other: &mut &ReplicaView| {
-            let [ours, theirs] = [first, other].map(|it| it.elements.iter().map(|it| &it.dots));
-            is_last || tombstones(first) == tombstones(other) && ours.eq(theirs)
+    while let Some(first) = ungrouped.iter().copied().max_by_key(progress) {
+        let takes_the_rest = groups.len() == MAX_COLOURED_GROUPS;
+        let has_same_count = |other: &ReplicaView| tombstone_count(other) == tombstone_count(first);
+        let belongs = |other: &mut &ReplicaView| {
+            takes_the_rest || (has_same_count(other) && has_same_adds(first, other))
         };
-        let nodes: Vec<_> = rest.extract_if(.., is_equal).map(|it| it.node).collect();
-        let others = snapshot
-            .sets
-            .replicas
-            .iter()
-            .filter(|it| tombstones(it) == tombstones(first));
-        let elements = elements(first, others.collect());
-        let contents = match &cards[&first.node].tombstones[..] {
-            _ if is_last => "something else".into(),
+        let nodes: Vec<_> = ungrouped
+            .extract_if(.., belongs)
+            .map(|replica| replica.node)
+            .collect();
+        let comparable = replicas.iter().filter(|other| has_same_count(other));
+        let elements = describe_elements(first, comparable.collect());
+        let contents = match &note_of[&first.node].tombstones[..] {
+            _ if takes_the_rest => "something else".into(),
             [] => elements,
             [((name, _), _)] => format!("{elements} and the tombstone of {name}"),
-            _ => format!("{elements} and {} tombstones", tombstones(first)),
+            _ => format!("{elements} and {} tombstones", tombstone_count(first)),
         };
         let holders = format::count(nodes.len(), "holds", "hold");
-        groups.push((nodes, format!("{holders} {contents}")));
+        groups.push(Holding {
+            nodes,
+            description: format!("{holders} {contents}"),
+        });
     }
     groups
 }
 
-/// The elements of a replica. If one of `alike` would get the same text, the adds that differ are named too.
-fn elements(replica: &ReplicaView, mut alike: Vec<&ReplicaView>) -> String {
+fn has_same_adds(one: &ReplicaView, other: &ReplicaView) -> bool {
+    let adds = one.elements.iter().map(|element| &element.dots);
+    adds.eq(other.elements.iter().map(|element| &element.dots))
+}
+
+fn has_same_names(one: &ReplicaView, other: &ReplicaView) -> bool {
+    let names = one.elements.iter().map(|element| &element.name);
+    names.eq(other.elements.iter().map(|element| &element.name))
+}
+
+/// Lists the elements of a replica, or counts them if there are many.
+///
+/// If one of `others` would get the same text although it holds different adds, the text also names those adds.
+fn describe_elements(replica: &ReplicaView, mut others: Vec<&ReplicaView>) -> String {
     let count = replica.elements.len();
-    let is_listed = (1..=MOST).contains(&count);
-    let looks_alike = |other: &&ReplicaView| {
-        let [ours, theirs] = [replica, other].map(|it| it.elements.iter().map(|it| &it.name));
-        other.elements.len() == count && (!is_listed || ours.eq(theirs))
+    let is_listed = (1..=MAX_NAMED_ELEMENTS).contains(&count);
+    // Keep only the replicas that would get the same text.
+    others.retain(|other| {
+        other.elements.len() == count && (!is_listed || has_same_names(replica, other))
+    });
+    let differs = |index: &usize| {
+        let dots = &replica.elements[*index].dots;
+        let has_these_adds =
+            |other: &&ReplicaView| other.elements.iter().any(|element| element.dots == *dots);
+        !others.iter().all(has_these_adds)
     };
-    alike.retain(looks_alike);
-    let differs = |at: &usize| {
-        let dots = &replica.elements[*at].dots;
-        let has_same = |other: &&ReplicaView| other.elements.iter().any(|it| it.dots == *dots);
-        !alike.iter().all(has_same)
-    };
-    let name = |at: usize| {
-        let element = &replica.elements[at];
-        let dots = element.dots.iter().filter(|_| differs(&at));
-        dots.fold(element.name.clone(), |text, dot| {
-            text + " " + &dot.to_string()
-        })
+    let label = |index: usize| {
+        let element = &replica.elements[index];
+        let mut text = element.name.clone();
+        if differs(&index) {
+            for dot in &element.dots {
+                text = format!("{text} {dot}");
+            }
+        }
+        text
     };
     if is_listed {
-        return (0..count).map(name).collect::<Vec<_>>().join(", ");
+        return (0..count).map(label).collect::<Vec<_>>().join(", ");
     }
-    let special: Vec<_> = (0..count).filter(differs).take(MOST).map(name).collect();
-    if special.is_empty() {
+    let differing: Vec<_> = (0..count)
+        .filter(differs)
+        .take(MAX_NAMED_ELEMENTS)
+        .map(label)
+        .collect();
+    if differing.is_empty() {
         format!("{count} elements")
     } else {
-        format!("{count} elements ({})", special.join(", "))
+        format!("{count} elements ({})", differing.join(", "))
     }
 }

@@ -1,18 +1,18 @@
-//! The events and the time at which a run pauses by itself.
+//! Breakpoints: the events and the time at which a run pauses by itself.
 
 use quorate_base::Micros;
 use quorate_sim::{Lab, MarkKind, Progress};
 
-/// Where a running run pauses. A seek ignores them.
+/// The conditions that pause a playing run. A seek ignores them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Breakpoints {
-    /// It pauses right after each event that leaves a mark of one of these kinds.
+    /// The run pauses right after each event that leaves a mark of one of these kinds.
     pub(super) marks: Vec<MarkKind>,
-    /// It pauses when it reaches this time.
+    /// The run pauses when it reaches this time.
     pub(super) time: Option<Micros>,
-    /// It does not pause when an invariant is violated.
+    /// Whether the run continues after an invariant violation.
     pub(super) skips_violations: bool,
-    /// It pauses once, right after the next merge of this kind.
+    /// The run pauses once, right after the next merge of this kind.
     pub(super) merge: Option<MergeBreakpoint>,
 }
 
@@ -38,13 +38,17 @@ impl Breakpoints {
         if progress == Progress::Violated && self.skips_violations {
             return self.advance(lab, until, events);
         }
-        // The next call would take the time for passed, so the events of that instant cannot wait for it.
+        // The event budget ran out exactly at the breakpoint's time. The next call would treat the breakpoint as
+        // passed, so process the remaining events of this instant now.
         if progress == Progress::Paused && time == Some(lab.now()) {
-            return Some(lab.advance(until, u64::MAX)).filter(|it| *it != Progress::Reached);
+            let progress = lab.advance(until, u64::MAX);
+            return (progress != Progress::Reached).then_some(progress);
         }
-        (time.is_none() || progress != Progress::Reached).then_some(progress)
+        let is_at_breakpoint = time.is_some() && progress == Progress::Reached;
+        (!is_at_breakpoint).then_some(progress)
     }
 
+    /// Advances one event at a time. Returns `None` right after an event that hits a breakpoint.
     fn advance_to_mark(&self, lab: &mut Lab, until: Micros, events: u64) -> Option<Progress> {
         for _ in 0..events {
             let before = lab.events();
@@ -56,8 +60,8 @@ impl Breakpoints {
             };
             let marks = lab.history().marks();
             let later = &marks[marks.partition_point(|mark| mark.event <= before)..];
-            let mut new = later.iter().take_while(|mark| mark.event <= lab.events());
-            if progress != Progress::Violated && new.any(|mark| self.is_hit(lab, mark.kind)) {
+            let mut new_marks = later.iter().take_while(|mark| mark.event <= lab.events());
+            if progress != Progress::Violated && new_marks.any(|mark| self.is_hit(lab, mark.kind)) {
                 return None;
             }
             if progress != Progress::Paused {
@@ -69,10 +73,15 @@ impl Breakpoints {
 
     /// Whether the run pauses at a mark that its latest event has left.
     fn is_hit(&self, lab: &Lab, kind: MarkKind) -> bool {
-        let merge = lab.world().set_activity().and_then(|it| it.merge.as_ref());
+        let merge = lab
+            .world()
+            .set_activity()
+            .and_then(|activity| activity.merge.as_ref());
         let is_awaited = match self.merge.filter(|_| kind == MarkKind::Merge) {
             Some(MergeBreakpoint::Any) => true,
-            Some(MergeBreakpoint::Conflict) => merge.is_some_and(|it| it.conflict().is_some()),
+            Some(MergeBreakpoint::Conflict) => {
+                merge.is_some_and(|merge| merge.conflict().is_some())
+            }
             None => false,
         };
         is_awaited || self.marks.contains(&kind)

@@ -6,49 +6,53 @@ use quorate_sim::{Lab, Snapshot};
 use super::merges;
 use crate::protocol::stage::ReplicaNote;
 
-/// Up to this many nodes, each has a card.
-const MOST_CARDS: usize = 5;
+/// In a cluster of up to this many nodes, every node has a card.
+const SMALL_CLUSTER: usize = 5;
 /// The number of cards in a larger cluster.
-const CARDS_OF_MANY: usize = 3;
+const LARGE_CLUSTER_CARDS: usize = 3;
 
+/// The selection of nodes whose replica is shown as a card.
 #[derive(Debug, Default)]
 pub(super) struct Cards {
     /// The nodes that the visitor has selected, points at or types in.
     pub(super) held: Vec<NodeId>,
+    /// The nodes that have a card, in display order.
     pub(super) open: Vec<NodeId>,
 }
 
 impl Cards {
-    /// Opens the held nodes, the one that the others wait for, the latest author, and both ends of the latest merge.
-    pub(super) fn follow(&mut self, lab: &Lab, snapshot: &Snapshot, details: &[ReplicaNote]) {
-        let nodes: Vec<_> = details.iter().map(|it| it.node).collect();
-        if nodes.len() <= MOST_CARDS {
+    /// Updates the open cards. A large cluster shows, in order of priority: the held nodes, the node that the others
+    /// wait for, the author of the latest edit, both ends of the latest merge, and the cards that are already open.
+    pub(super) fn follow(&mut self, lab: &Lab, snapshot: &Snapshot, replica_notes: &[ReplicaNote]) {
+        let nodes: Vec<_> = replica_notes.iter().map(|note| note.node).collect();
+        if nodes.len() <= SMALL_CLUSTER {
             self.open = nodes;
             return;
         }
         let activity = lab.world().set_activity();
-        let action = [
-            awaited(snapshot, details),
-            activity.and_then(|it| Some(it.edit.as_ref()?.node)),
-            merges::shown(lab).map(|it| it.node),
-            merges::shown(lab).map(|it| it.from),
+        let involved = [
+            awaited(snapshot, replica_notes),
+            activity.and_then(|activity| Some(activity.edit.as_ref()?.node)),
+            merges::shown(lab).map(|merge| merge.node),
+            merges::shown(lab).map(|merge| merge.from),
         ];
         let mut wanted = Vec::new();
-        for node in self
+        let by_priority = self
             .held
             .iter()
-            .chain(action.iter().flatten())
+            .chain(involved.iter().flatten())
             .chain(&self.open)
-            .chain(&nodes)
-        {
-            if wanted.len() < CARDS_OF_MANY && nodes.contains(node) && !wanted.contains(node) {
+            .chain(&nodes);
+        for node in by_priority {
+            if wanted.len() < LARGE_CLUSTER_CARDS && nodes.contains(node) && !wanted.contains(node)
+            {
                 wanted.push(*node);
             }
         }
         wanted.sort_unstable();
         // A card that stays keeps its place, so that it does not move away under the pointer.
-        for (place, node) in self.open.iter().take(CARDS_OF_MANY).enumerate() {
-            if let Some(sorted) = wanted.iter().position(|it| it == node) {
+        for (place, node) in self.open.iter().take(LARGE_CLUSTER_CARDS).enumerate() {
+            if let Some(sorted) = wanted.iter().position(|chosen| chosen == node) {
                 wanted.swap(place, sorted);
             }
         }
@@ -56,22 +60,24 @@ impl Cards {
     }
 }
 
-/// A node that is offline or down, or else the only one that lacks an edit.
-fn awaited(snapshot: &Snapshot, details: &[ReplicaNote]) -> Option<NodeId> {
-    if let Some(away) = details
+/// Returns the node that the others wait for: one that is offline or down, or else the only one that lacks an edit.
+fn awaited(snapshot: &Snapshot, replica_notes: &[ReplicaNote]) -> Option<NodeId> {
+    if let Some(away) = replica_notes
         .iter()
-        .find(|it| it.is_offline || it.stored.is_some())
+        .find(|note| note.is_offline || note.stored.is_some())
     {
         return Some(away.node);
     }
     let replicas = &snapshot.sets.replicas;
-    let mut all = replicas.first()?.context.clone();
+    let mut all_edits = replicas.first()?.context.clone();
     for replica in replicas {
-        all.join(&replica.context);
+        all_edits.join(&replica.context);
     }
-    let mut behind = replicas.iter().filter(|it| !it.context.covers(&all));
-    behind
-        .next()
-        .filter(|_| behind.next().is_none())
-        .map(|it| it.node)
+    let mut behind = replicas
+        .iter()
+        .filter(|replica| !replica.context.covers(&all_edits));
+    match (behind.next(), behind.next()) {
+        (Some(only), None) => Some(only.node),
+        _ => None,
+    }
 }

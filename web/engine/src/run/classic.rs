@@ -1,4 +1,4 @@
-//! The classic OR-Set, fed with the adds, removals and faults of the run.
+//! Mirrors the run's adds, removals and faults in a classic OR-Set, for comparison with Quorate's set ("our set").
 //!
 //! It prunes whenever our set does, with the same age limit (`sets.prune.stability_threshold`), but by age alone.
 //! Connected nodes share one [`TombstoneOrSet`], as if they synced instantly. A fault copies it and a repair joins
@@ -19,7 +19,7 @@ use crate::protocol::tombstones::Cost;
 pub(super) type Elements = Vec<(NodeId, Vec<String>)>;
 
 /// The classic set never prunes an element that is removed again and again. Beyond this size it is dropped.
-const MOST_BYTES: u64 = 4 << 20;
+const MAX_BYTES: u64 = 4 << 20;
 
 /// The classic replicas of all nodes.
 #[derive(Clone, Debug, Default)]
@@ -29,6 +29,7 @@ pub(super) struct Classic {
     before_join: Vec<Side>,
     /// Every element that was ever removed. The set cannot list its tombstones.
     removed: Arc<BTreeSet<String>>,
+    /// Whether the set exceeded [`MAX_BYTES`], and is no longer mirrored.
     is_dropped: bool,
 }
 
@@ -88,17 +89,24 @@ impl Classic {
         }
         let mut nodes: Vec<NodeId> = cluster.replicas().map(|(node, _)| node).collect();
         let known = self.sides.iter().flat_map(|side| &side.nodes);
-        let down: Vec<NodeId> = known.filter(|it| !nodes.contains(it)).copied().collect();
+        let down: Vec<NodeId> = known
+            .filter(|node| !nodes.contains(node))
+            .copied()
+            .collect();
         nodes.extend(down);
-        // A node that has lost its disk brings nothing along.
-        let blank = cluster.replicas();
-        let blank = blank.filter(|(_, replica)| replica.store().context().is_empty());
-        let blank: Vec<NodeId> = blank.map(|(node, _)| node).collect();
+        // A node that has lost its disk has lost its classic set too.
+        let wiped: Vec<NodeId> = cluster
+            .replicas()
+            .filter(|(_, replica)| replica.store().context().is_empty())
+            .map(|(node, _)| node)
+            .collect();
 
         let (before, mut has_joined) = (std::mem::take(&mut self.sides), false);
         for nodes in components(cluster, nodes) {
-            let brings = |node: &NodeId| nodes.contains(node) && !blank.contains(node);
-            let mut parts = before.iter().filter(|side| side.nodes.iter().any(brings));
+            let keeps_its_set = |node: &NodeId| nodes.contains(node) && !wiped.contains(node);
+            let mut parts = before
+                .iter()
+                .filter(|side| side.nodes.iter().any(keeps_its_set));
             let mut side = parts.next().cloned().unwrap_or_default();
             for part in parts {
                 Arc::make_mut(&mut side.set).join(&part.set);
@@ -111,13 +119,13 @@ impl Classic {
         }
     }
 
-    /// The sets of two nodes just before the latest repair, and the join of both.
+    /// Returns the sets of `node` and `other` just before the latest repair, followed by their join.
     pub(super) fn last_join(&self, node: NodeId, other: NodeId) -> Option<[TombstoneOrSet; 3]> {
         let set_of = |node| {
             let side = self
                 .before_join
                 .iter()
-                .find(|it| it.nodes.contains(&node))?;
+                .find(|side| side.nodes.contains(&node))?;
             Some(TombstoneOrSet::clone(&side.set))
         };
         let (own, received) = (set_of(node)?, set_of(other)?);
@@ -128,7 +136,11 @@ impl Classic {
 
     /// The cost on the running node where it is highest, or `None` once the set has been dropped.
     pub(super) fn cost(&self, cluster: Cluster<'_>) -> Option<Cost> {
-        let is_up = |side: &&Side| cluster.replicas().any(|(it, _)| side.nodes.contains(&it));
+        let is_up = |side: &&Side| {
+            cluster
+                .replicas()
+                .any(|(node, _)| side.nodes.contains(&node))
+        };
         let costs = self.sides.iter().filter(is_up).map(|side| Cost {
             tombstones: side.set.tombstones() as u64,
             bytes: side.set.size().total() as u64,
@@ -138,21 +150,22 @@ impl Classic {
 
     /// Stops following the run if the set has reached a size that would slow it down.
     pub(super) fn drop_if_too_large(&mut self, cost: Option<Cost>) {
-        if cost.is_some_and(|cost| cost.bytes > MOST_BYTES) {
+        if cost.is_some_and(|cost| cost.bytes > MAX_BYTES) {
             self.sides.clear();
             self.before_join.clear();
             self.is_dropped = true;
         }
     }
 
-    /// Estimates the bytes of a copy.
+    /// Estimates the memory that a clone takes, in bytes.
     pub(super) fn footprint(&self) -> usize {
         let all = self.sides.iter().chain(&self.before_join);
         let sizes = all.map(|side| side.set.size().total());
         3 * sizes.sum::<usize>()
     }
 
-    /// The elements of each node, and those among them that were resurrected on a running one.
+    /// Returns the elements of each node, and then the resurrected ones: those that the classic set holds although our
+    /// replica on that running node has removed them.
     pub(super) fn elements(&self, cluster: Cluster<'_>) -> (Elements, Elements) {
         let contents: Vec<_> = self.sides.iter().map(Side::contents).collect();
         let (mut all, mut resurrected) = (Vec::new(), Vec::new());
@@ -163,12 +176,18 @@ impl Classic {
             };
             let name = |(name, _): &(&str, Vec<Dot>)| (*name).to_owned();
             all.push((node, elements.iter().map(name).collect()));
-            let ours = cluster.replicas().find(|it| it.0 == node);
-            let is_back = |adds| ours.is_some_and(|(_, it)| has_removed(it.store(), adds));
-            let back = elements.iter().filter(|(_, adds)| is_back(adds));
-            let back: Vec<String> = back.map(name).collect();
-            if !back.is_empty() {
-                resurrected.push((node, back));
+            let our_store = cluster
+                .replicas()
+                .find(|(id, _)| *id == node)
+                .map(|(_, replica)| replica.store());
+            let is_resurrected = |adds| our_store.is_some_and(|store| has_removed(store, adds));
+            let names: Vec<String> = elements
+                .iter()
+                .filter(|(_, adds)| is_resurrected(adds))
+                .map(name)
+                .collect();
+            if !names.is_empty() {
+                resurrected.push((node, names));
             }
         }
         (all, resurrected)
@@ -178,15 +197,19 @@ impl Classic {
     pub(super) fn tombstones(&self) -> Elements {
         let mut all = Vec::new();
         for side in &self.sides {
-            let is_buried = |element: &&String| side.set.remove_tags(element).next().is_some();
-            let names: Vec<_> = self.removed.iter().filter(is_buried).cloned().collect();
+            let has_tombstone = |element: &&String| side.set.remove_tags(element).next().is_some();
+            let names: Vec<_> = self.removed.iter().filter(has_tombstone).cloned().collect();
             all.extend(side.nodes.iter().map(|node| (*node, names.clone())));
         }
         all
     }
 
+    /// Returns the side that `node` is on. An unknown node gets a new side with an empty set.
     fn side_of(&mut self, node: NodeId) -> &mut Side {
-        let known = self.sides.iter().position(|it| it.nodes.contains(&node));
+        let known = self
+            .sides
+            .iter()
+            .position(|side| side.nodes.contains(&node));
         let index = known.unwrap_or_else(|| {
             self.sides.push(Side {
                 nodes: vec![node],

@@ -6,7 +6,7 @@ use super::{Engine, load, stories};
 use crate::protocol::{Run, TracePlay};
 
 impl Engine {
-    /// Notes what stays the same while the run goes on.
+    /// Rebuilds the [`Run`] description for a newly opened run, and schedules it for the next reply.
     pub(super) fn describe(&mut self) {
         let scenario = self.driver.lab().scenario();
         let preset = presets::all()
@@ -17,7 +17,7 @@ impl Engine {
         self.run = Run {
             number: self.run.number + 1,
             name: stories::chapter_of(scenario)
-                .map_or(&*scenario.name, |it| it.title)
+                .map_or(&*scenario.name, |chapter| chapter.title)
                 .into(),
             slug: preset.as_ref().map_or("", |preset| preset.slug),
             about: preset.as_ref().map_or("", |preset| preset.about),

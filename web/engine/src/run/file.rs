@@ -1,4 +1,4 @@
-//! A file that the user gave to the page, read slice by slice: it may be larger than the memory.
+//! Reads a file that the user gave to the page. It is read in slices, because it may not fit into memory.
 
 use std::io::{self, Read, Seek, SeekFrom};
 
@@ -7,8 +7,8 @@ use quorate_traces::{Encoding, TextFile};
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{Blob, FileReaderSync};
 
-/// So much is read at once.
-const SLICE: u64 = 4 << 20;
+/// The number of bytes that one read fetches from the browser.
+const SLICE_BYTES: u64 = 4 << 20;
 
 #[wasm_bindgen]
 extern "C" {
@@ -29,16 +29,17 @@ pub fn text_file(blob: Blob) -> io::Result<TextFile<'static>> {
     TextFile::new(GivenFile::new(blob)?, decode)
 }
 
-/// The bytes of a file of the browser. Only workers may read like this.
+/// A buffered reader for a browser file. It reads synchronously, which only a web worker may do.
 #[derive(Debug)]
 pub struct GivenFile {
     blob: Blob,
     reader: FileReaderSync,
     length: u64,
-    place: u64,
-    /// The bytes at hand, and where the first of them lies.
+    position: u64,
+    /// The buffered bytes.
     slice: Vec<u8>,
-    begin: u64,
+    /// The offset of `slice` in the file.
+    slice_start: u64,
 }
 
 impl GivenFile {
@@ -53,9 +54,9 @@ impl GivenFile {
             )]
             length: blob.size() as u64,
             blob,
-            place: 0,
+            position: 0,
             slice: Vec::new(),
-            begin: 0,
+            slice_start: 0,
         })
     }
 
@@ -64,15 +65,17 @@ impl GivenFile {
         self.length
     }
 
-    /// Has the bytes at the present place at hand.
+    /// Fills the buffer, starting at the current position.
     fn fetch(&mut self) -> io::Result<()> {
         #[expect(clippy::cast_precision_loss, reason = "no file has 2^53 bytes")]
-        let ends = (self.place as f64, (self.place + SLICE) as f64);
-        let part = self.blob.slice_with_f64_and_f64(ends.0, ends.1);
-        let buffer = part.and_then(|part| self.reader.read_as_array_buffer(&part));
-        let buffer = buffer.map_err(|_| unreadable())?;
+        let (start, end) = (self.position as f64, (self.position + SLICE_BYTES) as f64);
+        let buffer = self
+            .blob
+            .slice_with_f64_and_f64(start, end)
+            .and_then(|part| self.reader.read_as_array_buffer(&part))
+            .map_err(|_| unreadable())?;
         self.slice = Uint8Array::new(&buffer).to_vec();
-        self.begin = self.place;
+        self.slice_start = self.position;
         Ok(())
     }
 }
@@ -83,30 +86,30 @@ fn unreadable() -> io::Error {
 
 impl Read for GivenFile {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        if self.place >= self.length {
+        if self.position >= self.length {
             return Ok(0);
         }
-        let at_hand = self.begin..self.begin + self.slice.len() as u64;
-        if !at_hand.contains(&self.place) {
+        let buffered = self.slice_start..self.slice_start + self.slice.len() as u64;
+        if !buffered.contains(&self.position) {
             self.fetch()?;
         }
-        let offset = usize::try_from(self.place - self.begin).unwrap_or(usize::MAX);
+        let offset = usize::try_from(self.position - self.slice_start).unwrap_or(usize::MAX);
         let bytes = self.slice.get(offset..).unwrap_or_default();
-        let taken = bytes.len().min(buffer.len());
-        buffer[..taken].copy_from_slice(&bytes[..taken]);
-        self.place += taken as u64;
-        Ok(taken)
+        let count = bytes.len().min(buffer.len());
+        buffer[..count].copy_from_slice(&bytes[..count]);
+        self.position += count as u64;
+        Ok(count)
     }
 }
 
 impl Seek for GivenFile {
     fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
-        let place = match to {
-            SeekFrom::Start(place) => Some(place),
+        let position = match to {
+            SeekFrom::Start(position) => Some(position),
             SeekFrom::End(by) => self.length.checked_add_signed(by),
-            SeekFrom::Current(by) => self.place.checked_add_signed(by),
+            SeekFrom::Current(by) => self.position.checked_add_signed(by),
         };
-        self.place = place.ok_or(io::ErrorKind::InvalidInput)?;
-        Ok(self.place)
+        self.position = position.ok_or(io::ErrorKind::InvalidInput)?;
+        Ok(self.position)
     }
 }

@@ -1,25 +1,25 @@
-//! Where a run opens, so that what it is named for happens within seconds.
+//! Chooses the time and the speed at which each preset opens, so that its main event happens within seconds.
 
 use quorate_base::Micros;
 
 use crate::speed::Speed;
 use crate::subject::Subject;
 
-/// The speed, the panel and the moment at which a run opens.
+/// The speed, the subject and the time at which a run opens.
 #[derive(Debug)]
 pub struct Opening {
     /// The initial speed.
     pub speed: Speed,
-    /// What it is about.
+    /// The subject that the page switches to.
     pub subject: Subject,
     /// The simulated time at which the run is first shown.
     pub at: Micros,
 }
 
 impl Opening {
-    /// Those of a run of the list.
+    /// Returns the opening of the preset with this slug.
     pub(super) fn of(slug: &str) -> Self {
-        let (stop, subject, at_ms) = match slug {
+        let (speed_stop, subject, at_ms) = match slug {
             "leader-cut-off" => (1, Subject::Elections, 5_800),
             "refused-vote" => (1, Subject::Elections, 1_400),
             "three-carts" => (5, Subject::Merges, 5_500),
@@ -27,12 +27,12 @@ impl Opening {
             "flash-crowd" => (7, Subject::Scaling, 50_000),
             "diurnal" => (8, Subject::Scaling, 0),
             "bad-network" => (2, Subject::Elections, 7_600),
-            // The load of the night needs no more than the five voters.
+            // Skip the night, during which the five voters can serve the load without scaling.
             "long-day" => (10, Subject::Scaling, 4_845_000),
             _ => (Speed::INITIAL.stop(), Subject::Elections, 0),
         };
         Self {
-            speed: Speed::at(stop),
+            speed: Speed::at(speed_stop),
             subject,
             at: Micros::from_millis(at_ms),
         }

@@ -1,4 +1,6 @@
-//! Two futures of one past: that of an action in the past, and the one that it replaced.
+//! Keeps, switches and compares the two branches of a run.
+//!
+//! An action in the past starts a new branch. The part of the run that it replaces is kept as the other branch.
 
 use quorate_base::Micros;
 use quorate_sim::{Difference, Divergence, Lab, LeaderTerm, NextEvent, Progress};
@@ -8,16 +10,16 @@ use crate::format;
 use crate::notice::Notice;
 use crate::protocol::OtherFuture;
 
-/// The future that is not shown.
+/// The branch that is not shown.
 #[derive(Debug)]
 pub(super) struct Other {
     lab: Lab,
-    /// Where it leaves the other one.
+    /// The time at which the branches diverge.
     from: Micros,
 }
 
 impl Other {
-    /// It in outlines.
+    /// Summarizes the branch for the page.
     pub(super) fn outline(&self) -> OtherFuture {
         let history = self.lab.history();
         let is_later = |leader: &&LeaderTerm| leader.to.is_none_or(|to| to > self.from);
@@ -30,7 +32,7 @@ impl Other {
 }
 
 impl Engine {
-    /// Keeps the future that is about to be replaced.
+    /// Keeps `lab` as the other branch, because an action in the past has replaced it.
     pub(super) fn keep_future(&mut self, lab: Lab) {
         self.other = Some(Other {
             from: lab.now(),
@@ -51,21 +53,23 @@ impl Engine {
         self.driver.exchange(&mut other.lab);
         self.other = Some(other);
         self.driver.seek(now);
-        // Its history is another one.
+        // The branches have different histories, so the page needs the whole history again.
         self.history_cursor = quorate_sim::HistoryCursor::default();
         self.unsent.of_run = true;
     }
 
-    /// Tells where both part, and what differs at one and the same time: now, or where the other one ends.
+    /// Shows a notice that says where the branches diverge, and how their nodes differ. They are compared at the
+    /// current time, or at the end of the other branch if that is earlier.
     pub(super) fn compare_futures(&mut self) {
         let Some(other) = &self.other else {
             return;
         };
-        let labs = [self.driver.lab(), &other.lab];
-        let (at, end) = (labs[0].now().min(other.lab.history().end()), labs[1].end());
-        let [mut here, mut there] = labs.map(|lab| copy_at(lab, at));
+        let shown = self.driver.lab();
+        let at = shown.now().min(other.lab.history().end());
+        let end = other.lab.end();
+        let [mut here, mut there] = [shown, &other.lab].map(|lab| copy_at(lab, at));
         let differences = here.compare(&there).differences;
-        // An event further, since the one that parts them may be the next.
+        // Process one more event, because the branches may diverge at the very next one.
         here.step_forward();
         there.step_forward();
         let Some(Divergence { event, sides }) = here.compare(&there).divergence else {
@@ -90,7 +94,7 @@ impl Engine {
     }
 }
 
-/// A copy of a run at a time that it has been at.
+/// Returns a copy of the run at the time `at`, which must already have been simulated.
 fn copy_at(lab: &Lab, at: Micros) -> Lab {
     let mut lab = lab.fork();
     if lab.now() != at {
@@ -103,21 +107,23 @@ fn copy_at(lab: &Lab, at: Micros) -> Lab {
 fn describe_event(side: Option<&NextEvent>, end: Micros) -> String {
     side.map_or_else(
         || "the run has ended".into(),
-        |it| format!("{} at {}", it.text, format::moment(it.at, end)),
+        |event| format!("{} at {}", event.text, format::moment(event.at, end)),
     )
 }
 
-/// A row for each node that differs, below a head; nothing if none does.
+/// Builds a table with a header and a row for each node that differs. It is empty if no node differs.
 fn table(differences: &[Difference]) -> Vec<Vec<String>> {
     if differences.is_empty() {
         return Vec::new();
     }
     let row = |of_node: &[Difference]| {
         let side = |side: usize| {
-            let facts = of_node.iter().map(|it| match (it.what, &*it.sides[side]) {
-                (what, "") => format!("{what}: none"),
-                ("process" | "role", value) => value.to_owned(),
-                (what, value) => format!("{what}: {value}"),
+            let facts = of_node.iter().map(|difference| {
+                match (difference.what, &*difference.sides[side]) {
+                    (what, "") => format!("{what}: none"),
+                    ("process" | "role", value) => value.to_owned(),
+                    (what, value) => format!("{what}: {value}"),
+                }
             });
             facts.collect::<Vec<_>>().join(" · ")
         };

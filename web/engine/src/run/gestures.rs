@@ -13,7 +13,7 @@ use crate::protocol::stories::Phase;
 impl Engine {
     /// Applies the gesture, and lets a paused run show its effect.
     pub(super) fn gesture(&mut self, gesture: Gesture) {
-        // A subject opens with a seek, which the visitor did not ask for and need not wait for.
+        // A subject opens with a seek that the visitor did not ask for. A gesture during a seek is applied afterwards.
         if self.seeking().is_some() {
             return self.driver.postponed.push(gesture);
         }
@@ -24,7 +24,10 @@ impl Engine {
                 let mut offline = replicas::offline(self.driver.lab(), &snapshot);
                 offline.retain(|other| *other != node);
                 offline.extend((!is_online).then_some(node));
-                self.act(&isolating(snapshot.nodes.iter().map(|it| it.id), offline))
+                self.act(&isolating(
+                    snapshot.nodes.iter().map(|view| view.id),
+                    offline,
+                ))
             }
             Gesture::PruneAll => self.act(&Action::PruneAll),
             Gesture::Write(node) => self.write_value(&snapshot, node),
@@ -40,7 +43,8 @@ impl Engine {
         }
     }
 
-    /// Runs on, unless the visitor has pressed Pause. A run about sets pauses again once the replicas could sync.
+    /// Resumes the run, unless the visitor has pressed Pause. A paused run about sets pauses again once the replicas
+    /// have had time to sync.
     fn show_effect(&mut self) {
         let is_guided = self.story_phase() == Phase::Playing;
         if self.driver.hold != Hold::Released {
@@ -58,14 +62,15 @@ impl Engine {
         capacity.saturating_add(capacity / 5)
     }
 
+    /// Writes at `node`, or else at the leader. Shows an error and returns false if that node is not a running leader.
     fn write_value(&mut self, snapshot: &Snapshot, node: Option<NodeId>) -> bool {
         let wanted = node.or(snapshot.leader);
-        let target = snapshot.nodes.iter().find(|it| {
-            let leads = it
+        let target = snapshot.nodes.iter().find(|view| {
+            let leads = view
                 .raft
                 .as_ref()
                 .is_some_and(|raft| raft.role == Role::Leader);
-            Some(it.id) == wanted && leads && it.process == ProcessState::Running
+            Some(view.id) == wanted && leads && view.process == ProcessState::Running
         });
         let Some(target) = target else {
             let detail = "In Raft, only a leader accepts writes, and it takes a majority to elect one. \
@@ -80,7 +85,7 @@ impl Engine {
     }
 }
 
-/// The action after which exactly the `offline` ones of the `nodes` are cut off, each by itself.
+/// Returns the action that isolates each `offline` node, and connects all other `nodes` to each other.
 pub(super) fn isolating(nodes: impl Iterator<Item = NodeId>, mut offline: Vec<NodeId>) -> Action {
     if offline.is_empty() {
         return Action::Heal;

@@ -1,32 +1,32 @@
-//! A small recorded load as a part of a link, so that the link opens without the file.
+//! Embeds a small trace in a link, so that the link opens without the trace's file.
 //!
-//! Only times and counts travel. The other columns of a table and the lines of a log stay with their owner.
+//! The link contains only times and request counts. It never includes other columns or log lines from the file.
 
 use quorate_traces::Trace;
 
 use crate::link;
 
-/// Longer links are cut by mail programs and chats.
-const MOST_LETTERS: usize = 7_000;
-/// A week of minutes. More are not even tried.
-const MOST_ROWS: usize = 10_080;
-/// So many rows never take more.
-const MOST_BYTES: usize = 20 * MOST_ROWS;
+/// The maximum length of the encoded trace. Mail and chat programs truncate longer links.
+const MAX_CHARS: usize = 7_000;
+/// One row per minute for a week. Longer traces are rejected without trying to compress them.
+const MAX_ROWS: usize = 10_080;
+/// An upper bound on the uncompressed size of [`MAX_ROWS`] rows.
+const MAX_BYTES: usize = 20 * MAX_ROWS;
 /// The best compression.
-const LEVEL: u8 = 10;
+const COMPRESSION_LEVEL: u8 = 10;
 
-/// The text for a link; nothing if it would be too long.
+/// Encodes a trace for a link. Returns `None` if the result would be too long.
 pub fn write(trace: &Trace) -> Option<String> {
-    if trace.rows().len() > MOST_ROWS {
+    if trace.rows().len() > MAX_ROWS {
         return None;
     }
-    let text = link::encode(&trace.encode(), LEVEL);
-    (text.len() <= MOST_LETTERS).then_some(text)
+    let text = link::encode(&trace.encode(), COMPRESSION_LEVEL);
+    (text.len() <= MAX_CHARS).then_some(text)
 }
 
-/// The trace of such a text; nothing if that was cut off or changed.
+/// Decodes the output of [`write()`]. Returns `None` if the text is truncated or damaged.
 pub(super) fn read(name: &str, text: &str) -> Option<Trace> {
-    let bytes = link::decode(text, MOST_BYTES)?;
+    let bytes = link::decode(text, MAX_BYTES)?;
     Trace::decode(name, &bytes).ok()
 }
 

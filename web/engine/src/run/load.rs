@@ -1,9 +1,8 @@
-//! Which load drives the cluster, as far as the page lets its user choose.
+//! Applies the load patterns and the fleet settings that the user can choose on the page.
 //!
-//! A load only shows something if it fits the fleet: a day of a large site's traffic drowns five
-//! small nodes, and a small site's never wakes a sixth. So a chosen load is cut to the fleet, and
-//! a dropped trace, whose numbers are given, gets nodes of a size that makes its peak need most of
-//! the fleet. What was fitted is written in the scenario like everything else.
+//! A load demonstrates scaling only if it fits the fleet: a large site's traffic overloads five small nodes, and a
+//! small site's never needs a sixth. So a generated load is scaled to the fleet. A trace has fixed rates, so the node
+//! capacity is chosen such that its peak needs most of the fleet. The fitted values are stored in the scenario.
 
 use quorate_autoscale::{Bounds, Policy};
 use quorate_base::Micros;
@@ -12,16 +11,17 @@ use quorate_traces::{LoadSpec, Trace, TraceSpec};
 
 use crate::protocol::{Fleet, LoadKind};
 
-/// How much faster than recorded a dropped trace is played: a day of minutes in 24 of them.
+/// The default speed-up of a trace. At this speed, a day is replayed in 24 minutes.
 pub(super) const TRACE_SPEED: u32 = 60;
 
-/// A trace of weeks has quiet ones; what its nodes are fitted to is the first day that is played.
-const DAY: Micros = Micros::from_secs(86_400);
+/// Node capacity is fitted to the first day that is replayed, because the load of a long trace varies from week to
+/// week.
+const FITTING_WINDOW: Micros = Micros::from_secs(86_400);
 
-/// Workers beside the voters, where a scenario leaves no room for any.
-const WORKERS: u32 = 9;
+/// The number of workers that a fixed-size fleet may add once it has a varying load.
+const DEFAULT_WORKERS: u32 = 9;
 
-/// What drives `scenario`.
+/// Returns the scenario's load pattern.
 pub(super) const fn kind(scenario: &Scenario) -> LoadKind {
     match scenario.load {
         LoadSpec::Constant { .. } => LoadKind::Constant,
@@ -31,26 +31,26 @@ pub(super) const fn kind(scenario: &Scenario) -> LoadKind {
     }
 }
 
-/// The same scenario under a day and a night: four of them, from half of the smallest fleet to
-/// three quarters of the largest.
+/// Returns the scenario with a daily load cycle over [`rate_range`]. The run has four cycles, unless that would make
+/// one shorter than a minute.
 pub(super) fn diurnal(scenario: &Scenario) -> Scenario {
-    let scenario = with_room(scenario);
-    let (calm, busy) = range(&scenario);
+    let scenario = with_room_to_scale(scenario);
+    let (low, high) = rate_range(&scenario);
     let period_s = (scenario.until.as_secs() / 4).max(60);
     Scenario {
         load: LoadSpec::Diurnal {
-            low: calm,
-            high: busy,
+            low,
+            high,
             period_s,
         },
         ..scenario
     }
 }
 
-/// The same scenario under a flash crowd, within the same range.
+/// Returns the scenario with a flash crowd over [`rate_range`].
 pub(super) fn flash_crowd(scenario: &Scenario) -> Scenario {
-    let scenario = with_room(scenario);
-    let (base, peak) = range(&scenario);
+    let scenario = with_room_to_scale(scenario);
+    let (base, peak) = rate_range(&scenario);
     let crowd = LoadSpec::FlashCrowd {
         base,
         peak,
@@ -66,20 +66,21 @@ pub(super) fn flash_crowd(scenario: &Scenario) -> Scenario {
     }
 }
 
-/// The same scenario under a trace, `speed` times faster than recorded, from `from` or its first
-/// row to its end. A place outside the trace is refused when the run is opened.
+/// Returns the scenario with `trace` as its load, replayed `speed` times faster than recorded. The replay goes from the
+/// date `from`, or the first row, to the end. A date outside the trace is refused when the run is opened.
 pub(super) fn traced(
     scenario: &Scenario,
     trace: &Trace,
     from: Option<String>,
     speed: u32,
 ) -> Scenario {
-    let mut scenario = with_room(scenario);
-    let begin = begin(from.as_deref(), trace);
+    let mut scenario = with_room_to_scale(scenario);
+    let start = start_offset(from.as_deref(), trace);
     let (_, max_nodes) = scenario.fleet_bounds();
-    let capacity = (peak(trace, begin) * 4).div_ceil(u64::from(max_nodes) * 3);
+    // The peak should need three quarters of the largest fleet.
+    let capacity = (peak(trace, start) * 4).div_ceil(u64::from(max_nodes) * 3);
     scenario.service.capacity_per_node = u32::try_from(capacity.max(1)).unwrap_or(u32::MAX);
-    scenario.until = Micros(trace.duration().since(begin).0 / u64::from(speed.max(1)));
+    scenario.until = Micros(trace.duration().since(start).0 / u64::from(speed.max(1)));
     scenario.load = LoadSpec::Trace(TraceSpec {
         from,
         speed,
@@ -88,7 +89,7 @@ pub(super) fn traced(
     scenario
 }
 
-/// The nodes of a scenario.
+/// Returns the node capacity and the size limits of the scenario's fleet.
 pub(super) fn fleet(scenario: &Scenario) -> Fleet {
     let (least, most) = scenario.fleet_bounds();
     Fleet {
@@ -130,7 +131,7 @@ pub(super) fn sized(scenario: &Scenario, fleet: Fleet) -> Result<Scenario, Strin
     }
 }
 
-/// The file a scenario cannot run without.
+/// Returns the trace that the scenario needs, if it has one.
 pub(super) const fn wanted_trace(scenario: &Scenario) -> Option<&TraceSpec> {
     match &scenario.load {
         LoadSpec::Trace(spec) => Some(spec),
@@ -138,23 +139,23 @@ pub(super) const fn wanted_trace(scenario: &Scenario) -> Option<&TraceSpec> {
     }
 }
 
-/// Where in the trace a run begins; at its first row if the place cannot be told.
-fn begin(from: Option<&str>, trace: &Trace) -> Micros {
+/// Returns the offset of the date `from` in the trace, or zero if the date is missing or invalid.
+fn start_offset(from: Option<&str>, trace: &Trace) -> Micros {
     let date = from.and_then(|from| from.trim().parse().ok());
     date.and_then(|date| trace.offset(date))
         .unwrap_or(Micros::ZERO)
 }
 
-/// The busiest step of the trace's first day from `begin`, in requests per second.
-fn peak(trace: &Trace, begin: Micros) -> u64 {
-    let day = begin..begin + DAY;
+/// The busiest step of the trace's first day from `start`, in requests per second.
+fn peak(trace: &Trace, start: Micros) -> u64 {
+    let day = start..start + FITTING_WINDOW;
     let rows = trace.rows().iter().filter(|row| day.contains(&row.offset));
     let busiest = rows.map(|row| row.count_milli).max().unwrap_or(0);
     busiest.saturating_mul(1_000) / trace.step().0.max(1)
 }
 
-/// The load that half of the smallest fleet can bear, and that three quarters of the largest need.
-fn range(scenario: &Scenario) -> (u64, u64) {
+/// Returns a low and a high rate: half the capacity of the smallest fleet, and three quarters of that of the largest.
+fn rate_range(scenario: &Scenario) -> (u64, u64) {
     let (min_nodes, max_nodes) = scenario.fleet_bounds();
     let capacity = u64::from(scenario.service.capacity_per_node);
     (
@@ -163,23 +164,23 @@ fn range(scenario: &Scenario) -> (u64, u64) {
     )
 }
 
-/// The same scenario with a fleet that can grow.
-fn with_room(scenario: &Scenario) -> Scenario {
+/// Returns the scenario with a fleet that can grow. Only a fixed-size fleet is changed.
+fn with_room_to_scale(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     let (min_nodes, max_nodes) = scenario.fleet_bounds();
     if max_nodes > min_nodes {
         return scenario;
     }
-    let roomy = Bounds::new(min_nodes, min_nodes + WORKERS)
+    let scalable = Bounds::new(min_nodes, min_nodes + DEFAULT_WORKERS)
         .ok()
         .and_then(|bounds| with_bounds(&scenario.autoscale, bounds));
-    if let Some(roomy) = roomy {
-        scenario.autoscale = roomy;
+    if let Some(scalable) = scalable {
+        scenario.autoscale = scalable;
     }
     scenario
 }
 
-/// The same policy for another range of sizes; `None` if its other guards do not fit them.
+/// Returns the policy with other size limits, or `None` if they conflict with its other guards.
 fn with_bounds(policy: &Policy, bounds: Bounds) -> Option<Policy> {
     let guards = policy.guards().with_bounds(bounds).ok()?;
     let interval = policy.evaluation_interval();
@@ -223,8 +224,8 @@ mod tests {
             assert_eq!(kind(&changed), wanted);
             let (min_nodes, max_nodes) = changed.fleet_bounds();
             assert!(max_nodes > min_nodes && min_nodes == quiet.fleet_bounds().0);
-            let (calm, busy) = range(&changed);
-            assert!(calm < busy);
+            let (low, high) = rate_range(&changed);
+            assert!(low < high);
             assert!(Lab::new(changed, None).is_ok());
         }
     }

@@ -1,4 +1,4 @@
-//! The notes of the table "Logs and votes": how many copies the latest writes have, and what has become of them.
+//! Annotates the table "Logs and votes" with the number of copies and the outcome of the latest writes.
 
 use quorate_base::NodeId;
 use quorate_raft::EntryKind;
@@ -11,15 +11,18 @@ use crate::protocol::logs::{LogNote, Meter, Verdict};
 /// How many writes have a meter.
 const METERS: usize = 2;
 
+/// Builds the annotations for the current state of the logs.
 pub(super) fn note(lab: &Lab, log: &LogView) -> LogNote {
     let (scenario, writes) = (lab.scenario(), lab.world().writes());
     let mut actions = scenario.actions.iter();
-    let is_scripted = actions.any(|it| matches!(it.action, Action::Put { .. }));
+    let is_scripted = actions.any(|timed| matches!(timed.action, Action::Put { .. }));
     let meters = if writes.is_empty() && is_scripted {
         last_commands(log)
     } else {
         let last = &writes[writes.len().saturating_sub(METERS)..];
-        last.iter().map(|it| copies(it, &log.voters)).collect()
+        last.iter()
+            .map(|write| copies(write, &log.voters))
+            .collect()
     };
     LogNote {
         has_clients: is_scripted || scenario.workload.client_operations_per_second_milli > 0,
@@ -27,19 +30,20 @@ pub(super) fn note(lab: &Lab, log: &LogView) -> LogNote {
         written: lab.world().written_entries().to_vec(),
         overwritten: writes
             .last()
-            .map_or_else(Vec::new, |it| overwritten(it, lab, log)),
+            .map_or_else(Vec::new, |write| overwritten(write, lab, log)),
         meters,
         appends: ballots::latest_appends(lab),
     }
 }
 
+/// Builds the meter that counts the voters that hold one of the visitor's writes.
 fn copies(write: &Write, voters: &[NodeId]) -> Meter {
     Meter {
         label: format!("Copies of {}", letter(write.value)),
         count: write
             .holders
             .iter()
-            .filter(|it| voters.contains(it))
+            .filter(|holder| voters.contains(holder))
             .count(),
         voters: voters.len(),
         verdict: if write.is_superseded || write.holders.is_empty() {
@@ -52,18 +56,23 @@ fn copies(write: &Write, voters: &[NodeId]) -> Meter {
     }
 }
 
-/// The meters of a script's writes, such as that of an injected bug. They have no letters, so the logs identify them.
+/// Builds meters for the latest scripted writes, such as those that demonstrate an injected bug. Unlike the visitor's
+/// writes they have no letter, so they are identified by index and term.
 fn last_commands(log: &LogView) -> Vec<Meter> {
-    let rows = log.rows.iter().filter(|it| log.voters.contains(&it.node));
+    let rows = log.rows.iter().filter(|row| log.voters.contains(&row.node));
     let cells = rows.flat_map(|row| &row.cells);
-    let commands = cells.clone().filter(|it| it.kind == EntryKind::Command);
-    let mut entries: Vec<_> = commands.clone().map(|it| (it.index, it.term)).collect();
+    let commands = cells.clone().filter(|cell| cell.kind == EntryKind::Command);
+    let mut entries: Vec<_> = commands
+        .clone()
+        .map(|cell| (cell.index, cell.term))
+        .collect();
     entries.sort_unstable();
     entries.dedup();
     let meter = |&(index, term): &(u64, u64)| {
-        let is_copy = |it: &&CellView| (it.index, it.term) == (index, term);
-        let replaces =
-            |it: &CellView| it.index == index && it.term != term && it.safety == Safety::Committed;
+        let is_copy = |cell: &&CellView| (cell.index, cell.term) == (index, term);
+        let replaces = |cell: &CellView| {
+            cell.index == index && cell.term != term && cell.safety == Safety::Committed
+        };
         let copies = || commands.clone().filter(is_copy);
         Meter {
             label: format!("Entry {index}, term {term}"),
@@ -71,7 +80,7 @@ fn last_commands(log: &LogView) -> Vec<Meter> {
             voters: log.voters.len(),
             verdict: if cells.clone().any(replaces) {
                 Verdict::Lost
-            } else if copies().any(|it| it.safety == Safety::Committed) {
+            } else if copies().any(|cell| cell.safety == Safety::Committed) {
                 Verdict::Committed
             } else {
                 Verdict::NotCommitted
@@ -85,13 +94,13 @@ fn last_commands(log: &LogView) -> Vec<Meter> {
 /// The nodes that have dropped a write, each with the entry that took its place.
 fn overwritten(write: &Write, lab: &Lab, log: &LogView) -> Vec<(NodeId, String)> {
     let cause = |node: NodeId| {
-        let row = log.rows.iter().find(|it| it.node == node)?;
-        let entry = row.cells.iter().rfind(|it| it.index <= write.index)?;
+        let row = log.rows.iter().find(|row| row.node == node)?;
+        let entry = row.cells.iter().rfind(|cell| cell.index <= write.index)?;
         let leader = lab
             .history()
             .leaders()
             .iter()
-            .find(|it| it.term == entry.term)?;
+            .find(|leader| leader.term == entry.term)?;
         Some(format!("by {}'s entry {}", leader.node, entry.index))
     };
     let nodes = write.overwritten_on.iter();

@@ -19,6 +19,7 @@ pub(super) fn with_actions(mut scenario: Scenario, text: &str) -> Option<Scenari
     Some(scenario)
 }
 
+/// Parses one action of the form `time.kind.argument`.
 fn read(part: &str) -> Option<TimedAction> {
     let (at, rest) = part.split_once('.')?;
     let action = match rest.split_once('.')? {

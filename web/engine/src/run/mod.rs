@@ -1,7 +1,7 @@
-//! The engine: the run, in a thread of its own.
+//! The engine, which owns the current run and answers the page's requests one at a time.
 //!
-//! It answers requests of the page, one by one. It knows no browser but in `worker`, so that all of it is tested
-//! natively.
+//! Only [`worker`] and [`mod@file`] use browser APIs, so everything else is tested natively. The methods of [`Engine`]
+//! are spread over the submodules by topic.
 
 mod agreement;
 mod ballots;
@@ -17,6 +17,7 @@ mod description;
 mod driver;
 pub mod file;
 pub mod first_look;
+mod frame;
 mod futures;
 mod gestures;
 mod lanes;
@@ -46,56 +47,52 @@ use std::sync::Arc;
 
 use futures::Other;
 use quorate_base::Micros;
-use quorate_sim::watch::Cluster;
-use quorate_sim::{
-    Action, DecisionView, FlightKind, Focus, HistoryCursor, Lab, Mutant, NodeView, ProcessState,
-    Scenario, Snapshot, Verdict, presets,
-};
+use quorate_sim::{Action, Focus, HistoryCursor, Lab, Mutant, Scenario, Verdict, presets};
 use quorate_traces::Trace;
 
 use crate::notice::{Notice, Offer};
 use crate::protocol::builder::Form;
-use crate::protocol::stage::StageNotes;
 use crate::protocol::stories::Phase;
-use crate::protocol::{Cadence, Direction, Link, Picture, Reply, Request, Run, RunSource};
+use crate::protocol::{Cadence, Direction, Link, Reply, Request, Run, RunSource};
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 use cards::Cards;
-use driver::{COPIES, Driver, Hold, Mode, Stop};
-use opening::Asked;
+use driver::{COPIES, Driver, Mode, Stop};
+use opening::AmbiguousFile;
 use parking::Parked;
 use policies::Rivals;
 use stories::Pacing;
 use tuning::Tuner;
 
-/// A run, and what was given to it from outside.
+/// The current run, and the state that the page's requests have built up around it.
 #[derive(Debug)]
 pub struct Engine {
     driver: Driver,
-    /// What the page concentrates on. A picture has the details of this subject only.
+    /// The subject that the page shows. A frame has the details of this subject only.
     subject: Subject,
-    /// What the page's copy of the history has.
+    /// How much of the history has been sent to the page.
     history_cursor: HistoryCursor,
-    /// The decision that the page looks at; nothing means the latest.
+    /// The time of the selected scaling decision. `None` selects the latest.
     decision: Option<Micros>,
-    /// What is told of the run as a whole.
+    /// The description of the current run.
     run: Run,
-    /// The trace that was loaded last; runs that are driven by it are reopened with it.
+    /// The most recently loaded trace. A scenario that needs a trace is opened with it.
     trace: Option<Arc<Trace>>,
     /// The trace that drives the current run.
     shown_trace: Option<Arc<Trace>>,
-    /// A scenario from a link that waits for its trace, and the link.
-    waiting: Option<Scenario>,
-    arrival: Option<Link>,
-    /// The file that left a question open, and what was answered so far.
-    asked: Option<Asked>,
-    /// The rule that the nodes of the run break.
+    /// A scenario that cannot open until the user provides its trace.
+    pending_scenario: Option<Scenario>,
+    /// The link that the pending scenario came from, if any.
+    pending_link: Option<Link>,
+    /// A file that can be read in several ways, while the user chooses one.
+    ambiguous_file: Option<AmbiguousFile>,
+    /// The bug that is injected into the nodes, or [`Mutant::NONE`].
     mutant: Mutant,
     /// The same run with or without its bug, if it is from the list of bugs.
     #[cfg(feature = "mutants")]
     trial: Option<bugs::Trial>,
-    /// The future that an action in the past has replaced.
+    /// The other branch, if an action in the past has created one.
     other: Option<Other>,
     /// The run that each subject last had.
     parked: [Option<Parked>; Subject::ALL.len()],
@@ -104,13 +101,14 @@ pub struct Engine {
     tuner: Tuner,
     cards: Cards,
     pacing: Pacing,
-    /// What the next reply brings beside the picture.
+    /// The contents of the next reply, apart from the frame.
     unsent: Unsent,
 }
 
-/// What the page has not been told yet.
+/// Output that waits for the next reply. See [`Reply`] for the fields.
 #[derive(Debug, Default)]
 struct Unsent {
+    /// Whether the run's description has changed.
     of_run: bool,
     subject: Option<Subject>,
     tab: Option<Tab>,
@@ -121,7 +119,7 @@ struct Unsent {
 }
 
 impl Default for Engine {
-    /// The run that a page shows where it is asked for nothing else: the first of the presets.
+    /// Creates an engine with the first preset as its run.
     fn default() -> Self {
         let presets = presets::all();
         let first = presets.first().expect("there is at least one preset");
@@ -140,9 +138,9 @@ impl Default for Engine {
             },
             trace: None,
             shown_trace: None,
-            waiting: None,
-            arrival: None,
-            asked: None,
+            pending_scenario: None,
+            pending_link: None,
+            ambiguous_file: None,
             mutant: Mutant::NONE,
             #[cfg(feature = "mutants")]
             trial: None,
@@ -160,7 +158,7 @@ impl Default for Engine {
 }
 
 impl Engine {
-    /// Does what is asked, and tells what is new. `clock` reads the wall clock in milliseconds.
+    /// Handles a request, and returns what has changed. `clock` reads the wall clock in milliseconds.
     pub fn answer(&mut self, request: Request, clock: &dyn Fn() -> f64) -> Reply {
         match request {
             Request::Turn { cadence, wall_ms } => self.turn(cadence, wall_ms, clock),
@@ -177,7 +175,7 @@ impl Engine {
                 tuning,
                 is_dragging,
             } => self.tune(tuning, is_dragging),
-            Request::Answer(number) => self.settle(number),
+            Request::Answer(number) => self.answer_file_question(number),
             Request::Gesture(gesture) => self.gesture(gesture),
             Request::Continue => {
                 self.forget_later_steps();
@@ -187,10 +185,10 @@ impl Engine {
             }
             Request::Explore => {
                 self.driver.is_exploring = true;
-                self.driver.look_again();
+                self.driver.request_frame();
             }
-            Request::Undo => self.edit(Direction::Back),
-            Request::Redo => self.edit(Direction::Forward),
+            Request::Undo => self.undo_or_redo(Direction::Back),
+            Request::Redo => self.undo_or_redo(Direction::Forward),
             Request::SwapFutures => self.swap_futures(),
             Request::CompareFutures => self.compare_futures(),
             Request::Seek(to) => self.driver.seek(to),
@@ -214,19 +212,19 @@ impl Engine {
                 if subject != Subject::Merges {
                     self.driver.breakpoints.merge = None;
                 }
-                self.driver.look_again();
+                self.driver.request_frame();
             }
             Request::PauseOn(kinds) => self.driver.breakpoints.marks = kinds,
             Request::GoToMerge(direction) => self.go_to_merge(direction),
             Request::HoldCards(nodes) => {
                 self.cards.held = nodes;
-                self.driver.look_again();
+                self.driver.request_frame();
             }
             Request::SetFocus(focus) => self.driver.set_focus(focus),
             Request::ShowBallot(number) => self.driver.choose_ballot(number),
             Request::SetDecision(at) => {
                 self.decision = at;
-                self.driver.look_again();
+                self.driver.request_frame();
             }
             #[cfg(feature = "mutants")]
             Request::RemoveBug => self.remove_bug(),
@@ -238,8 +236,10 @@ impl Engine {
         self.reply()
     }
 
+    /// Spends one turn's time budget: first on a replay with new settings or on the run, then on the other scaling
+    /// policies. Afterwards it applies the gestures that a seek has postponed.
     fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
-        self.driver.watch(self.subject);
+        self.driver.set_slow_motion_subject(self.subject);
         let started_ms = clock();
         if self.tuner.is_busy() {
             self.continue_tuning(&|| clock() - started_ms < cadence.budget_ms(true));
@@ -258,7 +258,8 @@ impl Engine {
         }
     }
 
-    /// Most steps of a story are reached within one turn. Then the page never shows the way there.
+    /// Works on a pending seek right away. Most story steps are reached within this budget, so the page never shows the
+    /// moments in between.
     fn start_seek(&mut self, clock: &dyn Fn() -> f64) {
         if self.driver.lab().seeking().is_some() {
             let deadline_ms = clock() + Cadence::Frame.budget_ms(true);
@@ -277,7 +278,7 @@ impl Engine {
         self.unsent.text = Some(lab.scenario().to_json());
     }
 
-    /// Everything that is new.
+    /// Builds a reply from everything that has changed since the previous one.
     fn reply(&mut self) -> Reply {
         let unsent = std::mem::take(&mut self.unsent);
         if unsent.of_run {
@@ -289,7 +290,7 @@ impl Engine {
             running: self.driver.mode() != Mode::Paused,
             seeking: self.seeking(),
             speed: self.driver.speed(),
-            reached: self.driver.reached(),
+            reached: self.driver.achieved_permille(),
             subject: unsent.subject,
             tab: unsent.tab,
             notice: unsent.notice,
@@ -299,117 +300,8 @@ impl Engine {
         }
     }
 
-    fn picture(&mut self) -> Picture {
-        let mut snapshot = self.driver.snapshot();
-        let evaluations = std::mem::take(&mut snapshot.scaling.decisions);
-        // The simulator samples this once a second, but the headline and the chart must agree with the nodes.
-        let is_ready =
-            |it: &&NodeView| matches!(it.process, ProcessState::Running | ProcessState::Paused);
-        snapshot.scaling.ready = snapshot.nodes.iter().filter(is_ready).map(|_| 1).sum();
-        if self.subject == Subject::Elections {
-            // On a slow network, the messages of the set and the metrics would bury those of Raft.
-            let others = [
-                FlightKind::SetDelta,
-                FlightKind::SetAck,
-                FlightKind::Control,
-            ];
-            snapshot.flights.retain(|it| !others.contains(&it.kind));
-        }
-        let stage = self.stage_notes(&snapshot, &evaluations);
-        let lab = self.driver.lab();
-        let describe = |chosen| match self.subject {
-            Subject::Scaling => decisions::describe(lab, &evaluations, chosen),
-            _ => (Vec::new(), None),
-        };
-        let (decisions, decision) = describe(self.decision);
-        // The card follows every check, but the headline follows the last order until it is carried out.
-        let resizing = decisions.iter().rfind(|it| it.current != it.target);
-        let order = resizing.and_then(|it| describe(Some(it.at)).1);
-        let autoscaler = status::Autoscaler {
-            decision: order.as_ref(),
-            evaluation: evaluations.last(),
-            cooldown_until: stage.fleet.cooldown_until,
-        };
-        let report = (self.subject == Subject::Tombstones).then(|| tombstones::report(lab));
-        let (tombstones, classic) = report.flatten().unzip();
-        let featured = tombstones
-            .as_deref()
-            .and_then(|it| tombstones::featured(it, &snapshot));
-        let (headline, featured) = featured.unzip();
-        snapshot.status =
-            status::caption(&self.driver, &snapshot, self.subject, autoscaler, headline);
-        #[cfg(feature = "mutants")]
-        let comparison = self
-            .trial
-            .as_mut()
-            .map(|it| it.compare(lab, &mut snapshot.status));
-        #[cfg(not(feature = "mutants"))]
-        let comparison = None;
-        let excuse = match lab.world().verdict() {
-            Verdict::ExpectedLoss { breach, .. } => Some(breach.to_string()),
-            Verdict::Clean | Verdict::Violated { .. } => None,
-        };
-        if let Some(text) = tuning::headline(&stage.fleet) {
-            snapshot.status = text;
-        }
-        let story = self.tell_story(&mut snapshot.status);
-        if self.driver.hold == Hold::Waiting {
-            let headline = snapshot.status.lines().next().unwrap_or_default();
-            snapshot.status =
-                format!("{headline}\nThe run is paused. Press Run to see what follows.");
-        }
-        let is_compared = story.iter().any(|it| it.is_about("merge.classic"));
-        Picture {
-            story,
-            merge: self
-                .subject
-                .shows_sets()
-                .then(|| merges::details(lab, is_compared))
-                .flatten(),
-            ballot: (self.subject == Subject::Elections)
-                .then(|| ballots::view(lab, self.driver.chosen_ballot()))
-                .flatten(),
-            snapshot: Arc::new(snapshot),
-            history: lab.history().update(&mut self.history_cursor),
-            decision,
-            decisions,
-            excuse,
-            comparison,
-            classic: classic.unwrap_or_default(),
-            tombstones,
-            featured,
-            stage,
-        }
-    }
-
-    fn stage_notes(&mut self, snapshot: &Snapshot, evaluations: &[DecisionView]) -> StageNotes {
-        let mut notes = StageNotes::default();
-        match self.subject {
-            Subject::Merges | Subject::Tombstones => {
-                let lab = self.driver.lab();
-                notes = replicas::notes(lab, snapshot);
-                self.cards.follow(lab, snapshot, &notes.replicas);
-                if let Some(tracker) = Cluster(lab.world()).watcher::<tombstones::Tracker>() {
-                    notes.lanes = tracker.lanes.view(&self.cards.open, &snapshot.flights);
-                }
-                if self.pauses_at("ignored") {
-                    notes
-                        .lanes
-                        .events
-                        .extend(lanes::last_ignored(lab, &notes.lanes));
-                }
-            }
-            Subject::Elections => notes.log = logs::note(self.driver.lab(), &snapshot.log),
-            Subject::Scaling => {
-                notes.fleet = self.fleet_note(evaluations);
-                notes.log.order = evaluations.iter().rev().find_map(|it| it.index);
-            }
-        }
-        notes.is_slowed = self.driver.is_slowed();
-        notes
-    }
-
-    /// Acts on the cluster for the visitor, now. A story follows, or steps aside. Returns whether that was possible.
+    /// Applies a visitor's action now, and returns whether it was accepted. If the action is the story's next step, the
+    /// story advances to it. A story that was guiding the run then pauses.
     fn act(&mut self, action: &Action) -> bool {
         let was_guided = !matches!(self.story_phase(), Phase::Turn | Phase::Aside);
         self.keep_up_with(action);
@@ -421,7 +313,8 @@ impl Engine {
         is_done
     }
 
-    /// A refused action is reported, and has no effect.
+    /// Applies an action, and starts a new branch if the run is in its past. A refused action is reported, has no
+    /// effect, and returns false.
     fn apply(&mut self, action: &Action) -> bool {
         let lab = self.driver.lab();
         let replaced = (lab.now() < lab.history().end()).then(|| lab.fork());
@@ -440,12 +333,12 @@ impl Engine {
         true
     }
 
-    /// Takes the last action back, or does it again.
-    fn edit(&mut self, direction: Direction) {
+    /// Undoes or redoes the visitor's last action, or shows a notice if there is none.
+    fn undo_or_redo(&mut self, direction: Direction) {
         if direction == Direction::Back && self.undo_tuning() {
             return;
         }
-        if self.driver.edit(direction) {
+        if self.driver.undo_or_redo(direction) {
             // A story that kept running would take the step again.
             if self.story_phase() == Phase::Waiting {
                 self.driver.set_mode(Mode::Paused);
@@ -463,12 +356,12 @@ impl Engine {
         self.unsent.notice = Some(Notice::error(title, detail));
     }
 
-    /// Says why the run stopped by itself.
+    /// Shows a notice that explains why the run stopped by itself.
     fn report(&mut self, stop: Option<Stop>) {
         let notice = match stop {
             None => return,
             Some(Stop::Breakpoint) => {
-                // If it paused at a decision, that one is to be shown.
+                // Select the latest scaling decision, in case the run paused at one.
                 self.decision = None;
                 return;
             }
@@ -483,7 +376,7 @@ impl Engine {
                     witness,
                 )
                 .offering(Offer::ShowInvariants),
-                // Nothing is wrong with the program then, as the command line says, too.
+                // The scenario broke an assumption, so this is not a bug. The command line reports it in the same way.
                 Verdict::ExpectedLoss {
                     breach, invariant, ..
                 } => Notice::wanted(
@@ -496,7 +389,7 @@ impl Engine {
         self.unsent.notice = Some(notice);
     }
 
-    /// Brings up to date what is told of the run: its link has all that was done by hand.
+    /// Updates the parts of the run's description that the visitor's actions change, such as its link.
     fn refresh_run(&mut self) {
         let lab = self.driver.lab();
         self.run.address = lab.scenario().to_fragment();

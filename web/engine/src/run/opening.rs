@@ -1,8 +1,7 @@
-//! Opening runs: from the list of scenarios, from a link, from a file.
+//! Opens runs from presets, links and files.
 //!
-//! Whatever comes from outside may be wrong, and a laboratory that answers a bad link with a blank page or, worse,
-//! with some other run, has lost its user's trust. Every way in therefore ends in exactly one of two states: the
-//! run that was asked for, or the run that was there before and a notice that says what was wrong.
+//! Links and files may be invalid. The page must never respond with a blank screen, or silently show a different run.
+//! So every entry point either opens the requested run, or keeps the previous run and shows a notice with the error.
 
 use std::sync::Arc;
 
@@ -24,18 +23,18 @@ use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 
-/// A scenario has no more bytes than this.
-const MOST_OF_SCENARIO: u64 = 4 << 20;
+/// A larger file is not parsed as a scenario.
+const MAX_SCENARIO_BYTES: u64 = 4 << 20;
 
-/// So long the whole of a recorded load takes to pass by.
-const SHOWN_IN: Micros = Micros::from_secs(75);
+/// The wall-clock time in which a newly loaded trace should play to its end.
+const TRACE_PLAYBACK_TIME: Micros = Micros::from_secs(75);
 
 /// The warning about a scenario that has an earlier version.
 const MAY_DIFFER: &str = "The scenario keeps its settings and actions, but the run may differ from the one that was shared.";
 
-/// A file that can be read in more than one way.
+/// A trace file that can be read in several ways, with the user's choices so far and the open question.
 #[derive(Debug)]
-pub(super) struct Asked {
+pub(super) struct AmbiguousFile {
     name: String,
     file: TextFile<'static>,
     choices: Choices,
@@ -43,7 +42,7 @@ pub(super) struct Asked {
 }
 
 impl Engine {
-    /// Opens what is asked for, or says why not.
+    /// Opens the run from `source`, or shows a notice that explains why it cannot.
     pub(super) fn enter(&mut self, source: RunSource) {
         match source {
             RunSource::Default => self.enter_preset(presets::all().remove(0)),
@@ -97,6 +96,7 @@ impl Engine {
         }
     }
 
+    /// Opens a scenario, and plays it from the opening's time at the opening's speed.
     pub(super) fn enter_at(&mut self, scenario: Scenario, opening: &Opening) {
         if self.open(scenario, Mutant::NONE) {
             self.driver.set_speed(opening.speed);
@@ -107,7 +107,7 @@ impl Engine {
         }
     }
 
-    /// A run from a link starts by itself, unless the link names a moment to look at.
+    /// Opens the run of a link. It starts to play, unless the link names a time to pause at.
     pub(super) fn enter_link(&mut self, link: &Link) {
         let Opened {
             scenario,
@@ -119,25 +119,25 @@ impl Engine {
                 return self.notify(Notice::error("This link cannot be opened.", detail));
             }
         };
-        let before = self.trace.clone();
-        // Rows that are damaged are as good as none: the run asks for its file.
+        let previous_trace = self.trace.clone();
+        // If the embedded trace is damaged, it is ignored, and the run asks for the file instead.
         if let (Some(wanted), Some(text)) = (load::wanted_trace(&scenario), &link.load)
             && let Some(trace) = linked_load::read(&wanted.name, text)
         {
             self.trace = Some(Arc::new(trace));
         }
-        if self.open(scenario, broken_by(link)) {
+        if self.open(scenario, mutant_of(link)) {
             if is_migrated {
                 self.notify(Notice::told(
                     "This link is from an earlier release.",
                     MAY_DIFFER,
                 ));
             }
-            return self.arrive(link);
+            return self.apply_link_playback(link);
         }
-        self.trace = before;
-        if self.waiting.is_some() {
-            self.arrival = Some(link.clone());
+        self.trace = previous_trace;
+        if self.pending_scenario.is_some() {
+            self.pending_link = Some(link.clone());
             self.warn_of_migration(is_migrated);
         }
     }
@@ -152,8 +152,8 @@ impl Engine {
         }
     }
 
-    /// Goes to the moment of a link.
-    fn arrive(&mut self, link: &Link) {
+    /// Applies the link's speed, and seeks to its time. Without a time, the run starts to play.
+    fn apply_link_playback(&mut self, link: &Link) {
         if let Some(speed) = link.speed {
             self.driver.set_speed(speed);
         }
@@ -163,7 +163,7 @@ impl Engine {
         }
     }
 
-    /// Opens the present scenario with a change, from its beginning. It runs if the last one did.
+    /// Opens a changed copy of the current scenario at its beginning. It plays if the current run was playing.
     pub(super) fn reopen(&mut self, change: impl FnOnce(&Scenario) -> Scenario) {
         let (mode, scenario) = (self.driver.mode(), change(self.driver.lab().scenario()));
         if self.open(scenario, self.mutant) {
@@ -178,14 +178,16 @@ impl Engine {
             name: name.into(),
             ..change(lab.scenario())
         };
-        scenario.actions.retain(|it| !it.action.changes_load());
+        scenario
+            .actions
+            .retain(|timed| !timed.action.changes_load());
         if self.open(scenario, self.mutant) {
             self.driver.set_mode(Mode::Running);
         }
     }
 
-    /// Takes a file: a recorded load, or a scenario. A bad one changes nothing. `progress` is told how many bytes
-    /// are done.
+    /// Opens a file as a scenario or as a trace. An invalid file changes nothing. `progress` receives the number of
+    /// bytes read so far.
     pub(super) fn open_file(
         &mut self,
         name: &str,
@@ -206,29 +208,30 @@ impl Engine {
                     self.warn_of_migration(opened.is_migrated);
                 }
             }
-            // Whatever else is an object in JSON may be the answer of a monitoring system.
+            // JSON with a seed was meant as a scenario. Any other JSON may be a trace from a monitoring system.
             Some(Err(error)) if text.is_some_and(|text| text.contains("\"seed\"")) => {
-                self.refuse(name, error.to_string());
+                self.refuse_file(name, error.to_string());
             }
-            _ => self.open_load(name, file, Choices::default(), progress),
+            _ => self.open_trace(name, file, Choices::default(), progress),
         }
     }
 
-    /// Reads the file that left something open again, with one more answer.
-    pub(super) fn settle(&mut self, number: usize) {
-        let Some(asked) = self.asked.take() else {
+    /// Reads the ambiguous file again, with the user's answer to the open question.
+    pub(super) fn answer_file_question(&mut self, number: usize) {
+        let Some(ambiguous) = self.ambiguous_file.take() else {
             return;
         };
-        match asked.question.answers.get(number) {
+        match ambiguous.question.answers.get(number) {
             Some(answer) => {
-                let choices = asked.choices.with(answer.choice.clone());
-                self.open_load(&asked.name, asked.file, choices, &mut |_| {});
+                let choices = ambiguous.choices.with(answer.choice.clone());
+                self.open_trace(&ambiguous.name, ambiguous.file, choices, &mut |_| {});
             }
-            None => self.asked = Some(asked),
+            None => self.ambiguous_file = Some(ambiguous),
         }
     }
 
-    fn open_load(
+    /// Reads a file as a trace and replays it. If the file is ambiguous, this asks the user how to read it.
+    fn open_trace(
         &mut self,
         name: &str,
         mut file: TextFile<'static>,
@@ -236,9 +239,10 @@ impl Engine {
         progress: &mut dyn FnMut(u64),
     ) {
         let mut opened = Trace::open(name, &mut file, &choices, progress);
-        // A link may have been made with the first of several columns, without a question. Its hash tells.
+        // A link may have been made from the first of several columns. If that column has the hash that the pending
+        // scenario wants, there is no need to ask.
         if matches!(opened, Err(OpenError::Unclear(_)))
-            && let Some(wanted) = self.waiting.as_ref().and_then(load::wanted_trace)
+            && let Some(wanted) = self.pending_scenario.as_ref().and_then(load::wanted_trace)
             && let Ok(first) = Trace::open(name, &mut file, &Choices::lenient(), progress)
             && first.trace.hash() == wanted.hash
         {
@@ -247,17 +251,17 @@ impl Engine {
         let result = match opened {
             Ok(opened) => {
                 let notes = opened.notes.iter().map(|note| format!(" Note: {note}."));
-                let words = opened.form.to_string() + "." + &notes.collect::<String>();
-                self.play(name, opened.trace, &words)
+                let summary = opened.form.to_string() + "." + &notes.collect::<String>();
+                self.replay_trace(name, opened.trace, &summary)
             }
             Err(OpenError::Unclear(question)) => {
                 let title = format!("{name} can be read in more than one way.");
                 let mut notice = Notice::wanted(title, question.what.clone(), Offer::ChooseFile);
                 let answers = question.answers.iter().enumerate();
                 notice.offers = answers
-                    .map(|(number, answer)| Offer::Answer((number, on_a_button(answer))))
+                    .map(|(number, answer)| Offer::Answer((number, button_label(answer))))
                     .collect();
-                self.asked = Some(Asked {
+                self.ambiguous_file = Some(AmbiguousFile {
                     name: name.to_owned(),
                     file,
                     choices,
@@ -268,16 +272,16 @@ impl Engine {
             }
             Err(error) => Err(error.to_string()),
         };
-        self.asked = None;
+        self.ambiguous_file = None;
         if let Err(reason) = result {
-            self.refuse(name, reason);
+            self.refuse_file(name, reason);
         }
     }
 
-    /// Plays a recorded load, at a speed that shows all of it.
-    fn play(&mut self, name: &str, trace: Trace, words: &str) -> Result<(), String> {
+    /// Replays a trace in the pending scenario, or else in the current one. `summary` says how the file was read.
+    fn replay_trace(&mut self, name: &str, trace: Trace, summary: &str) -> Result<(), String> {
         let trace = Arc::new(trace);
-        let scenario = self.waiting.clone().unwrap_or_else(|| {
+        let scenario = self.pending_scenario.clone().unwrap_or_else(|| {
             let mut scenario = load::traced(
                 self.driver.lab().scenario(),
                 &trace,
@@ -285,26 +289,28 @@ impl Engine {
                 load::TRACE_SPEED,
             );
             // The visitor's own load would hide the file's.
-            scenario.actions.retain(|it| !it.action.changes_load());
+            scenario
+                .actions
+                .retain(|timed| !timed.action.changes_load());
             scenario
         });
-        let mutant = self.arrival.as_ref().map_or(self.mutant, broken_by);
+        let mutant = self.pending_link.as_ref().map_or(self.mutant, mutant_of);
         let lab = Lab::with_mutant(scenario, Some(&trace), COPIES, mutant)
             .map_err(|error| error.to_string())?;
-        let arrival = self.arrival.take();
+        let pending_link = self.pending_link.take();
         let capacity = lab.scenario().service.capacity_per_node;
         self.trace = Some(trace);
         self.show(lab, mutant);
-        if let Some(link) = arrival {
-            self.arrive(&link);
+        if let Some(link) = pending_link {
+            self.apply_link_playback(&link);
         } else {
             self.driver
-                .set_speed(Speed::to_show(self.run.end, SHOWN_IN));
+                .set_speed(Speed::to_show(self.run.end, TRACE_PLAYBACK_TIME));
             self.driver.set_mode(Mode::Running);
             self.unsent.tab = Some(Tab::Scaling);
         }
         let detail = format!(
-            "{words} The run has restarted. Each node serves {} {} per second.",
+            "{summary} The run has restarted. Each node serves {} {} per second.",
             format::thousands(u64::from(capacity)),
             if capacity == 1 { "request" } else { "requests" },
         );
@@ -315,7 +321,7 @@ impl Engine {
         Ok(())
     }
 
-    /// Opens a scenario, paused, with nodes that break a rule or none, or says why not. True if it opened.
+    /// Opens a scenario, paused, with the injected bug `mutant`. On failure, it shows a notice and returns false.
     pub(super) fn open(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
         let wanted = load::wanted_trace(&scenario);
         let trace = self.trace.as_ref().filter(|_| wanted.is_some());
@@ -335,7 +341,7 @@ impl Engine {
     }
 
     fn ask_for_trace(&mut self, wanted: &TraceSpec, scenario: Scenario) {
-        self.waiting = Some(scenario);
+        self.pending_scenario = Some(scenario);
         self.unsent.wanted = Some(wanted.name.clone());
         let title = format!("This run needs {}.", wanted.name);
         let detail = format!(
@@ -347,17 +353,19 @@ impl Engine {
         self.notify(Notice::wanted(title, detail, Offer::ChooseFile));
     }
 
+    /// Makes `lab` the current run.
     pub(super) fn show(&mut self, lab: Lab, mutant: Mutant) {
         let driver = Driver::new(lab, self.driver.speed(), self.driver.focus().clone());
         self.replace_driver(driver, mutant);
         self.describe();
     }
 
-    fn refuse(&mut self, name: &str, reason: String) {
+    fn refuse_file(&mut self, name: &str, reason: String) {
         let notice = Notice::error(format!("{name} was not loaded."), reason);
         self.notify(notice.offering(Offer::ChooseFile));
     }
 
+    /// Sends a notice with the next reply, replacing any unsent one.
     pub(super) fn notify(&mut self, notice: Notice) {
         self.unsent.notice = Some(notice);
     }
@@ -373,14 +381,14 @@ fn read_link(link: &Link) -> Result<Opened, String> {
     Ok(opened)
 }
 
-/// The rule that the nodes of a link's run break.
-fn broken_by(link: &Link) -> Mutant {
+/// Returns the bug that a link injects, or [`Mutant::NONE`].
+fn mutant_of(link: &Link) -> Mutant {
     let rule = link.rule.as_deref().and_then(Mutant::find);
     rule.unwrap_or_default()
 }
 
-/// An answer as short as a button wants it.
-fn on_a_button(answer: &Answer) -> String {
+/// Returns a label for an answer that is short enough for a button.
+fn button_label(answer: &Answer) -> String {
     match &answer.choice {
         Choice::Column(name) => name.clone(),
         Choice::Sum => "Sum of all columns".to_owned(),
@@ -388,9 +396,9 @@ fn on_a_button(answer: &Answer) -> String {
     }
 }
 
-/// The text of a file that may be a scenario: an object in JSON, and not too long.
+/// Returns the file's text if it could be a scenario: it is not too large, and starts like a JSON object.
 fn scenario_text(file: &mut TextFile<'_>) -> Option<String> {
-    if file.length() > MOST_OF_SCENARIO {
+    if file.length() > MAX_SCENARIO_BYTES {
         return None;
     }
     let text = file.read_to_string().ok()?;

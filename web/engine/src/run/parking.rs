@@ -21,7 +21,7 @@ pub(super) struct Parked {
 }
 
 impl Engine {
-    /// Turns to the run that the subject last had, or else to the `last` link to it, or else to its story.
+    /// Switches to the subject's parked run. If there is none, this opens the link `last`, or else the subject's story.
     pub(super) fn enter_subject(&mut self, subject: Subject, last: Option<&Link>) {
         if subject == self.subject && self.is_worth_keeping() {
             // The address bar now has only the subject's name, and needs the run again.
@@ -44,9 +44,9 @@ impl Engine {
 
     /// Shows another run, and keeps the current one for its subject.
     pub(super) fn replace_driver(&mut self, mut driver: Driver, mutant: Mutant) {
-        // What was being waited or looked for would replace this run.
-        self.waiting = None;
-        self.arrival = None;
+        // Drop the pending scenario, or it would replace the new run when its trace arrives.
+        self.pending_scenario = None;
+        self.pending_link = None;
         #[cfg(feature = "mutants")]
         {
             self.trial = None;
@@ -69,7 +69,8 @@ impl Engine {
         self.mutant = mutant;
     }
 
-    /// Injected bugs are opened from their list, and the default run belongs to no subject.
+    /// Whether to park the current run when another one opens. A run with an injected bug is reopened from the list of
+    /// bugs instead, and the untouched default run belongs to no subject.
     pub(super) fn is_worth_keeping(&self) -> bool {
         let lab = self.driver.lab();
         let is_untouched = lab.scenario().actions.is_empty();

@@ -22,11 +22,11 @@ use crate::subject::Subject;
 /// The chart widens in steps of this many seconds, and has this many samples.
 const CHART_SECONDS: u64 = 240;
 /// The time that the other policies get in a turn even if the run has used all of it, in milliseconds.
-const LEAST_SHARE_MS: f64 = 2.0;
-/// A policy that is further behind is catching up after a seek, which is not worth waiting for.
-const CLOSE_BEHIND: Micros = Micros::from_secs(10);
+const MIN_RIVAL_BUDGET_MS: f64 = 2.0;
+/// The run waits for a rival that lags by less than this. One that lags more is catching up after a seek.
+const MAX_AWAITED_LAG: Micros = Micros::from_secs(10);
 
-/// The run under each policy that is not selected.
+/// The rivals: one simulation of the run for each policy that is not selected.
 #[derive(Debug, Default)]
 pub(super) struct Rivals {
     all: Vec<Rival>,
@@ -34,6 +34,7 @@ pub(super) struct Rivals {
     pub(super) are_outdated: bool,
 }
 
+/// The run under one other policy.
 #[derive(Debug)]
 struct Rival {
     world: World,
@@ -54,10 +55,12 @@ impl Rival {
         self.totals.push(self.world.totals());
     }
 
-    /// Whether what it has simulated so far is also the beginning of this run.
-    fn begins(&self, scenario: &Scenario) -> bool {
+    /// Whether `scenario` matches what this rival has simulated so far, so that the rival need not start again.
+    fn is_prefix_of(&self, scenario: &Scenario) -> bool {
         let past = |mut scenario: Scenario| {
-            scenario.actions.retain(|it| it.at <= self.world.now());
+            scenario
+                .actions
+                .retain(|timed| timed.at <= self.world.now());
             scenario
         };
         past(self.world.edited_scenario()) == past(scenario.clone())
@@ -96,7 +99,9 @@ impl Engine {
     /// The policy of this kind as it was last selected, or else the default one.
     fn policy_of(&self, kind: &str) -> Option<Policy> {
         let mut earlier = self.driver.earlier_policies.iter();
-        let own = earlier.find(|it| it.strategy().kind() == kind).cloned();
+        let own = earlier
+            .find(|policy| policy.strategy().kind() == kind)
+            .cloned();
         own.or_else(|| default_of(kind, self.driver.lab().scenario()))
     }
 
@@ -112,7 +117,7 @@ impl Engine {
         };
         let (now, is_exploring) = (self.driver.destination(), self.driver.is_exploring);
         let mut earlier = self.driver.earlier_policies.clone();
-        earlier.retain(|it| it.strategy().kind() != kind);
+        earlier.retain(|policy| policy.strategy().kind() != kind);
         earlier.push(lab.scenario().autoscale.clone());
         let hold = self.driver.hold;
         self.reopen(|scenario| Scenario {
@@ -125,11 +130,12 @@ impl Engine {
         self.driver.earlier_policies = earlier;
     }
 
-    /// Whether the run holds back so that all policies stay level. It does not if the visitor wants to skip ahead.
+    /// Whether the run skips this turn so that the rivals can catch up. It never waits at the two highest speeds.
     pub(super) fn waits_for_rivals(&self) -> bool {
         let lab = self.driver.lab();
-        let is_close_behind =
-            |it: &Rival| (it.next_second()..it.next_second() + CLOSE_BEHIND).contains(&lab.now());
+        let is_close_behind = |rival: &Rival| {
+            (rival.next_second()..rival.next_second() + MAX_AWAITED_LAG).contains(&lab.now())
+        };
         self.subject == Subject::Scaling
             && self.driver.mode() == Mode::Running
             && self.driver.speed() < Speed::FASTEST.slower()
@@ -140,36 +146,44 @@ impl Engine {
     /// Simulates the other policies up to now, for what remains of the turn.
     pub(super) fn advance_rivals(&mut self, cadence: Cadence, spent_ms: &dyn Fn() -> f64) {
         self.update_rivals();
-        let budget_ms = cadence.budget_ms(self.driver.mode() != Mode::Running) + LEAST_SHARE_MS;
+        let budget_ms =
+            cadence.budget_ms(self.driver.mode() != Mode::Running) + MIN_RIVAL_BUDGET_MS;
         let now = self.driver.lab().now();
-        while let Some(last) = self.rivals.all.iter_mut().min_by_key(|it| it.totals.len())
-            && last.next_second() <= now
+        while let Some(slowest) = self
+            .rivals
+            .all
+            .iter_mut()
+            .min_by_key(|rival| rival.totals.len())
+            && slowest.next_second() <= now
         {
-            last.advance_one_second();
-            self.driver.look_again();
-            // Only now, because the run waits for them however slow the machine is.
+            slowest.advance_one_second();
+            self.driver.request_frame();
+            // Check the budget only after a step. The run waits for the rivals, so they must progress even on a slow
+            // machine.
             if spent_ms() >= budget_ms {
                 break;
             }
         }
     }
 
-    /// Gives the other policies the visitor's changes. One whose past has changed starts again.
+    /// Applies the visitor's changes to the rivals. A rival whose past has changed starts again from zero.
     fn update_rivals(&mut self) {
-        if !std::mem::take(&mut self.rivals.are_outdated) && !self.unsent.of_run {
+        let are_outdated = std::mem::take(&mut self.rivals.are_outdated);
+        if !are_outdated && !self.unsent.of_run {
             return;
         }
         let lab = self.driver.lab();
-        let mut before = std::mem::take(&mut self.rivals.all);
-        let rival = |kind: &str| {
+        let mut old_rivals = std::mem::take(&mut self.rivals.all);
+        let rival_for = |kind: &str| {
             let autoscale = self.policy_of(kind)?;
             let scenario = Scenario {
                 autoscale,
                 ..lab.scenario().clone()
             };
-            let is_usable = |it: &Rival| it.bug == self.run.broken && it.begins(&scenario);
-            let mut rival = match before.iter().position(is_usable) {
-                Some(index) => before.swap_remove(index),
+            let is_usable =
+                |rival: &Rival| rival.bug == self.run.broken && rival.is_prefix_of(&scenario);
+            let mut rival = match old_rivals.iter().position(is_usable) {
+                Some(index) => old_rivals.swap_remove(index),
                 None => Rival {
                     world: World::with_mutant(
                         scenario,
@@ -189,10 +203,12 @@ impl Engine {
         let mut kinds = POLICIES.map(|(kind, ..)| kind).to_vec();
         for policy in &self.driver.earlier_policies {
             let kind = policy.strategy().kind();
-            kinds.extend((!kinds.contains(&kind)).then_some(kind));
+            if !kinds.contains(&kind) {
+                kinds.push(kind);
+            }
         }
         kinds.retain(|kind| *kind != kind_of(lab.world()));
-        self.rivals.all = kinds.into_iter().filter_map(rival).collect();
+        self.rivals.all = kinds.into_iter().filter_map(rival_for).collect();
     }
 
     /// The score of the selected policy.
@@ -204,7 +220,7 @@ impl Engine {
         }
     }
 
-    /// The notes of the subject Scaling.
+    /// Builds the chart data and the scores for the subject Scaling.
     pub(super) fn fleet_note(&mut self, evaluations: &[DecisionView]) -> FleetNote {
         self.update_rivals();
         let lab = self.driver.lab();
@@ -222,16 +238,17 @@ impl Engine {
             load_at(
                 &lab.scenario().actions,
                 at,
-                curve.as_ref().map_or(0, |it| it.rate_at(at)),
+                curve.as_ref().map_or(0, |curve| curve.rate_at(at)),
             )
         };
-        let wait_at = |at| wait_at(lab, at, ready_at(lab.world(), at), rate_at(at));
-        let story = self.next_pause().map(|at| {
+        let wait_reason_at = |at| wait_at(lab, at, ready_at(lab.world(), at), rate_at(at));
+        // During a story, the chart reaches one start-up time past the next pause, rounded up to a minute.
+        let story_span = self.next_pause().map(|at| {
             (at + lab.scenario().service.startup)
                 .as_secs()
                 .next_multiple_of(60)
         });
-        // A young run would leave most of the chart empty.
+        // Start with half the width, or most of the chart would be empty at first.
         let span = if now <= CHART_SECONDS / 2 {
             CHART_SECONDS / 2
         } else {
@@ -241,9 +258,9 @@ impl Engine {
             policy: kind_of(lab.world()),
             cooldown_until: cooldown_until(lab, evaluations),
             next_check: next_check(lab, lab.now() + Micros(1)),
-            span: Micros::from_secs(story.unwrap_or(span)),
-            waits: sample(now, stride, &wait_at),
-            load: sample(now, stride, &rate_at),
+            span: Micros::from_secs(story_span.unwrap_or(span)),
+            waits: sample_changes(now, stride, &wait_reason_at),
+            load: sample_changes(now, stride, &rate_at),
             band: band(evaluations),
             scores,
             tuning: tuning_of(lab.scenario()),
@@ -259,14 +276,14 @@ fn stride(now: u64) -> u64 {
 
 /// The score of a world that has reached the second `until`, without its queues.
 fn score(world: &World, totals: Totals, until: u64, now: u64) -> Score {
-    // The first sample comes after one second.
+    // The first fleet sample is taken after one second. Until then, count the ready nodes as paid.
     let paid_at = |at| ready_at(world, at).max(fleet_at(world, at).paid.into());
     Score {
         policy: kind_of(world),
         node_seconds: totals.node_seconds,
         overloaded_seconds: totals.overloaded_seconds,
-        ready: sample(until, stride(now), &|at| ready_at(world, at)),
-        paid: sample(until, stride(now), &paid_at),
+        ready: sample_changes(until, stride(now), &|at| ready_at(world, at)),
+        paid: sample_changes(until, stride(now), &paid_at),
         waiting: Vec::new(),
         most_waiting: totals.most_waiting,
         behind: (until < now).then(|| Micros::from_secs(until)),
@@ -290,8 +307,8 @@ fn sample_every<T>(until: u64, stride: u64, value_at: &dyn Fn(Micros) -> T) -> V
         .collect()
 }
 
-/// The same, but only the changes.
-fn sample<T: Copy + PartialEq>(
+/// Samples like [`sample_every`], but drops samples whose value has not changed.
+fn sample_changes<T: Copy + PartialEq>(
     until: u64,
     stride: u64,
     value_at: &dyn Fn(Micros) -> T,

@@ -1,4 +1,4 @@
-//! The notes on the cards of the replicas: whether each is online, and its tombstones.
+//! Builds the notes on the replicas' cards: whether each replica is online, and which tombstones it holds.
 //!
 //! On the page, a tombstone is a stored record of a removal from the set, as [`removals`] lists them. Views read these
 //! notes and not the snapshot, which omits the tombstones of an element that another add keeps in the set.
@@ -17,46 +17,58 @@ use crate::protocol::stage::{MOST_CHIPS, ReplicaNote, StageNotes};
 
 /// The notes of the subjects Merges and Tombstones.
 pub(super) fn notes(lab: &Lab, snapshot: &Snapshot) -> StageNotes {
-    let (agreement, offline) = (Agreement::of(snapshot), offline(lab, snapshot));
-    let chip = |tombstone: &&Tombstone| {
-        let element =
-            String::from_utf8_lossy(&tombstone.path.last().unwrap_or_default()).into_owned();
-        (
-            (element, tombstone.removes[0]),
-            snapshot.sets.frontier.contains(tombstone.dot),
-        )
-    };
-    let note = |&NodeView { id, process, .. }: &NodeView| {
-        let disk = (process == ProcessState::Crashed).then(|| lab.world().stored_set(id));
-        let (store, stored) = disk.unzip();
-        let running = Cluster(lab.world()).replicas().find(|(it, _)| *it == id);
-        let mut tombstones = store
-            .or(running.map(|(_, it)| it.store()))
-            .map_or(Vec::new(), removals);
-        tombstones.sort_unstable_by_key(|it| (Reverse(it.at), it.dot));
-        ReplicaNote {
-            node: id,
-            is_offline: offline.contains(&id),
-            group: None,
-            tombstones: tombstones.iter().take(MOST_CHIPS).map(chip).collect(),
-            tombstone_count: tombstones.len(),
-            stored,
-        }
-    };
-    let mut replicas: Vec<_> = snapshot.nodes.iter().map(note).collect();
-    let (members, groups): (Vec<_>, _) = holdings(snapshot, &replicas).into_iter().unzip();
+    let agreement = Agreement::of(snapshot);
+    let offline = offline(lab, snapshot);
+    let mut replicas: Vec<_> = snapshot
+        .nodes
+        .iter()
+        .map(|node| replica_note(lab, snapshot, node, offline.contains(&node.id)))
+        .collect();
+    let groups = holdings(snapshot, &replicas);
     for note in &mut replicas {
-        note.group = members.iter().position(|it| it.contains(&note.node));
+        note.group = groups
+            .iter()
+            .position(|group| group.nodes.contains(&note.node));
     }
     StageNotes {
         replicas,
-        groups,
+        groups: groups.into_iter().map(|group| group.description).collect(),
         agreement: agreement.describe(lab),
         is_converged: agreement.is_converged(),
         ..StageNotes::default()
     }
 }
 
+/// Builds the note of one node, without its group. The tombstones of a crashed node are read from its disk.
+fn replica_note(lab: &Lab, snapshot: &Snapshot, node: &NodeView, is_offline: bool) -> ReplicaNote {
+    let is_crashed = node.process == ProcessState::Crashed;
+    let (disk_store, stored) = is_crashed.then(|| lab.world().stored_set(node.id)).unzip();
+    let running_store = Cluster(lab.world())
+        .replicas()
+        .find(|(id, _)| *id == node.id)
+        .map(|(_, replica)| replica.store());
+    let mut tombstones = disk_store.or(running_store).map_or(Vec::new(), removals);
+    tombstones.sort_unstable_by_key(|tombstone| (Reverse(tombstone.at), tombstone.dot));
+    let chip = |tombstone: &&Tombstone| {
+        let element =
+            String::from_utf8_lossy(&tombstone.path.last().unwrap_or_default()).into_owned();
+        let is_confirmed = snapshot.sets.frontier.contains(tombstone.dot);
+        ((element, tombstone.removes[0]), is_confirmed)
+    };
+    ReplicaNote {
+        node: node.id,
+        is_offline,
+        group: None,
+        tombstones: tombstones.iter().take(MOST_CHIPS).map(chip).collect(),
+        tombstone_count: tombstones.len(),
+        stored,
+    }
+}
+
+/// Returns the nodes of the snapshot that are cut off from the main part of the network.
 pub(super) fn offline(lab: &Lab, snapshot: &Snapshot) -> Vec<NodeId> {
-    offline::among(Cluster(lab.world()), snapshot.nodes.iter().map(|it| it.id))
+    offline::among(
+        Cluster(lab.world()),
+        snapshot.nodes.iter().map(|node| node.id),
+    )
 }

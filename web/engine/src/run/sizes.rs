@@ -1,4 +1,4 @@
-//! The clusters whose size the visitor chooses.
+//! Builds a scenario for each subject with the number of nodes that the visitor chooses.
 
 use quorate_autoscale::Policy;
 use quorate_base::{Micros, NodeId};
@@ -12,12 +12,13 @@ use super::stories::script::{self, MILK, N1};
 use crate::speed::Speed;
 use crate::subject::Subject;
 
-/// Raft gains nothing from more voters, and every write would wait for more of them.
-const MOST_VOTERS: u32 = 9;
-/// By then, all further nodes have joined.
+/// The maximum number of voters. Raft gains nothing from more, and every write would wait for more of them.
+const MAX_VOTERS: u32 = 9;
+/// The time at which these runs open. By then, the nodes that do not vote have joined.
 const OPENING: Micros = Micros::from_secs(8);
 
 impl Engine {
+    /// Opens and plays a cluster of this many nodes for the current subject.
     pub(super) fn enter_cluster(&mut self, nodes: u32) {
         if self.open(cluster(self.subject, nodes), Mutant::NONE) {
             self.driver.set_speed(Speed::at(match self.subject {
@@ -30,28 +31,29 @@ impl Engine {
         }
     }
 
-    /// The list of undoable actions cannot tell, because it is empty after a reload.
+    /// Whether the run has actions that its script lacks. This compares with the script, because the undo list is empty
+    /// after a reload.
     pub(super) fn is_edited(&self) -> bool {
         let lab = self.driver.lab();
         let script = stories::chapter_of(lab.scenario())
-            .map(|it| (it.script)())
+            .map(|chapter| (chapter.script)())
             .or_else(|| Some(presets::find(self.run.slug)?.scenario))
             .unwrap_or_else(|| cluster(self.subject, self.run.fleet.most.clamp(3, 50)));
         let mut actions = lab.scenario().actions.iter();
-        actions.any(|it| !script.actions.contains(it))
+        actions.any(|timed| !script.actions.contains(timed))
     }
 }
 
 fn cluster(subject: Subject, nodes: u32) -> Scenario {
     let mut scenario = match subject {
-        Subject::Merges => fixed(script::eggs_and_milk(), nodes, &[script::add(N1, "tea")]),
+        Subject::Merges => fixed_fleet(script::eggs_and_milk(), nodes, &[script::add(N1, "tea")]),
         Subject::Tombstones => {
             let node = NodeId(nodes.into());
             let actions = [Action::Isolate { node }, script::remove(N1, MILK)];
-            fixed(script::eggs_and_milk(), nodes, &actions)
+            fixed_fleet(script::eggs_and_milk(), nodes, &actions)
         }
-        Subject::Elections => fixed(script::cluster(3, Vec::new()), nodes, &[]),
-        Subject::Scaling => growing(nodes),
+        Subject::Elections => fixed_fleet(script::cluster(3, Vec::new()), nodes, &[]),
+        Subject::Scaling => growing_fleet(nodes),
     };
     if subject.shows_sets() {
         // To prune, a node must hear from every other.
@@ -59,14 +61,15 @@ fn cluster(subject: Subject, nodes: u32) -> Scenario {
     }
     scenario.name = format!("{nodes} nodes");
     scenario.until = Micros::from_secs(1_200);
-    scenario.raft.max_voters = MOST_VOTERS;
+    scenario.raft.max_voters = MAX_VOTERS;
     scenario.raft.max_learners = 0;
     scenario
 }
 
-/// The autoscaler starts the nodes that do not vote, to reach its minimum.
-fn fixed(mut scenario: Scenario, nodes: u32, actions: &[Action]) -> Scenario {
-    scenario.voters = nodes.min(MOST_VOTERS);
+/// Gives a scenario a fleet of exactly `nodes` nodes, and schedules `actions` just after [`OPENING`]. The autoscaler
+/// starts the nodes that do not vote, to reach its minimum.
+fn fixed_fleet(mut scenario: Scenario, nodes: u32, actions: &[Action]) -> Scenario {
+    scenario.voters = nodes.min(MAX_VOTERS);
     scenario.service.startup = Micros::from_secs(1);
     // Otherwise the others would stop waiting for an offline node after a minute.
     scenario.sets.fence_after = scenario.sets.prune.stability_threshold;
@@ -83,8 +86,8 @@ fn fixed(mut scenario: Scenario, nodes: u32, actions: &[Action]) -> Scenario {
 }
 
 /// A fleet that needs all of its nodes for a flash crowd.
-fn growing(nodes: u32) -> Scenario {
-    let voters = nodes.div_ceil(2).clamp(3, MOST_VOTERS);
+fn growing_fleet(nodes: u32) -> Scenario {
+    let voters = nodes.div_ceil(2).clamp(3, MAX_VOTERS);
     let load = LoadSpec::FlashCrowd {
         base: (50 * voters).into(),
         peak: (75 * nodes).max(110 * voters).into(),

@@ -1,17 +1,21 @@
-//! The reasons why a fleet waits, from the autoscaler's decisions and their orders.
+//! Works out why a fleet's capacity lags behind its load, from the autoscaler's decisions and their orders.
 
 use quorate_autoscale::StrategyRecord;
 use quorate_base::Micros;
 use quorate_sim::{DecisionOutcome, DecisionView, Lab};
 
-/// The key of the [wait](crate::protocol::stage::WAITS) in the second from `at`, or an empty one.
+/// Returns why the fleet waits in the second that starts at `at`: a key of [`WAITS`](crate::protocol::stage::WAITS), or
+/// an empty string if it does not wait or the reason is unknown.
 pub(super) fn wait_at(lab: &Lab, at: Micros, ready: u64, rate_milli: u64) -> &'static str {
     let service = &lab.scenario().service;
     // Orders follow a check within milliseconds, so the middle of the second is typical of it.
     let at = at + Micros::from_millis(500);
     let decisions = || lab.world().orders().decisions();
-    let latest = decisions().rfind(|it| it.committed_at.is_some_and(|since| since <= at));
-    if let Some((order, committed_at)) = latest.and_then(|it| Some((it, it.committed_at?))) {
+    let latest_committed =
+        decisions().rfind(|order| order.committed_at.is_some_and(|since| since <= at));
+    if let Some(order) = latest_committed
+        && let Some(committed_at) = order.committed_at
+    {
         let decision = &order.view.decision;
         let grows = decision.target > decision.current;
         let executed_at = match order.outcome {
@@ -22,25 +26,31 @@ pub(super) fn wait_at(lab: &Lab, at: Micros, ready: u64, rate_milli: u64) -> &'s
             _ => return "drain",
         };
         if let StrategyRecord::Threshold(record) = &decision.chain.strategy
-            && let Some(end) = executed_at.map(|it| it + record.cooldown.length)
+            && let Some(end) = executed_at.map(|start| start + record.cooldown.length)
             && at < next_check(lab, end)
         {
             return if at < end { "cooldown" } else { "check" };
         }
     }
     let is_overloaded = rate_milli > ready * u64::from(service.capacity_per_node) * 1_000;
-    if !is_overloaded && value_at(lab.world().fleet_samples(), at).is_some_and(|it| it.is_holding) {
+    if !is_overloaded
+        && value_at(lab.world().fleet_samples(), at).is_some_and(|sample| sample.is_holding)
+    {
         return "hold";
     }
-    // The simulator keeps only the latest decisions.
-    let first_change = lab.history().fleet_sizes().get(1).zip(decisions().next());
-    let is_forgotten = first_change.is_some_and(|(size, kept)| size.at.max(at) < kept.view.at);
+    // The simulator keeps only the latest decisions. If both `at` and the first resize precede the oldest of them, the
+    // order that would explain this second may have been discarded.
+    let first_resize = lab.history().fleet_sizes().get(1);
+    let is_forgotten = first_resize
+        .zip(decisions().next())
+        .is_some_and(|(resize, oldest_kept)| resize.at.max(at) < oldest_kept.view.at);
+    let (_, max_nodes) = lab.scenario().fleet_bounds();
     let check = next_check(lab, at);
     if is_forgotten || !is_overloaded {
         ""
-    } else if ready >= lab.scenario().fleet_bounds().1.into() {
+    } else if ready >= max_nodes.into() {
         "limit"
-    } else if check > lab.now() || decisions().any(|it| it.view.at == check) {
+    } else if check > lab.now() || decisions().any(|order| order.view.at == check) {
         "check"
     } else {
         "unordered"
@@ -56,9 +66,10 @@ pub(super) fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<
     // The cooldown starts when an order is executed. A scale-out is executed once it is committed. A scale-in first
     // drains its nodes, so only the next evaluation knows of its cooldown.
     let mut changes = lab.world().orders().decisions();
-    let growth = changes
-        .find(|it| it.view.at == latest.at && latest.decision.target > latest.decision.current);
-    let end = match growth.and_then(|it| it.committed_at) {
+    let growth = changes.find(|order| {
+        order.view.at == latest.at && latest.decision.target > latest.decision.current
+    });
+    let end = match growth.and_then(|order| order.committed_at) {
         Some(at) => at + record.cooldown.length,
         None => latest.at + record.cooldown.remaining(),
     };
@@ -71,7 +82,7 @@ pub(super) fn next_check(lab: &Lab, at: Micros) -> Micros {
     Micros(at.0.next_multiple_of(interval.max(Micros::from_secs(1)).0))
 }
 
-/// The latest of a series of changes at this time.
+/// Returns the value in effect at the time `at`, from a list of changes that is sorted by time.
 pub(super) fn value_at<T: Copy>(changes: &[(Micros, T)], at: Micros) -> Option<T> {
     let past = &changes[..changes.partition_point(|(from, _)| *from <= at)];
     past.last().map(|(_, value)| *value)

@@ -1,4 +1,4 @@
-//! The engine as a worker of the browser: messages in, messages out.
+//! Runs the engine or the dashboard in a web worker, and exchanges encoded messages with the page.
 
 use js_sys::{Array, Uint8Array};
 use quorate_sim::wire::{self, Wire, from_bytes};
@@ -13,18 +13,18 @@ use crate::failure;
 use crate::notice::Notice;
 use crate::protocol::{Message, Reply, dashboard};
 
-/// What the page waits for before it asks for anything.
+/// The worker's first message. The page sends no request until it has received it.
 const READY: &str = "ready";
 
-/// A file of fewer bytes is read before its user could look at the progress.
-const LONG: u64 = 32 << 20;
+/// A smaller file is read so quickly that progress reports would be useless.
+const MIN_BYTES_FOR_PROGRESS: u64 = 32 << 20;
 
-/// Takes over the worker, whose name says which page it serves.
+/// Installs the worker's message handler. The worker's name says whether it serves the dashboard or the laboratory.
 pub fn start() {
     failure::install_hook(|title, detail| {
-        let words = Array::of2(&title.into(), &detail.into());
-        // Nothing is left to do if even this fails: the console has the message.
-        let _ = scope().post_message(&words);
+        let report = Array::of2(&title.into(), &detail.into());
+        // If posting fails, the message is still in the console.
+        let _ = scope().post_message(&report);
     });
     let answer = if scope().name() == dashboard::WORKER {
         serve_dashboard()
@@ -33,7 +33,7 @@ pub fn start() {
     };
     scope().set_onmessage(Some(answer.as_ref().unchecked_ref()));
     answer.forget();
-    // It fails only where there is no page to hear it.
+    // Posting fails only if the page is gone.
     let _ = scope().post_message(&JsValue::from_str(READY));
 }
 
@@ -67,29 +67,29 @@ fn now_ms() -> f64 {
     scope().performance().map_or(0.0, |clock| clock.now())
 }
 
-/// Sends a message, whose bytes the page owns then.
+/// Sends a message to the page. Its buffer is transferred instead of copied.
 fn send(message: &impl Wire) {
     let bytes = Uint8Array::from(wire::to_bytes(message).as_slice());
-    let owned = Array::of1(&bytes.buffer());
-    // It fails only where there is no page to hear it.
-    let _ = scope().post_message_with_transfer(&bytes, &owned);
+    let transferred = Array::of1(&bytes.buffer());
+    // Posting fails only if the page is gone.
+    let _ = scope().post_message_with_transfer(&bytes, &transferred);
 }
 
-/// Opens a file, and tells how far it has come if that takes long.
+/// Opens a file in the engine, and reports progress to the page if the file is large.
 fn read(engine: &mut Engine, file: &File) -> Reply {
     let name = file.name();
     match text_file(file.clone().unchecked_into()) {
-        Ok(given) => {
-            let length = given.length();
-            let mut told = 0;
+        Ok(text) => {
+            let length = text.length();
+            let mut reported_percent = 0;
             let mut progress = |bytes: u64| {
                 let percent = bytes.saturating_mul(100) / length.max(1);
-                if length >= LONG && percent > told {
-                    told = percent;
+                if length >= MIN_BYTES_FOR_PROGRESS && percent > reported_percent {
+                    reported_percent = percent;
                     send(&Message::Reading((name.clone(), percent)));
                 }
             };
-            engine.open_file(&name, given, &mut progress);
+            engine.open_file(&name, text, &mut progress);
         }
         Err(error) => {
             engine.notify(Notice::error(

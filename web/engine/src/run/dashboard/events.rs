@@ -1,13 +1,14 @@
-//! What has happened between two readings, whether the tour or a visitor caused it.
+//! Detects events by comparing two consecutive readings of the cluster. The tour's and the visitor's actions are
+//! detected in the same way.
 
 use quorate_base::{Micros, NodeId};
 use quorate_sim::ProcessState;
 
-use super::facts::{Conflict, Facts};
+use super::facts::{Conflict, Facts, Leader};
 use super::node::Node;
 use crate::protocol::dashboard::Element;
 
-/// Something that deserves a sentence.
+/// An event that the narrator can describe in a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Event {
     Added(NodeId, Element),
@@ -16,15 +17,28 @@ pub(super) enum Event {
     AddWon(Conflict),
     Removed(NodeId, Element),
     Pruned(Element),
-    Crashed { node: NodeId, was_leader: bool },
+    Crashed {
+        node: NodeId,
+        was_leader: bool,
+    },
+    /// These nodes are campaigning.
     Stood(Vec<NodeId>),
-    Split { term: u64 },
-    Elected { node: NodeId, term: u64 },
+    /// The vote of this term was split.
+    Split {
+        term: u64,
+    },
+    Elected {
+        node: NodeId,
+        term: u64,
+    },
     Restarted(NodeId),
     QuorumLost,
     LoadRose,
     LoadFell,
-    Ordered { decided_at: Micros },
+    /// The leader ordered more nodes.
+    Ordered {
+        decided_at: Micros,
+    },
     Booted(Vec<NodeId>),
     Draining(NodeId),
     Stopped(NodeId),
@@ -33,25 +47,33 @@ pub(super) enum Event {
 /// The events between two readings. The most notable one comes last.
 pub(super) fn between(before: &Facts, after: &Facts) -> Vec<Event> {
     let mut events = Vec::new();
-    of_sets(before, after, &mut events);
-    of_scaling(before, after, &mut events);
-    of_elections(before, after, &mut events);
-    of_actions(before, after, &mut events);
+    push_set_events(before, after, &mut events);
+    push_scaling_events(before, after, &mut events);
+    push_election_events(before, after, &mut events);
+    push_action_events(before, after, &mut events);
     events
 }
 
 /// The nodes of both readings for which a condition has become true.
 fn became(before: &Facts, after: &Facts, condition: fn(&Node) -> bool) -> Vec<NodeId> {
-    after.ids(|node| condition(node) && before.node(node.id).is_some_and(|it| !condition(it)))
+    after.ids(|node| {
+        condition(node)
+            && before
+                .node(node.id)
+                .is_some_and(|earlier| !condition(earlier))
+    })
 }
 
-fn of_sets(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
+fn push_set_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
     // A node that has seen a removal lacks its tombstone only after some node has pruned it.
     let is_pruned = |facts: &Facts, dot| {
-        let tombstone = facts.tombstones.iter().find(|it| it.dot == dot);
-        let holders = tombstone.map_or(&[][..], |it| &it.holders);
-        let mut nodes = facts.nodes.iter().filter(|it| it.epoch.is_some());
-        nodes.any(|it| it.seen.contains(dot) && !holders.contains(&it.id))
+        let tombstone = facts
+            .tombstones
+            .iter()
+            .find(|tombstone| tombstone.dot == dot);
+        let holders = tombstone.map_or(&[][..], |tombstone| &tombstone.holders);
+        let mut nodes = facts.nodes.iter().filter(|node| node.epoch.is_some());
+        nodes.any(|node| node.seen.contains(dot) && !holders.contains(&node.id))
     };
     for tombstone in &before.tombstones {
         if is_pruned(after, tombstone.dot) && !is_pruned(before, tombstone.dot) {
@@ -63,16 +85,16 @@ fn of_sets(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
     }
 }
 
-fn of_scaling(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
-    let draining = became(before, after, |it| it.process == ProcessState::Draining);
+fn push_scaling_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
+    let draining = became(before, after, |node| node.process == ProcessState::Draining);
     events.extend(draining.into_iter().map(Event::Draining));
-    let stopped = before.ids(|it| after.node(it.id).is_none());
+    let stopped = before.ids(|node| after.node(node.id).is_none());
     events.extend(stopped.into_iter().map(Event::Stopped));
-    let booted = became(before, after, |it| !it.is_booting());
+    let booted = became(before, after, |node| !node.is_booting());
     if !booted.is_empty() {
         events.push(Event::Booted(booted));
     }
-    if let Some(order) = after.order.as_ref().map(|it| &it.view)
+    if let Some(order) = after.order.as_ref().map(|order| &order.view)
         && order.at > before.now
         && order.decision.target > order.decision.current
     {
@@ -82,25 +104,25 @@ fn of_scaling(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
     }
 }
 
-fn of_elections(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
-    // A node that is cut off asks for pre-votes again and again, which nobody hears.
-    let stands = |node: &Node| node.is_candidate() && node.is_connected();
+fn push_election_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
+    // A node that is cut off keeps asking for pre-votes, but no other node receives its requests.
+    let is_campaigning = |node: &Node| node.is_candidate() && node.is_connected();
     if after.has_quorum()
         && !after.has_connected_leader()
-        && !became(before, after, stands).is_empty()
+        && !became(before, after, is_campaigning).is_empty()
     {
-        events.push(Event::Stood(after.ids(stands)));
+        events.push(Event::Stood(after.ids(is_campaigning)));
     }
     if after.split_term > before.split_term {
         events.extend(after.split_term.map(|term| Event::Split { term }));
     }
-    let term_of = |facts: &Facts| facts.leader.map(|(_, term)| term);
-    if let Some((node, term)) = after.leader.filter(|_| term_of(after) > term_of(before)) {
+    let term_of = |facts: &Facts| facts.leader.map(|leader| leader.term);
+    if let Some(Leader { node, term }) = after.leader.filter(|_| term_of(after) > term_of(before)) {
         events.push(Event::Elected { node, term });
     }
 }
 
-fn of_actions(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
+fn push_action_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
     if after.demand > before.demand {
         events.push(Event::LoadRose);
     } else if after.demand < before.demand {
@@ -117,11 +139,11 @@ fn of_actions(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
         });
     }
     let changed = |condition| became(before, after, condition).into_iter();
-    events.extend(changed(|it| !it.is_cut_off).map(Event::Reconnected));
-    events.extend(changed(|it| it.is_cut_off).map(Event::CutOff));
-    events.extend(changed(|it| !it.is_crashed()).map(Event::Restarted));
+    events.extend(changed(|node| !node.is_cut_off).map(Event::Reconnected));
+    events.extend(changed(|node| node.is_cut_off).map(Event::CutOff));
+    events.extend(changed(|node| !node.is_crashed()).map(Event::Restarted));
     events.extend(changed(Node::is_crashed).map(|node| Event::Crashed {
         node,
-        was_leader: before.leader.is_some_and(|(leader, _)| leader == node),
+        was_leader: before.leader.is_some_and(|leader| leader.node == node),
     }));
 }

@@ -1,4 +1,4 @@
-//! One reading of the cluster, from which everything that the dashboard says is derived.
+//! Reads the state of the cluster into [`Facts`]. The dashboard derives all of its text from such a reading.
 
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::Dot;
@@ -19,24 +19,34 @@ pub(super) struct Facts {
     /// The tombstones of the running, admitted replicas, oldest first.
     pub(super) tombstones: Vec<Tombstone>,
     pub(super) latest_edit: Option<Edit>,
-    /// The conflict that a merge of the latest burst has decided.
+    /// The add that won against a concurrent removal in the latest burst of merges, if any.
     pub(super) conflict: Option<Conflict>,
-    /// The leader of the highest term, and that term.
-    pub(super) leader: Option<(NodeId, u64)>,
+    /// The leader of the highest term.
+    pub(super) leader: Option<Leader>,
     /// The ballot that the leader won, or else the open ones of all connected nodes, ordered by candidate.
     pub(super) ballots: Vec<Tally>,
     /// The nodes that have yielded to the candidate of one of those ballots, with that candidate.
     pub(super) yields: Option<(Vec<NodeId>, NodeId)>,
+    /// The term whose vote was split, if any.
     pub(super) split_term: Option<u64>,
     /// The load of the latest second in requests per second, or the one that the visitor has set since.
     pub(super) demand: u32,
+    /// The recent samples of the load, oldest first.
     pub(super) points: Vec<LoadPoint>,
+    /// The autoscaler's latest evaluation.
     pub(super) latest_check: Option<DecisionView>,
     /// The latest decision to resize the fleet that has not failed.
     pub(super) order: Option<ScalingDecision>,
-    /// Whether the check before it did not take place, although the CPU usage was high.
+    /// Whether the evaluation before `order` was skipped although the CPU usage was high.
     pub(super) is_order_late: bool,
     pub(super) settings: Settings,
+}
+
+/// A leader and its term.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Leader {
+    pub(super) node: NodeId,
+    pub(super) term: u64,
 }
 
 /// The settings of the autoscaler and of the service.
@@ -46,7 +56,7 @@ pub(super) struct Settings {
     pub(super) max_nodes: usize,
     /// The CPU usage at which nodes are added, in thousandths.
     pub(super) cpu_up: u32,
-    /// The one at which they are removed.
+    /// The CPU usage at which nodes are removed, in thousandths.
     pub(super) cpu_down: u32,
     /// The requests that one node serves in a second.
     pub(super) capacity: u32,
@@ -68,7 +78,7 @@ impl Facts {
         let nodes: Vec<_> = snapshot.nodes.iter().map(read_node).collect();
         let leader = leader(&snapshot);
         let mut ballots: Vec<_> = match leader {
-            Some((_, term)) => ballots::won_in(lab, term).into_iter().collect(),
+            Some(Leader { term, .. }) => ballots::won_in(lab, term).into_iter().collect(),
             None => ballots::open(lab).collect(),
         };
         ballots.retain(|ballot| leader.is_some() || !cut_off.contains(&ballot.candidate));
@@ -85,22 +95,27 @@ impl Facts {
         };
         let (cpu_up, cpu_down) = scaling.cpu_thresholds.expect("the tour has thresholds");
         let mut decisions = lab.world().orders().decisions();
-        let order = decisions.rfind(|it| it.outcome.failure().is_none());
+        let order = decisions.rfind(|decision| decision.outcome.failure().is_none());
         let interval = lab.scenario().autoscale.evaluation_interval();
-        let is_order_late = order
-            .map(|it| it.view.at.since(interval))
-            .is_some_and(|due| {
-                scaling.decisions.iter().all(|it| it.at != due)
-                    && scaling
-                        .points
-                        .iter()
-                        .any(|it| it.at == due && it.cpu_permille >= cpu_up)
-            });
+        let is_order_late = order.is_some_and(|order| {
+            let previous_due = order.view.at.since(interval);
+            let was_skipped = scaling
+                .decisions
+                .iter()
+                .all(|check| check.at != previous_due);
+            let was_busy =
+                |point: &LoadPoint| point.at == previous_due && point.cpu_permille >= cpu_up;
+            was_skipped && scaling.points.iter().any(was_busy)
+        });
+        let (min_nodes, max_nodes) = scaling.bounds;
         Self {
             now: snapshot.now,
             tombstones: tombstones::read(lab, &nodes),
             nodes,
-            latest_edit: lab.world().set_activity().and_then(|it| it.edit.clone()),
+            latest_edit: lab
+                .world()
+                .set_activity()
+                .and_then(|activity| activity.edit.clone()),
             conflict: conflict(lab),
             leader,
             ballots,
@@ -112,8 +127,8 @@ impl Facts {
             is_order_late,
             points: scaling.points,
             settings: Settings {
-                min_nodes: scaling.bounds.0 as usize,
-                max_nodes: scaling.bounds.1 as usize,
+                min_nodes: min_nodes as usize,
+                max_nodes: max_nodes as usize,
                 cpu_up,
                 cpu_down,
                 capacity: lab.scenario().service.capacity_per_node,
@@ -122,7 +137,7 @@ impl Facts {
     }
 
     pub(super) fn node(&self, id: NodeId) -> Option<&Node> {
-        self.nodes.iter().find(|it| it.id == id)
+        self.nodes.iter().find(|node| node.id == id)
     }
 
     /// The IDs of the nodes that meet a condition.
@@ -130,15 +145,18 @@ impl Facts {
         self.select(&condition)
     }
 
-    /// One copy of this code serves all conditions.
+    /// Implements [`Self::ids`] without generics, so that the wasm binary has only one copy of this code.
     #[inline(never)]
     fn select(&self, condition: &dyn Fn(&Node) -> bool) -> Vec<NodeId> {
-        let nodes = self.nodes.iter().filter(|it| condition(it));
-        nodes.map(|it| it.id).collect()
+        self.nodes
+            .iter()
+            .filter(|node| condition(node))
+            .map(|node| node.id)
+            .collect()
     }
 
     pub(super) fn voters(&self) -> usize {
-        self.ids(|it| it.is_voter).len()
+        self.ids(|node| node.is_voter).len()
     }
 
     pub(super) fn majority(&self) -> usize {
@@ -146,12 +164,12 @@ impl Facts {
     }
 
     pub(super) fn has_quorum(&self) -> bool {
-        self.ids(|it| it.is_voter && it.is_connected()).len() >= self.majority()
+        self.ids(|node| node.is_voter && node.is_connected()).len() >= self.majority()
     }
 
     /// Whether a leader reaches the connected nodes. A leader that is cut off takes some seconds to step down.
     pub(super) fn has_connected_leader(&self) -> bool {
-        let leader = self.leader.and_then(|(id, _)| self.node(id));
+        let leader = self.leader.and_then(|leader| self.node(leader.node));
         leader.is_some_and(Node::is_connected)
     }
 
@@ -173,10 +191,13 @@ pub(super) fn per_second(rate_milli: u64) -> u32 {
     u32::try_from((rate_milli + 500) / 1_000).unwrap_or(u32::MAX)
 }
 
-fn leader(snapshot: &Snapshot) -> Option<(NodeId, u64)> {
+fn leader(snapshot: &Snapshot) -> Option<Leader> {
     let mut nodes = snapshot.nodes.iter();
-    let node = nodes.find(|it| Some(it.id) == snapshot.leader)?;
-    Some((node.id, node.raft.as_ref()?.term))
+    let node = nodes.find(|node| Some(node.id) == snapshot.leader)?;
+    Some(Leader {
+        node: node.id,
+        term: node.raft.as_ref()?.term,
+    })
 }
 
 fn conflict(lab: &Lab) -> Option<Conflict> {

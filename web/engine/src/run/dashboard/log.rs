@@ -1,4 +1,4 @@
-//! The latest rows of the simulator's event log, without those that repeat or distract.
+//! Keeps the latest rows of the simulator's event log for the dashboard, without repetitions and noise.
 
 use quorate_sim::{EventRow, Lab, MarkKind};
 
@@ -10,19 +10,25 @@ pub(super) struct Log {
     /// Oldest first.
     rows: Vec<EventRow>,
     /// The number of the last event that was read.
-    read: u64,
+    last_read: u64,
 }
 
 impl Log {
+    /// Adds the rows since the last call. A new row replaces an earlier one that differs only in its log index.
     pub(super) fn follow(&mut self, lab: &Lab) {
-        let unread = lab.history().events().rev();
-        let unread: Vec<_> = unread.take_while(|row| row.event > self.read).collect();
+        let unread: Vec<_> = lab
+            .history()
+            .events()
+            .rev()
+            .take_while(|row| row.event > self.last_read)
+            .collect();
         for row in unread
             .iter()
             .rev()
             .filter(|row| is_shown(lab, row, &unread))
         {
-            self.rows.retain(|earlier| gist(earlier) != gist(row));
+            self.rows
+                .retain(|earlier| text_without_index(earlier) != text_without_index(row));
             if self.rows.len() == ROWS {
                 self.rows.remove(0);
             }
@@ -33,12 +39,12 @@ impl Log {
 
     /// Leaves out the rows since the last reading.
     pub(super) fn skip(&mut self, lab: &Lab) {
-        self.read = lab.events();
+        self.last_read = lab.events();
     }
 
-    /// Each text starts with its node, if it has one.
+    /// Returns the rows, with each text prefixed by the name of its node.
     pub(super) fn rows(&self) -> Vec<EventRow> {
-        let with_node = |row: &EventRow| match row.node.map(|it| it.to_string()) {
+        let with_node = |row: &EventRow| match row.node.map(|node| node.to_string()) {
             Some(name) if !row.text.starts_with(&name) => EventRow {
                 text: format!("{name} {}", row.text),
                 ..row.clone()
@@ -49,27 +55,29 @@ impl Log {
     }
 }
 
+/// Whether a row is worth showing. `neighbours` are the rows that were read together with it.
 fn is_shown(lab: &Lab, row: &EventRow, neighbours: &[&EventRow]) -> bool {
     if row.kind == MarkKind::Action.name() {
         // The replica's own row says more about an edit.
         return !neighbours
             .iter()
-            .any(|it| it.event == row.event && it.kind == "set");
+            .any(|other| other.event == row.event && other.kind == "set");
     }
     if row.kind == MarkKind::ScaleOut.name() {
         let mut decisions = lab.world().orders().decisions();
-        let decision = decisions.rfind(|it| (it.view.at, Some(it.view.by)) == (row.at, row.node));
-        return decision.is_some_and(|it| it.outcome.failure().is_none());
+        let decision =
+            decisions.rfind(|order| (order.view.at, Some(order.view.by)) == (row.at, row.node));
+        return decision.is_some_and(|order| order.outcome.failure().is_none());
     }
     // A new worker is refused many times while it waits to be admitted.
     row.kind != "refused"
 }
 
 /// A row's text without its log index, by which repeated commits differ.
-fn gist(row: &EventRow) -> (&str, &str) {
+fn text_without_index(row: &EventRow) -> (&str, &str) {
     let (before, after) = row.text.split_once("index ").unwrap_or((&row.text, ""));
     (
         before,
-        after.trim_start_matches(|it: char| it.is_ascii_digit()),
+        after.trim_start_matches(|character: char| character.is_ascii_digit()),
     )
 }

@@ -1,8 +1,11 @@
-//! The dashboard's run: one cluster that shows all four subjects at real time.
+//! Runs the dashboard's simulation: one cluster that shows all four subjects in real time.
 //!
-//! The run plays `tour.json` in a loop until a visitor acts on it. Ten times a simulated second, `facts` reads the
-//! cluster. The `narrator` names the latest of the `events` between two readings, and `ring`, `tiles` and `scaling`
-//! describe the present one. `traffic` chooses the messages to draw, and `log` the rows of the event log.
+//! The run plays `tour.json` in a loop until a visitor acts on it. Ten times per simulated second, the module `facts`
+//! takes a *reading* of the cluster. The other modules turn readings into a view:
+//!
+//! - `events` compares two readings, `narrator` chooses one event, and `sentences` describes it.
+//! - `ring`, `tiles`, `scaling` and `controls` describe the current reading.
+//! - `traffic` chooses the messages to draw, and `log` the rows of the event log.
 
 mod controls;
 mod events;
@@ -32,7 +35,7 @@ use traffic::Traffic;
 const TOUR: &str = include_str!("tour.json");
 /// The tour opens here, so that the chart has a past.
 const OPENING: Micros = Micros::from_secs(30);
-/// By then the cluster is as it was at the opening.
+/// The tour restarts here. By then the cluster is back in its opening state.
 const TOUR_END: Micros = Micros::from_secs(120);
 /// The time between two readings. They fall on its multiples, so what is said does not depend on the frame rate.
 const READING_INTERVAL: Micros = Micros::from_millis(100);
@@ -40,7 +43,7 @@ const READING_INTERVAL: Micros = Micros::from_millis(100);
 /// The dashboard's side of the worker.
 #[derive(Debug)]
 pub struct Dashboard {
-    /// A copy of the tour's opening, which spares each loop a seek.
+    /// A copy of the run at the tour's opening, so that each loop starts without a seek.
     opening: Run,
     run: Run,
     is_address_sent: bool,
@@ -56,8 +59,10 @@ struct Run {
     checks: Checks,
     log: Log,
     traffic: Traffic,
-    /// The nodes before the latest one came or went, and when that happened.
-    resize: (Vec<NodeId>, Micros),
+    /// The nodes before the latest change of the fleet.
+    earlier_nodes: Vec<NodeId>,
+    /// The time of that change.
+    resized_at: Micros,
 }
 
 fn tour() -> Scenario {
@@ -92,7 +97,11 @@ impl Dashboard {
         match request {
             Request::Advance(span) => self.run.advance(span),
             Request::Look => self.run.read(),
-            Request::Act(control) => self.is_address_sent &= !self.run.act(control),
+            Request::Act(control) => {
+                if self.run.act(control) {
+                    self.is_address_sent = false;
+                }
+            }
             Request::Replay => self.replay(),
         }
         if self.run.lab.now() >= self.run.end() {
@@ -109,7 +118,10 @@ impl Dashboard {
     }
 
     fn replay(&mut self) {
-        self.is_address_sent &= !self.run.is_taken_over;
+        // Only a visitor's actions make the address differ from the tour's.
+        if self.run.is_taken_over {
+            self.is_address_sent = false;
+        }
         self.run = self.opening.clone();
     }
 }
@@ -127,7 +139,8 @@ impl Run {
             checks: Checks::default(),
             log: Log::default(),
             traffic: Traffic::default(),
-            resize: (facts.ids(|_| true), Micros::ZERO),
+            earlier_nodes: facts.ids(|_| true),
+            resized_at: Micros::ZERO,
             facts,
             lab,
         };
@@ -160,7 +173,8 @@ impl Run {
         let before = std::mem::replace(&mut self.facts, Facts::read(&self.lab));
         let earlier_nodes = before.ids(|_| true);
         if earlier_nodes != self.facts.ids(|_| true) {
-            self.resize = (earlier_nodes, self.facts.now);
+            self.earlier_nodes = earlier_nodes;
+            self.resized_at = self.facts.now;
         }
         self.narrator.follow(&before, &self.facts);
         self.checks.follow(&self.lab, &self.facts);
@@ -168,7 +182,7 @@ impl Run {
         self.traffic.follow(&self.lab);
     }
 
-    /// Returns whether the control was possible.
+    /// Carries out a control, and returns whether it was possible. The first one ends the tour.
     fn act(&mut self, control: Control) -> bool {
         self.read();
         if !controls::is_possible(&self.facts, control) {
@@ -193,10 +207,11 @@ impl Run {
         self.log.skip(&self.lab);
     }
 
-    /// The simulator refuses a change only in the last instant of the run.
+    /// Applies an action, and returns whether it was accepted. The simulator refuses one only in the last instant of
+    /// the run.
     fn apply(&mut self, action: Action) -> bool {
         let result = self.lab.act(action);
-        // A link names a time, so it also plays the other events of this instant.
+        // A link names only a time, so it replays all events of this instant. Process them now, to show the same state.
         self.lab.advance(self.lab.now(), u64::MAX);
         result.is_ok()
     }
@@ -208,15 +223,17 @@ impl Run {
             is_taken_over: self.is_taken_over,
             sentence: self.narrator.sentence(facts),
             nodes: ring::nodes(facts),
-            earlier_nodes: self.resize.0.clone(),
-            resized_at: self.resize.1,
+            earlier_nodes: self.earlier_nodes.clone(),
+            resized_at: self.resized_at,
             links: ring::links(facts),
             log: self.log.rows(),
             merges: tiles::merges(facts),
             tombstones: tiles::tombstones(facts),
             elections: tiles::elections(facts),
             scaling: self.checks.tile(facts),
-            buttons: Purpose::ALL.map(|it| controls::button(facts, it)).into(),
+            buttons: Purpose::ALL
+                .map(|purpose| controls::button(facts, purpose))
+                .into(),
         }
     }
 

@@ -1,4 +1,4 @@
-//! Chooses the event that the sentence names, and gives the visitor time to read it.
+//! Chooses the event that the dashboard's headline describes, and keeps it long enough to be read.
 
 use std::collections::VecDeque;
 
@@ -20,9 +20,10 @@ pub(super) struct Narrator {
     shown: Option<Event>,
     /// The time until which the sentence stays.
     held_until: Micros,
-    /// The newest event that has waited for its turn.
+    /// The newest event that has not been shown yet.
     waiting: Option<Event>,
-    /// The conflicts that have had their turn. Each replica decides a conflict again, at its own time.
+    /// The conflicts that were already reported, newest first. Every replica resolves the same conflict at its own
+    /// time, and it should be reported only once.
     conflicts: VecDeque<Conflict>,
 }
 
@@ -41,14 +42,16 @@ impl Narrator {
         (self.shown, self.waiting, self.held_until) = (None, None, Micros::ZERO);
     }
 
+    /// Queues the events between two readings, and replaces the sentence once its time is up or it is no longer true.
     pub(super) fn follow(&mut self, before: &Facts, facts: &Facts) {
         for event in events::between(before, facts) {
-            // The tombstone of a removal that has lost is pruned a moment later, which would always hide the conflict.
-            let must_yield = matches!(
+            // The tombstone of a losing removal is pruned right after the conflict. That event must not replace the
+            // conflict.
+            let would_hide_conflict = matches!(
                 (&event, &self.waiting),
                 (Event::Pruned(_), Some(Event::AddWon(_)))
             );
-            if self.is_new(&event) && !must_yield {
+            if self.is_new(&event) && !would_hide_conflict {
                 self.waiting = Some(event);
             }
         }
@@ -60,19 +63,23 @@ impl Narrator {
         if facts.now < self.held_until {
             return;
         }
-        let lasting = Some(Event::QuorumLost).filter(|_| !facts.has_quorum());
-        let next = self.waiting.take().or(lasting);
+        let ongoing = Some(Event::QuorumLost).filter(|_| !facts.has_quorum());
+        let next = self.waiting.take().or(ongoing);
         if next.is_some() && next != self.shown {
             (self.shown, self.held_until) = (next, facts.now + READING_TIME);
         }
     }
 
-    /// The second line is written from the present facts, so it stays true while the sentence stands.
+    /// Returns the sentence to show. It is rebuilt from the current facts, so that its second line stays true.
     pub(super) fn sentence(&self, facts: &Facts) -> Sentence {
-        let sentence = self.shown.as_ref().and_then(|it| sentences::of(it, facts));
+        let sentence = self
+            .shown
+            .as_ref()
+            .and_then(|event| sentences::of(event, facts));
         sentence.unwrap_or_else(|| sentences::overview(facts))
     }
 
+    /// Whether an event is neither shown now nor a conflict that was already reported. Records a new conflict.
     fn is_new(&mut self, event: &Event) -> bool {
         if let Event::AddWon(conflict) = event {
             if self.conflicts.contains(conflict) {

@@ -1,4 +1,4 @@
-//! One reading of a node.
+//! Reads the state of one node for the dashboard.
 
 use quorate_base::NodeId;
 use quorate_crdt::{Dot, Epoch, Path, Store, VersionVector};
@@ -32,12 +32,17 @@ pub(super) struct Node {
 
 impl Node {
     pub(super) fn read(lab: &Lab, view: &NodeView, is_cut_off: bool) -> Self {
-        let mut replicas = Cluster(lab.world()).replicas();
-        let running = replicas.find(|(id, _)| *id == view.id);
-        let running = running.map(|(_, replica)| replica.store());
+        let running = Cluster(lab.world())
+            .replicas()
+            .find(|(id, _)| *id == view.id)
+            .map(|(_, replica)| replica.store());
         let is_crashed = view.process == ProcessState::Crashed;
-        let stored = running.or_else(|| is_crashed.then(|| lab.world().stored_set(view.id).0));
-        let records = stored.map(removals).unwrap_or_default();
+        let on_disk = || {
+            let (store, _) = lab.world().stored_set(view.id);
+            store
+        };
+        let store = running.or_else(|| is_crashed.then(on_disk));
+        let records = store.map(removals).unwrap_or_default();
         let root = Path::root();
         let adds = running
             .into_iter()
@@ -53,13 +58,15 @@ impl Node {
             queue: view.queue,
             epoch: admitted.map(Store::epoch),
             adds: adds
-                .filter_map(|it| Some((Element::named(&it.path.last()?)?, it.dot)))
+                .filter_map(|add| Some((Element::named(&add.path.last()?)?, add.dot)))
                 .collect(),
             tombstones: records
                 .iter()
-                .filter_map(|it| Element::named(&it.path.last()?))
+                .filter_map(|record| Element::named(&record.path.last()?))
                 .collect(),
-            seen: running.map_or_else(VersionVector::new, |it| it.table().expand(it.context())),
+            seen: running.map_or_else(VersionVector::new, |store| {
+                store.table().expand(store.context())
+            }),
         }
     }
 
@@ -96,9 +103,11 @@ impl Node {
         self.adds.iter().any(|(held, _)| *held == element)
     }
 
-    /// The elements that it holds, in the order of their places.
+    /// The elements that it holds, in display order.
     pub(super) fn elements(&self) -> Vec<Element> {
-        let all = Element::ALL.into_iter();
-        all.filter(|it| self.holds(*it)).collect()
+        Element::ALL
+            .into_iter()
+            .filter(|element| self.holds(*element))
+            .collect()
     }
 }

@@ -3,7 +3,7 @@
 use quorate_base::NodeId;
 use quorate_raft::Role;
 
-use super::facts::Facts;
+use super::facts::{Facts, Leader};
 use super::{controls, node};
 use crate::protocol::dashboard::{Condition, Element, Item, Node, Rank};
 
@@ -23,12 +23,17 @@ pub(super) fn nodes(facts: &Facts) -> Vec<Node> {
     facts.nodes.iter().map(describe).collect()
 }
 
+/// Returns a pair of the leader and each connected voter. It is empty without a connected leader.
 pub(super) fn links(facts: &Facts) -> Vec<(NodeId, NodeId)> {
-    let Some((leader, _)) = facts.leader.filter(|_| facts.has_connected_leader()) else {
+    let Some(Leader { node: leader, .. }) = facts.leader.filter(|_| facts.has_connected_leader())
+    else {
         return Vec::new();
     };
-    let followers = facts.ids(|it| it.is_voter && it.is_connected() && it.id != leader);
-    followers.into_iter().map(|it| (leader, it)).collect()
+    let followers = facts.ids(|node| node.is_voter && node.is_connected() && node.id != leader);
+    followers
+        .into_iter()
+        .map(|follower| (leader, follower))
+        .collect()
 }
 
 fn rank(node: &node::Node) -> Rank {
@@ -53,7 +58,8 @@ fn condition(node: &node::Node) -> Condition {
     }
 }
 
-/// What the element's place shows. An element that was added again covers its tombstone.
+/// Returns what a node shows for an element: the element, its tombstone, or nothing. An element that was added again
+/// hides its tombstone.
 fn item(node: &node::Node, element: Element) -> Option<Item> {
     let is_tombstone = !node.holds(element);
     let is_shown = node.is_up() && (!is_tombstone || node.tombstones.contains(&element));

@@ -1,4 +1,4 @@
-//! The tile Scaling: the leader's latest decision with its reason, and the samples of the chart.
+//! Builds the Scaling tile: the leader's latest decision with its reason, and the samples of the chart.
 
 use quorate_autoscale::threshold::{Proposal, ThresholdRecord, ThresholdRule, Verdict};
 use quorate_autoscale::{BindingRule, Decision, GuardReason, Resource, StrategyRecord};
@@ -6,73 +6,97 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::watch::Cluster;
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, LoadPoint};
 
-use super::facts::{Facts, per_second};
+use super::facts::{Facts, Leader, per_second};
 use crate::format::{count, thousands};
 use crate::protocol::dashboard::{CHART_SPAN, Sample, Scaling};
 
 /// The least time for which an order stays in the tile.
 const ORDER_STAYS: Micros = Micros::from_secs(10);
 
-/// What the records of the autoscaler's checks lack, and only a reading at their time can tell.
+/// Details of the autoscaler's checks that its records lack, so they must be captured when a check happens.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Checks {
     /// The time of the latest check.
     checked_at: Option<Micros>,
-    /// The nodes whose metrics it lacked.
+    /// The nodes that had not reported their metrics at that check.
     silent: Vec<NodeId>,
-    /// The time of the latest sample of the load, and the number of all nodes at that time.
-    fleet: (Micros, u32),
+    /// The time of the latest sample of the load.
+    sampled_at: Micros,
+    /// The number of all nodes at that time.
+    fleet_size: u32,
+}
+
+/// The two lines of text in the tile.
+struct Summary {
+    text: String,
+    reason: String,
 }
 
 impl Checks {
-    /// Checks and samples fall on whole seconds, so there is a reading at the very time of each.
+    /// Captures the details of a new check or sample. Both fall on whole seconds, so each coincides with a reading.
     pub(super) fn follow(&mut self, lab: &Lab, facts: &Facts) {
         if let Some(check) = &facts.latest_check
             && self.checked_at.replace(check.at) != Some(check.at)
         {
             let has_reported = |id| Cluster(lab.world()).has_fresh_report(check.by, id);
-            self.silent = facts.ids(|it| !it.is_booting() && !has_reported(it.id));
+            self.silent = facts.ids(|node| !node.is_booting() && !has_reported(node.id));
         }
-        if let Some(point) = facts.points.last().filter(|it| it.at != self.fleet.0) {
-            self.fleet = (point.at, facts.nodes.iter().map(|_| 1).sum());
+        if let Some(point) = facts
+            .points
+            .last()
+            .filter(|point| point.at != self.sampled_at)
+        {
+            self.sampled_at = point.at;
+            self.fleet_size = facts.nodes.iter().map(|_| 1).sum();
         }
     }
 
     pub(super) fn tile(&self, facts: &Facts) -> Scaling {
-        let (text, reason) = self.decision(facts);
-        let is_visible = |it: &&LoadPoint| it.at + CHART_SPAN + Micros::from_secs(1) > facts.now;
-        let sample = |it: &LoadPoint| Sample {
-            at: it.at,
-            load: per_second(it.rate_milli),
-            capacity: it.ready * facts.settings.capacity,
+        let Summary { text, reason } = self.decision(facts);
+        let is_visible =
+            |point: &&LoadPoint| point.at + CHART_SPAN + Micros::from_secs(1) > facts.now;
+        let sample = |point: &LoadPoint| Sample {
+            at: point.at,
+            load: per_second(point.rate_milli),
+            capacity: point.ready * facts.settings.capacity,
         };
         Scaling {
             text,
             reason,
             samples: facts.points.iter().filter(is_visible).map(sample).collect(),
-            serving: facts.points.last().map_or(0, |it| it.ready),
-            fleet: self.fleet.1,
+            serving: facts.points.last().map_or(0, |point| point.ready),
+            fleet: self.fleet_size,
         }
     }
 
     /// What the present leader has decided, and why.
-    fn decision(&self, facts: &Facts) -> (String, String) {
-        let Some((leader, term)) = facts.leader else {
+    fn decision(&self, facts: &Facts) -> Summary {
+        let Some(Leader { node: leader, term }) = facts.leader else {
             let reason = "Only the leader runs the autoscaler";
-            return ("No leader: no decision".into(), reason.into());
+            return Summary {
+                text: "No leader: no decision".into(),
+                reason: reason.into(),
+            };
         };
-        if let Some(order) = facts.order.as_ref().filter(|it| it.view.term == term)
+        if let Some(order) = facts.order.as_ref().filter(|order| order.view.term == term)
             && (order.outcome != DecisionOutcome::Completed
                 || facts.now.since(order.view.at) < ORDER_STAYS)
         {
-            return (
-                ordered(&order.view, facts.now),
-                measurement(&order.view.decision),
-            );
+            return Summary {
+                text: describe_order(&order.view, facts.now),
+                reason: measurement(&order.view.decision),
+            };
         }
-        let Some(check) = facts.latest_check.as_ref().filter(|it| it.term == term) else {
+        let Some(check) = facts
+            .latest_check
+            .as_ref()
+            .filter(|check| check.term == term)
+        else {
             let reason = "It has just become the leader";
-            return (format!("{leader} has not decided yet"), reason.into());
+            return Summary {
+                text: format!("{leader} has not decided yet"),
+                reason: reason.into(),
+            };
         };
         let decision = &check.decision;
         let text = format!(
@@ -83,10 +107,10 @@ impl Checks {
             Some(obstacle) => format!("{}, but {obstacle}", measurement(decision)),
             None => measurement(decision),
         };
-        (text, reason)
+        Summary { text, reason }
     }
 
-    /// What kept a check from following its measurement.
+    /// Explains why a check kept the fleet size although its measurement called for a change.
     fn obstacle(&self, decision: &Decision, min_nodes: usize) -> Option<String> {
         let (size, rule) = (decision.current, threshold(&decision.chain.strategy).rule);
         Some(match (decision.binding, rule) {
@@ -111,7 +135,7 @@ impl Checks {
     }
 }
 
-fn ordered(order: &DecisionView, now: Micros) -> String {
+fn describe_order(order: &DecisionView, now: Micros) -> String {
     let (from, to) = (order.decision.current, order.decision.target);
     let change = if to > from {
         count((to - from) as usize, "more node", "more nodes")
@@ -125,6 +149,7 @@ fn ordered(order: &DecisionView, now: Micros) -> String {
     format!("{} ordered {change} ({from} to {to}), {when}", order.by)
 }
 
+/// Returns the threshold strategy's record, which may be wrapped in a size adjustment.
 fn threshold(record: &StrategyRecord) -> &ThresholdRecord {
     match record {
         StrategyRecord::Threshold(record) => record,
@@ -137,14 +162,19 @@ fn wants_a_change(decision: &Decision) -> bool {
     threshold(&decision.chain.strategy).winner.nodes != decision.current
 }
 
-/// The measurement that decided, against its limits: the first that is high, or else the first that is not low.
+/// Describes the deciding measurement: the first that is high, or else the first that is not low, or else the first.
 fn measurement(decision: &Decision) -> String {
     let proposals = &threshold(&decision.chain.strategy).proposals;
-    let first = |verdict| proposals.iter().find(|it| it.verdict == verdict);
+    let first = |verdict| {
+        proposals
+            .iter()
+            .find(|proposal| proposal.verdict == verdict)
+    };
     let decisive = first(Verdict::High).or_else(|| first(Verdict::Between));
     against_limits(decisive.unwrap_or(&proposals[0]))
 }
 
+/// Describes a measurement relative to its limits, such as `CPU was 90%, above the 80% limit`.
 fn against_limits(proposal: &Proposal) -> String {
     let Some(level) = proposal.level.value() else {
         return "It had no metrics".into();

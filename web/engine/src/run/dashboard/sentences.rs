@@ -1,11 +1,11 @@
-//! The sentence for each event, written from the present facts.
+//! Writes the dashboard's sentence for each event, from the current facts.
 
 use quorate_base::{Micros, NodeId};
 use quorate_raft::Role;
 use quorate_sim::ProcessState;
 
 use super::events::Event;
-use super::facts::{Conflict, Facts};
+use super::facts::{Conflict, Facts, Leader};
 use super::node::Node;
 use crate::format::{count, percent};
 use crate::protocol::dashboard::{Element, Sentence};
@@ -15,11 +15,13 @@ use crate::tombstone::names;
 /// The sentence for when no event is worth naming.
 pub(super) fn overview(facts: &Facts) -> Sentence {
     let raft = match facts.leader {
-        Some((leader, _)) => format!("The Raft leader, {leader}, runs the autoscaler."),
+        Some(Leader { node: leader, .. }) => {
+            format!("The Raft leader, {leader}, runs the autoscaler.")
+        }
         None => "The autoscaler waits for a Raft leader.".into(),
     };
-    let replicas = facts.ids(|it| !it.is_booting()).len();
-    let is_ready = |it: &Node| it.is_serving() && it.epoch.is_some();
+    let replicas = facts.ids(|node| !node.is_booting()).len();
+    let is_ready = |node: &Node| node.is_serving() && node.epoch.is_some();
     let editors = if facts.nodes.iter().all(is_ready) {
         "Any node can edit it."
     } else {
@@ -70,7 +72,8 @@ fn say(headline: &str, detail: &str) -> Sentence {
     }
 }
 
-fn say_of(start: &str, element: Element, end: &str, detail: &str) -> Sentence {
+/// Builds a sentence whose headline has an element between `start` and `end`.
+fn say_with_element(start: &str, element: Element, end: &str, detail: &str) -> Sentence {
     Sentence {
         rest: Some((element, end.into())),
         ..say(start, detail)
@@ -83,7 +86,7 @@ fn with_verb(nodes: &[NodeId], singular: &str, plural: &str) -> String {
     format!("{} {verb}", names(nodes))
 }
 
-/// Why an edit stays on its node, if it does.
+/// Explains why an edit cannot leave its node, if it cannot.
 fn obstacle(facts: &Facts, node: &Node) -> Option<&'static str> {
     if node.is_cut_off {
         return Some("It is cut off, so no other node knows yet.");
@@ -93,14 +96,20 @@ fn obstacle(facts: &Facts, node: &Node) -> Option<&'static str> {
 }
 
 fn added(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
-    // Once the edit has arrived, the only lines in the picture lead to the leader.
-    let usual = if facts.has_connected_leader() {
+    // Once the edit has arrived, the only lines on screen lead to the leader, which could suggest that edits go through
+    // it.
+    let default_detail = if facts.has_connected_leader() {
         "It sends the edit straight to its peers. The solid lines are only for Raft."
     } else {
         "It sends the edit straight to its peers. The set needs no leader."
     };
-    let detail = obstacle(facts, facts.node(id)?).unwrap_or(usual);
-    Some(say_of(&format!("{id} adds "), element, ".", detail))
+    let detail = obstacle(facts, facts.node(id)?).unwrap_or(default_detail);
+    Some(say_with_element(
+        &format!("{id} adds "),
+        element,
+        ".",
+        detail,
+    ))
 }
 
 fn cut_off(node: &Node) -> Option<Sentence> {
@@ -129,35 +138,42 @@ fn reconnected(facts: &Facts, id: NodeId) -> Option<Sentence> {
 
 fn add_won(facts: &Facts, conflict: Conflict) -> Option<Sentence> {
     let Conflict { element, add, .. } = conflict;
-    let has_removed_it = |it: &Node| it.seen.contains(add) && !it.adds.contains(&(element, add));
+    let has_removed_it =
+        |node: &Node| node.seen.contains(add) && !node.adds.contains(&(element, add));
     let (adder, remover) = (add.replica.node, conflict.removal.replica.node);
     let detail = format!("{adder} added it again, and {remover} had not seen that add.");
     let is_live = !facts.nodes.iter().any(has_removed_it);
-    is_live.then(|| say_of("", element, " survives its removal.", &detail))
+    is_live.then(|| say_with_element("", element, " survives its removal.", &detail))
 }
 
 fn removed(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
     let mut tombstones = facts.tombstones.iter();
-    let tombstone = tombstones.rfind(|it| it.element == element && it.dot.replica.node == id);
-    let awaited = tombstone.map_or(&[][..], |it| &it.awaited);
-    let away = facts.ids(|it| it.is_away() && awaited.contains(&it.id));
+    let tombstone = tombstones
+        .rfind(|tombstone| tombstone.element == element && tombstone.dot.replica.node == id);
+    let awaited = tombstone.map_or(&[][..], |tombstone| &tombstone.awaited);
+    let away = facts.ids(|node| node.is_away() && awaited.contains(&node.id));
     let who = match away.len() {
         0 => "every node has".into(),
         _ => with_verb(&away, "has", "have"),
     };
-    let usual = format!("A tombstone records the removal until {who} confirmed it.");
-    let detail = obstacle(facts, facts.node(id)?).unwrap_or(&usual);
-    Some(say_of(&format!("{id} removes "), element, ".", detail))
+    let default_detail = format!("A tombstone records the removal until {who} confirmed it.");
+    let detail = obstacle(facts, facts.node(id)?).unwrap_or(&default_detail);
+    Some(say_with_element(
+        &format!("{id} removes "),
+        element,
+        ".",
+        detail,
+    ))
 }
 
 fn pruned(facts: &Facts, element: Element) -> Sentence {
-    let mut replicas = facts.nodes.iter().filter(|it| it.is_connected());
-    let detail = if replicas.all(|it| it.holds(element)) {
+    let mut replicas = facts.nodes.iter().filter(|node| node.is_connected());
+    let detail = if replicas.all(|node| node.holds(element)) {
         "Every node has confirmed that removal. Another add keeps the element."
     } else {
         "Every node has confirmed the removal, so it is no longer needed."
     };
-    say_of("The tombstone of ", element, " is pruned.", detail)
+    say_with_element("The tombstone of ", element, " is pruned.", detail)
 }
 
 fn crashed(facts: &Facts, id: NodeId, was_leader: bool) -> Sentence {
@@ -167,7 +183,7 @@ fn crashed(facts: &Facts, id: NodeId, was_leader: bool) -> Sentence {
             "It keeps what it wrote to its disk.",
         );
     }
-    let cpu = facts.points.last().map_or(0, |it| it.cpu_permille);
+    let cpu = facts.points.last().map_or(0, |point| point.cpu_permille);
     let can_grow = facts.nodes.len() < facts.settings.max_nodes;
     let detail = if cpu >= facts.settings.cpu_up && can_grow {
         "The nodes are overloaded, but only a leader can order more."
@@ -178,9 +194,10 @@ fn crashed(facts: &Facts, id: NodeId, was_leader: bool) -> Sentence {
 }
 
 fn stood(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
-    // The winner's sentence is already waiting, so this one may have the rest of its time.
-    let is_in_the_race = |it: &Node| it.is_candidate() || it.role == Some(Role::Leader);
-    let remaining = facts.ids(|it| nodes.contains(&it.id) && is_in_the_race(it));
+    // A candidate that has won still counts, so that this sentence keeps its reading time. The winner's sentence is
+    // next.
+    let is_in_the_race = |node: &Node| node.is_candidate() || node.role == Some(Role::Leader);
+    let remaining = facts.ids(|node| nodes.contains(&node.id) && is_in_the_race(node));
     let headline = format!("{} for election.", with_verb(&remaining, "stands", "stand"));
     let who = if remaining.len() == 1 { "It" } else { "Each" };
     let share = format!("{} of {}", facts.majority(), facts.voters());
@@ -204,7 +221,8 @@ fn split(facts: &Facts, term: u64) -> Option<Sentence> {
 
 fn elected(facts: &Facts, id: NodeId, term: u64) -> Option<Sentence> {
     let detail = format!("It leads term {term}, and takes over the autoscaler.");
-    (facts.leader == Some((id, term))).then(|| say(&format!("{id} wins the election."), &detail))
+    (facts.leader == Some(Leader { node: id, term }))
+        .then(|| say(&format!("{id} wins the election."), &detail))
 }
 
 fn restarted(node: &Node) -> Sentence {
@@ -217,7 +235,10 @@ fn restarted(node: &Node) -> Sentence {
 }
 
 fn quorum_lost(facts: &Facts) -> Option<Sentence> {
-    let merges = facts.nodes.iter().any(|it| !facts.peers_of(it).is_empty());
+    let merges = facts
+        .nodes
+        .iter()
+        .any(|node| !facts.peers_of(node).is_empty());
     let detail = if merges {
         "The set still merges, but nothing is elected or scaled."
     } else {
@@ -229,7 +250,7 @@ fn quorum_lost(facts: &Facts) -> Option<Sentence> {
 fn load_rose(facts: &Facts) -> Sentence {
     let (settings, staying) = (
         facts.settings,
-        facts.ids(|it| it.process != ProcessState::Draining),
+        facts.ids(|node| node.process != ProcessState::Draining),
     );
     let detail = if staying.len() >= settings.max_nodes {
         format!("The fleet is at its maximum of {}.", settings.max_nodes)
@@ -255,7 +276,10 @@ fn load_fell(facts: &Facts) -> Sentence {
 }
 
 fn ordered(facts: &Facts, decided_at: Micros) -> Option<Sentence> {
-    let order = facts.order.as_ref().filter(|it| it.view.at == decided_at)?;
+    let order = facts
+        .order
+        .as_ref()
+        .filter(|order| order.view.at == decided_at)?;
     let (by, decision) = (order.view.by, &order.view.decision);
     let added = (decision.target - decision.current) as usize;
     let headline = format!("{by} orders {}.", count(added, "more node", "more nodes"));
@@ -273,7 +297,7 @@ fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
         .iter()
         .map(|id| facts.node(*id))
         .collect::<Option<_>>()?;
-    let is_stranded = |it: &&Node| it.epoch.is_none() && facts.peers_of(it).is_empty();
+    let is_stranded = |worker: &&Node| worker.epoch.is_none() && facts.peers_of(worker).is_empty();
     if workers.iter().any(is_stranded) {
         let headline = count(nodes.len(), "worker has booted.", "workers have booted.");
         return Some(say(
@@ -286,7 +310,7 @@ fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
         "worker joins, and merges the set.",
         "workers join, and merge the set.",
     );
-    let has_queues = facts.nodes.iter().any(|it| it.queue > 0);
+    let has_queues = facts.nodes.iter().any(|node| node.queue > 0);
     let detail = if has_queues && facts.demand < capacity(facts) {
         let who = if nodes.len() == 1 {
             "It shares"
@@ -295,7 +319,7 @@ fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
         };
         format!("{who} the load, while the older nodes work off their queues.")
     } else {
-        service(facts)
+        describe_service(facts)
     };
     Some(say(&headline, &detail))
 }
@@ -315,16 +339,16 @@ fn draining(facts: &Facts, node: &Node) -> Option<Sentence> {
 
 fn stopped(facts: &Facts, id: NodeId) -> Option<Sentence> {
     let is_gone = facts.node(id).is_none();
-    is_gone.then(|| say(&format!("{id} has stopped."), &service(facts)))
+    is_gone.then(|| say(&format!("{id} has stopped."), &describe_service(facts)))
 }
 
 /// The requests per second that the nodes can serve.
 fn capacity(facts: &Facts) -> u32 {
-    let serving = facts.nodes.iter().filter(|it| it.is_serving());
+    let serving = facts.nodes.iter().filter(|node| node.is_serving());
     serving.map(|_| facts.settings.capacity).sum()
 }
 
-fn service(facts: &Facts) -> String {
+fn describe_service(facts: &Facts) -> String {
     let nodes = count(
         facts.ids(Node::is_serving).len(),
         "node serves",

@@ -1,6 +1,6 @@
-//! The tiles Merges, Tombstones and Elections.
+//! Builds the contents of the Merges, Tombstones and Elections tiles.
 
-use super::facts::Facts;
+use super::facts::{Facts, Leader};
 use super::node::Node;
 use super::tombstones::Tombstone;
 use crate::format::count;
@@ -8,17 +8,21 @@ use crate::protocol::dashboard::{Elections, Merges, Tombstones, Version};
 use crate::run::ballots::Tally;
 use crate::tombstone::names;
 
-/// The rows of the tile Merges.
-const MOST_VERSIONS: usize = 3;
+/// The number of versions that the Merges tile has room for.
+const MAX_VERSIONS: usize = 3;
 /// More nodes than this are counted instead of named.
-const MOST_NAMES: usize = 2;
+const MAX_NAMES: usize = 2;
 
+/// Groups the running replicas by their elements, and summarizes whether they agree.
 pub(super) fn merges(facts: &Facts) -> Merges {
-    let running: Vec<_> = facts.nodes.iter().filter(|it| it.is_up()).collect();
+    let running: Vec<_> = facts.nodes.iter().filter(|node| node.is_up()).collect();
     let mut versions: Vec<Version> = Vec::new();
     for node in &running {
         let (elements, holder) = (node.elements(), (node.id, node.is_cut_off));
-        match versions.iter_mut().find(|it| it.elements == elements) {
+        match versions
+            .iter_mut()
+            .find(|version| version.elements == elements)
+        {
             Some(version) => version.nodes.push(holder),
             None => versions.push(Version {
                 elements,
@@ -26,33 +30,39 @@ pub(super) fn merges(facts: &Facts) -> Merges {
             }),
         }
     }
+    let is_admission_blocked = !facts.has_connected_leader()
+        && running
+            .iter()
+            .any(|node| node.is_serving() && node.epoch.is_none());
     let text = match (running.len(), versions.len()) {
-        _ if !facts.has_connected_leader()
-            && running
-                .iter()
-                .any(|it| it.is_serving() && it.epoch.is_none()) =>
-        {
-            "A worker merges only once a leader admits it".into()
-        }
+        _ if is_admission_blocked => "A worker merges only once a leader admits it".into(),
         (1, _) => "Only 1 replica is running".into(),
-        (all, 1) if running.iter().all(|it| it.seen == running[0].seen) => {
+        (all, 1) if running.iter().all(|node| node.seen == running[0].seen) => {
             format!("All {all} running replicas agree")
         }
         // Edits that cancel each other leave equal elements, but still have to be merged.
         (all, 1) => format!("All {all} running replicas hold the same elements"),
         (all, different) => format!("{all} running replicas hold {different} versions"),
     };
-    let held_by = |count| versions.iter().filter(move |it| it.nodes.len() == count);
+    let held_by = |count| {
+        versions
+            .iter()
+            .filter(move |version| version.nodes.len() == count)
+    };
     let most_common = (1..=running.len()).rev().flat_map(held_by);
-    let versions = most_common.take(MOST_VERSIONS).cloned().collect();
+    let versions = most_common.take(MAX_VERSIONS).cloned().collect();
     Merges { text, versions }
 }
 
+/// Summarizes what the tombstones wait for. The tile features the oldest one that waits, or else the newest.
 pub(super) fn tombstones(facts: &Facts) -> Tombstones {
     let all = &facts.tombstones;
-    let waiting: Vec<_> = all.iter().filter(|it| !it.awaited.is_empty()).collect();
+    let waiting: Vec<_> = all
+        .iter()
+        .filter(|tombstone| !tombstone.awaited.is_empty())
+        .collect();
     let Some(featured) = waiting.first().copied().or(all.last()) else {
-        let keepers = facts.ids(|it| !it.tombstones.is_empty());
+        let keepers = facts.ids(|node| !node.tombstones.is_empty());
         let text = match keepers.len() {
             0 => "No tombstones".into(),
             _ => format!("No tombstones, except on {}", names(&keepers)),
@@ -62,7 +72,11 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
             ..Tombstones::default()
         };
     };
-    let awaited = facts.ids(|node| waiting.iter().any(|it| it.awaited.contains(&node.id)));
+    let awaited = facts.ids(|node| {
+        waiting
+            .iter()
+            .any(|tombstone| tombstone.awaited.contains(&node.id))
+    });
     let text = if waiting.is_empty() {
         let stage = stage(facts, all);
         format!(
@@ -71,7 +85,7 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
         )
     } else {
         let who = match awaited.len() {
-            ..=MOST_NAMES => names(&awaited),
+            ..=MAX_NAMES => names(&awaited),
             many => format!("{many} nodes"),
         };
         let subject = count(waiting.len(), "tombstone waits", "tombstones wait");
@@ -81,24 +95,28 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
     let has_removal = |node: &Node| {
         (node.is_crashed() || node.seen.contains(featured.dot)) && !awaited.contains(&node.id)
     };
-    let nodes = facts.nodes.iter().filter(|it| !it.is_booting());
+    let nodes = facts.nodes.iter().filter(|node| !node.is_booting());
     Tombstones {
         text,
         element: Some(featured.element),
-        chips: nodes.map(|it| (it.id, has_removal(it))).collect(),
+        chips: nodes.map(|node| (node.id, has_removal(node))).collect(),
     }
 }
 
-/// How far tombstones have come that wait for no node.
+/// Describes the stage of tombstones that no longer wait for any confirmation.
 fn stage(facts: &Facts, tombstones: &[Tombstone]) -> &'static str {
-    let replicas = facts.ids(|it| !it.is_booting());
-    if tombstones.iter().all(|it| it.holders == replicas) {
+    let replicas = facts.ids(|node| !node.is_booting());
+    if tombstones
+        .iter()
+        .all(|tombstone| tombstone.holders == replicas)
+    {
         "on every node"
     } else {
         "being pruned"
     }
 }
 
+/// Summarizes the leader's election, or the open ballots if there is no leader.
 pub(super) fn elections(facts: &Facts) -> Elections {
     let kind = |ballot: &Tally| {
         if ballot.is_pre_vote {
@@ -109,13 +127,13 @@ pub(super) fn elections(facts: &Facts) -> Elections {
     };
     let share = |ballot: &Tally| format!("{} of {}", ballot.yes.len(), facts.voters());
     let text = match (facts.leader, &facts.ballots[..]) {
-        (Some((leader, term)), [won]) => {
+        (Some(Leader { node: leader, term }), [won]) => {
             format!(
                 "{leader} leads term {term}, elected with {} votes",
                 share(won)
             )
         }
-        (Some((leader, term)), _) => format!("{leader} leads term {term}"),
+        (Some(Leader { node: leader, term }), _) => format!("{leader} leads term {term}"),
         (None, []) if facts.nodes.iter().any(Node::is_candidate) => {
             "No leader, and no connected candidate yet".into()
         }
@@ -148,7 +166,7 @@ pub(super) fn elections(facts: &Facts) -> Elections {
         }
     };
     let has_said_yes = |id| facts.ballots.iter().any(|ballot| ballot.yes.contains(&id));
-    let voters = facts.ids(|it| it.is_voter).into_iter();
+    let voters = facts.ids(|node| node.is_voter).into_iter();
     Elections {
         text,
         chips: voters.map(|id| (id, has_said_yes(id))).collect(),

@@ -1,4 +1,4 @@
-//! The nodes for which each tombstone waits, according to the confirmations that its holders have received.
+//! Works out which nodes each tombstone waits for, from the confirmations that its holders have received.
 
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{Dot, ReplicaId};
@@ -15,24 +15,29 @@ use crate::protocol::dashboard::Element;
 pub(super) struct Tombstone {
     pub(super) element: Element,
     pub(super) dot: Dot,
-    /// The nodes of those replicas.
+    /// The nodes whose replica holds the tombstone.
     pub(super) holders: Vec<NodeId>,
     /// The nodes that have not confirmed the removal, apart from those whose confirmation is on its way.
     pub(super) awaited: Vec<NodeId>,
 }
 
-/// All such tombstones, oldest first.
+/// Returns the tombstones of all running, admitted replicas, oldest first.
 pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
     // A worker that leaves, or waits to be admitted, neither merges nor prunes.
-    let replicas = Cluster(lab.world()).replicas();
-    let replicas: Vec<_> = replicas
-        .filter(|(_, it)| it.store().retired().is_none())
+    let replicas: Vec<_> = Cluster(lab.world())
+        .replicas()
+        .filter(|(_, replica)| replica.store().retired().is_none())
         .collect();
     let mut records: Vec<(&quorate_crdt::Tombstone, Vec<NodeId>)> = Vec::new();
     for (node, replica) in &replicas {
         for record in removals(replica.store()) {
-            match records.binary_search_by_key(&age(record), |(it, _)| age(it)) {
-                Ok(place) => records[place].1.push(*node),
+            match records
+                .binary_search_by_key(&creation_order(record), |(known, _)| creation_order(known))
+            {
+                Ok(place) => {
+                    let (_, holders) = &mut records[place];
+                    holders.push(*node);
+                }
                 Err(place) => records.insert(place, (record, vec![*node])),
             }
         }
@@ -48,6 +53,7 @@ pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
     records.into_iter().filter_map(describe).collect()
 }
 
+/// Returns the nodes whose confirmation of `removal` some replica still needs, and that are not about to send it.
 fn awaited(
     lab: &Lab,
     removal: Dot,
@@ -55,15 +61,17 @@ fn awaited(
     replicas: &[(NodeId, &Replica)],
     nodes: &[Node],
 ) -> Vec<NodeId> {
-    // Each replica prunes by the confirmations that it has received itself. One that gets the removal later will
-    // need them too, unless it has not been admitted: no replica keeps the tombstone for it.
+    // Each replica prunes by the confirmations that it has received itself. A replica that receives the removal later
+    // will need them too. The exception is a replica that has not been admitted, because no holder keeps the tombstone
+    // for it.
     let is_admitted = |node: NodeId| {
         let mut holding = replicas.iter().filter(|(id, _)| holders.contains(id));
-        holding.any(|(_, it)| it.table().is_active(ReplicaId::first(node)))
+        holding.any(|(_, holder)| holder.table().is_active(ReplicaId::first(node)))
     };
-    let is_missed = |node: &Node| {
+    let is_unconfirmed = |node: &Node| {
         replicas.iter().any(|(id, replica)| {
-            let will_hold = holders.contains(id) || is_admitted(*id) && !has_seen(replica, removal);
+            let will_hold =
+                holders.contains(id) || (is_admitted(*id) && !has_seen(replica, removal));
             *id != node.id
                 && will_hold
                 && lacks_confirmation(replica, node.id, removal)
@@ -72,7 +80,9 @@ fn awaited(
     };
     let is_spreading = nodes
         .iter()
-        .any(|it| it.is_connected() && holders.contains(&it.id));
+        .any(|node| node.is_connected() && holders.contains(&node.id));
+    // While a connected node holds the tombstone, a connected node that has seen the removal will confirm it soon.
+    // Otherwise only a sole holder is excused, because it waits for the others.
     let is_excused = |node: &Node| {
         if is_spreading {
             node.is_connected() && node.seen.contains(removal)
@@ -80,8 +90,10 @@ fn awaited(
             holders == [node.id]
         }
     };
-    let awaited = nodes.iter().filter(|it| is_missed(it) && !is_excused(it));
-    awaited.map(|it| it.id).collect()
+    let awaited = nodes
+        .iter()
+        .filter(|node| is_unconfirmed(node) && !is_excused(node));
+    awaited.map(|node| node.id).collect()
 }
 
 /// Whether a message that a node sent before its crash may bring its confirmation to `holder`.
@@ -92,13 +104,14 @@ fn may_still_confirm(lab: &Lab, node: &Node, holder: NodeId, removal: Dot) -> bo
     let (stored, _) = lab.world().stored_set(node.id);
     let mut flights = Cluster(lab.world()).in_flight();
     stored.table().seen(removal, stored.context())
-        && flights.any(|it| {
-            (it.from, it.to) == (node.id, holder) && matches!(it.payload, Payload::Sync(_))
+        && flights.any(|message| {
+            (message.from, message.to) == (node.id, holder)
+                && matches!(message.payload, Payload::Sync(_))
         })
 }
 
 /// Orders the records from the oldest to the newest.
-fn age(record: &quorate_crdt::Tombstone) -> (Micros, Dot) {
+fn creation_order(record: &quorate_crdt::Tombstone) -> (Micros, Dot) {
     (record.at, record.dot)
 }
 
@@ -106,7 +119,7 @@ fn age(record: &quorate_crdt::Tombstone) -> (Micros, Dot) {
 fn lacks_confirmation(holder: &Replica, node: NodeId, removal: Dot) -> bool {
     let (table, peer) = (holder.table(), ReplicaId::first(node));
     let confirmed = holder.acks().row(peer);
-    table.is_active(peer) && !confirmed.is_some_and(|it| table.seen(removal, it))
+    table.is_active(peer) && !confirmed.is_some_and(|context| table.seen(removal, context))
 }
 
 /// Whether a replica has seen an event. Its version vector leaves out the replicas that have been retired.

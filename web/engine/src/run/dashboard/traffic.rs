@@ -1,4 +1,4 @@
-//! Chooses the messages to draw. The run has about a hundred a second, and most of them say nothing new.
+//! Chooses the messages that the dashboard draws. The run sends about a hundred per second, and most carry nothing new.
 
 use quorate_crdt::{Dot, Path};
 use quorate_raft::{Body, Verdict};
@@ -9,21 +9,49 @@ use quorate_sim::watch::{Cluster, InFlight, Payload};
 use super::tombstones::has_seen;
 use crate::protocol::dashboard::{Cargo, Element, Flight, Item};
 
-/// A message is chosen when it leaves, so that none appears in mid-air.
+/// The messages in flight that are drawn. A message is chosen when it is sent, so that none appears halfway.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Traffic {
-    /// The chosen messages, each with the edits that it brings to its receiver.
-    drawn: Vec<(Flight, Vec<Dot>)>,
+    drawn: Vec<DrawnMessage>,
     /// The ID of the newest message that was considered.
     newest: Option<u64>,
 }
 
+#[derive(Clone, Debug)]
+struct DrawnMessage {
+    flight: Flight,
+    /// The edits that this message is the first to bring to its receiver.
+    new_edits: Vec<Dot>,
+}
+
+impl DrawnMessage {
+    fn new(message: &InFlight<'_>, cargo: Cargo, new_edits: Vec<Dot>) -> Self {
+        let flight = Flight {
+            id: message.id,
+            from: message.from,
+            to: message.to,
+            sent: message.sent,
+            arrives: message.arrives,
+            cargo,
+        };
+        Self { flight, new_edits }
+    }
+}
+
+/// An add or a removal in a sync message.
+struct Edit<'a> {
+    dot: Dot,
+    path: &'a Path,
+    is_removal: bool,
+}
+
 impl Traffic {
+    /// Drops the messages that are no longer in flight, and chooses among those sent since the last call.
     pub(super) fn follow(&mut self, lab: &Lab) {
         let cluster = Cluster(lab.world());
         let messages: Vec<_> = cluster.in_flight().collect();
         self.drawn
-            .retain(|(flight, _)| messages.iter().any(|it| it.id == flight.id));
+            .retain(|drawn| messages.iter().any(|message| message.id == drawn.flight.id));
         for message in messages {
             if Some(message.id) <= self.newest {
                 continue;
@@ -31,43 +59,27 @@ impl Traffic {
             self.newest = Some(message.id);
             let chosen = match message.payload {
                 Payload::Raft(raft) => self
-                    .of_raft(&message, &raft.body)
-                    .map(|it| (it, Vec::new())),
+                    .raft_cargo(&message, &raft.body)
+                    .map(|cargo| DrawnMessage::new(&message, cargo, Vec::new())),
                 Payload::Sync(sync) => cluster
                     .replicas()
                     .find(|(id, _)| *id == message.to)
-                    .and_then(|(_, receiver)| self.of_set(&message, sync, receiver)),
+                    .and_then(|(_, receiver)| self.choose_update(&message, sync, receiver)),
                 _ => None,
             };
-            if let Some((cargo, edits)) = chosen {
-                let InFlight {
-                    id,
-                    from,
-                    to,
-                    sent,
-                    arrives,
-                    ..
-                } = message;
-                self.drawn.push((
-                    Flight {
-                        id,
-                        from,
-                        to,
-                        sent,
-                        arrives,
-                        cargo,
-                    },
-                    edits,
-                ));
-            }
+            self.drawn.extend(chosen);
         }
     }
 
     pub(super) fn flights(&self) -> Vec<Flight> {
-        self.drawn.iter().map(|(it, _)| it.clone()).collect()
+        self.drawn
+            .iter()
+            .map(|drawn| drawn.flight.clone())
+            .collect()
     }
 
-    fn of_raft(&self, message: &InFlight<'_>, body: &Body) -> Option<Cargo> {
+    /// Returns the cargo of a Raft message that should be drawn. Each link shows one heartbeat or append at a time.
+    fn raft_cargo(&self, message: &InFlight<'_>, body: &Body) -> Option<Cargo> {
         match body {
             Body::PreVote { .. } => Some(Cargo::PreVote),
             Body::Vote { .. } => Some(Cargo::Vote),
@@ -75,8 +87,9 @@ impl Traffic {
                 Some(Cargo::Answer(*verdict == Verdict::Granted))
             }
             Body::Heartbeat { .. } | Body::Append { .. } => {
-                let is_link_taken = self.drawn.iter().any(|(it, _)| {
-                    (it.from, it.to) == (message.from, message.to) && it.cargo == Cargo::Replication
+                let is_link_taken = self.drawn.iter().any(|DrawnMessage { flight, .. }| {
+                    (flight.from, flight.to) == (message.from, message.to)
+                        && flight.cargo == Cargo::Replication
                 });
                 (!is_link_taken).then_some(Cargo::Replication)
             }
@@ -84,45 +97,60 @@ impl Traffic {
         }
     }
 
-    /// An update is drawn if it is the first to bring some edit to its receiver.
-    fn of_set(
+    /// Chooses an update of the set if it is the first to bring some edit to its receiver.
+    fn choose_update(
         &self,
         message: &InFlight<'_>,
         sync: &SyncMessage,
         receiver: &Replica,
-    ) -> Option<(Cargo, Vec<Dot>)> {
+    ) -> Option<DrawnMessage> {
         // A replica ignores the updates of another epoch, which its peers then send again and again.
         let epoch = receiver.store().epoch();
         let (adds, removals) = match sync {
             SyncMessage::Delta(delta) if delta.epoch == epoch => (&*delta.live, &*delta.tombstones),
             SyncMessage::Full(full) if full.epoch == epoch => (&*full.live, &*full.tombstones),
-            SyncMessage::Partial(it) if it.epoch() == epoch => (it.live(), it.tombstones()),
+            SyncMessage::Partial(partial) if partial.epoch() == epoch => {
+                (partial.live(), partial.tombstones())
+            }
             SyncMessage::Admission { full, .. } => (&*full.live, &*full.tombstones),
             _ => return None,
         };
-        let adds = adds.iter().map(|it| (it.dot, &it.path, false));
-        let edits: Vec<_> = adds
-            .chain(removals.iter().map(|it| (it.dot, &it.path, true)))
-            .collect();
-        let is_coming = |dot| {
-            let mut drawn = self.drawn.iter();
-            drawn.any(|(it, edits)| it.to == message.to && edits.contains(&dot))
+        let add_edits = adds.iter().map(|add| Edit {
+            dot: add.dot,
+            path: &add.path,
+            is_removal: false,
+        });
+        let removal_edits = removals.iter().map(|removal| Edit {
+            dot: removal.dot,
+            path: &removal.path,
+            is_removal: true,
+        });
+        let edits: Vec<_> = add_edits.chain(removal_edits).collect();
+        let is_in_flight = |dot| {
+            self.drawn
+                .iter()
+                .any(|drawn| drawn.flight.to == message.to && drawn.new_edits.contains(&dot))
         };
-        let dots = edits.iter().map(|(dot, ..)| *dot);
-        let new: Vec<_> = dots
-            .filter(|dot| !has_seen(receiver, *dot) && !is_coming(*dot))
+        let new_edits: Vec<_> = edits
+            .iter()
+            .map(|edit| edit.dot)
+            .filter(|dot| !has_seen(receiver, *dot) && !is_in_flight(*dot))
             .collect();
-        // The adds come first, so an element that was added again covers its tombstone, as it does in a node.
+        if new_edits.is_empty() {
+            return None;
+        }
+        // The adds come first, so an element that was added again hides its tombstone, as it does in a node.
         let item = |element: Element| {
-            let is_named =
-                |path: &Path| path.last().and_then(|it| Element::named(&it)) == Some(element);
-            let &(.., is_tombstone) = edits.iter().find(|(_, path, _)| is_named(path))?;
+            let element_of = |edit: &Edit<'_>| Element::named(&edit.path.last()?);
+            let edit = edits
+                .iter()
+                .find(|edit| element_of(edit) == Some(element))?;
             Some(Item {
                 element,
-                is_tombstone,
+                is_tombstone: edit.is_removal,
             })
         };
         let items = Element::ALL.into_iter().filter_map(item).collect();
-        (!new.is_empty()).then_some((Cargo::Update(items), new))
+        Some(DrawnMessage::new(message, Cargo::Update(items), new_edits))
     }
 }

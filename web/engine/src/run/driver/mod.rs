@@ -1,13 +1,13 @@
-//! Who moves the run forward, and by how much.
+//! The driver, which advances a run in step with the wall clock.
 //!
-//! The naive way is to simulate `wall time × speed` in every animation frame. It fails twice: a
-//! busy run takes longer to simulate than it is allowed to last, so the page freezes; and after a
-//! second in a background tab one frame would have to swallow minutes. The driver therefore works
-//! in small chunks of events until its budget of wall time is spent, never counts more than a
-//! bounded step of wall time at once, and carries no debt over: a run that cannot keep its speed
-//! is simply slower, never late.
+//! Simulating `wall time × speed` in every animation frame would fail in two ways. A busy run takes longer to simulate
+//! than the frame lasts, so the page would freeze. And after a pause in a background tab, one frame would have to
+//! simulate minutes.
 //!
-//! It knows no browser: the wall clock comes in as a function, so all of this is tested natively.
+//! So each *turn* processes small chunks of events until its wall-time budget is spent. It counts only a bounded step
+//! of wall time, and never makes up for lost time. A run that cannot keep its speed just plays more slowly.
+//!
+//! The wall clock is passed in as a function, so the driver is tested natively, without a browser.
 
 use quorate_autoscale::Policy;
 use quorate_base::Micros;
@@ -22,13 +22,13 @@ use crate::protocol::{Cadence, Direction};
 use crate::speed::Speed;
 use crate::subject::Subject;
 
-/// What the copies for going back may take together, in bytes: a page is one of many in a browser.
+/// The memory budget for the checkpoints that rewinding uses, in bytes. It is small, because a browser has many tabs.
 pub(super) const COPIES: usize = 24 << 20;
 
-/// Events between two looks at the clock: a fraction of a millisecond of work.
+/// The default number of events between two reads of the clock. They take a fraction of a millisecond.
 const EVENTS_PER_CHUNK: u64 = 64;
 
-/// One run, and what it is doing.
+/// A run and its playback state.
 #[derive(Debug)]
 pub(super) struct Driver {
     lab: Lab,
@@ -44,34 +44,41 @@ pub(super) struct Driver {
     pub(super) earlier_policies: Vec<Policy>,
     /// Whether the visitor has pressed Pause.
     pub(super) hold: Hold,
-    /// The number of events between two looks at the clock.
+    /// The number of events between two reads of the clock.
     pub(super) chunk: u64,
     /// The time that the latest seek was asked to reach.
-    sought: Micros,
+    seek_target: Micros,
     /// When the last turn began; `None` before the first.
     last_turn_ms: Option<f64>,
-    /// Something happened that no published snapshot shows yet.
-    unseen: bool,
+    /// Whether the run has changed since the last snapshot was taken.
+    is_frame_stale: bool,
     pace: Pace,
     /// When the run pauses again, after it has shown the effect of an edit.
-    settles_at: Option<Micros>,
+    pause_at: Option<Micros>,
     /// The subject whose messages are shown in slow motion.
     subject: Option<Subject>,
-    /// The number of the ballot that the user chose, and the run's digest at that moment.
-    ballot: Option<(u64, u64)>,
+    ballot: Option<ChosenBallot>,
 }
 
-/// How fast the run really is, measured over a second of the wall clock.
+/// A ballot that the user chose to look at.
+#[derive(Clone, Copy, Debug)]
+struct ChosenBallot {
+    number: u64,
+    /// The run's digest at that moment. The choice holds only while the digest is unchanged.
+    digest: u64,
+}
+
+/// Measures the achieved speed, in windows of one wall-clock second.
 #[derive(Clone, Copy, Debug, Default)]
 struct Pace {
-    /// Where the second began, by both clocks.
+    /// The start of the current window: the wall clock in milliseconds, and the simulated time.
     from: Option<(f64, Micros)>,
-    /// What was reached of the chosen speed in the last one, in thousandths.
+    /// The achieved speed in the previous window, in thousandths of the selected speed, if it fell short.
     permille: Option<u32>,
 }
 
-/// A speed that is missed by less than this is reached, in thousandths.
-const CLOSE: u32 = 900;
+/// A run that achieves this many thousandths of the selected speed counts as keeping up.
+const ON_PACE_PERMILLE: u32 = 900;
 
 impl Pace {
     fn measure(&mut self, wall_ms: f64, now: Micros, speed: Speed) {
@@ -82,15 +89,17 @@ impl Pace {
         }
         let wanted = speed.simulated(wall_micros(wall_ms - since_ms)).0.max(1);
         let permille = u32::try_from(now.since(from).0.saturating_mul(1_000) / wanted);
-        self.permille = permille.ok().filter(|permille| *permille < CLOSE);
+        self.permille = permille
+            .ok()
+            .filter(|permille| *permille < ON_PACE_PERMILLE);
         self.from = Some((wall_ms, now));
     }
 }
 
-/// What the run does between two turns.
+/// How the run advances in each turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mode {
-    /// Nothing.
+    /// It does not advance.
     Paused,
     /// It follows the wall clock at the chosen speed.
     Running,
@@ -101,23 +110,26 @@ pub(super) enum Mode {
 /// A pause that the visitor asked for. Unlike the run's own pauses, it outlasts an action on the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Hold {
+    /// The visitor has not pressed Pause.
     Released,
+    /// The visitor has pressed Pause.
     Pressed,
     /// The visitor has acted since, and may be waiting for an effect.
     Waiting,
 }
 
 impl Cadence {
-    /// Wall time one turn may work, in milliseconds: the page draws meanwhile. On the way to a moment, or to the end,
-    /// some pictures a second are enough, and waiting for the page would take most of the time.
-    pub(super) const fn budget_ms(self, is_on_its_way: bool) -> f64 {
+    /// Returns how long one turn may work, in milliseconds. The page draws in the meantime. A seek or a run to the end
+    /// gets longer turns: a few frames per second are enough there, and with short turns it would mostly wait for the
+    /// page.
+    pub(super) const fn budget_ms(self, is_fast_forwarding: bool) -> f64 {
         match self {
-            Self::Frame if !is_on_its_way => 12.0,
+            Self::Frame if !is_fast_forwarding => 12.0,
             Self::Frame | Self::Background => 60.0,
         }
     }
 
-    /// The longest step of wall time that is believed, in milliseconds.
+    /// The most elapsed wall time that one turn accounts for, in milliseconds. A longer gap is cut to this.
     const fn longest_step_ms(self) -> f64 {
         match self {
             Self::Frame => 100.0,
@@ -138,9 +150,9 @@ pub(super) enum Stop {
 }
 
 impl Driver {
-    /// Takes charge of a fresh run, paused.
+    /// Creates a paused driver for a new run.
     pub(super) fn new(mut lab: Lab, speed: Speed, focus: Focus) -> Self {
-        // The page shows none of them.
+        // The page does not show client operations, so do not store them.
         lab.keep_operations(0);
         lab.watch_sets(|| Box::<Tracker>::default());
         lab.watch_elections(|| Box::<Recorder>::default());
@@ -155,11 +167,11 @@ impl Driver {
             earlier_policies: Vec::new(),
             hold: Hold::Released,
             chunk: EVENTS_PER_CHUNK,
-            sought: Micros::ZERO,
+            seek_target: Micros::ZERO,
             last_turn_ms: None,
-            unseen: true,
+            is_frame_stale: true,
             pace: Pace::default(),
-            settles_at: None,
+            pause_at: None,
             subject: None,
             ballot: None,
         }
@@ -170,19 +182,19 @@ impl Driver {
         &self.lab
     }
 
-    /// What the run does.
+    /// Returns the playback mode.
     pub(super) const fn mode(&self) -> Mode {
         self.mode
     }
 
-    /// Changes what the run does.
+    /// Sets the playback mode, and cancels a scheduled pause.
     pub(super) fn set_mode(&mut self, mode: Mode) {
         self.mode = mode;
         if mode != Mode::Paused {
             self.hold = Hold::Released;
         }
-        self.settles_at = None;
-        self.unseen = true;
+        self.pause_at = None;
+        self.is_frame_stale = true;
         self.pace = Pace::default();
     }
 
@@ -196,24 +208,25 @@ impl Driver {
     /// Runs, and pauses at this time.
     pub(super) fn run_until(&mut self, at: Micros) {
         self.set_mode(Mode::Running);
-        self.settles_at = Some(at);
+        self.pause_at = Some(at);
     }
 
     /// Whether the run is paused, or will pause again by itself.
     pub(super) fn is_paused_or_settling(&self) -> bool {
-        self.mode == Mode::Paused || self.settles_at.is_some()
+        self.mode == Mode::Paused || self.pause_at.is_some()
     }
 
     /// Shows the messages of this subject in slow motion.
-    pub(super) const fn watch(&mut self, subject: Subject) {
+    pub(super) const fn set_slow_motion_subject(&mut self, subject: Subject) {
         self.subject = Some(subject);
     }
 
     /// Whether the run moves in slow motion now.
     pub(super) fn is_slowed(&self) -> bool {
         let subject = self.subject.filter(|_| self.mode == Mode::Running);
-        subject.is_some_and(|it| {
-            slow_motion::applies(&self.lab, it, self.speed) && slow_motion::is_due(&self.lab, it)
+        subject.is_some_and(|subject| {
+            slow_motion::applies(&self.lab, subject, self.speed)
+                && slow_motion::is_due(&self.lab, subject)
         })
     }
 
@@ -227,13 +240,13 @@ impl Driver {
         }
     }
 
-    /// How fast it is to run.
+    /// Returns the selected speed.
     pub(super) const fn speed(&self) -> Speed {
         self.speed
     }
 
-    /// What it reaches of that, in thousandths, if it is clearly less.
-    pub(super) const fn reached(&self) -> Option<u32> {
+    /// Returns the achieved speed in thousandths of the selected one, if it falls clearly short.
+    pub(super) const fn achieved_permille(&self) -> Option<u32> {
         self.pace.permille
     }
 
@@ -245,7 +258,7 @@ impl Driver {
 
     /// Changes which part of the log snapshots show.
     pub(super) fn set_focus(&mut self, focus: Focus) {
-        self.unseen |= self.focus != focus;
+        self.is_frame_stale |= self.focus != focus;
         self.focus = focus;
     }
 
@@ -257,58 +270,62 @@ impl Driver {
     /// Pauses, and shows the ballot with this number until the run moves.
     pub(super) fn choose_ballot(&mut self, number: u64) {
         self.set_mode(Mode::Paused);
-        self.ballot = Some((number, self.lab.digest()));
+        self.ballot = Some(ChosenBallot {
+            number,
+            digest: self.lab.digest(),
+        });
     }
 
     /// The number of the ballot that the user chose at this moment of the run.
     pub(super) fn chosen_ballot(&self) -> Option<u64> {
-        let (number, digest) = self.ballot?;
+        let ChosenBallot { number, digest } = self.ballot?;
         (digest == self.lab.digest()).then_some(number)
     }
 
-    /// Whether there is a picture that was not taken yet.
+    /// Whether the page needs a new frame.
     pub(super) const fn has_changed(&self) -> bool {
-        self.unseen
+        self.is_frame_stale
     }
 
-    /// Has the picture taken again.
-    pub(super) const fn look_again(&mut self) {
-        self.unseen = true;
+    /// Makes the next reply include a frame, even if the run has not moved.
+    pub(super) const fn request_frame(&mut self) {
+        self.is_frame_stale = true;
     }
 
-    /// The picture now.
+    /// Takes a snapshot of the run, and marks the frame as up to date.
     pub(super) fn snapshot(&mut self) -> Snapshot {
-        self.unseen = false;
+        self.is_frame_stale = false;
         self.lab.snapshot(&self.focus)
     }
 
     /// Acts on the cluster now. A refused action changes nothing.
     pub(super) fn act(&mut self, action: Action) -> Result<(), ActionError> {
         self.lab.act(action)?;
-        self.unseen = true;
+        self.is_frame_stale = true;
         Ok(())
     }
 
-    /// Takes charge of another run of the same scenario, and gives back this one.
+    /// Swaps the run with another run of the same scenario.
     pub(super) const fn exchange(&mut self, other: &mut Lab) {
         std::mem::swap(&mut self.lab, other);
-        self.unseen = true;
+        self.is_frame_stale = true;
     }
 
     /// Undoes the last action, or redoes it, and starts a seek to that moment. False if there is none.
-    pub(super) fn edit(&mut self, direction: Direction) -> bool {
+    pub(super) fn undo_or_redo(&mut self, direction: Direction) -> bool {
         let found = match direction {
             Direction::Back => self.undo(),
             Direction::Forward => self.lab.redo(),
         };
         if found && direction == Direction::Forward {
-            self.sought = self.lab.undoable_at().unwrap_or(self.sought);
+            self.seek_target = self.lab.undoable_at().unwrap_or(self.seek_target);
         }
-        self.unseen |= found;
+        self.is_frame_stale |= found;
         found
     }
 
-    /// Returns to the time of the action instead of the event before it, because a story may be waiting there.
+    /// Undoes the last action. It seeks to the action's time instead of the event before it, because a story may be
+    /// paused at exactly that time.
     fn undo(&mut self) -> bool {
         let at = self.lab.undoable_at();
         let found = self.lab.undo();
@@ -321,13 +338,15 @@ impl Driver {
     /// Starts a seek; the following turns carry it out.
     pub(super) fn seek(&mut self, to: Micros) {
         self.lab.seek(to);
-        self.sought = to;
-        self.unseen = true;
+        self.seek_target = to;
+        self.is_frame_stale = true;
     }
 
     /// The current time, or the one that a seek is heading for.
     pub(super) fn destination(&self) -> Micros {
-        self.lab.seeking().map_or(self.lab.now(), |_| self.sought)
+        self.lab
+            .seeking()
+            .map_or(self.lab.now(), |_| self.seek_target)
     }
 
     /// Advances at once to a moment in the near future.
@@ -344,11 +363,11 @@ impl Driver {
     /// Pauses and starts a seek to one event back.
     pub(super) fn step_back(&mut self) {
         self.set_mode(Mode::Paused);
-        self.sought = self.destination();
+        self.seek_target = self.destination();
         self.lab.step_back();
     }
 
-    /// Goes to the end: first of what has happened already, then of the scenario.
+    /// Seeks to the end of what has been simulated. If the run is already there, it runs to the end of the scenario.
     pub(super) fn seek_end(&mut self) {
         let seen = self.lab.history().end();
         if self.lab.now() < seen {
@@ -358,7 +377,7 @@ impl Driver {
         }
     }
 
-    /// One turn at wall time `wall_ms`, which rises from turn to turn. `clock` reads the same
+    /// Runs one turn. `wall_ms` is the wall-clock time of the turn, and increases from call to call. `clock` reads the
     /// wall clock while the turn works. Returns why the run stopped by itself, if it did.
     pub(super) fn turn(
         &mut self,
@@ -368,19 +387,19 @@ impl Driver {
     ) -> Option<Stop> {
         let elapsed_ms = self.last_turn_ms.map_or(0.0, |last| wall_ms - last);
         self.last_turn_ms = Some(wall_ms);
-        let seeks = self.lab.seeking().is_some();
-        let budget_ms = cadence.budget_ms(seeks || self.mode == Mode::FlatOut);
+        let is_seeking = self.lab.seeking().is_some();
+        let budget_ms = cadence.budget_ms(is_seeking || self.mode == Mode::FlatOut);
         let deadline_ms = clock() + budget_ms;
-        let in_time = || clock() < deadline_ms;
+        let has_time_left = || clock() < deadline_ms;
 
-        let stop = if seeks {
-            self.continue_seek(&in_time)
+        let stop = if is_seeking {
+            self.continue_seek(&has_time_left)
         } else {
             let step = wall_micros(elapsed_ms.min(cadence.longest_step_ms()));
             match self.mode {
                 Mode::Paused => None,
-                Mode::Running => self.run(cadence, wall_ms, step, &in_time),
-                Mode::FlatOut => self.advance(self.lab.end(), &in_time),
+                Mode::Running => self.run(cadence, wall_ms, step, &has_time_left),
+                Mode::FlatOut => self.advance(self.lab.end(), &has_time_left),
             }
         };
         if stop.is_some() {
@@ -390,18 +409,18 @@ impl Driver {
         stop
     }
 
-    /// Advances by what `elapsed` of the wall clock amounts to.
+    /// Advances the run by the simulated time that corresponds to the wall-clock time `elapsed`.
     fn run(
         &mut self,
         cadence: Cadence,
         wall_ms: f64,
         elapsed: Micros,
-        in_time: &dyn Fn() -> bool,
+        has_time_left: &dyn Fn() -> bool,
     ) -> Option<Stop> {
-        let watched = self.subject.filter(|it| {
-            cadence == Cadence::Frame && slow_motion::applies(&self.lab, *it, self.speed)
+        let watched = self.subject.filter(|subject| {
+            cadence == Cadence::Frame && slow_motion::applies(&self.lab, *subject, self.speed)
         });
-        let is_slowed = watched.is_some_and(|it| slow_motion::is_due(&self.lab, it));
+        let is_slowed = watched.is_some_and(|subject| slow_motion::is_due(&self.lab, subject));
         let mut span = self.speed.simulated(elapsed);
         if is_slowed {
             span = span.min(slow_motion::simulated(&self.lab, elapsed));
@@ -409,42 +428,44 @@ impl Driver {
         } else {
             self.pace.measure(wall_ms, self.lab.now(), self.speed);
         }
-        let end = self.settles_at.unwrap_or(Micros::MAX).min(self.lab.end());
+        let end = self.pause_at.unwrap_or(Micros::MAX).min(self.lab.end());
         let until = end.min(self.lab.now() + span);
-        // At the usual speed, a message would leave and arrive within one turn.
+        // At normal speed, a message would leave and arrive within one turn. So advance event by event, and end the
+        // turn as soon as slow motion is due.
         while let Some(subject) = watched.filter(|_| !is_slowed)
             && let Some(next) = self.lab.world().next_time().filter(|next| *next < until)
         {
-            let stop = self.advance(next, in_time);
-            if stop.is_some() || slow_motion::is_due(&self.lab, subject) || !in_time() {
+            let stop = self.advance(next, has_time_left);
+            if stop.is_some() || slow_motion::is_due(&self.lab, subject) || !has_time_left() {
                 return stop;
             }
         }
-        let stop = self.advance(until, in_time);
-        let has_settled = self.settles_at.is_some_and(|at| self.lab.now() >= at);
-        stop.or(has_settled.then_some(Stop::Breakpoint))
+        let stop = self.advance(until, has_time_left);
+        let has_reached_pause = self.pause_at.is_some_and(|at| self.lab.now() >= at);
+        stop.or(has_reached_pause.then_some(Stop::Breakpoint))
     }
 
-    fn advance(&mut self, until: Micros, in_time: &dyn Fn() -> bool) -> Option<Stop> {
+    /// Advances in chunks until the run reaches `until`, stops by itself, or has used up the turn's budget.
+    fn advance(&mut self, until: Micros, has_time_left: &dyn Fn() -> bool) -> Option<Stop> {
         let before = (self.lab.now(), self.lab.events());
         let mut chunk = || self.breakpoints.advance(&mut self.lab, until, self.chunk);
         let mut progress = chunk();
-        while progress == Some(Progress::Paused) && in_time() {
+        while progress == Some(Progress::Paused) && has_time_left() {
             progress = chunk();
         }
-        self.unseen |= before != (self.lab.now(), self.lab.events());
+        self.is_frame_stale |= before != (self.lab.now(), self.lab.events());
         progress.map_or(Some(Stop::Breakpoint), stop_of)
     }
 
     /// Carries out a seek for as long as there is time.
-    pub(super) fn continue_seek(&mut self, in_time: &dyn Fn() -> bool) -> Option<Stop> {
-        self.unseen = true;
+    pub(super) fn continue_seek(&mut self, has_time_left: &dyn Fn() -> bool) -> Option<Stop> {
+        self.is_frame_stale = true;
         self.pace = Pace::default();
         let mut progress = self.lab.continue_seek(self.chunk);
-        while progress == Progress::Paused && in_time() {
+        while progress == Progress::Paused && has_time_left() {
             progress = self.lab.continue_seek(self.chunk);
         }
-        // A seek that ends where the run ends has arrived; only a running run finishes.
+        // A seek to the end of the scenario is an ordinary arrival, so it does not report `Finished`.
         stop_of(progress).filter(|stop| *stop == Stop::Violated)
     }
 }
@@ -457,7 +478,7 @@ const fn stop_of(progress: Progress) -> Option<Stop> {
     }
 }
 
-/// Milliseconds of the browser's clock as whole microseconds.
+/// Converts the browser's milliseconds to whole microseconds.
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,

@@ -61,7 +61,7 @@ fn a_turn_ends_when_its_budget_is_spent_and_leaves_no_debt() {
     assert!(clock.get() <= 64.0, "{}", clock.get());
     assert!((1..=64 * EVENTS_PER_CHUNK).contains(&driver.lab().events()));
     assert_eq!(driver.mode(), Mode::FlatOut);
-    // While it is watched, every frame has its picture.
+    // During normal playback, a turn must fit into one animation frame.
     driver.set_mode(Mode::Running);
     let before = clock.get();
     driver.turn(Cadence::Frame, 100.0, &tick);

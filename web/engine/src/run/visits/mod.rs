@@ -59,7 +59,7 @@ impl Visit {
         reply
     }
 
-    /// Sends a request, and returns the pictures until the run stands still.
+    /// Sends a request, and returns the frames until the run pauses.
     pub(super) fn watch(&mut self, request: Request) -> Vec<Picture> {
         let (mut reply, mut pictures) = (self.ask(request), Vec::new());
         while reply.running || reply.seeking.is_some() {
@@ -78,7 +78,7 @@ impl Visit {
         self.watch(Request::Gesture(gesture))
     }
 
-    /// Pauses this much later.
+    /// Advances the run by `millis`, pauses it, and returns its frame.
     pub(super) fn skip(&mut self, millis: u64) -> Picture {
         self.watch(Request::Visit(self.now() + Micros::from_millis(millis)));
         self.engine.picture()

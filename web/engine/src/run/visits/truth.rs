@@ -1,4 +1,4 @@
-//! Moments at which a sentence could contradict the picture beside it.
+//! Tests of moments at which the page's text could contradict what the stage shows.
 
 use quorate_base::NodeId;
 use quorate_sim::Action;
