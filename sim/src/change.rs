@@ -13,8 +13,11 @@ use crate::values::set_path;
 
 /// The part of a [`SetWatcher`](crate::watch::SetWatcher) that nodes and checkpoints use.
 pub(crate) trait Listener: Any + Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
+    /// Called after a replica has written, merged or pruned.
     fn on_change(&mut self, change: &Change<'_>);
+    /// Returns a copy for a checkpoint.
     fn boxed_clone(&self) -> Box<dyn Listener>;
+    /// Estimates the bytes that a copy takes.
     fn bytes(&self) -> usize;
 }
 
@@ -51,8 +54,11 @@ impl Change<'_> {
     /// Returns a short description of what the replica merged into the set, such as `+milk` or `full state`, or `None`
     /// if it learned nothing about the set.
     pub fn merged(&self) -> Option<String> {
-        self.effects.merged.iter().find(|it| it.new_events > 0)?;
-        let mut changes = self.effects.persist.iter().flat_map(|it| &it.changes);
+        let has_new_events = self.effects.merged.iter().any(|merge| merge.new_events > 0);
+        if !has_new_events {
+            return None;
+        }
+        let mut changes = self.effects.persist.iter().flat_map(|write| &write.changes);
         changes.find_map(|change| match change {
             quorate_replica::Change::Delta(delta) => label::of_set_delta(delta),
             quorate_replica::Change::Full(_)

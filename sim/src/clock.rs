@@ -1,106 +1,104 @@
-//! The clock of one machine.
+//! The local clock of one simulated machine, which can drift and jump.
 //!
-//! Every machine has its own idea of time. A simulation in which all of them agree never finds
-//! the timeout that fires early, or the lease that outlives its promise. A local clock runs fast
-//! or slow by a constant number of millionths, until it is told otherwise, and may jump. It is an
-//! exact function of integers: no rounding differs between machines, and between two jumps it
-//! never runs backwards.
+//! If all clocks agreed, a simulation would never find a timeout that fires early or a lease that lasts too long. A
+//! local clock therefore runs fast or slow by a configurable number of parts per million. It uses only integer
+//! arithmetic, so it gives the same results on every platform. Between two jumps it never runs backwards.
 
 use quorate_base::Micros;
 
-/// A clock: local time as a function of the world's.
+/// A mapping from world time, the simulation's true time, to one machine's local time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Clock {
-    /// When its drift or its offset last changed, in the world's time.
-    since: Micros,
-    /// What it showed then.
-    shown: Micros,
-    /// How much faster than the world it runs, in millionths; above minus a million.
+    /// The world time of the last jump or change of drift.
+    changed_at: Micros,
+    /// The local time at `changed_at`.
+    local_at_change: Micros,
+    /// How much faster than world time the clock runs, in parts per million. Always above -1,000,000.
     drift_ppm: i32,
 }
 
-/// A million millionths: how fast the world's time runs.
-const PAR: i64 = 1_000_000;
+/// The speed of a clock without drift, in parts per million.
+const NOMINAL_SPEED: i64 = 1_000_000;
 
 impl Clock {
-    /// A clock that shows zero at the beginning and drifts from there.
+    /// Creates a clock that starts at zero and has the given drift.
     pub(crate) const fn new(drift_ppm: i32) -> Self {
         Self {
-            since: Micros::ZERO,
-            shown: Micros::ZERO,
+            changed_at: Micros::ZERO,
+            local_at_change: Micros::ZERO,
             drift_ppm,
         }
     }
 
-    /// What it shows at a moment, which is not before its last change.
+    /// Returns the local time at the world time `now`, which must not be before the last change.
     pub(crate) fn local(&self, now: Micros) -> Micros {
-        let elapsed = now.since(self.since);
+        let elapsed = now.since(self.changed_at);
         if self.drift_ppm == 0 {
-            return self.shown + elapsed;
+            return self.local_at_change + elapsed;
         }
-        self.shown + self.shown_in(elapsed)
+        self.local_at_change + self.local_duration(elapsed)
     }
 
-    /// The first moment at which it shows `local` or more, if nothing changes; the moment of its
-    /// last change if it did so then.
+    /// Returns the first world time at which the clock reaches `local`, assuming no further change. If it had already
+    /// reached `local` at its last change, returns the time of that change.
     pub(crate) fn world(&self, local: Micros) -> Micros {
         if local == Micros::MAX {
             return Micros::MAX;
         }
-        let ahead = local.since(self.shown);
+        let ahead = local.since(self.local_at_change);
         if self.drift_ppm == 0 {
-            return self.since + ahead;
+            return self.changed_at + ahead;
         }
-        self.since + self.needed_for(ahead)
+        self.changed_at + self.world_duration(ahead)
     }
 
-    /// Runs at another speed from now on.
+    /// Changes the drift from `now` on, without a jump.
     pub(crate) fn drift(&mut self, now: Micros, ppm: i32) {
-        self.shown = self.local(now);
-        self.since = now;
+        self.local_at_change = self.local(now);
+        self.changed_at = now;
         self.drift_ppm = ppm;
     }
 
-    /// Jumps, to zero at most.
+    /// Moves the clock by `by` microseconds. A backward jump stops at zero.
     pub(crate) fn jump(&mut self, now: Micros, by: i64) {
-        let shown = self.local(now).0;
+        let local = self.local(now).0;
         let jumped = if by < 0 {
-            shown.saturating_sub(by.unsigned_abs())
+            local.saturating_sub(by.unsigned_abs())
         } else {
-            shown.saturating_add(by.unsigned_abs())
+            local.saturating_add(by.unsigned_abs())
         };
-        self.shown = Micros(jumped);
-        self.since = now;
+        self.local_at_change = Micros(jumped);
+        self.changed_at = now;
     }
 
-    /// How much faster than the world it runs, in millionths.
+    /// Returns how much faster than world time the clock runs, in parts per million.
     pub(crate) fn drift_ppm(&self) -> i32 {
         self.drift_ppm
     }
 
-    /// How far it runs in a span of the world's time.
+    /// Converts a duration of world time to local time, rounding down.
     #[inline(never)]
-    fn shown_in(&self, elapsed: Micros) -> Micros {
-        let shown = u128::from(elapsed.0) * self.speed() / par();
-        Micros(u64::try_from(shown).unwrap_or(u64::MAX))
+    fn local_duration(&self, elapsed: Micros) -> Micros {
+        let local = u128::from(elapsed.0) * self.speed() / nominal_speed();
+        Micros(u64::try_from(local).unwrap_or(u64::MAX))
     }
 
-    /// The shortest span of the world's time in which it runs that far.
+    /// Converts a duration of local time to world time, rounding up.
     #[inline(never)]
-    fn needed_for(&self, ahead: Micros) -> Micros {
-        let elapsed = (u128::from(ahead.0) * par()).div_ceil(self.speed());
+    fn world_duration(&self, ahead: Micros) -> Micros {
+        let elapsed = (u128::from(ahead.0) * nominal_speed()).div_ceil(self.speed());
         Micros(u64::try_from(elapsed).unwrap_or(u64::MAX))
     }
 
-    /// Millionths of a microsecond that it runs in one of the world's.
+    /// Returns the clock's speed relative to world time, in parts per million.
     fn speed(&self) -> u128 {
-        let speed = PAR + i64::from(self.drift_ppm);
+        let speed = NOMINAL_SPEED + i64::from(self.drift_ppm);
         u128::try_from(speed).expect("a checked drift leaves the clock running")
     }
 }
 
-fn par() -> u128 {
-    u128::from(PAR.unsigned_abs())
+fn nominal_speed() -> u128 {
+    u128::from(NOMINAL_SPEED.unsigned_abs())
 }
 
 #[cfg(test)]
@@ -144,7 +142,7 @@ mod tests {
             prop_assert!(at > now && clock.local(Micros(at.0 - 1)) < deadline);
         }
 
-        /// A change of speed shows nothing at its moment.
+        /// A change of drift does not make the clock jump.
         #[test]
         fn a_change_of_drift_is_seamless((clock, now) in clocks(), ppm in -499_999..500_000_i32) {
             let mut changed = clock;

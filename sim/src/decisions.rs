@@ -73,7 +73,7 @@ impl Decisions {
         self.recent.iter()
     }
 
-    /// A leader has given up an order, and will not order this action again before `retry_at`.
+    /// Records that a leader gave up on an order, and will not order `action` again before `retry_at`.
     pub(crate) fn back_off(&mut self, action: Action, retry_at: Micros) {
         self.backoff = Some((action, retry_at));
     }
@@ -94,7 +94,7 @@ impl Decisions {
         });
         let outcome = match order {
             Some(_) => DecisionOutcome::Proposed,
-            None => DecisionOutcome::Dropped(self.obstacle(&view, events, open).into()),
+            None => DecisionOutcome::Dropped(self.why_not_ordered(&view, events, open).into()),
         };
         if self.recent.len() == KEPT {
             self.recent.pop_front();
@@ -109,52 +109,62 @@ impl Decisions {
         &self.recent[self.recent.len() - 1].outcome
     }
 
-    /// Why the controller gave no order for a decision.
-    fn obstacle(
+    /// Explains why the controller gave no order for a decision.
+    fn why_not_ordered(
         &self,
         view: &DecisionView,
         events: &[Event],
         open: Option<OrderId>,
     ) -> &'static str {
-        let cancels = |event: &Event| match event {
+        let is_cancellation = |event: &Event| match event {
             Event::ScaleInFailed { failure, .. } => *failure == Failure::Overtaken,
             _ => false,
         };
-        let backs_off = |(action, until)| action == view.decision.action && view.at < until;
-        if events.iter().any(cancels) {
+        let is_backing_off = |(action, until)| action == view.decision.action && view.at < until;
+        if events.iter().any(is_cancellation) {
             "the previous order had to be cancelled first"
         } else if open.is_some() {
             "only one order runs at a time, and another was still in progress"
-        } else if self.backoff.is_some_and(backs_off) {
+        } else if self.backoff.is_some_and(is_backing_off) {
             "an earlier order had failed, and the controller was waiting to retry"
         } else {
             "the controller had not yet seen the previous order take effect"
         }
     }
 
-    /// A committed order has reached another stage.
+    /// Records that the committed order `id` has reached another stage.
     pub(crate) fn advance(&mut self, now: Micros, id: OrderId, outcome: DecisionOutcome) {
-        if let Some(decision) = self.recent.iter_mut().rfind(|it| it.order == Some(id)) {
+        if let Some(decision) = self
+            .recent
+            .iter_mut()
+            .rfind(|decision| decision.order == Some(id))
+        {
             decision.committed_at.get_or_insert(now);
             (decision.outcome, decision.since) = (outcome, now);
         }
     }
 
-    /// An entry of `term` has been applied, so a proposal of an earlier term can no longer be committed. Drops the
-    /// decisions that wait for one, and describes each.
+    /// Drops the decisions whose order was proposed before `term` and is still uncommitted, and returns a description
+    /// of each. Call it when an entry of `term` has been applied: such a proposal can no longer be committed.
     pub(crate) fn drop_before(&mut self, now: Micros, term: u64) -> Vec<String> {
-        let is_lost = |it: &&mut ScalingDecision| {
-            it.outcome == DecisionOutcome::Proposed && it.view.term < term
-        };
-        let drop = |it: &mut ScalingDecision| {
-            let (by, decision) = (it.view.by, &it.view.decision);
-            let reason = format!("{by} lost its leadership before the order was committed");
-            let (from, to) = (decision.current, decision.target);
-            let text =
-                format!("the order to scale from {from} to {to} nodes was dropped: {reason}");
-            (it.outcome, it.since) = (DecisionOutcome::Dropped(reason), now);
-            text
-        };
-        self.recent.iter_mut().filter(is_lost).map(drop).collect()
+        let mut descriptions = Vec::new();
+        for decision in &mut self.recent {
+            let view = &decision.view;
+            let is_lost = decision.outcome == DecisionOutcome::Proposed && view.term < term;
+            if !is_lost {
+                continue;
+            }
+            let reason = format!(
+                "{} lost its leadership before the order was committed",
+                view.by
+            );
+            let (from, to) = (view.decision.current, view.decision.target);
+            descriptions.push(format!(
+                "the order to scale from {from} to {to} nodes was dropped: {reason}"
+            ));
+            decision.outcome = DecisionOutcome::Dropped(reason);
+            decision.since = now;
+        }
+        descriptions
     }
 }

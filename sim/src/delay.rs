@@ -1,43 +1,42 @@
-//! Spans that are mostly short and sometimes long.
+//! Draws exponentially distributed durations, for tail latencies and the intervals between random faults.
 //!
-//! Most messages take about as long as each other; a few take a hundred times longer, because a
-//! packet was lost and sent again, or garbage was collected. A uniform span alone never shows
-//! what the few do to a timeout, so a share of the messages takes an exponential time more. Faults
-//! that come by themselves come that way, too. The logarithm is made of integers: the same bits on
-//! every machine.
+//! A few real messages take a hundred times longer than the rest, because of a retransmission or a garbage collection.
+//! Uniform latencies never show how these affect timeouts. The logarithm uses only integer arithmetic, so the result is
+//! the same on every platform.
 
 use quorate_base::{Micros, Random};
 
-/// The natural logarithm of two, in 2^-32.
+/// The natural logarithm of two, in units of 2^-32.
 const LN_2: u128 = 2_977_044_472;
-/// Binary digits of the logarithm behind the point: a millionth part of the mean is enough.
-const DIGITS: u32 = 20;
+/// The number of fractional bits in a logarithm. This gives a precision of about a millionth of the mean.
+const FRACTION_BITS: u32 = 20;
 
-/// An exponentially distributed span with this mean. At most 44 times the mean.
+/// Draws an exponentially distributed duration with this mean. The result is at most about 44 times the mean.
 pub(crate) fn exponential(random: &mut Random, mean: Micros) -> Micros {
     // -ln(u) for u = draw / 2^64 in (0, 1]: 64 minus the binary logarithm, times ln 2.
     let draw = u128::from(random.next_u64()) + 1;
-    let nats = ((64_u128 << DIGITS) - binary_logarithm(draw)) * LN_2;
-    let span = (u128::from(mean.0) * nats) >> (32 + DIGITS);
+    let negative_ln = ((64_u128 << FRACTION_BITS) - binary_logarithm(draw)) * LN_2;
+    let span = (u128::from(mean.0) * negative_ln) >> (32 + FRACTION_BITS);
     Micros(u64::try_from(span).unwrap_or(u64::MAX))
 }
 
-/// The binary logarithm of a number from 1 to 2^64, in 2^-[`DIGITS`], rounded down: squaring a
-/// number between one and two shifts one digit of its logarithm in front of the point.
-fn binary_logarithm(of: u128) -> u128 {
-    let whole = u128::BITS - 1 - of.leading_zeros();
-    // From 2^63 to 2^64, which stands for one to two.
-    let mut rest = if whole == 64 {
+/// Returns the binary logarithm of a number from 1 to 2^64, rounded down, with [`FRACTION_BITS`] fractional bits.
+///
+/// Squaring a number between one and two doubles its logarithm, so each squaring yields the next fractional bit.
+fn binary_logarithm(number: u128) -> u128 {
+    let exponent = u128::BITS - 1 - number.leading_zeros();
+    // The mantissa is a fixed-point number from one to two, in which 2^63 stands for one.
+    let mut mantissa = if exponent == 64 {
         1 << 63
     } else {
-        of << (63 - whole)
+        number << (63 - exponent)
     };
-    let mut logarithm = u128::from(whole);
-    for _ in 0..DIGITS {
-        rest = (rest * rest) >> 63;
-        let digit = rest >> 64;
-        rest >>= digit;
-        logarithm = logarithm << 1 | digit;
+    let mut logarithm = u128::from(exponent);
+    for _ in 0..FRACTION_BITS {
+        mantissa = (mantissa * mantissa) >> 63;
+        let bit = mantissa >> 64;
+        mantissa >>= bit;
+        logarithm = logarithm << 1 | bit;
     }
     logarithm
 }
@@ -49,10 +48,13 @@ mod tests {
     #[test]
     fn logarithms_of_powers_are_exact_and_others_close() {
         for power in 0..=64_u8 {
-            assert_eq!(binary_logarithm(1 << power), u128::from(power) << DIGITS);
+            assert_eq!(
+                binary_logarithm(1 << power),
+                u128::from(power) << FRACTION_BITS
+            );
         }
         // log2(10) = 3.3219280948…, and 0.3219280948 · 2^20 = 337566.07.
-        assert_eq!(binary_logarithm(10), (3 << DIGITS) + 337_566);
+        assert_eq!(binary_logarithm(10), (3 << FRACTION_BITS) + 337_566);
     }
 
     #[test]

@@ -32,10 +32,10 @@ pub(crate) struct Environment {
     pub(crate) events: u64,
     pub(crate) queue: Queue,
     pub(crate) network: Network,
-    /// Draws what disks do.
+    /// The source of randomness for all disks.
     pub(crate) disk_random: Random,
     pub(crate) observer: Observer,
-    /// What broke so far: assumptions and invariants.
+    /// The assumptions and invariants that have been broken so far.
     pub(crate) faults: FaultLog,
     pub(crate) situations: Situations,
     pub(crate) recording: Recording,
@@ -44,14 +44,14 @@ pub(crate) struct Environment {
     pub(crate) election_watcher: Option<Box<dyn ElectionWatcher>>,
     /// Whether the replicas are pruning all tombstones, because of the action `prune_all`.
     pub(crate) is_pruning_forced: bool,
-    /// When the sync message that a replica is taking was sent.
+    /// The send time of the sync message that a replica is currently processing.
     pub(crate) sync_sent_at: Micros,
     /// Present in a run that was created with recording on. It is also kept up to date while such a run is replayed.
     pub(crate) set_activity: Option<SetActivity>,
 }
 
 impl Environment {
-    /// Before the first event. Takes the seeds of the network and of the disks.
+    /// Creates the environment at time zero. Draws the seeds of the network and of the disks from `seeds`.
     pub(crate) fn new(scenario: &Arc<Scenario>, seeds: &mut Random, recording: Recording) -> Self {
         let (_, fleet) = scenario.fleet_bounds();
         Self {
@@ -74,23 +74,23 @@ impl Environment {
         }
     }
 
-    /// Lets something happen after a span of time.
+    /// Schedules an event to happen `span` from now.
     pub(crate) fn schedule_in(&mut self, span: Micros, event: Event) {
         self.queue.schedule(self.now + span, event);
     }
 
     /// Sends a message. It arrives as an event, unless it is lost on the way.
     pub(crate) fn send(&mut self, from: NodeId, to: NodeId, parcel: Parcel) {
-        let (first, second) = self.network.send(self.now, from, to, parcel);
-        self.expect(first);
-        if let Some(second) = second {
-            self.expect(second);
+        let (first, duplicate) = self.network.send(self.now, from, to, parcel);
+        self.schedule_delivery(first);
+        if let Some(duplicate) = duplicate {
+            self.schedule_delivery(duplicate);
         }
     }
 
-    /// A message in flight will arrive.
+    /// Schedules the arrival of a message in flight, and reports the message to the history and the election watcher.
     #[inline]
-    fn expect(&mut self, (arrives, slot): Delivery) {
+    fn schedule_delivery(&mut self, (arrives, slot): Delivery) {
         self.queue.schedule(arrives, Event::Deliver { slot });
         if self.is_recorded() {
             self.notice_sent(slot);
@@ -129,6 +129,7 @@ impl Environment {
         }
     }
 
+    /// Records a notice for the message in `slot`, unless a client sends or receives it.
     fn notice_sent(&mut self, slot: u32) {
         let between_nodes =
             |(flight, _): &(&Flight, &Parcel)| !is_client(flight.from) && !is_client(flight.to);
@@ -144,14 +145,14 @@ impl Environment {
         }
     }
 
-    /// How long a sync of a disk takes, and whether it is one.
+    /// Draws how long a disk sync takes, and whether the disk really performs it.
     pub(crate) fn draw_sync(&mut self, disk: &DiskSpec) -> (Micros, SyncMode) {
         let random = &mut self.disk_random;
         let latency = random.span(disk.sync_min, disk.sync_max);
         (latency, SyncMode::draw(random, disk.lying_permille))
     }
 
-    /// Tells what happens, if it is recorded; that something broke, always.
+    /// Records a notice if recording is on. Violations are always recorded.
     pub(crate) fn notice(&mut self, node: Option<NodeId>, kind: NoticeKind) {
         if self.is_recorded() || matches!(kind, NoticeKind::Violated { .. }) {
             self.notices.push(Notice {
@@ -163,27 +164,27 @@ impl Environment {
         }
     }
 
-    /// Whether it is worth while to put into words what happens.
+    /// Returns whether notices are kept. If not, callers can skip formatting their text.
     pub(crate) fn is_recorded(&self) -> bool {
         self.recording == Recording::On
     }
 
-    /// What a node has answered to an input. Nothing if it has refused it, which is told.
+    /// Unwraps a node's result for an input. If the node refused the input, records a notice and returns `None`.
     pub(crate) fn accepted<T, E: fmt::Display>(
         &mut self,
         node: NodeId,
-        answer: Result<T, E>,
+        result: Result<T, E>,
     ) -> Option<T> {
-        if let Err(error) = &answer
+        if let Err(error) = &result
             && self.is_recorded()
         {
             let text = error.to_string();
             self.notice(Some(node), NoticeKind::Refused { text });
         }
-        answer.ok()
+        result.ok()
     }
 
-    /// Something that the promises rest on has broken at a node.
+    /// Records that an assumption of the fault model was broken at `node`.
     pub(crate) fn note_breach(&mut self, assumption: Assumption, node: NodeId, loss: Loss) {
         self.faults.broke(Breach {
             assumption,
@@ -194,22 +195,22 @@ impl Environment {
         });
     }
 
-    /// What watches the log, and where it writes what it finds.
+    /// Returns the checker of Raft, and the ledger in which it records its findings.
     pub(crate) fn consensus(&mut self) -> (&mut Consensus, &mut Ledger) {
         (&mut self.observer.consensus, &mut self.observer.ledger)
     }
 
-    /// The same for the replicated sets.
+    /// Returns the checker of the replicated sets, and the ledger.
     pub(crate) fn sets(&mut self) -> (&mut Sets, &mut Ledger) {
         (&mut self.observer.sets, &mut self.observer.ledger)
     }
 
-    /// The same for the size of the fleet.
+    /// Returns the checker of scaling, and the ledger.
     pub(crate) fn scaling(&mut self) -> (&mut Scaling, &mut Ledger) {
         (&mut self.observer.scaling, &mut self.observer.ledger)
     }
 
-    /// Passes on what the observer has found in this event.
+    /// Copies the violations that the observer found in this event to the fault log and the notices.
     #[inline]
     pub(crate) fn report_violations(&mut self) {
         if !self.observer.has_fresh() {

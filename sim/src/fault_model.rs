@@ -1,12 +1,12 @@
-//! Which faults the promises survive, and which they do not.
+//! The fault model: decides whether an invariant violation is a bug or an expected loss.
 //!
-//! Every system rests on assumptions: that a disk keeps what it reported, that a node does not
-//! come back without its memory, that clocks drift within a bound. A fault *inside* of them
-//! (loss, delay, partition, crash, pause) must break nothing, and if an invariant breaks, that is
-//! a bug. A fault *outside* may break what rests on the assumption, and then the violation is the
-//! loss that was to be expected. A tool that cannot tell the two apart either cries wolf or keeps
-//! quiet about bugs; so a loss is only expected after the assumption really broke, and only where
-//! the broken invariant rests on it.
+//! Quorate's guarantees depend on assumptions: a disk keeps what it reported as synced, a node restarts with its data,
+//! and clock drift is bounded. A fault *inside* the model (message loss, delay, partition, crash, pause) breaks no
+//! assumption, so any violation that it causes is a bug. A fault *outside* the model may cause a violation, which is
+//! then an expected loss.
+//!
+//! So that expected losses hide no bugs, a violation counts as one only if an assumption was really broken before it,
+//! and the violated invariant depends on that assumption.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -94,7 +94,7 @@ pub enum Verdict {
     },
 }
 
-/// What broke in a run: assumptions, and invariants.
+/// The assumptions and invariants that were broken in a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FaultLog {
     /// In order of time; one per assumption, node and kind of loss.
@@ -112,9 +112,9 @@ struct Violation {
     event: u64,
 }
 
-/// Invariants that rest on clocks: those of reads by lease, and how soon and how long there is a leader.
-/// All others hold whatever the clocks do (§5.6 of the paper on Raft).
-const ON_CLOCKS: [Invariant; 4] = [
+/// The invariants that depend on clocks: those about lease reads, and about how soon and how long there is a leader.
+/// All others hold regardless of the clocks (§5.6 of the Raft paper).
+const CLOCK_DEPENDENT: [Invariant; 4] = [
     Invariant::LeaseSafety,
     Invariant::Linearizability,
     Invariant::BoundedChurn,
@@ -122,7 +122,7 @@ const ON_CLOCKS: [Invariant; 4] = [
 ];
 
 impl FaultLog {
-    /// An assumption broke.
+    /// Records a broken assumption, unless the same breach is already known.
     pub(crate) fn broke(&mut self, breach: Breach) {
         let key = |breach: &Breach| (breach.assumption, breach.node, breach.loss);
         if !self.breaches.iter().any(|known| key(known) == key(&breach)) {
@@ -130,19 +130,19 @@ impl FaultLog {
         }
     }
 
-    /// A voter's disk is gone; whether a quorum of `voters` has lost theirs now.
+    /// Records that a voter lost its disk. Returns whether a majority of the `voters` have now lost theirs.
     pub(crate) fn lost_disk(&mut self, node: NodeId, voters: u32) -> bool {
         self.without_disk.insert(node);
         self.without_disk.len() > voters as usize / 2
     }
 
-    /// An invariant broke in an event.
+    /// Records the violation of an invariant in `event`, unless that invariant was violated before.
     pub(crate) fn violated(&mut self, invariant: Invariant, witness: &str, event: u64) {
-        if !self
+        let is_known = self
             .violations
             .iter()
-            .any(|known| known.invariant == invariant)
-        {
+            .any(|known| known.invariant == invariant);
+        if !is_known {
             self.violations.push(Violation {
                 invariant,
                 witness: witness.to_owned(),
@@ -151,12 +151,13 @@ impl FaultLog {
         }
     }
 
-    /// The assumptions that broke, in order.
+    /// Returns the broken assumptions in chronological order.
     pub(crate) fn breaches(&self) -> &[Breach] {
         &self.breaches
     }
 
-    /// How all of it is to be read: the first violation that nothing explains is a bug.
+    /// Classifies the run. The first violation that no breach explains is a bug. If breaches explain all violations,
+    /// the first one is reported as an expected loss.
     pub(crate) fn verdict(&self) -> Verdict {
         let mut expected = None;
         for violation in &self.violations {
@@ -177,16 +178,16 @@ impl FaultLog {
 }
 
 impl Breach {
-    /// Whether an invariant may break for this reason.
+    /// Returns whether this breach can cause a violation of `invariant`.
     fn explains(&self, invariant: Invariant) -> bool {
         match self.loss {
-            // The log carries everything else: who leads, who belongs, what is ordered.
+            // Leadership, membership and scaling orders all depend on the log.
             Loss::Log => true,
-            // A replica that forgot its own events breaks what is said of sets.
+            // A replica that lost its own events can violate the invariants of the sets, and of draining.
             Loss::Replica => {
                 invariant.group() == InvariantGroup::Sets || invariant == Invariant::SafeDrain
             }
-            Loss::Time => ON_CLOCKS.contains(&invariant),
+            Loss::Time => CLOCK_DEPENDENT.contains(&invariant),
         }
     }
 }
@@ -200,12 +201,12 @@ impl<N> Action<N> {
                 Some(Assumption::IdentityKeepsItsDisk)
             }
             Self::Disk(DiskChange { lying_permille, .. }) => {
-                let lies = lying_permille.is_some_and(|permille| permille > 0);
-                lies.then_some(Assumption::SyncedIsDurable)
+                let skips_syncs = lying_permille.is_some_and(|permille| permille > 0);
+                skips_syncs.then_some(Assumption::SyncedIsDurable)
             }
             Self::Drift { ppm, .. } => {
-                let beyond = ppm.unsigned_abs() > clocks.bound_ppm;
-                beyond.then_some(Assumption::DriftIsBounded)
+                let exceeds_bound = ppm.unsigned_abs() > clocks.bound_ppm;
+                exceeds_bound.then_some(Assumption::DriftIsBounded)
             }
             Self::Jump { by, .. } => (*by != 0).then_some(Assumption::DriftIsBounded),
             _ => None,
@@ -335,7 +336,7 @@ mod tests {
         for invariant in Invariant::ALL {
             assert_eq!(
                 verdict(Loss::Time, invariant),
-                ON_CLOCKS.contains(&invariant)
+                CLOCK_DEPENDENT.contains(&invariant)
             );
         }
     }

@@ -1,7 +1,7 @@
 //! A scenario as a URL fragment: `v1.` and compressed JSON in URL-safe base64.
 //!
-//! Whoever opens the link runs the same run, with every fault that was done by hand. A fragment is
-//! as hostile as any other input: its size is limited before and after decompression.
+//! A link reproduces the run, including every fault that was injected manually. A fragment is untrusted input, so its
+//! size is limited before and after decompression.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

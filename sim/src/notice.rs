@@ -1,7 +1,7 @@
-//! What happened, for a history.
+//! Notices: the events that a simulation reports so that a history can be built from them.
 //!
-//! The world says what it did; it keeps no history itself, so that it stays small enough to be
-//! copied as a checkpoint, and so that a run without a history pays nothing for one.
+//! The world keeps no history itself. It therefore stays small enough to copy as a checkpoint, and a run without a
+//! history does not pay for one.
 
 use quorate_base::{Micros, NodeId};
 use quorate_raft::{Role, RoleChangeReason};

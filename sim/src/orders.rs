@@ -41,13 +41,13 @@ pub struct AbandonedOrder {
 pub(crate) struct OpenOrder {
     pub(crate) id: OrderId,
     pub(crate) stage: Stage,
-    /// The nodes that it is waiting for.
+    /// The nodes that the order is waiting for.
     pub(crate) nodes: Vec<NodeId>,
-    /// When it entered this stage.
+    /// The time at which the order entered this stage.
     pub(crate) since: Micros,
 }
 
-/// What an open order is waiting for.
+/// The stage that an open order has reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Stage {
     Booting,
@@ -83,12 +83,12 @@ impl Orders {
         self.decisions.iter()
     }
 
-    /// The orders in progress.
+    /// Returns the orders in progress.
     pub(crate) fn open(&self) -> &[OpenOrder] {
         &self.open
     }
 
-    /// The log has accepted an order, or has moved it to its next stage.
+    /// Records that the log has accepted an order, or has moved it to its next stage.
     pub(crate) fn advance(&mut self, now: Micros, id: OrderId, stage: Stage, nodes: Vec<NodeId>) {
         let outcome = match stage {
             Stage::Booting => DecisionOutcome::Booting,
@@ -105,7 +105,7 @@ impl Orders {
         });
     }
 
-    /// A node has finished booting or leaving.
+    /// Records that a node has finished booting or leaving, and completes any order that waited only for this node.
     pub(crate) fn node_done(&mut self, now: Micros, node: NodeId, stage: &Stage) {
         self.open.retain_mut(|order| {
             if order.stage == *stage {
@@ -120,8 +120,8 @@ impl Orders {
         });
     }
 
-    /// A leader has given up on an order. Only a drain can be cancelled: the log carries out later stages
-    /// under any leader.
+    /// Records that a leader has given up on an order. This affects only a draining order, because any leader carries
+    /// out the later stages.
     pub(crate) fn given_up(&mut self, now: Micros, id: OrderId, reason: String) {
         let is_draining = |order: &&mut OpenOrder| order.id == id && order.stage == Stage::Draining;
         if let Some(order) = self.open.iter_mut().find(is_draining) {
@@ -129,14 +129,14 @@ impl Orders {
         }
     }
 
-    /// The log has cancelled a drain. An order for which no leader gave a reason stays open, and misses its
-    /// deadline.
+    /// Records that the log has cancelled a drain, and returns the abandoned order. If no leader gave a reason for the
+    /// cancellation, the order stays open and will miss its deadline.
     pub(crate) fn cancelled(&mut self, now: Micros, id: OrderId) -> Option<&AbandonedOrder> {
-        let place = self.open.iter().position(|order| order.id == id)?;
-        let Stage::Cancelling(reason) = self.open[place].stage.clone() else {
+        let index = self.open.iter().position(|order| order.id == id)?;
+        let Stage::Cancelling(reason) = self.open[index].stage.clone() else {
             return None;
         };
-        let order = self.open.remove(place).to_string();
+        let order = self.open.remove(index).to_string();
         Some(self.abandon(now, id, order, reason))
     }
 

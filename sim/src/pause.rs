@@ -1,8 +1,8 @@
-//! A paused process.
+//! The state of a paused process, and the input that is queued for it.
 //!
-//! A paused process (a long collection of garbage, a laptop that sleeps, a virtual machine that
-//! is moved) is not a crashed one: it forgets nothing, and when it goes on it believes that no
-//! time has passed. What came meanwhile is queued, and is taken first, in order.
+//! A pause models a long garbage collection, a sleeping laptop or a migrating virtual machine. Unlike a crash, it loses
+//! no state, and the process does not know that it happened. After resuming, the process first handles the queued input
+//! in order.
 
 use std::collections::VecDeque;
 
@@ -11,15 +11,15 @@ use quorate_base::{Micros, NodeId};
 use crate::network::Parcel;
 use crate::queue::NodeEvent;
 
-/// Whether a process is paused, and what waits for it.
+/// Whether a process is paused, and its queued input.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Pause {
     is_paused: bool,
-    /// What came while it was paused and was not taken yet, oldest first.
+    /// The input that the process has not handled yet, oldest first.
     waiting: VecDeque<Waiting>,
 }
 
-/// Something that waits.
+/// An input that is queued for a paused process.
 #[derive(Clone, Debug)]
 pub(crate) enum Waiting {
     /// A message that has arrived, and when it was sent.
@@ -28,37 +28,38 @@ pub(crate) enum Waiting {
         sent: Micros,
         parcel: Box<Parcel>,
     },
-    /// A timer or a disk of the node.
+    /// An expired timer or a completed disk sync.
     Event(NodeEvent),
 }
 
 impl Pause {
-    /// Whether the process takes no step.
+    /// Returns whether the process is paused.
     pub(crate) fn is_paused(&self) -> bool {
         self.is_paused
     }
 
-    /// Whether what comes now has to wait: also while the process catches up.
+    /// Returns whether new input must be queued. This stays true after a pause until the queue is empty, so that new
+    /// input cannot overtake older input.
     pub(crate) fn holds_back(&self) -> bool {
         self.is_paused || !self.waiting.is_empty()
     }
 
-    /// The process is paused.
+    /// Pauses the process.
     pub(crate) fn begin(&mut self) {
         self.is_paused = true;
     }
 
-    /// The process goes on.
+    /// Resumes the process.
     pub(crate) fn end(&mut self) {
         self.is_paused = false;
     }
 
-    /// Lets something wait.
+    /// Queues an input.
     pub(crate) fn hold(&mut self, waiting: Waiting) {
         self.waiting.push_back(waiting);
     }
 
-    /// Takes what has waited longest, if the process goes on.
+    /// Removes and returns the oldest queued input, or `None` while the process is paused.
     pub(crate) fn take(&mut self) -> Option<Waiting> {
         if self.is_paused {
             return None;
@@ -66,7 +67,7 @@ impl Pause {
         self.waiting.pop_front()
     }
 
-    /// When the oldest message that waits was sent.
+    /// Returns the earliest send time among the queued messages.
     pub(crate) fn oldest(&self) -> Option<Micros> {
         let sent = self.waiting.iter().filter_map(|waiting| match waiting {
             Waiting::Message { sent, .. } => Some(*sent),
@@ -99,8 +100,7 @@ mod tests {
         }
     }
 
-    /// Whatever came is taken, once and in order, also if the process stops again in between; and
-    /// nothing new may pass by what still waits.
+    /// Every input is handled once and in order, even if the process is paused again while it catches up.
     #[test]
     fn what_waits_is_taken_in_order_and_nothing_is_lost() {
         let mut pause = Pause::default();

@@ -1,6 +1,7 @@
 //! Built-in example scenarios.
 //!
-//! Each shows what its description says with any seed. Where that depends on a node or a timer, actions choose it.
+//! Each preset behaves as described with any seed. Where that depends on a particular node or timeout, the preset's
+//! actions fix the choice.
 
 #[cfg(test)]
 mod tests;
@@ -152,7 +153,7 @@ fn leader_cut_off() -> Scenario {
 
 fn refused_vote() -> Scenario {
     /// The longest election timeout, in milliseconds.
-    const LAST: u64 = 599;
+    const LONGEST_TIMEOUT: u64 = 599;
 
     let mut scenario = Scenario {
         until: Micros::from_secs(50),
@@ -167,10 +168,10 @@ fn refused_vote() -> Scenario {
     let (node, key, value) = (NodeId(1), 0, 1);
     scenario.actions = vec![
         at(0, Action::Campaign { node }),
-        at(1_000, election_timeout(2, LAST)),
-        at(1_000, election_timeout(3, LAST)),
-        at(1_000, election_timeout(4, LAST)),
-        at(1_000, election_timeout(5, LAST)),
+        at(1_000, election_timeout(2, LONGEST_TIMEOUT)),
+        at(1_000, election_timeout(3, LONGEST_TIMEOUT)),
+        at(1_000, election_timeout(4, LONGEST_TIMEOUT)),
+        at(1_000, election_timeout(5, LONGEST_TIMEOUT)),
         // The leader's last entry reaches only n4.
         at(1_500, partition(&[&[2, 3, 5], &[1, 4]])),
         at(1_510, Action::Put { node, key, value }),
@@ -186,9 +187,9 @@ fn refused_vote() -> Scenario {
         at(1_880, Action::Heal),
         // n2 is the first to try again.
         at(2_000, election_timeout(2, 380)),
-        at(2_000, election_timeout(3, LAST)),
-        at(2_000, election_timeout(4, LAST)),
-        at(2_000, election_timeout(5, LAST)),
+        at(2_000, election_timeout(3, LONGEST_TIMEOUT)),
+        at(2_000, election_timeout(4, LONGEST_TIMEOUT)),
+        at(2_000, election_timeout(5, LONGEST_TIMEOUT)),
     ];
     scenario
 }

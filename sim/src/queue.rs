@@ -1,29 +1,29 @@
-//! What happens next.
+//! The simulation's event queue.
 //!
-//! Events are ordered by time, then by the order in which they were scheduled, so two events of
-//! one instant never depend on how a heap happens to break ties.
+//! Events are ordered by time, then by the order in which they were scheduled. The order of simultaneous events
+//! therefore never depends on how a heap breaks ties.
 
 use std::cmp::Ordering;
 use std::collections::BinaryHeap;
 
 use quorate_base::{Micros, NodeId};
 
-/// Something that will happen.
+/// An event that the simulation can schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Event {
-    /// A message arrives, if nothing stops it. It lies in a slot of the network.
+    /// The message in this slot of the network arrives, unless a fault stops it.
     Deliver { slot: u32 },
-    /// Something happens at a node, if its process is still in the same life.
+    /// An event at one node. It is ignored if the node has restarted since, which `life` detects.
     Node {
         node: NodeId,
         life: u32,
         what: NodeEvent,
     },
-    /// A fault comes by itself.
+    /// A random fault begins.
     RandomFault(RandomFault),
-    /// The partition of this number, which came by itself, ends, if none came after it.
+    /// The random partition with the number `count` ends, unless a later one has replaced it.
     Reunite { count: u32 },
-    /// The service works for a second.
+    /// The service processes one second of load.
     Serve,
     /// Nodes report their metrics.
     Report,
@@ -31,50 +31,51 @@ pub(crate) enum Event {
     Evaluate,
     /// Replicas prune.
     Prune,
-    /// A client of the key-value store wants something.
+    /// A client of the key-value store starts an operation.
     ClientOperation,
-    /// A client has waited long enough for an answer.
+    /// A client's request times out.
     ClientTimer(Attempt),
     /// A user changes a set.
     SetOperation,
-    /// The next action of the run is done. It is never in the queue: actions go before all else of their
-    /// instant, so that it makes no difference whether one was in the scenario or was added by hand.
+    /// The next action is applied. This event is never queued: an action precedes all other events of the same instant,
+    /// so it behaves the same whether it was in the scenario or was added manually.
     Action,
 }
 
-/// An attempt of a client, by its place in the list, to have a request answered.
+/// One attempt by a client to get a reply to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Attempt {
+    /// The client's index in the list of clients.
     pub(crate) client: u32,
     pub(crate) request: u32,
     pub(crate) number: u32,
 }
 
-/// Something that happens at a node.
+/// An event at one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NodeEvent {
-    /// Its consensus wants to be ticked.
+    /// The Raft timer expires.
     RaftTimer,
-    /// Its replica wants to be ticked.
+    /// The replica's timer expires.
     ReplicaTimer,
-    /// A disk has synced what the consensus asked for.
+    /// The disk has synced a write of Raft.
     RaftSynced,
-    /// A disk has synced what the replica asked for.
+    /// The disk has synced a write of the replica.
     ReplicaSynced,
-    /// The process stood still, and takes the next thing that has waited for it.
+    /// The resumed process handles the next input that was queued during its pause.
     Wake,
-    /// It was ordered, and has booted.
+    /// The node has finished booting after a scale-out.
     Boot,
-    /// A snapshot that it sent to another node, given by its number, has had the time to arrive and be confirmed.
+    /// The time is up for node `to` to confirm the snapshot that was sent to it.
     SnapshotDeadline { to: u16 },
-    /// It died by itself, and starts again.
+    /// The node restarts after a random crash.
     Restart,
-    /// It stood still by itself, and goes on.
+    /// The node resumes after a random pause.
     Resume,
 }
 
 impl NodeEvent {
-    /// Whether it waits while the process stands still.
+    /// Returns whether the event is deferred while the process is paused.
     pub(crate) fn can_wait(self) -> bool {
         matches!(
             self,
@@ -83,23 +84,23 @@ impl NodeEvent {
     }
 }
 
-/// A kind of fault that comes by itself.
+/// A kind of fault that the simulation injects at random times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RandomFault {
-    /// A process dies.
+    /// A process crashes.
     Crash,
-    /// A process stands still.
+    /// A process is paused.
     Pause,
-    /// The fleet falls apart.
+    /// The network splits the fleet in two.
     Partition,
-    /// A clock runs at another speed.
+    /// A clock's drift changes.
     Drift,
     /// A clock jumps.
     Jump,
 }
 
 impl RandomFault {
-    /// All of them.
+    /// Every kind of random fault.
     pub(crate) const ALL: [Self; 5] = [
         Self::Crash,
         Self::Pause,
@@ -109,30 +110,31 @@ impl RandomFault {
     ];
 }
 
-/// The queue moves its events about: they stay small.
+/// Events must stay small, because the queue copies them often.
 const _: () = assert!(size_of::<Event>() <= 16);
 
-/// The queue.
+/// A priority queue of events, optimized for events that are due soon.
 ///
-/// Nearly every event is scheduled for a moment that only a few others come before, so the next ones are a list in
-/// order: to take one is to take its end, and to add one moves a few. All others are in a heap.
+/// Nearly every new event is due before all but a few others. The next events are therefore kept in a short sorted
+/// list, where popping is trivial and inserting moves only a few items. All later events are in a heap.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Queue {
-    /// The next events, the first of them at the end. Not empty unless the queue is.
+    /// The next events in reverse order, so the earliest is last. It is empty only if the whole queue is.
     near: Vec<Scheduled>,
-    /// All of these come after those.
+    /// The events that come after all those in `near`.
     far: BinaryHeap<Scheduled>,
+    /// The number of events scheduled so far, which breaks ties.
     scheduled: u64,
 }
 
-/// So many events are taken out of the heap at once, and twice as many are too many for the list.
-const NEAR: usize = 16;
+/// The number of events that move between `near` and `far` at once. `near` holds at most twice as many.
+const BATCH: usize = 16;
 
 /// An event in the queue.
 #[derive(Clone, Copy, Debug)]
 struct Scheduled {
-    /// Its time, and below that its place in the order of scheduling. One number, because one is
-    /// compared in half the time of two.
+    /// The time in the upper 64 bits and the sequence number in the lower 64. Comparing one number takes half as long
+    /// as comparing two.
     key: u128,
     event: Event,
 }
@@ -144,7 +146,7 @@ impl Scheduled {
 }
 
 impl Ord for Scheduled {
-    /// The earliest is the greatest: that is what a heap gives first.
+    /// Reverses the order, because `BinaryHeap` pops its greatest item first.
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
         other.key.cmp(&self.key)
@@ -168,55 +170,56 @@ impl PartialEq for Scheduled {
 }
 
 impl Queue {
-    /// Puts an event into the future.
+    /// Schedules an event for the time `at`.
     pub(crate) fn schedule(&mut self, at: Micros, event: Event) {
         self.scheduled += 1;
         let key = u128::from(at.0) << 64 | u128::from(self.scheduled);
         let next = Scheduled { key, event };
-        // All others were scheduled earlier, so the time alone decides.
+        // The new event has the highest sequence number, so it goes after all others with the same time.
         if self.near.first().is_some_and(|latest| latest.at() <= at) {
-            return self.postpone(next);
+            return self.push_far(next);
         }
-        // One by one: they are too few for a call of `memmove`, above all in WebAssembly.
-        let mut place = self.near.len();
+        // Shift the events one by one. For so few, calling `memmove` is slower, especially in WebAssembly.
+        let mut index = self.near.len();
         self.near.push(next);
         let near = self.near.as_mut_slice();
-        while place > 0 && near[place - 1].at() <= at {
-            near[place] = near[place - 1];
-            place -= 1;
+        while index > 0 && near[index - 1].at() <= at {
+            near[index] = near[index - 1];
+            index -= 1;
         }
-        near[place] = next;
-        if near.len() > 2 * NEAR {
+        near[index] = next;
+        if near.len() > 2 * BATCH {
             self.spill();
         }
     }
 
     #[inline(never)]
-    fn postpone(&mut self, next: Scheduled) {
+    fn push_far(&mut self, next: Scheduled) {
         self.far.push(next);
     }
 
+    /// Moves the latest events of `near` to the heap.
     #[cold]
     fn spill(&mut self) {
-        self.far.extend(self.near.drain(..NEAR));
+        self.far.extend(self.near.drain(..BATCH));
     }
 
-    /// When the next event happens.
+    /// Returns the time of the next event.
     pub(crate) fn next_time(&self) -> Option<Micros> {
         self.near.last().map(Scheduled::at)
     }
 
-    /// The next event, and when it happens.
+    /// Returns the next event and its time, without removing it.
     pub(crate) fn peek(&self) -> Option<(Micros, Event)> {
         self.near.last().map(|next| (next.at(), next.event))
     }
 
-    /// How many events are to come.
+    /// Returns the number of scheduled events.
     pub(crate) fn len(&self) -> usize {
         self.near.len() + self.far.len()
     }
 
-    /// Takes the next event.
+    /// Removes and returns the next event.
     #[inline]
     pub(crate) fn pop(&mut self) -> Option<Event> {
         let next = self.near.pop();
@@ -226,9 +229,10 @@ impl Queue {
         next.map(|next| next.event)
     }
 
+    /// Fills the empty `near` list with the earliest events of the heap.
     #[inline(never)]
     fn refill(&mut self) {
-        let next = std::iter::from_fn(|| self.far.pop()).take(NEAR);
+        let next = std::iter::from_fn(|| self.far.pop()).take(BATCH);
         self.near.extend(next);
         self.near.reverse();
     }
@@ -240,7 +244,7 @@ mod tests {
 
     use super::*;
 
-    /// By time, and those of one time in the order in which they were scheduled, whatever lies between.
+    /// Events are popped by time, and simultaneous events in the order in which they were scheduled.
     #[test]
     fn events_come_in_order() {
         let mut random = Random::new(1);

@@ -1,8 +1,7 @@
-//! What nodes tell the members of the group about themselves.
+//! The metric reports that nodes send to the members of the Raft group.
 //!
-//! Every node reports to all that may lead, so the next leader knows the fleet at once. A
-//! report is a claim with an age: an old one counts as stale, and a node that has said nothing for
-//! long is as good as gone.
+//! Every node reports to every node that could become the leader, so a new leader knows the fleet at once. An old
+//! report counts as stale, and a node that stays silent for long is treated as gone.
 
 use std::collections::BTreeMap;
 
@@ -13,43 +12,45 @@ use quorate_crdt::{Epoch, VersionVector};
 
 use crate::machine::{Fleet, WorkerState};
 
-/// What a node says of itself.
+/// One node's metrics and status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Report {
     pub(crate) node: NodeId,
     pub(crate) cpu_permille: u32,
     pub(crate) memory_permille: u32,
     pub(crate) queue: u64,
-    /// The epoch of its replica; `None` while that is retired and waits to be admitted.
+    /// The epoch of the node's replica, or `None` while the replica is retired and waits to be admitted.
     pub(crate) epoch: Option<Epoch>,
     pub(crate) duty: Duty,
-    /// Set once it drains and has nothing left to do: the events that it has ever made, and the order
-    /// for which it was last asked to hand them over. It may have served between two orders.
+    /// Set once a draining node has finished its work. Holds the order for which the node was last asked to hand over
+    /// its events, and all events that it has created. The order matters because the node may have served between two
+    /// orders.
     pub(crate) drained: Option<(OrderId, VersionVector)>,
 }
 
-/// What a worker is for.
+/// Whether a worker should serve requests or drain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Duty {
-    /// It takes work.
+    /// The worker accepts requests.
     Serve,
-    /// It takes no new work and finishes what it has.
+    /// The worker accepts no new requests, and finishes those that it has.
     Drain,
 }
 
-/// The reports a node has, and when they came.
+/// The reports that one node has received.
 #[derive(Clone, Debug)]
 pub(crate) struct Reports {
+    /// Each node's latest report, with its arrival time.
     latest: BTreeMap<NodeId, (Micros, Report)>,
     /// When each replica was last admitted to the sets.
     admitted: BTreeMap<NodeId, Micros>,
     max_age: Micros,
-    /// Since when it listens.
+    /// The time at which this node began to collect reports.
     since: Micros,
 }
 
 impl Reports {
-    /// No reports; one is stale when it is older than three intervals.
+    /// Creates an empty collection, in which a report becomes stale after three times `interval`.
     pub(crate) fn new(interval: Micros, now: Micros) -> Self {
         Self {
             latest: BTreeMap::new(),
@@ -59,30 +60,32 @@ impl Reports {
         }
     }
 
-    /// Takes a report.
+    /// Stores a report in place of the sender's previous one.
     pub(crate) fn record(&mut self, now: Micros, report: Report) {
         self.latest.insert(report.node, (now, report));
     }
 
-    /// What a node said lately.
+    /// Returns the latest report of `node`, unless it is stale.
     pub(crate) fn fresh(&self, now: Micros, node: NodeId) -> Option<&Report> {
         let (at, report) = self.latest.get(&node)?;
         (now.since(*at) <= self.max_age).then_some(report)
     }
 
-    /// A node was admitted to the sets. Its first report may still be on its way, so it is not silent yet.
+    /// Records that `node` was admitted to the sets. Its first report may still be in flight, so its silence is
+    /// measured from now.
     pub(crate) fn expect_from(&mut self, now: Micros, node: NodeId) {
         self.admitted.insert(node, now);
     }
 
-    /// How long a node has been silent since it was admitted.
+    /// Returns the time since the last report or the admission of `node`, whichever is later.
     pub(crate) fn silence(&self, now: Micros, node: NodeId) -> Micros {
-        let last = self.latest.get(&node).map_or(self.since, |(at, _)| *at);
-        now.since(last.max(self.admitted.get(&node).copied().unwrap_or_default()))
+        let last_report = self.latest.get(&node).map_or(self.since, |(at, _)| *at);
+        let admitted = self.admitted.get(&node).copied().unwrap_or_default();
+        now.since(last_report.max(admitted))
     }
 
-    /// The fleet as this node sees it: the voters that are there for good, and the workers there
-    /// should be.
+    /// Builds the autoscaler's observation of the fleet: the permanent `voters`, and the workers in `fleet` that are
+    /// not leaving. A worker that has never reported counts as starting.
     pub(crate) fn observe(
         &self,
         now: Micros,

@@ -172,15 +172,18 @@ fn finding(world: &World) -> Option<Finding> {
 /// Times the periods in which a condition holds.
 #[derive(Default)]
 struct Stopwatch {
+    /// The start of the current period, if the condition holds.
     started: Option<Micros>,
-    /// The time of the latest event, and the last earlier time that had an event.
+    /// The time of the latest event.
     now: Micros,
+    /// The time of the latest event before `now`.
     before: Micros,
     total: Micros,
     longest: Period,
 }
 
 impl Stopwatch {
+    /// Records whether the condition holds after an event at `now`.
     fn observe(&mut self, now: Micros, holds: bool) {
         if now > self.now {
             (self.before, self.now) = (self.now, now);
@@ -192,6 +195,7 @@ impl Stopwatch {
         }
     }
 
+    /// Ends the current period, if there is one.
     fn stop(&mut self, to: Micros, is_unfinished: bool) {
         let Some(from) = self.started.take() else {
             return;
@@ -249,8 +253,8 @@ impl Summary {
     /// Adds the result of simulating the scenario with one more random seed to this summary.
     pub fn add(&mut self, measurement: Measurement) {
         let all = &mut self.measurements;
-        let place = all.partition_point(|other| other.seed < measurement.seed);
-        all.insert(place, measurement);
+        let index = all.partition_point(|other| other.seed < measurement.seed);
+        all.insert(index, measurement);
     }
 
     /// Returns the result of each simulated run added so far, sorted by random seed.
@@ -270,21 +274,29 @@ impl Summary {
 
     /// Returns the median and maximum of the runs' total time without a leader, or `None` if the summary is empty.
     pub fn time_without_leader(&self) -> Option<Statistic> {
-        self.statistic(|run| (run.time_without_leader, run.longest_without_leader))
+        self.statistic(
+            |run| run.time_without_leader,
+            |run| run.longest_without_leader,
+        )
     }
 
     /// Returns the median and maximum of the runs' longest time to converge, or `None` if the summary is empty.
     pub fn time_to_converge(&self) -> Option<Statistic> {
-        self.statistic(|run| (run.longest_divergence.length(), run.longest_divergence))
+        self.statistic(
+            |run| run.longest_divergence.length(),
+            |run| run.longest_divergence,
+        )
     }
 
+    /// Groups either the expected losses or the violations by invariant.
     fn failures(&self, are_expected: bool) -> Vec<Failures> {
         let mut groups: Vec<Failures> = Vec::new();
         for Measurement { seed, finding, .. } in &self.measurements {
-            let finding = finding.as_ref();
-            let Some(finding) = finding.filter(|it| it.cause.is_some() == are_expected) else {
+            let Some(finding) = finding else { continue };
+            let is_expected = finding.cause.is_some();
+            if is_expected != are_expected {
                 continue;
-            };
+            }
             let is_same = |group: &&mut Failures| group.finding.invariant == finding.invariant;
             match groups.iter_mut().find(is_same) {
                 Some(group) => {
@@ -303,17 +315,24 @@ impl Summary {
         groups
     }
 
-    fn statistic(&self, read: fn(&Measurement) -> (Micros, Period)) -> Option<Statistic> {
-        let runs = self.measurements.iter();
-        let mut times: Vec<Micros> = runs.clone().map(|run| read(run).0).collect();
+    fn statistic(
+        &self,
+        time_of: fn(&Measurement) -> Micros,
+        period_of: fn(&Measurement) -> Period,
+    ) -> Option<Statistic> {
+        let mut times: Vec<Micros> = self.measurements.iter().map(time_of).collect();
         times.sort_unstable();
-        let run = runs.rev().max_by_key(|run| read(run).0)?;
-        let (worst, period) = read(run);
+        // `max_by_key` returns the last maximum, so iterate in reverse to get the lowest seed.
+        let worst_run = self
+            .measurements
+            .iter()
+            .rev()
+            .max_by_key(|run| time_of(run))?;
         Some(Statistic {
             median: times[(times.len() - 1) / 2],
-            worst,
-            seed: run.seed,
-            period,
+            worst: time_of(worst_run),
+            seed: worst_run.seed,
+            period: period_of(worst_run),
         })
     }
 }

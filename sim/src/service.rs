@@ -1,8 +1,8 @@
-//! What a node of the simulated service does with the work it gets.
+//! The queueing model of one node of the simulated service.
 //!
-//! Work arrives in thousandths of a request, is served up to the capacity, and waits otherwise.
-//! CPU is what was served over what could be; it stops at 100 % while the queue goes on growing,
-//! which is why an autoscaler must not look at CPU alone.
+//! Requests are counted in thousandths. A node serves them up to its capacity and queues the rest. CPU usage is the
+//! share of the capacity that was used. It stops at 100% while the queue keeps growing, which is why an autoscaler must
+//! not look at CPU alone.
 
 /// The state of one node's service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,7 +13,7 @@ pub(crate) struct Service {
 
 /// Memory of an idle node, in thousandths.
 const IDLE_MEMORY: u64 = 300;
-/// What a backlog of ten seconds adds to it.
+/// The memory that a backlog of ten seconds or more adds, in thousandths.
 const BACKLOG_MEMORY: u64 = 600;
 
 impl Service {
@@ -23,7 +23,7 @@ impl Service {
         cpu_permille: 0,
     };
 
-    /// Works for one interval, in which `arrivals_milli` come in and `capacity_milli` can go out.
+    /// Simulates one interval, in which `arrivals_milli` requests arrive and up to `capacity_milli` are served.
     pub(crate) fn serve(&mut self, arrivals_milli: u64, capacity_milli: u64) {
         let waiting = self.queue_milli.saturating_add(arrivals_milli);
         let served = waiting.min(capacity_milli);
@@ -32,17 +32,17 @@ impl Service {
         self.cpu_permille = u32::try_from(permille).expect("no more is served than can be");
     }
 
-    /// CPU in thousandths.
+    /// Returns the CPU usage in the last interval, in thousandths.
     pub(crate) fn cpu_permille(&self) -> u32 {
         self.cpu_permille
     }
 
-    /// Whole requests that wait.
+    /// Returns the number of queued requests, rounded down.
     pub(crate) fn queue(&self) -> u64 {
         self.queue_milli / 1_000
     }
 
-    /// Memory in thousandths, for a node with the given capacity per second.
+    /// Returns the memory usage in thousandths, for a node with the given capacity.
     pub(crate) fn memory_permille(&self, capacity_per_second: u32) -> u32 {
         let ten_seconds = u64::from(capacity_per_second.max(1)) * 10;
         let backlog = self.queue().saturating_mul(BACKLOG_MEMORY) / ten_seconds;

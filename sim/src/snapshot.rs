@@ -1,11 +1,11 @@
-//! What an observer outside sees of a run at one moment.
+//! The types that describe the state of a run at one moment, for display.
 //!
-//! A view must not read the world while it advances, and must not hold it up either. So the lab
-//! publishes one immutable [`Snapshot`] per frame: plain data, cut to what is on screen, cheap
-//! to compare. Everything in it is in simulated time; nothing in it feeds back into the run.
+//! A view must neither read the world while it advances nor block it. The lab therefore publishes one immutable
+//! [`Snapshot`] per frame. It is plain data, limited to what is on screen, and cheap to compare. All its times are
+//! simulated, and it never affects the run.
 //!
-//! It can be serialised, for viewers in another process or language. There, replicas and dots go by
-//! the names they are printed with, and a version vector is a map from those to counters.
+//! A snapshot can be serialized for viewers in another process or language. Replicas and dots are then written as their
+//! display names, and a version vector as a map from replica names to counters.
 
 use quorate_autoscale::Decision;
 use quorate_base::{Micros, NodeId};

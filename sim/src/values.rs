@@ -1,68 +1,69 @@
-//! The values of the simulated service, the same at every replica.
+//! The keys of the simulated service's replicated data, and the mutations that change them.
 
 use quorate_crdt::{Path, PathRef};
 use quorate_replica::Mutation;
 use quorate_replica::keyspace::{KeyKind, Operation, Registry, value_path};
 
-/// The cart: a set.
+/// The key of the shopping cart, a set.
 const CART: &[u8] = b"cart";
-/// The orders: a counter.
+/// The key of the number of orders, a counter.
 pub(crate) const ORDERS: &[u8] = b"orders";
-/// The note on the cart: a register.
+/// The key of the note on the cart, a last-writer-wins register.
 const NOTE: &[u8] = b"note";
 
-/// What the keys hold.
+/// Returns the registry that assigns each key its CRDT type.
 pub(crate) fn registry() -> Registry {
-    let cart = Registry::new().key(CART, KeyKind::Set);
-    cart.and_then(|registry| registry.key(ORDERS, KeyKind::Counter))
+    Registry::new()
+        .key(CART, KeyKind::Set)
+        .and_then(|registry| registry.key(ORDERS, KeyKind::Counter))
         .and_then(|registry| registry.key(NOTE, KeyKind::Register))
         .expect("three keys, each named once")
 }
 
-/// Where the elements of the cart lie.
+/// Returns the path under which the cart's elements are stored.
 pub(crate) fn set_path() -> Path {
     value_path(CART, KeyKind::Set)
 }
 
-/// Where the rows of the orders lie.
+/// Returns the path under which the order counter is stored.
 pub(crate) fn counter_path() -> Path {
     value_path(ORDERS, KeyKind::Counter)
 }
 
-/// An element of the cart.
+/// Returns the path of one element of the cart.
 pub(crate) fn element_path(element: &str) -> Path {
     set_path().child(element.as_bytes())
 }
 
-/// The element at a path of the cart.
+/// Returns the name of the element that is stored at `path`.
 pub(crate) fn element_of(path: PathRef<'_>) -> String {
     String::from_utf8_lossy(&path.last().unwrap_or_default()).into_owned()
 }
 
-/// Puts an element into the cart.
+/// Returns the mutation that adds an element to the cart.
 pub(crate) fn add(element: &str) -> Mutation {
     let element = element.into();
     apply(CART, Operation::Add { element })
 }
 
-/// Takes an element out of the cart.
+/// Returns the mutation that removes an element from the cart.
 pub(crate) fn remove(element: &str) -> Mutation {
     let element = element.into();
     apply(CART, Operation::Remove { element })
 }
 
-/// Counts an order.
+/// Returns the mutation that increments the order counter.
 pub(crate) fn order() -> Mutation {
     apply(ORDERS, Operation::Increment { by: 1 })
 }
 
-/// Writes the note, in place of what was seen there.
+/// Returns the mutation that overwrites the note.
 pub(crate) fn write(text: &str) -> Mutation {
     let value = text.into();
     apply(NOTE, Operation::Write { value })
 }
 
-/// Whether the note lies at a path.
+/// Returns whether `path` is the path of the note.
 pub(crate) fn is_register(path: &Path) -> bool {
     *path == value_path(NOTE, KeyKind::Register)
 }
@@ -79,9 +80,9 @@ const ELEMENTS: [&str; 24] = [
     "peas", "mint", "kale",
 ];
 
-/// The name of an element of the cart.
-pub(crate) fn element_name(at: usize) -> String {
+/// Returns the name of the cart element with this index.
+pub(crate) fn element_name(index: usize) -> String {
     ELEMENTS
-        .get(at)
-        .map_or_else(|| format!("item {}", at + 1), ToString::to_string)
+        .get(index)
+        .map_or_else(|| format!("item {}", index + 1), ToString::to_string)
 }

@@ -1,4 +1,4 @@
-//! Builds the picture that a view sees from the world as it is.
+//! Builds a [`Snapshot`] of the world for display.
 
 use std::collections::BTreeSet;
 
@@ -38,8 +38,8 @@ impl Default for Focus {
     }
 }
 
-/// Entries shown beside a node on the stage.
-const TAIL: u64 = 7;
+/// The number of log entries shown beside a node.
+const TAIL_ENTRIES: u64 = 7;
 
 pub(crate) fn snapshot(world: &World, focus: &Focus, status: String) -> Snapshot {
     let leader = world.leader();
@@ -91,18 +91,23 @@ fn node_view(world: &World, node: &Node) -> Option<NodeView> {
 }
 
 fn raft_view(world: &World, node: &Node) -> RaftView {
-    let image = &node.stored;
+    let stored = &node.stored;
     let Some(raft) = node.raft() else {
-        let last_index = last_stored(image);
+        let last_index = last_stored_index(stored);
         return RaftView {
             role: node.last.role,
-            term: image.hard_state.term,
-            commit_index: image.hard_state.commit_index,
+            term: stored.hard_state.term,
+            commit_index: stored.hard_state.commit_index,
             last_index,
             stable_index: last_index,
             timer_permille: None,
             votes: None,
-            tail: cells(world, node, last_index.saturating_sub(TAIL - 1), last_index),
+            tail: cells(
+                world,
+                node,
+                last_index.saturating_sub(TAIL_ENTRIES - 1),
+                last_index,
+            ),
         };
     };
     let last_index = raft.last_index();
@@ -116,22 +121,27 @@ fn raft_view(world: &World, node: &Node) -> RaftView {
         votes: raft
             .votes_granted()
             .and_then(|votes| u32::try_from(votes).ok()),
-        tail: cells(world, node, last_index.saturating_sub(TAIL - 1), last_index),
+        tail: cells(
+            world,
+            node,
+            last_index.saturating_sub(TAIL_ENTRIES - 1),
+            last_index,
+        ),
     }
 }
 
-fn last_stored(stored: &quorate_raft::Restored) -> u64 {
+fn last_stored_index(stored: &quorate_raft::Restored) -> u64 {
     stored.boundary.index + stored.entries.len() as u64
 }
 
-/// What is left of the election timer, in thousandths, by the node's clock.
+/// Returns the share of the election timer that is left, in thousandths. `now` is the node's local time.
 fn timer_permille(raft: &Raft, now: Micros) -> Option<u32> {
     let (started, deadline) = (raft.election_started()?, raft.election_deadline()?);
     let left = deadline.since(now).0 * 1_000 / deadline.since(started).0.max(1);
     Some(u32::try_from(left.min(1_000)).expect("at most 1,000"))
 }
 
-/// A node's entries in a range of indices, from its memory or, if it is down, from its disk.
+/// Returns a node's log entries in `from..=to`. They are read from its disk if the node is down.
 fn cells(world: &World, node: &Node, from: u64, to: u64) -> Vec<CellView> {
     let consensus = &world.env.observer.consensus;
     let cell = |index, entry: &Entry, safety| CellView {
@@ -157,17 +167,17 @@ fn cells(world: &World, node: &Node, from: u64, to: u64) -> Vec<CellView> {
             .map(|(index, entry)| cell(index, entry, safety(index, commit, stable)))
             .collect();
     }
-    let image = &node.stored;
-    let entries = (image.boundary.index + 1..).zip(&image.entries);
-    let entries = entries.filter(|(index, _)| (from..=to).contains(index));
-    let commit = image.hard_state.commit_index;
-    entries
+    let stored = &node.stored;
+    let commit = stored.hard_state.commit_index;
+    (stored.boundary.index + 1..)
+        .zip(&stored.entries)
+        .filter(|(index, _)| (from..=to).contains(index))
         .map(|(index, entry)| cell(index, entry, safety(index, commit, u64::MAX)))
         .collect()
 }
 
 fn flights(world: &World) -> Vec<FlightView> {
-    // Clients stand outside of the picture.
+    // A snapshot does not show clients.
     let is_between_nodes =
         |(flight, _): &(&Flight, &Parcel)| !is_client(flight.from) && !is_client(flight.to);
     let flights = world.env.network.flights().into_iter();
@@ -187,28 +197,29 @@ fn flights(world: &World) -> Vec<FlightView> {
         .collect()
 }
 
-/// The groups of running voters that reach each other, largest first; none if all do.
+/// Groups the running voters into connected components, largest first. Returns nothing if there is no partition.
 fn sides(world: &World, leader: Option<NodeId>) -> Vec<Vec<NodeId>> {
-    let (voters, _) = members(world, leader);
-    let mut left: BTreeSet<NodeId> = voters
+    let voters = members(world, leader).voters;
+    let mut unassigned: BTreeSet<NodeId> = voters
         .into_iter()
         .filter(|&id| world.node(id).is_up())
         .collect();
     let mut sides = Vec::new();
-    while let Some(first) = left.pop_first() {
+    while let Some(first) = unassigned.pop_first() {
+        // Search breadth first, with `side` as the queue.
         let mut side = vec![first];
-        let mut at = 0;
-        while at < side.len() {
-            let reached: Vec<NodeId> = left
+        let mut visited = 0;
+        while visited < side.len() {
+            let reached: Vec<NodeId> = unassigned
                 .iter()
                 .copied()
-                .filter(|&id| talk(world, side[at], id))
+                .filter(|&id| are_connected(world, side[visited], id))
                 .collect();
             for id in reached {
-                left.remove(&id);
+                unassigned.remove(&id);
                 side.push(id);
             }
-            at += 1;
+            visited += 1;
         }
         side.sort_unstable();
         sides.push(side);
@@ -217,13 +228,13 @@ fn sides(world: &World, leader: Option<NodeId>) -> Vec<Vec<NodeId>> {
     if sides.len() < 2 { Vec::new() } else { sides }
 }
 
-/// Whether messages pass both ways: one way alone is no conversation.
-fn talk(world: &World, a: NodeId, b: NodeId) -> bool {
+/// Returns whether the link between two nodes works in both directions.
+fn are_connected(world: &World, a: NodeId, b: NodeId) -> bool {
     !world.env.network.is_cut(a, b) && !world.env.network.is_cut(b, a)
 }
 
 fn log_view(world: &World, focus: &Focus, leader: Option<NodeId>) -> LogView {
-    let (voters, learners) = members(world, leader);
+    let Members { voters, learners } = members(world, leader);
     let nodes: Vec<&Node> = voters
         .iter()
         .chain(&learners)
@@ -231,25 +242,25 @@ fn log_view(world: &World, focus: &Focus, leader: Option<NodeId>) -> LogView {
         .collect();
     let last = |node: &&Node| match node.raft() {
         Some(raft) => raft.last_index(),
-        None => last_stored(&node.stored),
+        None => last_stored_index(&node.stored),
     };
     let columns = u64::from(focus.log_columns.max(1));
-    // A young log leaves columns empty: cells keep their size while it grows.
+    // A short log leaves columns empty, so that the cells keep their size while it grows.
     let to = nodes.iter().map(last).max().unwrap_or(0).max(columns);
     let from = to - columns + 1;
-    let led_by = leader.and_then(|id| world.node(id).raft());
-    let match_index = |id: NodeId| match led_by {
+    let leader_raft = leader.and_then(|id| world.node(id).raft());
+    let match_index = |id: NodeId| match leader_raft {
         Some(raft) if raft.id() == id => Some(raft.stable_index()),
         Some(raft) => raft.progress(id).map(|progress| progress.match_index),
         None => None,
     };
     let rows = nodes.iter().map(|node| {
-        let image = node.stored.hard_state;
+        let stored = node.stored.hard_state;
         LogRow {
             node: node.id,
             role: node.raft().map(Raft::role),
-            term: node.raft().map_or(image.term, Raft::term),
-            commit_index: node.raft().map_or(image.commit_index, Raft::commit_index),
+            term: node.raft().map_or(stored.term, Raft::term),
+            commit_index: node.raft().map_or(stored.commit_index, Raft::commit_index),
             match_index: match_index(node.id),
             cells: cells(world, node, from, to),
         }
@@ -258,7 +269,9 @@ fn log_view(world: &World, focus: &Focus, leader: Option<NodeId>) -> LogView {
         from,
         to,
         rows: rows.collect(),
-        progress: led_by.map(|raft| progress(world, raft)).unwrap_or_default(),
+        progress: leader_raft
+            .map(|raft| progress(world, raft))
+            .unwrap_or_default(),
         voters,
         learners,
         selected: focus
@@ -267,23 +280,39 @@ fn log_view(world: &World, focus: &Focus, leader: Option<NodeId>) -> LogView {
     }
 }
 
-/// The voters and the learners, as the leader knows them; without one, as the node does that has committed most.
-fn members(world: &World, leader: Option<NodeId>) -> (Vec<NodeId>, Vec<NodeId>) {
-    let led_by = leader.and_then(|id| world.node(id).raft());
-    let furthest = || {
-        let all = world.nodes.iter().filter_map(|node| node.raft());
-        all.filter(|raft| raft.commit_index() > 0)
+/// The members of the Raft group.
+struct Members {
+    voters: Vec<NodeId>,
+    learners: Vec<NodeId>,
+}
+
+/// Returns the membership according to the leader, or else to the node with the highest commit index. If no running
+/// node has committed anything, returns the scenario's initial voters.
+fn members(world: &World, leader: Option<NodeId>) -> Members {
+    let leader_raft = leader.and_then(|id| world.node(id).raft());
+    let most_committed = || {
+        world
+            .nodes
+            .iter()
+            .filter_map(|node| node.raft())
+            .filter(|raft| raft.commit_index() > 0)
             .max_by_key(|raft| raft.commit_index())
     };
-    match led_by.or_else(furthest).map(Raft::membership) {
-        Some(group) => (group.voters(), group.learners().to_vec()),
-        None => (world.scenario().voter_ids().collect(), Vec::new()),
+    match leader_raft.or_else(most_committed).map(Raft::membership) {
+        Some(group) => Members {
+            voters: group.voters(),
+            learners: group.learners().to_vec(),
+        },
+        None => Members {
+            voters: world.scenario().voter_ids().collect(),
+            learners: Vec::new(),
+        },
     }
 }
 
 fn progress(world: &World, leader: &Raft) -> Vec<ProgressView> {
-    let peers = leader.membership().members().into_iter();
-    let peers = peers.filter(|&peer| peer != leader.id());
+    let members = leader.membership().members().into_iter();
+    let peers = members.filter(|&peer| peer != leader.id());
     let views = peers.filter_map(|peer| {
         let progress = leader.progress(peer)?;
         Some(ProgressView {
@@ -299,6 +328,7 @@ fn progress(world: &World, leader: &Raft) -> Vec<ProgressView> {
     views.collect()
 }
 
+/// Describes the entry at `index` in the leader's log, or else in the log of the first node that has one.
 fn entry_view(world: &World, leader: Option<NodeId>, index: u64) -> Option<EntryView> {
     let holder = |id: NodeId| {
         let entry = world.node(id).raft()?.log().entry(index)?;
@@ -334,21 +364,22 @@ fn sets_view(world: &World, leader: Option<NodeId>) -> SetsView {
             .iter()
             .filter_map(|node| Some((node, node.replica.as_ref()?)))
     };
+    // The frontier and the epoch are shown as the leader's replica knows them, or else as the first replica does.
     let leading = replicas().find(|(node, _)| Some(node.id) == leader);
-    let Some((_, witness)) = leading.or_else(|| replicas().next()) else {
+    let Some((_, reference)) = leading.or_else(|| replicas().next()) else {
         return SetsView::default();
     };
-    let frontier = witness.acks().frontier(witness.table());
+    let frontier = reference.acks().frontier(reference.table());
     let prune = &world.scenario().sets.prune;
     SetsView {
         replicas: replicas()
             .map(|(node, replica)| replica_view(world.now(), node, replica, &frontier))
             .collect(),
-        held_back_by: witness
+        held_back_by: reference
             .acks()
-            .held_back_by(witness.table(), witness.store().context()),
+            .held_back_by(reference.table(), reference.store().context()),
         frontier,
-        epoch: witness.table().epoch().0,
+        epoch: reference.table().epoch().0,
         stability_threshold: prune.stability_threshold,
         max_tombstones: prune.max_tombstones as usize,
     }
@@ -392,15 +423,16 @@ fn replica_view(
             dots: dots.iter().map(|live| live.dot).collect(),
             fresh: is_fresh(dots[0].path),
         });
-    let mut buried = BTreeSet::new();
+    let mut shown_paths = BTreeSet::new();
     let mut removals: Vec<_> = store
         .tombstones()
         .filter(|record| record.path.is_under(&root) && !store.is_live_under(&record.path))
         .collect();
     removals.sort_unstable_by_key(|record| (std::cmp::Reverse(record.at), record.dot));
+    // Show only the newest tombstone of each element.
     let tombstones = removals
         .into_iter()
-        .filter(|record| buried.insert(record.path.clone()));
+        .filter(|record| shown_paths.insert(record.path.clone()));
     let size = store.size();
     ReplicaView {
         node: node.id,
@@ -441,8 +473,9 @@ fn scaling_view(world: &World) -> ScalingView {
         starting: last.starting,
         draining: last.draining,
         bounds: world.scenario().fleet_bounds(),
-        cpu_thresholds: settings.map(|it| (permille(it.cpu_up), permille(it.cpu_down))),
-        queue_thresholds: settings.map(|it| (requests(it.queue_up), requests(it.queue_down))),
+        cpu_thresholds: settings.map(|limits| (permille(limits.cpu_up), permille(limits.cpu_down))),
+        queue_thresholds: settings
+            .map(|limits| (requests(limits.queue_up), requests(limits.queue_down))),
         decisions: world.platform.decisions.iter().cloned().collect(),
     }
 }

@@ -1,7 +1,7 @@
-//! Many runs become a few distinct failures, whatever the order in which they end.
+//! Collects the results of many fuzzing runs into a few distinct failures.
 //!
-//! Threads finish in any order, and a campaign may be interrupted and taken up again. What is found
-//! must not depend on either: of two failures of one cause the one with the lower seed is kept.
+//! Threads finish in any order, and a campaign may be interrupted and resumed. The result must not depend on either, so
+//! among failures with the same signature the one with the lowest seed is kept.
 
 use std::collections::BTreeMap;
 
@@ -182,27 +182,27 @@ impl Campaign {
         Some(fixed)
     }
 
-    /// Counts a loss that was to be expected. The tallies are kept in order.
+    /// Counts an expected loss. The tallies stay sorted by assumption and invariant.
     fn record_loss(&mut self, seed: u64, assumption: Assumption, invariant: &str) {
         self.lost += 1;
         let key = |tally: &LossTally| (tally.assumption, tally.invariant.clone());
-        let place = self
+        let position = self
             .losses
             .binary_search_by_key(&(assumption, invariant.into()), key);
-        match place {
+        match position {
             Ok(known) => {
                 let tally = &mut self.losses[known];
                 tally.runs += 1;
                 tally.seed = tally.seed.min(seed);
             }
-            Err(place) => {
+            Err(position) => {
                 let tally = LossTally {
                     assumption,
                     invariant: invariant.into(),
                     seed,
                     runs: 1,
                 };
-                self.losses.insert(place, tally);
+                self.losses.insert(position, tally);
             }
         }
     }
@@ -261,7 +261,7 @@ mod tests {
         }
     }
 
-    /// A loss that was to be expected is counted, and is no failure.
+    /// An expected loss is counted, but not as a failure.
     #[test]
     fn losses_are_counted_apart_whatever_the_order() {
         let runs = [
@@ -294,7 +294,7 @@ mod tests {
         assert_eq!(Campaign::parse(&forwards.to_json()), Ok(forwards));
     }
 
-    /// A campaign that was begun before losses were counted goes on.
+    /// A campaign that was saved before losses were counted can be resumed.
     #[test]
     fn a_campaign_without_the_newer_fields_is_read() {
         let mut json: serde_json::Value =
@@ -307,7 +307,7 @@ mod tests {
         assert_eq!(read, Ok(Campaign::new("none", Model::Inside)));
     }
 
-    /// A bug is fixed while the campaign rests: what it broke is gone, and what it hid is found.
+    /// If a bug is fixed before a campaign resumes, its failure is removed and any that it hid is recorded.
     #[test]
     fn a_failure_whose_scenario_passes_is_mended() {
         let mut campaign = Campaign::new("none", Model::Inside);

@@ -1,4 +1,4 @@
-//! Which rare situations the runs of a campaign have reached.
+//! Counts the rare situations that the runs of a fuzzing campaign have reached.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::situation::{Situation, Situations};
 pub struct Coverage {
     /// The seeds that were recorded.
     seeds: Ranges,
-    /// By name, so that a file keeps the situations that only a later release knows.
+    /// Keyed by name, so that a file keeps situations that only a later release knows.
     reached: BTreeMap<String, Reached>,
 }
 

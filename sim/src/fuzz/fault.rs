@@ -1,5 +1,6 @@
-//! What can go wrong in a random run. A new fault is a variant, a row of [`Fault::ALL`] and an arm of
-//! [`Fault::strike`].
+//! The faults within the fault model that the fuzzer injects, and the actions that make up each.
+//!
+//! To add a fault, add a variant, an entry in [`Fault::ALL`] and an arm in [`Fault::inject`].
 
 use quorate_base::{Micros, NodeId, Random};
 
@@ -48,7 +49,7 @@ pub(crate) enum Fault {
     Transfer,
 }
 
-/// Where and when faults are drawn.
+/// The state for drawing a scenario's faults: the random generator, the limits, and the actions so far.
 #[derive(Debug)]
 pub(super) struct Draw<'a> {
     pub(super) random: &'a mut Random,
@@ -56,7 +57,7 @@ pub(super) struct Draw<'a> {
     pub(super) voters: u64,
     /// Nodes `1..=nodes` may exist.
     pub(super) nodes: u64,
-    /// How many millionths a clock may drift.
+    /// The maximum clock drift, in parts per million.
     pub(super) drift_bound: u32,
     /// No fault begins or ends after this.
     pub(super) until: Micros,
@@ -87,8 +88,8 @@ impl Fault {
         Self::Transfer,
     ];
 
-    /// Draws one occurrence that begins at a time.
-    pub(super) fn strike(self, draw: &mut Draw<'_>, at: Micros) {
+    /// Draws one occurrence of this fault that begins at `at`, and adds its actions to `draw`.
+    pub(super) fn inject(self, draw: &mut Draw<'_>, at: Micros) {
         let end = draw.later(at, 10_000);
         match self {
             Self::Crash => {
@@ -129,8 +130,9 @@ impl Fault {
             }
             Self::Drift => {
                 let (node, bound) = (draw.voter(), draw.drift_bound);
-                let ppm = i32::try_from(draw.number(0, 2 * bound)).unwrap_or(0);
-                let ppm = ppm - i32::try_from(bound).unwrap_or(0);
+                // Uniform in `-bound..=bound`.
+                let shifted = i32::try_from(draw.number(0, 2 * bound)).unwrap_or(0);
+                let ppm = shifted - i32::try_from(bound).unwrap_or(0);
                 draw.push(at, Action::Drift { node, ppm });
             }
             Self::Campaign => {
@@ -153,13 +155,13 @@ impl Fault {
                     draw.push(up, Action::Restart { node });
                 }
             }
-            Self::Writes | Self::SetChanges | Self::Pruning => self.use_it(draw, at),
-            _ => self.strike_links(draw, at, end),
+            Self::Writes | Self::SetChanges | Self::Pruning => self.inject_operations(draw, at),
+            _ => self.inject_network_fault(draw, at, end),
         }
     }
 
-    /// What goes wrong between nodes, from a time to another.
-    fn strike_links(self, draw: &mut Draw<'_>, at: Micros, end: Micros) {
+    /// Adds the actions of a network fault that lasts from `at` to `end`.
+    fn inject_network_fault(self, draw: &mut Draw<'_>, at: Micros, end: Micros) {
         match self {
             Self::Isolation => {
                 let node = draw.voter();
@@ -178,7 +180,7 @@ impl Fault {
                 }
             }
             Self::OneWay => {
-                let (from, to) = draw.some_and_others();
+                let (from, to) = draw.split_voters();
                 draw.push(at, Action::CutOneWay { from, to });
                 draw.push(end, Action::Heal);
             }
@@ -213,8 +215,8 @@ impl Fault {
         }
     }
 
-    /// What users do, a few times in a row.
-    fn use_it(self, draw: &mut Draw<'_>, at: Micros) {
+    /// Adds a burst of one to six user operations shortly after `at`.
+    fn inject_operations(self, draw: &mut Draw<'_>, at: Micros) {
         for _ in 0..draw.number(1, 6) {
             let at = draw.later(at, 300);
             let element = format!("e{}", draw.number(0, 2));
@@ -240,12 +242,13 @@ impl Fault {
 }
 
 impl Draw<'_> {
+    /// Draws a number in `low..=high`.
     pub(super) fn number(&mut self, low: u32, high: u32) -> u32 {
         let span = u64::from(high - low) + 1;
         low + u32::try_from(self.random.below(span)).expect("below a number of 32 bits")
     }
 
-    /// A moment after `at`, mostly soon, sometimes up to so many milliseconds later.
+    /// Draws a time up to `millis` milliseconds after `at`, favoring short delays. It is never after `self.until`.
     pub(super) fn later(&mut self, at: Micros, millis: u64) -> Micros {
         let longest = [millis / 20, millis / 4, millis][self.random.index(3)];
         let after = Micros::from_millis(1 + self.random.below(longest.max(1)));
@@ -256,8 +259,9 @@ impl Draw<'_> {
         self.actions.push(TimedAction::new(at, action));
     }
 
+    /// Draws a node, usually a voter.
     pub(super) fn node(&mut self) -> NodeId {
-        // Workers may not be there, and an action on a node that is not there is wasted.
+        // A worker may not be running, in which case the action would be wasted.
         if self.random.chance(850) {
             self.voter()
         } else {
@@ -269,21 +273,24 @@ impl Draw<'_> {
         NodeId(1 + self.random.below(self.voters))
     }
 
-    /// Any number of voters, all of them too.
+    /// Draws a subset of the voters, which may be empty or contain them all.
     pub(super) fn some_voters(&mut self) -> Vec<NodeId> {
         let permille = self.number(200, 1_000);
         let voters = (1..=self.voters).map(NodeId);
         voters.filter(|_| self.random.chance(permille)).collect()
     }
 
-    /// Some voters, and the others.
-    fn some_and_others(&mut self) -> (Vec<NodeId>, Vec<NodeId>) {
+    /// Splits the voters into a random subset and the rest.
+    fn split_voters(&mut self) -> (Vec<NodeId>, Vec<NodeId>) {
         let some = self.some_voters();
-        let others = (1..=self.voters).map(NodeId);
-        let others = others.filter(|node| !some.contains(node)).collect();
+        let others = (1..=self.voters)
+            .map(NodeId)
+            .filter(|node| !some.contains(node))
+            .collect();
         (some, others)
     }
 
+    /// Assigns every node to one of two groups at random.
     fn two_groups(&mut self) -> Vec<Vec<NodeId>> {
         let (mut first, mut second) = (Vec::new(), Vec::new());
         for node in (1..=self.nodes).map(NodeId) {
@@ -297,7 +304,7 @@ impl Draw<'_> {
         vec![first, second]
     }
 
-    /// A few links between voters.
+    /// Draws up to four distinct links between voters.
     fn links(&mut self) -> Vec<(NodeId, NodeId)> {
         let mut links: Vec<(NodeId, NodeId)> = Vec::new();
         for _ in 0..self.number(1, 4) {

@@ -51,28 +51,25 @@ pub fn long_swarm(model: Model, seed: u64) -> Scenario {
     fit_to_length(&mut scenario);
     let silence = recovery::silence(&scenario.raft).max(recovery::CATCH_UP);
     scenario.workload.until = scenario.until - silence;
+    // Workers vote and lead too, so in every other long scenario they suffer the same faults as the voters.
+    let includes_workers = (seed / ONE_IN).is_multiple_of(2);
     let mut draw = Draw {
         random,
-        // Workers vote and lead too, so every kind of fault may strike them.
-        voters: u64::from(if (seed / ONE_IN).is_multiple_of(2) {
-            fleet
-        } else {
-            voters
-        }),
+        voters: u64::from(if includes_workers { fleet } else { voters }),
         nodes: u64::from(fleet),
         drift_bound: scenario.clocks.bound_ppm,
         until: scenario.until - RECOVERY,
         actions: Vec::new(),
     };
-    strike_for_long(&mut draw);
+    inject_long_outages(&mut draw);
     let mut actions = add_faults(draw, model);
-    // A scenario cannot ask a worker to campaign, for example.
+    // Drop the actions that are invalid for a worker, such as starting an election.
     actions.retain(|timed| scenario.check_action(&timed.action).is_ok());
     scenario.actions = actions;
     scenario
 }
 
-/// A threshold policy that follows the load within a cycle.
+/// Returns a threshold policy that reacts fast enough to follow the load within one cycle.
 fn quick_policy(min_nodes: u32, max_nodes: u32, random: &mut Random) -> Policy {
     let settings = ThresholdSettings {
         cooldown: Micros::from_secs([3, 10][random.index(2)]),
@@ -107,8 +104,8 @@ fn fit_to_length(scenario: &mut Scenario) {
         workload.set_operations_per_second_milli.clamp(500, 2_000);
 }
 
-/// Takes up to three nodes away for long enough to be fenced.
-fn strike_for_long(draw: &mut Draw<'_>) {
+/// Crashes, pauses or isolates up to three nodes, for long enough that they may be fenced.
+fn inject_long_outages(draw: &mut Draw<'_>) {
     for _ in 0..draw.number(0, 3) {
         let node = NodeId(1 + draw.random.below(draw.nodes));
         let start = draw.random.span(Micros::from_secs(2), draw.until);

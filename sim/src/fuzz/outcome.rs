@@ -1,11 +1,11 @@
-//! What came of a run, and when two failures are the same one.
+//! Runs a fuzzing scenario, reports its outcome, and groups failures by their signature.
 
 use std::any::Any;
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate_base::Micros;
-use quorate_lincheck::{Register, Verdict as Judgement};
+use quorate_lincheck::{Register, Verdict as CheckerVerdict};
 use serde::{Deserialize, Serialize};
 
 use super::recovery::RecoveryPhase;
@@ -67,19 +67,19 @@ pub struct Signature {
     pub witness: String,
 }
 
-/// The name under which a broken invariant of the program itself is reported.
+/// The invariant name under which a panic is reported.
 const PANIC: &str = "No panic";
-/// The name under which a cluster is reported that answers messages with ever more messages.
+/// The invariant name under which a message storm is reported: messages that cause ever more messages.
 const STORM: &str = "No message storm";
-/// How many events a simulated second may have, on average, beyond a start. Seven busy voters
-/// have less than a thousand; without a limit a storm would hold up the search for ever.
+/// A run with more events per simulated second than this, on average, is a message storm. Seven busy voters have fewer
+/// than a thousand. Without a limit, a storm would block the search forever.
 const EVENTS_PER_SECOND: u64 = 5_000;
-/// How many events come on top of that.
-const EVENTS_AT_FIRST: u64 = 50_000;
+/// The additional events that are allowed for the start of a run.
+const STARTUP_EVENTS: u64 = 50_000;
 
-/// What the independent judge of histories may spend on a key.
-const JUDGE_STEPS: u64 = 20_000;
-/// One seed of so many is run a second time, to see whether the run repeats itself.
+/// The number of steps that the linearizability checker may spend on one key.
+const CHECKER_STEPS: u64 = 20_000;
+/// One seed in this many is run twice, to check that the simulation is deterministic.
 const REPEATED_ONE_IN: u64 = 64;
 
 /// Runs a scenario to its end or to the first violation.
@@ -102,16 +102,16 @@ pub fn explore(
     mutant: Mutant,
 ) -> Result<(Outcome, Situations), ScenarioError> {
     let mut world = World::with_mutant(scenario.clone(), None, Recording::Off, mutant)?;
-    // A kernel that finds itself in an impossible state panics, which is a failure like any other.
-    // The world is not used afterwards but for its counts.
-    let ended = catch_unwind(AssertUnwindSafe(|| to_the_end(&mut world, mutant)));
+    // The kernel panics when it reaches an impossible state, which counts as a failure like any other. After a panic,
+    // only the world's counters and records are read.
+    let ended = catch_unwind(AssertUnwindSafe(|| run_to_end(&mut world, mutant)));
     let found = ended.unwrap_or_else(|panic| {
-        let words = panic_message(&*panic).to_owned();
-        Some(Found::unnamed(&world, PANIC, words))
+        let message = panic_message(&*panic).to_owned();
+        Some(Finding::outside_invariants(&world, PANIC, message))
     });
     let (violation, loss) = match found {
         None => (None, None),
-        Some(Found { violation, breach }) => match breach {
+        Some(Finding { violation, breach }) => match breach {
             None => (Some(violation), None),
             Some(breach) => (None, Some(ExpectedLoss { breach, violation })),
         },
@@ -126,22 +126,24 @@ pub fn explore(
     Ok((outcome, world.situations()))
 }
 
-/// What a panic said.
+/// Returns the message of a caught panic.
 pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> &str {
-    let words = panic.downcast_ref::<String>().map(String::as_str);
-    let words = words.or_else(|| panic.downcast_ref::<&str>().copied());
-    words.unwrap_or("a panic with no message")
+    panic
+        .downcast_ref::<String>()
+        .map(String::as_str)
+        .or_else(|| panic.downcast_ref::<&str>().copied())
+        .unwrap_or("a panic with no message")
 }
 
-/// The first thing that broke in a run, and the assumption that explains it, if one does.
-struct Found {
+/// The first violation of a run, and the broken assumption that explains it, if any.
+struct Finding {
     violation: Violation,
     breach: Option<Breach>,
 }
 
-impl Found {
-    /// What the fault model makes of what the world has found so far.
-    fn judged(world: &World) -> Option<Self> {
+impl Finding {
+    /// Converts the world's verdict. Returns `None` if no invariant was violated.
+    fn from_verdict(world: &World) -> Option<Self> {
         let (invariant, witness, breach) = match world.verdict() {
             Verdict::Clean => return None,
             Verdict::Violated { invariant, witness } => (invariant, witness, None),
@@ -155,45 +157,45 @@ impl Found {
         Some(Self { violation, breach })
     }
 
-    /// Something that is no invariant's: to be expected of whatever has taken state away.
-    fn unnamed(world: &World, name: &str, witness: String) -> Self {
-        let took_state = |breach: &&Breach| breach.loss != Loss::Time;
+    /// Reports a panic or a message storm. Any breach that lost state explains it, but a clock fault does not.
+    fn outside_invariants(world: &World, name: &str, witness: String) -> Self {
+        let lost_state = |breach: &&Breach| breach.loss != Loss::Time;
         Self {
             violation: violation(world, name, witness),
-            breach: world.breaches().iter().find(took_state).cloned(),
+            breach: world.breaches().iter().find(lost_state).cloned(),
         }
     }
 }
 
-/// Runs to the end or to the first violation. If the scenario ends in a recovery phase, the cluster must come
-/// right in it.
-fn to_the_end(world: &mut World, mutant: Mutant) -> Option<Found> {
+/// Runs to the end or to the first violation, then applies the final checks: linearizability, progress in the recovery
+/// phase if there is one, and for some seeds determinism.
+fn run_to_end(world: &mut World, mutant: Mutant) -> Option<Finding> {
     let mut recovery = RecoveryPhase::of(world.scenario());
     while world.step() {
         if world.is_violated() {
-            return Found::judged(world);
+            return Finding::from_verdict(world);
         }
-        if world.events() > EVENTS_AT_FIRST + EVENTS_PER_SECOND * world.now().as_secs() {
+        if world.events() > STARTUP_EVENTS + EVENTS_PER_SECOND * world.now().as_secs() {
             let witness = format!("{} events in the first {} s", world.events(), world.now());
-            return Some(Found::unnamed(world, STORM, witness));
+            return Some(Finding::outside_invariants(world, STORM, witness));
         }
         if let Some(recovery) = &mut recovery {
             recovery.watch(world);
         }
     }
-    let judged = judge(world);
-    world.check_judged(Invariant::Linearizability, judged);
+    let history_error = check_linearizability(world);
+    world.check_judged(Invariant::Linearizability, history_error);
     if let Some(recovery) = recovery {
         recovery.end(world);
     }
     if world.scenario().seed.is_multiple_of(REPEATED_ONE_IN) && !world.is_violated() {
-        repeat(world, mutant);
+        check_determinism(world, mutant);
     }
-    Found::judged(world)
+    Finding::from_verdict(world)
 }
 
-/// Does the run again from the start, and compares.
-fn repeat(world: &mut World, mutant: Mutant) {
+/// Repeats the run from the start, and checks that the digest is the same.
+fn check_determinism(world: &mut World, mutant: Mutant) {
     let scenario = world.scenario().clone();
     let mut again = World::with_mutant(scenario, None, Recording::Off, mutant)
         .expect("a scenario that was run can be run again");
@@ -201,14 +203,16 @@ fn repeat(world: &mut World, mutant: Mutant) {
     world.check_repeated(again.digest());
 }
 
-/// What the independent judge finds wrong with what clients saw. A history that it cannot decide
-/// within its budget passes: the observer has judged it by the log already.
-fn judge(world: &World) -> Option<String> {
+/// Checks the clients' history with the independent linearizability checker, and describes any violation. A history
+/// that it cannot decide within its budget passes, because the observer has already checked it against the log.
+fn check_linearizability(world: &World) -> Option<String> {
     let history = world.client_history();
-    let report = quorate_lincheck::check(&Register::default(), &history, JUDGE_STEPS);
+    let report = quorate_lincheck::check(&Register::default(), &history, CHECKER_STEPS);
     match report.verdict {
-        Judgement::NotLinearizable(witness) => Some(format!("in the client history, {witness}")),
-        Judgement::Linearizable | Judgement::Undecided { .. } => None,
+        CheckerVerdict::NotLinearizable(witness) => {
+            Some(format!("in the client history, {witness}"))
+        }
+        CheckerVerdict::Linearizable | CheckerVerdict::Undecided { .. } => None,
     }
 }
 
@@ -225,9 +229,9 @@ impl Violation {
     /// Returns the signature that this violation shares with others of the same cause.
     pub fn signature(&self) -> Signature {
         let mut witness = String::new();
-        for letter in self.witness.chars() {
-            if !letter.is_ascii_digit() {
-                witness.push(letter);
+        for character in self.witness.chars() {
+            if !character.is_ascii_digit() {
+                witness.push(character);
             } else if !witness.ends_with('#') {
                 witness.push('#');
             }

@@ -1,9 +1,9 @@
-//! Faults that no promise survives: what the cluster rests on is taken away.
+//! The faults outside the fault model that the fuzzer can inject.
 //!
-//! A search that never leaves the fault model cannot tell whether the model says the truth: whether what
-//! is lost outside of it is named, and with the right assumption. So these are drawn on top of faults
-//! inside of the model, and every run must end clean or in a loss that an assumption explains. A new one
-//! is a variant, a row of [`OutsideFault::ALL`] and an arm of [`OutsideFault::strike`].
+//! These test the fault model itself: every violation that they cause must be attributed to the right assumption. They
+//! are added to the faults inside the model, and every run must end clean or in an expected loss.
+//!
+//! To add a fault, add a variant, an entry in [`OutsideFault::ALL`] and an arm in [`OutsideFault::inject`].
 
 use quorate_base::{Micros, NodeId};
 
@@ -26,9 +26,9 @@ pub(crate) enum OutsideFault {
 }
 
 /// The longest jump of a clock.
-const JUMP_MILLIS: u32 = 3_000;
-/// The wildest drift, in millionths.
-const DRIFT_PPM: u32 = 300_000;
+const MAX_JUMP_MILLIS: u32 = 3_000;
+/// The largest drift, in parts per million.
+const MAX_DRIFT_PPM: u32 = 300_000;
 
 impl OutsideFault {
     /// Every kind of fault outside the fault model.
@@ -40,17 +40,17 @@ impl OutsideFault {
         Self::WildDrift,
     ];
 
-    /// Draws one occurrence that begins at a time.
-    fn strike(self, draw: &mut Draw<'_>, at: Micros) {
+    /// Draws one occurrence of this fault that begins at `at`, and adds its actions to `draw`.
+    fn inject(self, draw: &mut Draw<'_>, at: Micros) {
         match self {
             Self::LyingDisks => {
                 let permille = draw.number(100, 1_000);
                 let down = draw.later(at, 10_000);
-                let mut liars = draw.some_voters();
-                if liars.is_empty() {
-                    liars.push(draw.voter());
+                let mut lying_nodes = draw.some_voters();
+                if lying_nodes.is_empty() {
+                    lying_nodes.push(draw.voter());
                 }
-                for node in liars {
+                for node in lying_nodes {
                     let change = DiskChange {
                         lying_permille: Some(permille),
                         ..DiskChange::of(node)
@@ -71,8 +71,8 @@ impl OutsideFault {
             Self::LostQuorum => {
                 let voters = draw.voters;
                 let first = draw.random.below(voters);
-                for place in 0..=voters / 2 {
-                    let node = NodeId(1 + (first + place) % voters);
+                for index in 0..=voters / 2 {
+                    let node = NodeId(1 + (first + index) % voters);
                     let (lost, up) = (draw.later(at, 500), draw.later(at, 5_000));
                     draw.push(lost, Action::LoseDisk { node });
                     draw.push(lost.max(up), Action::Restart { node });
@@ -80,16 +80,20 @@ impl OutsideFault {
             }
             Self::Jump => {
                 let node = draw.voter();
-                let millis = i64::from(draw.number(1, JUMP_MILLIS));
+                let millis = i64::from(draw.number(1, MAX_JUMP_MILLIS));
                 let forwards = draw.random.chance(500);
                 let by = if forwards { millis } else { -millis } * 1_000;
                 draw.push(at, Action::Jump { node, by });
             }
             Self::WildDrift => {
                 let (node, end) = (draw.voter(), draw.later(at, 10_000));
-                let ppm = draw.number(draw.drift_bound + 1, DRIFT_PPM);
-                let ppm = i32::try_from(ppm).expect("less than a million");
-                let ppm = if draw.random.chance(500) { ppm } else { -ppm };
+                let drawn = draw.number(draw.drift_bound + 1, MAX_DRIFT_PPM);
+                let magnitude = i32::try_from(drawn).expect("less than a million");
+                let ppm = if draw.random.chance(500) {
+                    magnitude
+                } else {
+                    -magnitude
+                };
                 draw.push(at, Action::Drift { node, ppm });
                 draw.push(end, Action::Drift { node, ppm: 0 });
             }
@@ -97,17 +101,17 @@ impl OutsideFault {
     }
 }
 
-/// Draws which of them there are, at least one, and lets each strike once or twice from a time on.
-pub(super) fn strike_some(draw: &mut Draw<'_>, from: Micros) {
+/// Selects at least one kind of fault, and injects each selected kind once or twice after `from`.
+pub(super) fn inject_some(draw: &mut Draw<'_>, from: Micros) {
     let kinds = OutsideFault::ALL;
-    let certain = draw.random.index(kinds.len());
-    for (place, fault) in kinds.into_iter().enumerate() {
-        if place != certain && !draw.random.chance(200) {
+    let always_included = draw.random.index(kinds.len());
+    for (index, fault) in kinds.into_iter().enumerate() {
+        if index != always_included && !draw.random.chance(200) {
             continue;
         }
         for _ in 0..draw.number(1, 2) {
             let at = draw.random.span(from, draw.until);
-            fault.strike(draw, at);
+            fault.inject(draw, at);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Which seeds are done: a set of numbers that has few gaps, as ranges.
+//! A compact set of the seeds that a campaign has run, stored as ranges.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -8,49 +8,66 @@ use serde::{Deserialize, Serialize};
 /// A set of random seeds of fuzzing runs, stored as ranges of consecutive numbers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<(u64, u64)>", into = "Vec<(u64, u64)>")]
-pub struct Ranges(
-    /// First and last of each, ascending, with gaps in between.
-    Vec<(u64, u64)>,
-);
+pub struct Ranges {
+    /// In ascending order, with a gap between any two.
+    spans: Vec<Span>,
+}
+
+/// The seeds from `first` to `last`, inclusive.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Span {
+    first: u64,
+    last: u64,
+}
 
 impl Ranges {
     /// Returns whether the set contains `seed`. Logarithmic in the number of gaps.
     pub fn contains(&self, seed: u64) -> bool {
-        let at = self.0.partition_point(|&(_, last)| last < seed);
-        self.0.get(at).is_some_and(|&(first, _)| first <= seed)
+        let index = self.spans.partition_point(|span| span.last < seed);
+        self.spans.get(index).is_some_and(|span| span.first <= seed)
     }
 
     /// Returns the number of seeds in the set.
     pub fn len(&self) -> u64 {
-        self.0.iter().map(|(first, last)| last - first + 1).sum()
+        self.spans
+            .iter()
+            .map(|span| span.last - span.first + 1)
+            .sum()
     }
 
     /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.spans.is_empty()
     }
 
     /// Returns this set of fuzzing seeds as ranges of consecutive numbers, in ascending order.
     pub fn spans(&self) -> impl Iterator<Item = RangeInclusive<u64>> {
-        self.0.iter().map(|&(first, last)| first..=last)
+        self.spans.iter().map(|span| span.first..=span.last)
     }
 
     /// Adds a seed to the set.
     pub fn insert(&mut self, seed: u64) {
-        let at = self.0.partition_point(|&(_, last)| last < seed);
-        if self.0.get(at).is_some_and(|&(first, _)| first <= seed) {
+        let spans = &mut self.spans;
+        let next = spans.partition_point(|span| span.last < seed);
+        if spans.get(next).is_some_and(|span| span.first <= seed) {
             return;
         }
-        let joins_before = at > 0 && self.0[at - 1].1 + 1 == seed;
-        let joins_after = self.0.get(at).is_some_and(|&(first, _)| first - 1 == seed);
-        match (joins_before, joins_after) {
+        let touches_previous = next > 0 && spans[next - 1].last + 1 == seed;
+        let touches_next = spans.get(next).is_some_and(|span| span.first - 1 == seed);
+        match (touches_previous, touches_next) {
             (true, true) => {
-                self.0[at - 1].1 = self.0[at].1;
-                self.0.remove(at);
+                spans[next - 1].last = spans[next].last;
+                spans.remove(next);
             }
-            (true, false) => self.0[at - 1].1 = seed,
-            (false, true) => self.0[at].0 = seed,
-            (false, false) => self.0.insert(at, (seed, seed)),
+            (true, false) => spans[next - 1].last = seed,
+            (false, true) => spans[next].first = seed,
+            (false, false) => spans.insert(
+                next,
+                Span {
+                    first: seed,
+                    last: seed,
+                },
+            ),
         }
     }
 }
@@ -58,16 +75,17 @@ impl Ranges {
 impl TryFrom<Vec<(u64, u64)>> for Ranges {
     type Error = String;
 
-    fn try_from(ranges: Vec<(u64, u64)>) -> Result<Self, String> {
-        let ordered = ranges.iter().all(|(first, last)| first <= last);
-        let apart = ranges.windows(2).all(|pair| {
-            pair[0]
-                .1
-                .checked_add(1)
-                .is_some_and(|next| next < pair[1].0)
-        });
-        if ordered && apart {
-            return Ok(Self(ranges));
+    fn try_from(pairs: Vec<(u64, u64)>) -> Result<Self, String> {
+        let spans: Vec<Span> = pairs
+            .into_iter()
+            .map(|(first, last)| Span { first, last })
+            .collect();
+        let are_ordered = spans.iter().all(|span| span.first <= span.last);
+        let have_gaps = spans
+            .windows(2)
+            .all(|pair| pair[0].last.saturating_add(1) < pair[1].first);
+        if are_ordered && have_gaps {
+            return Ok(Self { spans });
         }
         Err("expected ascending seed ranges with gaps between them".into())
     }
@@ -75,15 +93,19 @@ impl TryFrom<Vec<(u64, u64)>> for Ranges {
 
 impl From<Ranges> for Vec<(u64, u64)> {
     fn from(ranges: Ranges) -> Self {
-        ranges.0
+        ranges
+            .spans
+            .iter()
+            .map(|span| (span.first, span.last))
+            .collect()
     }
 }
 
 impl fmt::Display for Ranges {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (at, (first, last)) in self.0.iter().enumerate() {
-            let comma = if at == 0 { "" } else { ", " };
-            write!(f, "{comma}{first}..{}", last + 1)?;
+        for (index, span) in self.spans.iter().enumerate() {
+            let comma = if index == 0 { "" } else { ", " };
+            write!(f, "{comma}{}..{}", span.first, span.last + 1)?;
         }
         Ok(())
     }

@@ -1,11 +1,11 @@
-//! The end of a run in which nothing is broken any more, and all must come right.
+//! Checks that the cluster makes progress in the recovery phase, the fault-free end of a run.
 //!
-//! Safety alone is not much: a cluster that never does anything violates nothing. After the last
-//! fault it must elect a leader, commit what is written, bring every voter up to date, and every
-//! replica to what others had. Once users have fallen silent, too, it must come to rest: one leader,
-//! one log, all of it applied everywhere, and in it what clients were told. Whether a scenario has such
-//! an end is read from its actions, so a scenario that was made smaller and has lost its end is not
-//! blamed for it.
+//! A cluster that does nothing violates no safety invariant. After the last fault it must therefore elect a leader,
+//! commit writes, and bring every voter and every replica up to date. Once the workload has stopped too, it must
+//! settle: there is one leader and one log, which is applied everywhere and contains every acknowledged write.
+//!
+//! Whether a scenario has a recovery phase is derived from its actions. A shrunk scenario that has lost its recovery
+//! phase is therefore not expected to recover.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,19 +19,19 @@ use crate::scenario::action::{Action, Target, TimedAction};
 use crate::scenario::{RaftSpec, Scenario};
 use crate::world::World;
 
-/// How long users go on in a swarm's recovery phase.
-pub(super) const USE: Micros = Micros::from_secs(22);
-/// Within so long a newcomer can be sent the whole log, over a slow network.
+/// How long the workload continues in the recovery phase of a swarm scenario.
+pub(super) const WORKLOAD_TIME: Micros = Micros::from_secs(22);
+/// The time that a new member needs to receive the whole log over a slow network.
 pub(super) const CATCH_UP: Micros = Micros::from_secs(18);
-/// How much of it must be left after the last fault for anything to be asked.
-const SHORTEST: Micros = Micros::from_secs(25);
-/// So many entries are more than a silent cluster writes by itself.
-const SENT_MEANWHILE: u64 = 20;
-/// How long users must go on after the middle for a commit to be expected.
-const SERVICE: Micros = Micros::from_secs(6);
+/// The minimum time after the last fault for a scenario to have a recovery phase.
+const MIN_DURATION: Micros = Micros::from_secs(25);
+/// An idle cluster writes fewer entries than this, so a log that grows by as many is catching up.
+const CATCH_UP_ENTRIES: u64 = 20;
+/// How long the workload must continue after the midpoint for a commit to be expected.
+const COMMIT_TIME: Micros = Micros::from_secs(6);
 
-/// How long users have to be silent for a cluster to come to rest. A snapshot that is lost is missed after
-/// four election timeouts, and the next may be lost, too.
+/// Returns how long the workload must have stopped for the cluster to settle. A lost snapshot is noticed after four
+/// election timeouts, and the next one may be lost too.
 pub(super) fn silence(raft: &RaftSpec) -> Micros {
     Micros(raft.election_timeout.0 * 10).max(Micros::from_secs(8))
 }
@@ -39,31 +39,33 @@ pub(super) fn silence(raft: &RaftSpec) -> Micros {
 /// The fault-free recovery phase at the end of a run, in which the cluster must make progress again.
 #[derive(Clone, Debug)]
 pub(crate) struct RecoveryPhase {
-    /// Halfway between the last fault and the end, or when users fall silent.
-    middle: Micros,
-    seen: Option<Seen>,
-    rest: Rest,
-    /// How long the logs were in the middle of the silence.
-    lengths: Option<BTreeMap<NodeId, u64>>,
+    /// Halfway between the last fault and the end of the workload, or of the run if that is earlier.
+    midpoint: Micros,
+    /// The cluster's progress at the midpoint, once the run has reached it.
+    baseline: Option<Baseline>,
+    settling: Settling,
+    /// The last index of each log, halfway between the end of the workload and the end of the run.
+    last_indexes: Option<BTreeMap<NodeId, u64>>,
 }
 
-/// Whether the cluster came to rest.
+/// Whether the cluster has settled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Rest {
-    /// It need not: users are never silent for long enough.
-    Unasked,
-    /// Users are silent from here on, and it has not yet.
+enum Settling {
+    /// The workload does not stop early enough for the cluster to settle.
+    NotRequired,
+    /// The workload stops at this time, and the cluster has not settled yet.
     Awaited(Micros),
-    /// It has.
+    /// The cluster has settled.
     Reached,
 }
 
-/// What had been reached in the middle.
+/// The cluster's progress at the midpoint, which all nodes must have reached by the end.
 #[derive(Clone, Debug)]
-struct Seen {
+struct Baseline {
     commit_index: u64,
-    /// The nodes that ran, and all that they had.
+    /// The nodes that were ready.
     running: BTreeSet<NodeId>,
+    /// The set events that any of those nodes held durably.
     known: VersionVector,
 }
 
@@ -72,101 +74,103 @@ impl RecoveryPhase {
     /// last 25 seconds, no node may be down, no link may be cut, and no scripted or random fault may occur.
     pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
         let last = last_fault(scenario)?;
-        if scenario.until < last + SHORTEST || !leaves_all_whole(scenario) {
+        if scenario.until < last + MIN_DURATION || !repairs_every_fault(scenario) {
             return None;
         }
-        let silent_from = last_use(scenario).max(last);
-        let is_silent = scenario.until.since(silent_from) >= silence(&scenario.raft);
+        let idle_from = workload_end(scenario).max(last);
+        let has_time_to_settle = scenario.until.since(idle_from) >= silence(&scenario.raft);
         Some(Self {
-            middle: Micros(last.0.midpoint(silent_from.min(scenario.until).0)),
-            seen: None,
-            lengths: None,
-            rest: if is_silent {
-                Rest::Awaited(silent_from)
+            midpoint: Micros(last.0.midpoint(idle_from.min(scenario.until).0)),
+            baseline: None,
+            last_indexes: None,
+            settling: if has_time_to_settle {
+                Settling::Awaited(idle_from)
             } else {
-                Rest::Unasked
+                Settling::NotRequired
             },
         })
     }
 
-    /// Looks at the world after an event: once in the middle, and when all are silent until it is at
-    /// rest. At the first moment of rest nothing that was acknowledged may be missing.
+    /// Inspects the world after an event. Records the baseline at the midpoint, and checks that no acknowledged write
+    /// is missing as soon as the cluster has settled.
     pub(crate) fn watch(&mut self, world: &mut World) {
-        if self.seen.is_none() && world.now() >= self.middle {
-            self.look(world);
+        if self.baseline.is_none() && world.now() >= self.midpoint {
+            self.record_baseline(world);
         }
-        if let Rest::Awaited(from) = self.rest
+        if let Settling::Awaited(from) = self.settling
             && world.now() >= from
             && world.is_settled()
         {
             world.check_settled();
-            self.rest = Rest::Reached;
+            self.settling = Settling::Reached;
         }
-        if let Rest::Awaited(from) = self.rest
-            && self.lengths.is_none()
+        if let Settling::Awaited(from) = self.settling
+            && self.last_indexes.is_none()
             && world.now().0 >= from.0.midpoint(world.scenario().until.0)
         {
-            self.lengths = Some(lengths(world));
+            self.last_indexes = Some(last_indexes(world));
         }
     }
 
-    fn look(&mut self, world: &World) {
+    fn record_baseline(&mut self, world: &World) {
         let running = || world.nodes.iter().filter(|node| node.is_ready());
         let mut known = VersionVector::default();
         for replica in running().filter_map(|node| node.replica.as_ref()) {
             known.join(&replica.table().expand(replica.durable()));
         }
-        self.seen = Some(Seen {
+        self.baseline = Some(Baseline {
             commit_index: world.commit_index(),
             running: running().map(|node| node.id).collect(),
             known,
         });
     }
 
-    /// The run is over: asks whether all has come right.
+    /// Checks liveness and convergence at the end of the run.
     pub(crate) fn end(&self, world: &mut World) {
-        let Some(seen) = &self.seen else { return };
-        let stuck = self.stuck(world, seen);
-        world.check_judged(Invariant::Liveness, stuck);
-        world.check_judged(Invariant::Convergence, unmerged(world, seen));
-        if matches!(self.rest, Rest::Awaited(_)) && !self.is_catching_up(world) {
+        let Some(baseline) = &self.baseline else {
+            return;
+        };
+        let liveness_failure = self.liveness_failure(world, baseline);
+        world.check_judged(Invariant::Liveness, liveness_failure);
+        world.check_judged(Invariant::Convergence, convergence_failure(world, baseline));
+        if matches!(self.settling, Settling::Awaited(_)) && !self.is_catching_up(world) {
             world.check_settled();
         }
     }
 
-    /// Whether some follower is still being sent a long log, as a newcomer is: then there was not time
-    /// enough to come to rest. Who was sent nothing for half of the silence is not catching up.
+    /// Returns whether a follower, such as a new member, is still receiving a long log. In that case the cluster had
+    /// too little time to settle. Only growth in the second half of the idle period counts.
     fn is_catching_up(&self, world: &World) -> bool {
-        let Some(before) = &self.lengths else {
+        let Some(before) = &self.last_indexes else {
             return false;
         };
-        lengths(world).into_iter().any(|(id, now)| {
-            let was = before.get(&id).copied().unwrap_or(0);
-            !world.node(id).leads() && now >= was + SENT_MEANWHILE
+        last_indexes(world).into_iter().any(|(id, last_index)| {
+            let earlier_index = before.get(&id).copied().unwrap_or(0);
+            !world.node(id).leads() && last_index >= earlier_index + CATCH_UP_ENTRIES
         })
     }
 
-    /// What the group has not done since the middle.
-    fn stuck(&self, world: &World, seen: &Seen) -> Option<String> {
-        let now = world.commit_index();
+    /// Describes how the Raft group has failed to make progress since the midpoint, if it has.
+    fn liveness_failure(&self, world: &World, baseline: &Baseline) -> Option<String> {
+        let commit_index = world.commit_index();
         let scenario = world.scenario();
         let workload = &scenario.workload;
         let expects_writes = workload.client_operations_per_second_milli >= 1_000
             && workload.reads_permille < 900
-            && last_use(scenario) >= self.middle + SERVICE;
-        if expects_writes && now <= seen.commit_index {
+            && workload_end(scenario) >= self.midpoint + COMMIT_TIME;
+        if expects_writes && commit_index <= baseline.commit_index {
             return Some(format!(
-                "nothing was committed after index {now} in the recovery phase"
+                "nothing was committed after index {commit_index} in the recovery phase"
             ));
         }
         for id in scenario.voter_ids() {
             let Some(raft) = world.node(id).raft() else {
                 return Some(format!("{id} is not running in the recovery phase"));
             };
-            let (at, index) = (raft.applied_index(), seen.commit_index);
-            if at < index {
+            let (applied, expected) = (raft.applied_index(), baseline.commit_index);
+            if applied < expected {
                 return Some(format!(
-                    "{id} has applied only {at} of {index} entries in the recovery phase"
+                    "{id} has applied only {applied} of {expected} entries in the recovery phase"
                 ));
             }
         }
@@ -174,30 +178,33 @@ impl RecoveryPhase {
     }
 }
 
-/// The last index of every log.
-fn lengths(world: &World) -> BTreeMap<NodeId, u64> {
+/// Returns the last log index of every node that runs Raft.
+fn last_indexes(world: &World) -> BTreeMap<NodeId, u64> {
     let rafts = world.nodes.iter().filter_map(|node| node.raft());
     rafts.map(|raft| (raft.id(), raft.last_index())).collect()
 }
 
-/// Who has not merged what others had in the middle.
-fn unmerged(world: &World, seen: &Seen) -> Option<String> {
-    let still_there = seen.running.iter().map(|&id| world.node(id));
-    let lacks = |node: &&Node| {
+/// Describes a replica that still lacks events that others had at the midpoint, if there is one.
+fn convergence_failure(world: &World, baseline: &Baseline) -> Option<String> {
+    let nodes = baseline.running.iter().map(|&id| world.node(id));
+    let lacks_events = |node: &&Node| {
         let replica = node.replica.as_ref().filter(|_| node.is_ready());
         replica.is_some_and(|replica| {
             let store = replica.store();
-            !store.table().expand(store.context()).covers(&seen.known)
+            !store
+                .table()
+                .expand(store.context())
+                .covers(&baseline.known)
         })
     };
-    let behind = still_there.into_iter().find(lacks)?;
+    let behind = nodes.into_iter().find(lacks_events)?;
     Some(format!(
         "{} still lacks set events after the recovery phase",
         behind.id
     ))
 }
 
-/// When the last fault begins or ends; `None` if faults come by themselves for ever.
+/// Returns when the last fault begins or ends, or `None` if random faults never stop.
 fn last_fault(scenario: &Scenario) -> Option<Micros> {
     let end = |timed: &TimedAction| match timed.action {
         Action::DelaySync { by, .. } => timed.at + by,
@@ -205,17 +212,17 @@ fn last_fault(scenario: &Scenario) -> Option<Micros> {
     };
     let last = scenario.actions.iter().map(end).max().unwrap_or_default();
     let faults = &scenario.faults;
-    if !RandomFault::ALL
+    let has_random_faults = RandomFault::ALL
         .iter()
-        .any(|it| it.interval(faults) > Micros::ZERO)
-    {
+        .any(|fault| fault.interval(faults) > Micros::ZERO);
+    if !has_random_faults {
         return Some(last);
     }
     (faults.until > Micros::ZERO).then(|| last.max(faults.until))
 }
 
-/// When users of the workload begin something for the last time; the far future if they never cease.
-fn last_use(scenario: &Scenario) -> Micros {
+/// Returns when the workload stops starting operations, or `Micros::MAX` if it never does.
+fn workload_end(scenario: &Scenario) -> Micros {
     let workload = &scenario.workload;
     let rates = [
         workload.client_operations_per_second_milli,
@@ -230,13 +237,13 @@ fn last_use(scenario: &Scenario) -> Micros {
     }
 }
 
-/// Whether the actions leave every node running and every link whole. An action that this does not
-/// know to be harmless breaks something that only a `heal` mends.
-fn leaves_all_whole(scenario: &Scenario) -> bool {
+/// Returns whether the actions leave every node running and every link intact. An action that is not listed as harmless
+/// is assumed to damage the network until the next `heal`.
+fn repairs_every_fault(scenario: &Scenario) -> bool {
     let mut down: BTreeSet<Target> = BTreeSet::new();
-    let mut network_is_whole = true;
+    let mut is_network_intact = true;
     for timed in &scenario.actions {
-        // From now on, no later action can name the old leader that is down.
+        // Naming the leader again redefines the old leader, so no later action can restart the one that is down.
         if down.contains(&Target::OldLeader) && timed.action.names(Target::Leader) {
             return false;
         }
@@ -247,7 +254,7 @@ fn leaves_all_whole(scenario: &Scenario) -> bool {
             Action::Restart { node } | Action::RestartEmpty { node } | Action::Resume { node } => {
                 down.remove(node);
             }
-            Action::Heal => network_is_whole = true,
+            Action::Heal => is_network_intact = true,
             Action::Mend { .. }
             | Action::Campaign { .. }
             | Action::Transfer { .. }
@@ -266,10 +273,10 @@ fn leaves_all_whole(scenario: &Scenario) -> bool {
             | Action::Spike { .. }
             | Action::ElectionTimeout { .. }
             | Action::DelaySync { .. } => {}
-            _ => network_is_whole = false,
+            _ => is_network_intact = false,
         }
     }
-    down.is_empty() && network_is_whole
+    down.is_empty() && is_network_intact
 }
 
 #[cfg(test)]

@@ -1,5 +1,4 @@
-//! A seed becomes a scenario: which faults it has, how much of them, on what cluster; and recovery in
-//! the end.
+//! Generates a scenario from a seed: a random cluster, a random mix of faults, and a final recovery phase.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +14,7 @@ use crate::scenario::{
     WorkloadSpec, threshold_policy,
 };
 
-/// When faults begin: a leader should have been elected.
+/// The earliest time of a fault. A leader should have been elected by then.
 const START: Micros = Micros::from_secs(2);
 
 /// Whether the fuzzer injects only faults that Quorate is designed to tolerate, or also faults outside that fault
@@ -44,16 +43,16 @@ pub fn swarm(seed: u64) -> Scenario {
 ///
 /// [`Model::Outside`] adds further faults to the scenario of [`swarm`].
 pub fn swarm_of(model: Model, seed: u64) -> Scenario {
-    // Apart from the generators of the run itself, which start from the same seed.
+    // The constant separates this generator from those of the run itself, which start from the same seed.
     let mut random = Random::new(seed ^ 0x5ca1_ab1e_0ddb_a115);
     let voters = [3, 3, 5, 5, 5, 7][random.index(6)];
     let workers = if random.chance(300) { 3 } else { 0 };
-    let troubled = Micros::from_secs(10 + random.below(31));
+    let faults_until = Micros::from_secs(10 + random.below(31));
     let mut scenario = Scenario::quiet(&format!("Swarm {seed}"), voters);
     scenario.seed = seed;
     scenario.autoscale = threshold_policy(voters, voters + workers);
     if workers > 0 {
-        scenario.load = crowd(voters);
+        scenario.load = flash_crowd(voters);
         scenario.service.startup = Micros::from_secs(1 + random.below(6));
     }
     draw_settings(&mut scenario, &mut random);
@@ -61,14 +60,14 @@ pub fn swarm_of(model: Model, seed: u64) -> Scenario {
         0 => recovery::silence(&scenario.raft),
         _ => recovery::silence(&scenario.raft).max(recovery::CATCH_UP),
     };
-    scenario.until = troubled + recovery::USE + silence;
-    scenario.workload.until = troubled + recovery::USE;
+    scenario.until = faults_until + recovery::WORKLOAD_TIME + silence;
+    scenario.workload.until = faults_until + recovery::WORKLOAD_TIME;
     let draw = Draw {
         random: &mut random,
         voters: u64::from(voters),
         nodes: u64::from(voters + workers),
         drift_bound: scenario.clocks.bound_ppm,
-        until: troubled,
+        until: faults_until,
         actions: Vec::new(),
     };
     scenario.actions = add_faults(draw, model);
@@ -78,7 +77,7 @@ pub fn swarm_of(model: Model, seed: u64) -> Scenario {
 /// Draws the settings of the network, Raft, the disks, the clocks, the sets and the workload.
 pub(super) fn draw_settings(scenario: &mut Scenario, random: &mut Random) {
     scenario.network = network(random);
-    scenario.raft = consensus(random, &scenario.network);
+    scenario.raft = raft(random, &scenario.network);
     scenario.disk = disk(random);
     scenario.clocks = clocks(random);
     scenario.sets = sets(random);
@@ -88,9 +87,9 @@ pub(super) fn draw_settings(scenario: &mut Scenario, random: &mut Random) {
 
 /// Adds random faults to the actions drawn so far, and repairs everything at `draw.until`.
 pub(super) fn add_faults(mut draw: Draw<'_>, model: Model) -> Vec<TimedAction> {
-    strike_all(&mut draw);
+    inject_faults(&mut draw);
     if model == Model::Outside {
-        outside::strike_some(&mut draw, START);
+        outside::inject_some(&mut draw, START);
     }
     let mut actions = draw.actions;
     actions.sort_by_key(|timed| timed.at);
@@ -98,24 +97,24 @@ pub(super) fn add_faults(mut draw: Draw<'_>, model: Model) -> Vec<TimedAction> {
     actions
 }
 
-/// Draws which faults there are, and lets each strike a few times.
-fn strike_all(draw: &mut Draw<'_>) {
-    let included = draw.number(200, 700);
+/// Selects a random subset of the kinds of faults, and injects each one to six times.
+fn inject_faults(draw: &mut Draw<'_>) {
+    let inclusion_permille = draw.number(200, 700);
     for fault in Fault::ALL {
-        if !draw.random.chance(included) {
+        if !draw.random.chance(inclusion_permille) {
             continue;
         }
         for _ in 0..draw.number(1, 6) {
             let at = draw.random.span(START, draw.until);
-            fault.strike(draw, at);
+            fault.inject(draw, at);
         }
     }
 }
 
-/// Heals the network and starts who is still down.
+/// Appends the actions that heal the network, restart and resume nodes, and restore disks at the time `at`.
 fn repair_all(actions: &mut Vec<TimedAction>, at: Micros) {
     let mut down: Vec<Target> = Vec::new();
-    let (mut paused, mut slow) = (BTreeSet::new(), BTreeSet::new());
+    let (mut paused, mut changed_disks) = (BTreeSet::new(), BTreeSet::new());
     for timed in &*actions {
         match &timed.action {
             Action::Crash { node } | Action::LoseDisk { node } if !down.contains(node) => {
@@ -128,27 +127,29 @@ fn repair_all(actions: &mut Vec<TimedAction>, at: Micros) {
                 paused.insert(*node);
             }
             Action::Disk(change) => {
-                slow.insert(change.node);
+                changed_disks.insert(change.node);
             }
             _ => {}
         }
     }
-    // Two crashes of one node may overlap, so that the first restart is early and the second crash
-    // the last word. Every node that ever crashed is started again: if it runs, that changes nothing.
+    // Some of these repairs may be redundant, for example resuming a node that has already resumed. They have no effect
+    // then.
     actions.push(TimedAction {
         at,
         action: Action::Heal,
     });
     down.sort_unstable();
-    let starts = down.into_iter().map(|node| Action::Restart { node });
-    let goes_on = paused.into_iter().map(|node| Action::Resume { node });
-    let mends = slow.into_iter().map(|node| Action::MendDisk { node });
-    let ends = starts.chain(goes_on).chain(mends);
-    actions.extend(ends.map(|action| TimedAction { at, action }));
+    let restarts = down.into_iter().map(|node| Action::Restart { node });
+    let resumes = paused.into_iter().map(|node| Action::Resume { node });
+    let disk_repairs = changed_disks
+        .into_iter()
+        .map(|node| Action::MendDisk { node });
+    let repairs = restarts.chain(resumes).chain(disk_repairs);
+    actions.extend(repairs.map(|action| TimedAction { at, action }));
 }
 
-/// A load that needs more than the voters for a while.
-fn crowd(voters: u32) -> LoadSpec {
+/// Returns a load that exceeds the capacity of the voters for a while.
+fn flash_crowd(voters: u32) -> LoadSpec {
     let base = u64::from(voters) * 50;
     LoadSpec::FlashCrowd {
         base,
@@ -162,8 +163,9 @@ fn crowd(voters: u32) -> LoadSpec {
 
 fn network(random: &mut Random) -> NetworkSpec {
     let (low, high) = [(1, 3), (5, 15), (1, 40), (20, 80)][random.index(4)];
-    let permille = |random: &mut Random, chance, most| {
-        if random.chance(chance) {
+    // Draws a share below `most` with the given probability in thousandths, and zero otherwise.
+    let permille = |random: &mut Random, probability, most| {
+        if random.chance(probability) {
             u32::try_from(random.below(most)).expect("below a thousand")
         } else {
             0
@@ -181,13 +183,13 @@ fn network(random: &mut Random) -> NetworkSpec {
     }
 }
 
-/// Timeouts that fit the network: one that is too short for it elects no leader, as it should.
-fn consensus(random: &mut Random, network: &NetworkSpec) -> RaftSpec {
-    let late = match network.tail_permille {
+/// Draws Raft settings whose timeouts suit the network. With shorter ones, even correct code elects no leader.
+fn raft(random: &mut Random, network: &NetworkSpec) -> RaftSpec {
+    let tail_delay = match network.tail_permille {
         0 => Micros::ZERO,
         _ => network.tail_mean,
     };
-    let shortest = Micros((network.latency_max.0 + late.0) * 6).max(Micros::from_millis(150));
+    let shortest = Micros((network.latency_max.0 + tail_delay.0) * 6).max(Micros::from_millis(150));
     let election_timeout = random.span(shortest, Micros(shortest.0 * 3));
     RaftSpec {
         election_timeout,
@@ -203,13 +205,15 @@ fn consensus(random: &mut Random, network: &NetworkSpec) -> RaftSpec {
     }
 }
 
-/// A log that grows faster than a follower can be sent it is no fault, and never comes right: clients
-/// that wait for it ask once more, and that is one more entry. So where little may be in flight users
-/// want little, and no node is sent entries one by one over a network that loses them.
+/// Limits the workload to what Raft's replication pipeline can carry.
+///
+/// A log that grows faster than it can be replicated never settles, even without a bug, because clients time out and
+/// each retry adds an entry. A narrow pipeline therefore gets a light workload, and entries are never sent one at a
+/// time over a lossy network.
 fn fit_to_pipeline(workload: &mut WorkloadSpec, raft: &mut RaftSpec) {
-    const THIN: u32 = 12;
+    const NARROW_PIPELINE: u32 = 12;
     let in_flight = raft.max_entries_per_append * raft.max_inflight_appends;
-    if in_flight < THIN {
+    if in_flight < NARROW_PIPELINE {
         workload.client_operations_per_second_milli = 1_000;
         workload.request_timeout = Micros::from_secs(3);
     }
@@ -222,7 +226,7 @@ fn draw_below(random: &mut Random, bound: u64) -> u32 {
     u32::try_from(random.below(bound)).expect("below a number of 32 bits")
 }
 
-/// Clocks that drift within what leases are prepared for.
+/// Draws clocks whose drift stays within the bound that leases tolerate.
 fn clocks(random: &mut Random) -> ClockSpec {
     let bound_ppm = ClockSpec::default().bound_ppm;
     ClockSpec {

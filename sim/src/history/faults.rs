@@ -1,4 +1,4 @@
-//! Faults as bands: from the action that broke something to the one that repaired it.
+//! Records each fault as a band on the timeline, from the action that caused it to the one that repaired it.
 
 use quorate_base::{Micros, NodeId};
 
@@ -18,27 +18,27 @@ pub struct FaultBand {
     pub from: Micros,
     /// The time at which the fault ended, or `None` if it is still active.
     pub to: Option<Micros>,
-    /// What ends it.
+    /// The kind of fault, which determines the action that ends the band.
     pub(super) cause: Cause,
 }
 
-/// What a band is about, and so what ends it.
+/// The kind and the subject of a fault. A repair ends the bands with the matching cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Cause {
     /// A process is down.
     Crash(NodeId),
-    /// A process stands still.
+    /// A process is paused.
     Pause(NodeId),
     /// Nodes are cut from each other.
     Cut,
-    /// A link is cut, or not like the others; the smaller id first.
+    /// A link is cut or has changed settings. The smaller ID comes first.
     Link((NodeId, NodeId)),
-    /// Disks are not like the others.
+    /// A node's disks have changed settings.
     Disk(NodeId),
     /// A clock drifts.
     Clock(NodeId),
-    /// It stands for the oldest faults, which are not kept one by one.
-    Many,
+    /// The band summarizes the oldest faults, whose details were dropped.
+    Summary,
 }
 
 wire_struct!(FaultBand {
@@ -55,7 +55,7 @@ wire_enum!(Cause {
     3 Link(ends),
     4 Disk(node),
     5 Clock(node),
-    6 Many,
+    6 Summary,
 });
 
 impl Cause {
@@ -63,14 +63,14 @@ impl Cause {
         Self::Link((a.min(b), a.max(b)))
     }
 
-    /// Whether it is the network's: what heals with it.
-    fn is_of_network(self) -> bool {
+    /// Returns whether this is a network fault, which `heal` ends.
+    fn is_network_fault(self) -> bool {
         matches!(self, Self::Cut | Self::Link(_))
     }
 }
 
 impl History {
-    /// Something was done to the cluster.
+    /// Records an action: opens or closes its fault bands, and marks it on the timeline.
     pub(super) fn acted(&mut self, notice: &Notice, action: &Action) {
         match action {
             Action::Partition { .. }
@@ -91,10 +91,10 @@ impl History {
     fn node_changed(&mut self, notice: &Notice, action: &Action) {
         let at = notice.at;
         match *action {
-            Action::Crash { node } => self.died(notice, node, format!("{node} crashed")),
+            Action::Crash { node } => self.crashed(notice, node, format!("{node} crashed")),
             Action::LoseDisk { node } => {
                 self.close_faults(at, |cause| cause == Cause::Crash(node));
-                self.died(notice, node, format!("{node} lost its disks"));
+                self.crashed(notice, node, format!("{node} lost its disks"));
             }
             Action::Restart { node } | Action::RestartEmpty { node } => {
                 self.restarted(notice, node);
@@ -119,31 +119,32 @@ impl History {
         }
     }
 
-    fn died(&mut self, notice: &Notice, node: NodeId, label: String) {
+    fn crashed(&mut self, notice: &Notice, node: NodeId, label: String) {
         let was_down = self
             .roles(node)
             .last()
             .is_some_and(|span| span.role == LaneRole::Off);
         if !was_down {
-            self.lane(notice, LaneRole::Off, 0);
+            self.start_role_span(notice, LaneRole::Off, 0);
         }
         self.end_leader(node, notice.at);
         self.close_faults(notice.at, |cause| cause == Cause::Pause(node));
         self.open_fault(notice.at, label, vec![node], Cause::Crash(node));
     }
 
+    /// Ends a node's crash. The node returns as a follower in its last term if it ran Raft before, or else as a worker.
     fn restarted(&mut self, notice: &Notice, node: NodeId) {
         let roles = self.roles(node);
         let last = roles.iter().rev().find(|span| span.term > 0);
         let term = last.map_or(0, |span| span.term);
-        let before = roles.iter().rfind(|span| span.role != LaneRole::Off);
-        let votes = before.is_some_and(|span| span.role != LaneRole::Worker);
-        let role = if votes {
+        let last_running = roles.iter().rfind(|span| span.role != LaneRole::Off);
+        let ran_raft = last_running.is_some_and(|span| span.role != LaneRole::Worker);
+        let role = if ran_raft {
             LaneRole::Follower
         } else {
             LaneRole::Worker
         };
-        self.lane(notice, role, term);
+        self.start_role_span(notice, role, term);
         self.close_faults(notice.at, |cause| cause == Cause::Crash(node));
     }
 
@@ -154,7 +155,7 @@ impl History {
             }
             Action::Partition { groups } => {
                 self.close_faults(at, |cause| cause == Cause::Cut);
-                // The largest side goes on as if nothing had happened.
+                // The band lists only the nodes outside the largest group.
                 let largest = groups.iter().max_by_key(|group| group.len());
                 let cut_off = groups.iter().filter(|group| Some(*group) != largest);
                 let nodes = cut_off.flatten().copied().collect();
@@ -176,7 +177,7 @@ impl History {
                 let cause = Cause::link(*a, *b);
                 self.close_faults(at, |other| other == cause);
             }
-            _ => self.close_faults(at, Cause::is_of_network),
+            _ => self.close_faults(at, Cause::is_network_fault),
         }
     }
 

@@ -1,55 +1,66 @@
-//! A run with random faults elects leaders and changes roles for as long as it goes on. When a list has twice what it
-//! keeps, its oldest items go. One band takes the place of the faults, so that their time does not look quiet.
+//! Limits the memory of a history, which would otherwise grow for as long as random faults continue.
+//!
+//! When a list reaches twice its limit, its oldest items are dropped. A single band replaces the dropped faults, so
+//! that their period does not look free of faults.
 
 use quorate_base::NodeId;
 
 use super::faults::Cause;
 use super::{FaultBand, History, marks};
 
-const LEADERS: usize = 10_000;
-const FAULTS: usize = 2_000;
-/// Of each node.
-const ROLES: usize = 2_000;
+const KEPT_LEADERS: usize = 10_000;
+const KEPT_FAULTS: usize = 2_000;
+/// The limit applies to each node separately.
+const KEPT_ROLES: usize = 2_000;
 
 impl History {
     /// Drops the oldest marks, leaders and faults, if there are far too many.
-    pub(super) fn keep_limits(&mut self) {
+    pub(super) fn enforce_limits(&mut self) {
         let has_dropped = marks::thin(&mut self.marks)
-            | thin(&mut self.leaders, LEADERS, |leader| leader.to.is_some())
+            | thin(&mut self.leaders, KEPT_LEADERS, |leader| {
+                leader.to.is_some()
+            })
             | thin_faults(&mut self.faults);
         self.thinnings += u64::from(has_dropped);
     }
 
-    /// The same for the roles of a node.
-    pub(super) fn keep_limit_of_roles(&mut self, node: NodeId) {
+    /// Drops the oldest role spans of `node`, if there are far too many.
+    pub(super) fn enforce_role_limit(&mut self, node: NodeId) {
         let spans = self.roles.get_mut(&node);
-        let has_dropped = spans.is_some_and(|spans| thin(spans, ROLES, |_| true));
+        let has_dropped = spans.is_some_and(|spans| thin(spans, KEPT_ROLES, |_| true));
         self.thinnings += u64::from(has_dropped);
     }
 }
 
+/// Replaces the oldest finished faults with one summary band, if there are too many. Returns whether it did.
 fn thin_faults(faults: &mut Vec<FaultBand>) -> bool {
     let from = faults.first().map(|fault| fault.from).unwrap_or_default();
-    let has_dropped = thin(faults, FAULTS, |fault| fault.to.is_some());
+    let has_dropped = thin(faults, KEPT_FAULTS, |fault| fault.to.is_some());
     if has_dropped {
-        let many = FaultBand {
+        let summary = FaultBand {
             label: "earlier faults (details discarded)".into(),
             nodes: Vec::new(),
             from,
-            to: Some(faults[faults.len() - FAULTS].from),
-            cause: Cause::Many,
+            to: Some(faults[faults.len() - KEPT_FAULTS].from),
+            cause: Cause::Summary,
         };
-        faults.insert(0, many);
+        faults.insert(0, summary);
     }
     has_dropped
 }
 
-/// Keeps the last so many items and those that have not ended, if there are twice as many; whether any went.
+/// If there are at least `2 * kept` items, keeps only the last `kept` and those that have not ended. Returns whether
+/// any were dropped.
 fn thin<T>(items: &mut Vec<T>, kept: usize, has_ended: fn(&T) -> bool) -> bool {
     let before = items.len();
     if before >= 2 * kept {
-        let mut places = 0..before;
-        items.retain(|item| places.next() >= Some(before - kept) || !has_ended(item));
+        let first_kept = before - kept;
+        let mut index = 0;
+        items.retain(|item| {
+            let is_recent = index >= first_kept;
+            index += 1;
+            is_recent || !has_ended(item)
+        });
     }
     items.len() < before
 }
@@ -94,14 +105,14 @@ mod tests {
                 copy.take(history.update(&mut cursor));
             }
         }
-        assert!((LEADERS..2 * LEADERS).contains(&history.leaders().len()));
-        assert!((FAULTS..2 * FAULTS).contains(&history.faults().len()));
-        assert!((ROLES..2 * ROLES).contains(&history.roles(node).len()));
+        assert!((KEPT_LEADERS..2 * KEPT_LEADERS).contains(&history.leaders().len()));
+        assert!((KEPT_FAULTS..2 * KEPT_FAULTS).contains(&history.faults().len()));
+        assert!((KEPT_ROLES..2 * KEPT_ROLES).contains(&history.roles(node).len()));
         assert_eq!(history.leaders().last().unwrap().term, 25_000);
-        let [many, lasting, oldest, ..] = history.faults() else {
+        let [summary, lasting, oldest, ..] = history.faults() else {
             panic!("too few faults");
         };
-        assert_eq!((many.from, many.to), (Micros(1), Some(oldest.from)));
+        assert_eq!((summary.from, summary.to), (Micros(1), Some(oldest.from)));
         assert_eq!(lasting.nodes, [paused]);
 
         assert_eq!(copy.leaders(), history.leaders());
@@ -109,7 +120,7 @@ mod tests {
         assert_eq!(copy.marks(), history.marks());
         assert_eq!(copy.roles(node), history.roles(node));
 
-        // After an action in that time, the faults that are not kept do not go on for ever.
+        // Truncating inside the summary band ends it, instead of reopening it.
         history.truncate(Micros(100), 100);
         assert_eq!(history.faults()[0].to, Some(Micros(100)));
     }

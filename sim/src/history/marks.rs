@@ -56,6 +56,11 @@ impl MarkKind {
             Self::Action => "action",
         }
     }
+
+    /// Returns whether marks of this kind occur all the time in a healthy run.
+    pub(super) const fn is_routine(self) -> bool {
+        matches!(self, Self::Commit | Self::Merge | Self::Prune)
+    }
 }
 
 wire_struct!(Mark {
@@ -76,27 +81,27 @@ wire_enum!(MarkKind {
     7 Violation,
     8 Action,
 });
-/// Marks that are kept of commits, merges and prunings, and as many of all others.
-const MOST: usize = 10_000;
 
-/// Drops the oldest marks if there are far too many, but for what broke; whether it did.
+/// The number of routine marks (commits, merges and prunes) that are kept. As many other marks are kept too.
+const KEPT: usize = 10_000;
+
+/// Drops the oldest marks, except violations, if there are far too many. Returns whether there were.
 pub(super) fn thin(marks: &mut Vec<Mark>) -> bool {
-    if marks.len() <= 4 * MOST {
+    if marks.len() <= 4 * KEPT {
         return false;
     }
-    let is_frequent = |mark: &Mark| {
-        matches!(
-            mark.kind,
-            MarkKind::Commit | MarkKind::Merge | MarkKind::Prune
-        )
-    };
-    let frequent = marks.iter().filter(|mark| is_frequent(mark)).count();
-    let mut surplus = [marks.len() - frequent, frequent].map(|it| it.saturating_sub(MOST));
+    let routine = marks.iter().filter(|mark| mark.kind.is_routine()).count();
+    let mut routine_surplus = routine.saturating_sub(KEPT);
+    let mut other_surplus = (marks.len() - routine).saturating_sub(KEPT);
     marks.retain(|mark| {
-        let surplus = &mut surplus[usize::from(is_frequent(mark))];
-        let drop = *surplus > 0 && mark.kind != MarkKind::Violation;
-        *surplus -= usize::from(drop);
-        !drop
+        let surplus = if mark.kind.is_routine() {
+            &mut routine_surplus
+        } else {
+            &mut other_surplus
+        };
+        let is_dropped = *surplus > 0 && mark.kind != MarkKind::Violation;
+        *surplus -= usize::from(is_dropped);
+        !is_dropped
     });
     true
 }
@@ -126,14 +131,14 @@ mod tests {
                 text,
             });
             thinned += u32::from(thin(&mut marks));
-            assert!(marks.len() <= 4 * MOST);
+            assert!(marks.len() <= 4 * KEPT);
         }
-        // To thin them takes as long as there are marks, so it is rare.
+        // Thinning takes linear time, so it must be rare.
         assert!(thinned < 10);
         assert_eq!(marks[0].event, 7);
         assert_eq!(marks.last().map(|mark| mark.event), Some(199_999));
         let elections = marks.iter().filter(|mark| mark.kind == MarkKind::Election);
-        assert!(elections.count() >= MOST);
+        assert!(elections.count() >= KEPT);
         assert!(marks.is_sorted_by_key(|mark| mark.event));
     }
 }

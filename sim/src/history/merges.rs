@@ -1,4 +1,4 @@
-//! Merges in the history: a mark for each that concerns the set, and only an event row for the others.
+//! Records merges in the history. A merge that affects the set gets a mark, and any other gets only an event row.
 
 use quorate_base::NodeId;
 
@@ -33,13 +33,14 @@ impl History {
             node,
             text,
         });
-        self.keep_limits();
+        self.enforce_limits();
     }
 
     /// Adds a row for a merge that has no mark, such as an update of the counter.
     pub(super) fn merged(&mut self, notice: &Notice, from: NodeId, updates: u64) {
-        let is_its_mark = |mark: &Mark| mark.kind == MarkKind::Merge && mark.event == notice.event;
-        if self.marks.last().is_some_and(is_its_mark) {
+        let marks_this_merge =
+            |mark: &Mark| mark.kind == MarkKind::Merge && mark.event == notice.event;
+        if self.marks.last().is_some_and(marks_this_merge) {
             return;
         }
         let noun = if updates == 1 { "update" } else { "updates" };

@@ -1,8 +1,8 @@
-//! What happened in a run, as far as it can be drawn: leaders, faults, roles, marks, messages.
+//! The recorded timeline of a run: leaders, faults, roles, marks and messages.
 //!
-//! Kept outside of the world, so that the world stays small enough to copy. Going back in time
-//! does not erase it; only acting in the past does, from there on. Messages and event rows are only
-//! of interest nearby, and are kept for the recent past alone. Of all else the oldest goes much later.
+//! The history is kept outside the world, so that the world stays small enough to copy. Rewinding does not erase it,
+//! but an action in the past discards everything after that action. Messages and event rows are kept only for the
+//! recent past. The other lists reach back much further.
 
 mod cut;
 mod faults;
@@ -32,7 +32,7 @@ pub use update::{HistoryCursor, Update};
 #[derive(Clone, Debug, Default)]
 pub struct History {
     end: Micros,
-    /// Notices of events up to this one are known already.
+    /// The last event that has been recorded. Notices up to it are ignored when a run is replayed.
     last_event: u64,
     leaders: Vec<LeaderTerm>,
     faults: Vec<FaultBand>,
@@ -41,22 +41,24 @@ pub struct History {
     trends: trends::Trends,
     messages: VecDeque<MessageTrace>,
     rows: VecDeque<EventRow>,
-    /// How many messages and rows were there before those that are kept.
-    messages_gone: u64,
-    rows_gone: u64,
+    /// The number of old messages that were dropped from the front of `messages`.
+    dropped_messages: u64,
+    /// The number of old rows that were dropped from the front of `rows`.
+    dropped_rows: u64,
     /// The last term in which a node stood for election.
-    stood_in: u64,
-    /// Counts how often something was taken back.
+    last_election_term: u64,
+    /// The number of times that the history was truncated.
     revision: u64,
     /// Counts how often the oldest marks, leaders, faults or roles were dropped.
     thinnings: u64,
-    /// What stayed as it was when something was last taken back.
-    stayed: Option<Stayed>,
+    /// The part of the history that the last truncation left unchanged.
+    unchanged: Option<UnchangedPrefix>,
 }
 
-/// The marks, messages and rows before these are as they were before something was taken back.
-#[derive(Clone, Copy, Debug)]
-struct Stayed {
+/// The numbers of marks, messages and rows that a truncation left unchanged. Messages and rows are counted from the
+/// start of the run.
+#[derive(Clone, Copy, Debug, Default)]
+struct UnchangedPrefix {
     marks: usize,
     messages: u64,
     rows: u64,
@@ -177,34 +179,32 @@ wire_struct!(EventRow {
     text
 });
 
-/// Messages that are kept.
-const MESSAGES: usize = 60_000;
-/// Event rows that are kept.
-const ROWS: usize = 4_000;
+/// The number of messages that are kept.
+const KEPT_MESSAGES: usize = 60_000;
+/// The number of event rows that are kept.
+const KEPT_ROWS: usize = 4_000;
 
 impl History {
     /// Creates the empty timeline that records a simulation of `scenario`, in which the voters are followers and the
     /// workers do not exist yet.
     pub fn new(scenario: &Scenario) -> Self {
-        let lane = |id: NodeId| {
-            let voter = id.0 <= u64::from(scenario.voters);
-            let role = if voter {
+        let initial_lane = |id: NodeId| {
+            let is_voter = id.0 <= u64::from(scenario.voters);
+            let role = if is_voter {
                 LaneRole::Follower
             } else {
                 LaneRole::Off
             };
-            (
-                id,
-                vec![RoleSpan {
-                    from: Micros::ZERO,
-                    to: None,
-                    role,
-                    term: 0,
-                }],
-            )
+            let span = RoleSpan {
+                from: Micros::ZERO,
+                to: None,
+                role,
+                term: 0,
+            };
+            (id, vec![span])
         };
         Self {
-            roles: scenario.node_ids().map(lane).collect(),
+            roles: scenario.node_ids().map(initial_lane).collect(),
             ..Self::default()
         }
     }
@@ -253,7 +253,7 @@ impl History {
     ) -> impl Iterator<Item = &MessageTrace> + '_ {
         let first = self
             .messages
-            .partition_point(|message| message.sent.0 + LONGEST.0 < from.0);
+            .partition_point(|message| message.sent.0 + MAX_FLIGHT_TIME.0 < from.0);
         let last = self.messages.partition_point(|message| message.sent <= to);
         self.messages
             .range(first.min(last)..last)
@@ -269,16 +269,12 @@ impl History {
     /// commits, merges and prunes.
     fn headline_at(&self, event: u64) -> Option<&Mark> {
         let until = self.marks.partition_point(|mark| mark.event <= event);
-        let telling = |mark: &&Mark| {
-            !matches!(
-                mark.kind,
-                MarkKind::Commit | MarkKind::Merge | MarkKind::Prune
-            )
-        };
-        self.marks[..until].iter().rev().find(telling)
+        self.marks[..until]
+            .iter()
+            .rfind(|mark| !mark.kind.is_routine())
     }
 
-    /// The same in words.
+    /// Describes the latest notable event up to the event number `event`, for the status line.
     pub(crate) fn status_at(&self, event: u64) -> String {
         self.headline_at(event).map_or_else(
             || "Waiting for the first election.".into(),
@@ -286,18 +282,18 @@ impl History {
         )
     }
 
-    /// Up to which event everything is known.
+    /// Returns the number of the last event that has been recorded.
     pub(crate) fn last_event(&self) -> u64 {
         self.last_event
     }
 
-    /// Says how far the run has come.
+    /// Records that the run has reached this time and event.
     pub(crate) fn reached(&mut self, now: Micros, event: u64) {
         self.end = self.end.max(now);
         self.last_event = self.last_event.max(event);
     }
 
-    /// Takes a notice, unless its event was taken before.
+    /// Records a notice, unless its event was recorded before.
     pub(crate) fn record(&mut self, notice: &Notice) {
         if notice.event <= self.last_event {
             return;
@@ -321,7 +317,7 @@ impl History {
             } => {
                 self.role_changed(notice, *from, *to, *term, *reason);
             }
-            NoticeKind::Term { term } => self.lane_of_term(notice, *term),
+            NoticeKind::Term { term } => self.term_changed(notice, *term),
             NoticeKind::Committed {
                 index,
                 term,
@@ -351,19 +347,19 @@ impl History {
                 };
                 self.mark(notice, kind, describe_reason(reason.trim_end_matches('.')));
             }
-            // Its end says all of it.
+            // The row for `Returned` describes the whole operation.
             NoticeKind::Invoked { .. } => {}
             NoticeKind::Returned { performed } => {
                 self.row(notice, "client", performed.to_string());
             }
             NoticeKind::Ordered => self.row(notice, "fleet", "starts booting".into()),
             NoticeKind::Ready => {
-                self.lane_of_ready(notice);
+                self.became_ready(notice);
                 self.row(notice, "fleet", "is ready".into());
             }
             NoticeKind::Draining => self.row(notice, "fleet", "starts draining".into()),
             NoticeKind::Stopped => {
-                self.lane(notice, LaneRole::Off, 0);
+                self.start_role_span(notice, LaneRole::Off, 0);
                 self.row(notice, "fleet", "is switched off".into());
             }
             NoticeKind::Acted { action } => self.acted(notice, action),
@@ -401,14 +397,14 @@ impl History {
     }
 
     fn add_message(&mut self, message: MessageTrace) {
-        if self.messages.len() == MESSAGES {
+        if self.messages.len() == KEPT_MESSAGES {
             self.messages.pop_front();
-            self.messages_gone += 1;
+            self.dropped_messages += 1;
         }
         self.messages.push_back(message);
     }
 
-    /// A message that was sent before a cut and arrives after it is lost after all.
+    /// Marks a message as lost because its link was cut while it was in flight.
     fn caught(&mut self, notice: &Notice, from: NodeId, kind: FlightKind) {
         let caught = |message: &&mut MessageTrace| {
             message.from == from
@@ -430,7 +426,7 @@ impl History {
         reason: RoleChangeReason,
     ) {
         let Some(node) = notice.node else { return };
-        self.lane(notice, lane_role(to), term);
+        self.start_role_span(notice, lane_role(to), term);
         if from == Role::Leader {
             self.end_leader(node, notice.at);
         }
@@ -452,32 +448,34 @@ impl History {
                 self.row(
                     notice,
                     "role",
-                    format!("follows in term {term}: {}", why(reason)),
+                    format!("follows in term {term}: {}", describe_role_change(reason)),
                 );
             }
             Role::PreCandidate => self.row(notice, "role", "asks for pre-votes".into()),
             Role::Candidate => {
                 self.row(notice, "role", format!("asks for votes in term {term}"));
-                self.stands(notice, term);
+                self.election_started(notice, term);
             }
         }
     }
 
-    /// A node stands for election. If others did in the term before, and none of them was elected, their votes
-    /// were split.
-    fn stands(&mut self, notice: &Notice, term: u64) {
-        let before = self.stood_in;
-        self.stood_in = before.max(term);
-        let was_led = self
+    /// Records that a node stands for election in `term`. If the previous election produced no leader, marks it as a
+    /// split vote.
+    fn election_started(&mut self, notice: &Notice, term: u64) {
+        let previous = self.last_election_term;
+        self.last_election_term = previous.max(term);
+        let follows_election = previous > 0 && previous < term;
+        let had_winner = self
             .leaders
             .last()
-            .is_some_and(|leader| leader.term >= before);
-        if before > 0 && before < term && !was_led {
-            let text = format!("no majority in term {before}");
+            .is_some_and(|leader| leader.term >= previous);
+        if follows_election && !had_winner {
+            let text = format!("no majority in term {previous}");
             self.mark(notice, MarkKind::SplitVote, text);
         }
     }
 
+    /// Adds a mark to the timeline, and a row to the event log.
     fn mark(&mut self, notice: &Notice, kind: MarkKind, text: String) {
         self.row(notice, kind.name(), text.clone());
         let mark = Mark {
@@ -488,8 +486,8 @@ impl History {
             text,
         };
         self.marks.push(mark);
-        // Each new leader and each new fault has a mark.
-        self.keep_limits();
+        // Every new leader and every new fault has a mark, so this also limits their lists.
+        self.enforce_limits();
     }
 
     fn row(&mut self, notice: &Notice, kind: &'static str, text: String) {
@@ -504,14 +502,15 @@ impl History {
     }
 
     fn add_row(&mut self, row: EventRow) {
-        if self.rows.len() == ROWS {
+        if self.rows.len() == KEPT_ROWS {
             self.rows.pop_front();
-            self.rows_gone += 1;
+            self.dropped_rows += 1;
         }
         self.rows.push_back(row);
     }
 
-    fn lane(&mut self, notice: &Notice, role: LaneRole, term: u64) {
+    /// Ends the current role span of the notice's node, and starts a new one.
+    fn start_role_span(&mut self, notice: &Notice, role: LaneRole, term: u64) {
         let Some(node) = notice.node else { return };
         let Some(spans) = self.roles.get_mut(&node) else {
             return;
@@ -525,23 +524,24 @@ impl History {
             role,
             term,
         });
-        self.keep_limit_of_roles(node);
+        self.enforce_role_limit(node);
     }
 
-    /// A node that has booted is a worker; one that has only drained is what it was.
-    fn lane_of_ready(&mut self, notice: &Notice) {
+    /// Starts a worker's span for a node that has just booted. A node whose drain was cancelled keeps its role.
+    fn became_ready(&mut self, notice: &Notice) {
         let last = notice.node.and_then(|node| self.roles(node).last());
         if last.is_none_or(|span| span.role == LaneRole::Off) {
-            self.lane(notice, LaneRole::Worker, 0);
+            self.start_role_span(notice, LaneRole::Worker, 0);
         }
     }
 
-    /// The same role in a later term. A worker that learns of a term has joined the consensus.
-    fn lane_of_term(&mut self, notice: &Notice, term: u64) {
+    /// Starts a span with the same role in a later term. A worker that learns of a term has joined the Raft group, and
+    /// becomes a follower.
+    fn term_changed(&mut self, notice: &Notice, term: u64) {
         let last = notice.node.and_then(|node| self.roles(node).last());
         match last.map(|span| span.role) {
-            Some(LaneRole::Worker) => self.lane(notice, LaneRole::Follower, term),
-            Some(role) => self.lane(notice, role, term),
+            Some(LaneRole::Worker) => self.start_role_span(notice, LaneRole::Follower, term),
+            Some(role) => self.start_role_span(notice, role, term),
             None => {}
         }
     }
@@ -563,8 +563,8 @@ fn describe_reason(reason: &str) -> String {
         .replace(">=", "is at least")
 }
 
-/// No message that is kept was in flight for longer.
-const LONGEST: Micros = Micros::from_secs(10);
+/// The longest time that a recorded message is assumed to be in flight.
+const MAX_FLIGHT_TIME: Micros = Micros::from_secs(10);
 
 fn lane_role(role: Role) -> LaneRole {
     match role {
@@ -575,7 +575,7 @@ fn lane_role(role: Role) -> LaneRole {
     }
 }
 
-fn why(reason: RoleChangeReason) -> String {
+fn describe_role_change(reason: RoleChangeReason) -> String {
     let text = match reason {
         RoleChangeReason::Yielded { rival } => {
             return format!("it yielded to {rival}, which asked for pre-votes at the same time");

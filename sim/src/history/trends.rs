@@ -36,7 +36,7 @@ pub struct FailedDecision {
     event: u64,
 }
 
-/// The lists, each in the order of events.
+/// The time series of a history, each sorted by event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Trends {
     fleet_sizes: Vec<Sample>,
@@ -58,14 +58,15 @@ wire_struct!(Trends {
 });
 
 impl Trends {
-    /// Forgets everything after an event.
+    /// Discards everything after the event with the number `event`.
     pub(super) fn truncate(&mut self, event: u64) {
-        self.fleet_sizes.retain(|it| it.event <= event);
-        self.distinct_sets.retain(|it| it.event <= event);
-        self.failed_decisions.retain(|it| it.event <= event);
+        self.fleet_sizes.retain(|sample| sample.event <= event);
+        self.distinct_sets.retain(|sample| sample.event <= event);
+        self.failed_decisions
+            .retain(|failure| failure.event <= event);
     }
 
-    /// The items from an event on.
+    /// Returns a copy of the items from the event with the number `event` on.
     pub(super) fn since(&self, event: u64) -> Self {
         fn tail<T: Clone>(items: &[T], is_before: impl Fn(&T) -> bool) -> Vec<T> {
             items[items.partition_point(is_before)..].to_vec()
@@ -74,7 +75,7 @@ impl Trends {
         Self {
             fleet_sizes: tail(&self.fleet_sizes, is_before),
             distinct_sets: tail(&self.distinct_sets, is_before),
-            failed_decisions: tail(&self.failed_decisions, |it| it.event < event),
+            failed_decisions: tail(&self.failed_decisions, |failure| failure.event < event),
         }
     }
 
@@ -119,41 +120,67 @@ impl History {
         if event <= self.last_event {
             return;
         }
-        let (trends, is_first) = (&mut self.trends, self.last_event == 0);
-        let has = |is_wanted: fn(&NoticeKind) -> bool| {
-            is_first || world.notices().iter().any(|it| is_wanted(&it.kind))
+        // The first event takes every sample, to record the initial values.
+        let is_first = self.last_event == 0;
+        let was_noticed = |is_wanted: fn(&NoticeKind) -> bool| {
+            is_first || world.notices().iter().any(|notice| is_wanted(&notice.kind))
         };
-        let sample = |samples: &mut Vec<Sample>, value| {
-            if samples.last().is_none_or(|last| last.value != value) {
-                append(samples, [Sample { at, value, event }]);
-            }
-        };
-        if has(|kind| matches!(kind, Ordered | Stopped)) {
-            sample(&mut trends.fleet_sizes, world.nodes.fleet_size());
-        }
-        if has(|kind| {
+        let fleet_may_differ = was_noticed(|kind| matches!(kind, Ordered | Stopped));
+        let sets_may_differ = was_noticed(|kind| {
             matches!(
                 kind,
                 SetChanged { .. } | Merged { .. } | Acted { .. } | Ready | Stopped
             )
-        }) {
-            sample(&mut trends.distinct_sets, world.agreement().distinct_sets);
+        });
+        let decision_may_have_failed =
+            was_noticed(|kind| matches!(kind, Decided { .. } | Impossible { .. }));
+
+        let record_if_changed = |samples: &mut Vec<Sample>, value| {
+            if samples.last().is_none_or(|last| last.value != value) {
+                append(samples, [Sample { at, value, event }]);
+            }
+        };
+        if fleet_may_differ {
+            record_if_changed(&mut self.trends.fleet_sizes, world.nodes.fleet_size());
         }
-        if has(|kind| matches!(kind, Decided { .. } | Impossible { .. })) {
-            for decision in world.orders().decisions().filter(|it| it.since == at) {
-                let (decided_at, failed) = (decision.view.at, &mut trends.failed_decisions);
-                let mut recent = failed.iter().rev().take_while(|it| it.failed_at == at);
-                if let Some(reason) = decision.outcome.failure()
-                    && !recent.any(|it| it.decided_at == decided_at)
-                {
-                    let failure = FailedDecision {
-                        decided_at,
-                        failed_at: at,
-                        reason: reason.to_owned(),
-                        event,
-                    };
-                    append(failed, [failure]);
-                }
+        if sets_may_differ {
+            record_if_changed(
+                &mut self.trends.distinct_sets,
+                world.agreement().distinct_sets,
+            );
+        }
+        if decision_may_have_failed {
+            self.record_failed_decisions(world);
+        }
+    }
+
+    /// Records the scaling decisions that failed at the current time.
+    fn record_failed_decisions(&mut self, world: &World) {
+        let now = world.now();
+        let failures = &mut self.trends.failed_decisions;
+        for decision in world
+            .orders()
+            .decisions()
+            .filter(|decision| decision.since == now)
+        {
+            let Some(reason) = decision.outcome.failure() else {
+                continue;
+            };
+            let decided_at = decision.view.at;
+            // An earlier event of the same instant may have recorded this failure.
+            let is_recorded = failures
+                .iter()
+                .rev()
+                .take_while(|failure| failure.failed_at == now)
+                .any(|failure| failure.decided_at == decided_at);
+            if !is_recorded {
+                let failure = FailedDecision {
+                    decided_at,
+                    failed_at: now,
+                    reason: reason.to_owned(),
+                    event: world.events(),
+                };
+                append(failures, [failure]);
             }
         }
     }

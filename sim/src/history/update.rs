@@ -1,8 +1,8 @@
-//! What a copy of a history lacks: for a timeline in another thread than the run.
+//! Incremental updates that keep a copy of a history current, for a timeline in another thread than the run.
 //!
-//! Nearly all of a history only grows, so a copy is told its new ends. Where something was taken back, as by an
-//! action in the past, it is told what lies after that place. Messages and rows are most of a history, and take a page
-//! several frames to read: they are told again only if that place is not known, or lies before all of them.
+//! A history mostly grows, so an update carries only the new tail of each list. After a truncation, it carries
+//! everything after the truncation point. Messages and rows make up most of a history, and a page needs several frames
+//! to read them all. They are resent in full only if the truncation point is unknown, or lies before all of them.
 
 use std::collections::BTreeMap;
 
@@ -18,22 +18,23 @@ use crate::wire_struct;
 pub struct HistoryCursor {
     revision: Option<u64>,
     thinnings: u64,
-    leaders: Ends,
-    faults: Ends,
+    leaders: PeriodCounts,
+    faults: PeriodCounts,
     marks: usize,
     roles: BTreeMap<NodeId, usize>,
     /// The first event whose trends the copy lacks.
     trends: u64,
-    /// Messages and rows, counted from the first of the run.
+    /// The numbers of messages and of rows that were sent, counted from the start of the run.
     messages: u64,
     rows: u64,
-    /// Messages that were in flight: they may be lost yet.
+    /// The numbers of the messages that were still in flight at the last update, and may yet be lost.
     in_flight: Vec<u64>,
 }
 
 impl HistoryCursor {
-    /// Notes what the copy has that is no longer so in `history`; whether that is everything.
-    fn revise(&mut self, history: &History) -> bool {
+    /// Moves the cursor back over whatever `history` has truncated or dropped since the last update. Returns whether
+    /// the copy must be reset entirely.
+    fn rewind(&mut self, history: &History) -> bool {
         let before = self.revision.replace(history.revision);
         if std::mem::replace(&mut self.thinnings, history.thinnings) != history.thinnings {
             self.forget_bands();
@@ -42,18 +43,19 @@ impl HistoryCursor {
         if before == self.revision {
             return false;
         }
-        let is_one_later = before.is_some_and(|before| before + 1 == history.revision);
-        let stayed = history.stayed.filter(|_| is_one_later);
-        let (marks, messages, rows) =
-            stayed.map_or((0, 0, 0), |it| (it.marks, it.messages, it.rows));
+        // The history remembers the unchanged prefix only for its last truncation.
+        let was_truncated_once = before.is_some_and(|before| before + 1 == history.revision);
+        let unchanged = history.unchanged.filter(|_| was_truncated_once);
+        let prefix = unchanged.unwrap_or_default();
         self.forget_bands();
-        self.marks = self.marks.min(marks);
-        self.messages = self.messages.min(messages);
-        self.rows = self.rows.min(rows);
-        self.in_flight.retain(|number| *number < messages);
-        stayed.is_none()
+        self.marks = self.marks.min(prefix.marks);
+        self.messages = self.messages.min(prefix.messages);
+        self.rows = self.rows.min(prefix.rows);
+        self.in_flight.retain(|number| *number < prefix.messages);
+        unchanged.is_none()
     }
 
+    /// Makes the next update resend all leaders, faults, roles and trends.
     fn forget_bands(&mut self) {
         (self.leaders, self.faults) = Default::default();
         self.roles.clear();
@@ -61,16 +63,17 @@ impl HistoryCursor {
     }
 }
 
-/// A list whose items may still have to end.
+/// A summary of a list of periods, from which an update can tell whether any were added or have ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Ends {
+struct PeriodCounts {
     items: usize,
+    /// The number of periods that have not ended.
     open: usize,
-    /// Those before this one have ended.
+    /// The index of the first period that has not ended.
     first_open: usize,
 }
 
-impl Ends {
+impl PeriodCounts {
     fn of<T>(items: &[T], is_open: impl Fn(&T) -> bool) -> Self {
         Self {
             items: items.len(),
@@ -83,21 +86,22 @@ impl Ends {
 /// The changes that bring a copy of a [`History`] up to date.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Update {
-    /// The copy is to forget what it has.
+    /// Whether the copy must discard its contents first.
     is_reset: bool,
     end: Micros,
     last_event: u64,
-    /// From this place on.
+    /// Each of these lists comes with the index from which it replaces the copy's items.
     leaders: (usize, Vec<LeaderTerm>),
     faults: (usize, Vec<FaultBand>),
     marks: (usize, Vec<Mark>),
     roles: Vec<(NodeId, (usize, Vec<RoleSpan>))>,
-    /// From this event on.
+    /// The trends, with the first event that they cover.
     trends: (u64, Trends),
-    /// The number of the first of the messages, and they.
+    /// The new messages, with the number of the first one.
     messages: (u64, Vec<MessageTrace>),
-    /// The numbers of messages that got lost after they were told.
+    /// The numbers of the messages that were lost after an earlier update had sent them.
     lost: Vec<u64>,
+    /// The new rows, with the number of the first one.
     rows: (u64, Vec<EventRow>),
 }
 
@@ -115,9 +119,14 @@ wire_struct!(Update {
     rows,
 });
 
-/// The items of a list from the first that may have changed since `cursor`, if any has.
-fn tail<T: Clone>(items: &[T], cursor: &mut Ends, is_open: impl Fn(&T) -> bool) -> (usize, Vec<T>) {
-    let now = Ends::of(items, is_open);
+/// Returns the index of the first period that may have changed since `cursor`, and the periods from there on. Advances
+/// the cursor.
+fn changed_tail<T: Clone>(
+    items: &[T],
+    cursor: &mut PeriodCounts,
+    is_open: impl Fn(&T) -> bool,
+) -> (usize, Vec<T>) {
+    let now = PeriodCounts::of(items, is_open);
     let before = std::mem::replace(cursor, now);
     if (now.items, now.open) == (before.items, before.open) {
         return (items.len(), Vec::new());
@@ -131,31 +140,31 @@ fn replace_tail<T>(items: &mut Vec<T>, (first, tail): (usize, Vec<T>)) {
     items.extend(tail);
 }
 
-/// Where an item lies in a list that has lost its first ones.
-fn place(number: u64, gone: u64) -> usize {
-    usize::try_from(number.saturating_sub(gone)).unwrap_or(usize::MAX)
+/// Returns the index of item `number` in a list whose first `dropped` items were removed.
+fn index_of(number: u64, dropped: u64) -> usize {
+    usize::try_from(number.saturating_sub(dropped)).unwrap_or(usize::MAX)
 }
 
 impl History {
     /// Returns the changes that a copy of this simulation timeline lacks, given the `cursor` of what it was
     /// already sent, and advances the cursor.
     pub fn update(&self, cursor: &mut HistoryCursor) -> Update {
-        let is_reset = cursor.revise(self);
+        let is_reset = cursor.rewind(self);
         let lost = self.lost_since(cursor);
-        let first_message = cursor.messages.max(self.messages_gone);
-        let first_row = cursor.rows.max(self.rows_gone);
+        let first_message = cursor.messages.max(self.dropped_messages);
+        let first_row = cursor.rows.max(self.dropped_rows);
         let messages = self
             .messages
-            .range(place(first_message, self.messages_gone)..);
-        let rows = self.rows.range(place(first_row, self.rows_gone)..);
+            .range(index_of(first_message, self.dropped_messages)..);
+        let rows = self.rows.range(index_of(first_row, self.dropped_rows)..);
         let update = Update {
             is_reset,
             end: self.end,
             last_event: self.last_event,
-            leaders: tail(&self.leaders, &mut cursor.leaders, |leader| {
+            leaders: changed_tail(&self.leaders, &mut cursor.leaders, |leader| {
                 leader.to.is_none()
             }),
-            faults: tail(&self.faults, &mut cursor.faults, |fault| fault.to.is_none()),
+            faults: changed_tail(&self.faults, &mut cursor.faults, |fault| fault.to.is_none()),
             marks: (cursor.marks, self.marks[cursor.marks..].to_vec()),
             roles: self.new_roles(&mut cursor.roles),
             trends: (cursor.trends, self.trends.since(cursor.trends)),
@@ -165,10 +174,12 @@ impl History {
         };
         cursor.marks = self.marks.len();
         cursor.trends = self.last_event + 1;
-        cursor.messages = self.messages_gone + self.messages.len() as u64;
-        cursor.rows = self.rows_gone + self.rows.len() as u64;
-        let new = (first_message..).zip(&update.messages.1);
-        let in_flight = new.filter(|(_, message)| !message.lost && message.arrives >= self.end);
+        cursor.messages = self.dropped_messages + self.messages.len() as u64;
+        cursor.rows = self.dropped_rows + self.rows.len() as u64;
+        let (_, new_messages) = &update.messages;
+        let in_flight = (first_message..)
+            .zip(new_messages)
+            .filter(|(_, message)| !message.lost && message.arrives >= self.end);
         cursor.in_flight.extend(in_flight.map(|(number, _)| number));
         update
     }
@@ -186,39 +197,60 @@ impl History {
         for (node, spans) in update.roles {
             replace_tail(self.roles.entry(node).or_default(), spans);
         }
-        let (first, trends) = update.trends;
-        if first == 0 {
+        let (first_event, trends) = update.trends;
+        if first_event == 0 {
             self.trends = Trends::default();
         }
         self.trends.extend(trends);
-        let (first, messages) = update.messages;
-        if first > self.messages_gone + self.messages.len() as u64 {
+        let (first_message, messages) = update.messages;
+        self.replace_messages(first_message, messages);
+        self.mark_lost(&update.lost);
+        let (first_row, rows) = update.rows;
+        self.replace_rows(first_row, rows);
+    }
+
+    /// Replaces the messages from the number `first` on.
+    fn replace_messages(&mut self, first: u64, messages: Vec<MessageTrace>) {
+        // The original has dropped messages that this copy never received.
+        let has_gap = first > self.dropped_messages + self.messages.len() as u64;
+        if has_gap {
             self.messages.clear();
-            self.messages_gone = first;
+            self.dropped_messages = first;
         }
-        self.messages.truncate(place(first, self.messages_gone));
+        self.messages
+            .truncate(index_of(first, self.dropped_messages));
         for message in messages {
             self.add_message(message);
         }
-        for number in update.lost {
-            if number >= self.messages_gone
-                && let Some(message) = self.messages.get_mut(place(number, self.messages_gone))
+    }
+
+    fn mark_lost(&mut self, numbers: &[u64]) {
+        for &number in numbers {
+            if number >= self.dropped_messages
+                && let Some(message) = self
+                    .messages
+                    .get_mut(index_of(number, self.dropped_messages))
             {
                 message.lost = true;
             }
         }
-        let (first, rows) = update.rows;
-        if first > self.rows_gone + self.rows.len() as u64 {
+    }
+
+    /// Replaces the rows from the number `first` on.
+    fn replace_rows(&mut self, first: u64, rows: Vec<EventRow>) {
+        let has_gap = first > self.dropped_rows + self.rows.len() as u64;
+        if has_gap {
             self.rows.clear();
-            self.rows_gone = first;
+            self.dropped_rows = first;
         }
-        self.rows.truncate(place(first, self.rows_gone));
+        self.rows.truncate(index_of(first, self.dropped_rows));
         for row in rows {
             self.add_row(row);
         }
     }
 
-    /// The last role of a node ends where the next one begins, so the spans are told from there on.
+    /// Returns the new role spans of each node. The last span that the copy has is sent again, because it has ended
+    /// since.
     fn new_roles(
         &self,
         cursor: &mut BTreeMap<NodeId, usize>,
@@ -235,12 +267,13 @@ impl History {
         new
     }
 
-    /// Those messages that were in flight and are lost now. The others that have arrived are forgotten.
+    /// Returns the messages that were in flight at the last update and have been lost since. The cursor stops tracking
+    /// them, and those that have arrived.
     fn lost_since(&self, cursor: &mut HistoryCursor) -> Vec<u64> {
         let mut lost = Vec::new();
         cursor.in_flight.retain(|&number| {
-            let message = (number >= self.messages_gone)
-                .then(|| self.messages.get(place(number, self.messages_gone)))
+            let message = (number >= self.dropped_messages)
+                .then(|| self.messages.get(index_of(number, self.dropped_messages)))
                 .flatten();
             if message.is_some_and(|message| message.lost) {
                 lost.push(number);
@@ -263,8 +296,8 @@ mod tests {
         let update = lab.history().update(cursor);
         copy.take(from_bytes(&to_bytes(&update)).unwrap());
         let (copy, run) = (format!("{copy:?}"), format!("{:?}", lab.history()));
-        // What only the run itself needs comes last.
-        let without = |text: &str| text.split("stood_in").next().map(str::to_owned);
+        // Ignore the last fields, which a copy does not need.
+        let without = |text: &str| text.split("last_election_term").next().map(str::to_owned);
         assert_eq!(without(&copy), without(&run));
     }
 
@@ -278,7 +311,7 @@ mod tests {
                 follow(&lab, &mut cursor, &mut copy);
                 let node = NodeId(1 + step % 3);
                 match step {
-                    // Each takes back what was known of the time after it, or adds to it.
+                    // Each of these actions truncates the history or adds to it.
                     20 => lab.act(Action::Isolate { node }).unwrap(),
                     30 => lab.act(Action::Heal).unwrap(),
                     40 => {
@@ -317,7 +350,7 @@ mod tests {
         follow(&lab, &mut cursor, &mut copy);
         lab.advance(Micros::from_secs(195), u64::MAX);
         follow(&lab, &mut cursor, &mut copy);
-        // Twice before the copy is told, and so to a place that is not known.
+        // After two truncations between updates, the truncation point is unknown.
         go_back(&mut lab, 150);
         lab.advance(Micros::from_secs(180), u64::MAX);
         go_back(&mut lab, 170);

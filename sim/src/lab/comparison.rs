@@ -1,8 +1,7 @@
-//! Where two runs part, and what is different since.
+//! Compares two runs: finds the first event in which they diverge, and lists how their nodes differ.
 //!
-//! Digests tell whether two runs are equal up to an event, and once they differ they always will. So a
-//! search over digests kept by the way finds the last moment at which both were one; from there both
-//! go on side by side to the first event that is not the same.
+//! Once the digests of two runs differ, they stay different. A binary search over sampled digests therefore finds the
+//! last sample at which the runs agreed. From there, both are replayed side by side until an event differs.
 
 use quorate_base::{Micros, NodeId};
 use serde::Serialize;
@@ -50,20 +49,20 @@ pub struct Difference {
     pub sides: [String; 2],
 }
 
-/// Digests kept by the way, each after as many events as the one before: more and more as the run grows, so that
-/// they take half a megabyte at most.
+/// The digests of a run, sampled at regular intervals. The interval doubles as the run grows, so that the samples take
+/// at most half a megabyte.
 #[derive(Clone, Debug)]
-pub(super) struct Trail {
-    /// The number of events between two of them, a power of two.
+pub(super) struct DigestTrail {
+    /// The number of events between two samples, a power of two.
     stride: u64,
     digests: Vec<u64>,
 }
 
-/// After so many events there is a digest at first.
+/// The initial number of events between two samples.
 const FIRST_STRIDE: u64 = 256;
-const MOST_DIGESTS: usize = 1 << 16;
+const MAX_DIGESTS: usize = 1 << 16;
 
-impl Default for Trail {
+impl Default for DigestTrail {
     fn default() -> Self {
         Self {
             stride: FIRST_STRIDE,
@@ -72,35 +71,35 @@ impl Default for Trail {
     }
 }
 
-impl Trail {
-    /// Takes the digest after an event, if it is one to keep and was not kept before.
-    pub(super) fn passed(&mut self, events: u64, digest: u64) {
+impl DigestTrail {
+    /// Stores the digest after `events` events, if that is the next sample due. A replay adds nothing.
+    pub(super) fn record_step(&mut self, events: u64, digest: u64) {
         if !events.is_multiple_of(self.stride)
             || events / self.stride != self.digests.len() as u64 + 1
         {
             return;
         }
         self.digests.push(digest);
-        if self.digests.len() == MOST_DIGESTS {
+        if self.digests.len() == MAX_DIGESTS {
             self.digests = self.with_stride(2 * self.stride).collect();
             self.stride *= 2;
         }
     }
 
-    /// The digests after so many events each, which is no less than the stride.
+    /// Returns the samples at intervals of `stride` events, which must be a multiple of `self.stride`.
     fn with_stride(&self, stride: u64) -> impl Iterator<Item = u64> {
         let step = usize::try_from(stride / self.stride).expect("as many as lie in memory");
         self.digests.iter().skip(step - 1).step_by(step).copied()
     }
 
-    /// Forgets what lies after an event.
+    /// Drops the samples that were taken after the first `events` events.
     pub(super) fn truncate(&mut self, events: u64) {
         let kept = usize::try_from(events / self.stride).expect("as many as lie in memory");
         self.digests.truncate(kept);
     }
 
-    /// The number of an event after which both were one.
-    fn common(&self, other: &Self) -> u64 {
+    /// Returns the event count of the last sample at which both runs agree.
+    fn last_agreement(&self, other: &Self) -> u64 {
         let stride = self.stride.max(other.stride);
         let pairs = self.with_stride(stride).zip(other.with_stride(stride));
         let equal: Vec<bool> = pairs.map(|(a, b)| a == b).collect();
@@ -112,29 +111,29 @@ impl Lab {
     /// Compares this simulation run with another, as far as both have run, to find where they diverge. Takes O(log
     /// events), plus a replay from the nearest checkpoints.
     pub fn compare(&self, other: &Self) -> Comparison {
-        let common = self.trail.common(&other.trail);
-        let both = self.world.events().min(other.world.events());
+        let common = self.trail.last_agreement(&other.trail);
+        let shorter_run = self.world.events().min(other.world.events());
         let (mut a, mut b) = (self.world_at(common), other.world_at(common));
         let mut divergence = None;
-        while a.events() < both && divergence.is_none() {
+        while a.events() < shorter_run && divergence.is_none() {
             let event = a.events() + 1;
-            let sides = [next(&mut a), next(&mut b)];
-            let went_on = (a.step(), b.step());
-            if went_on != (true, true) || a.digest() != b.digest() {
+            let sides = [next_event(&mut a), next_event(&mut b)];
+            let stepped = (a.step(), b.step());
+            if stepped != (true, true) || a.digest() != b.digest() {
                 divergence = Some(Divergence { event, sides });
             }
-            if went_on == (false, false) {
+            if stepped == (false, false) {
                 break;
             }
         }
-        let look = |lab: &Self| lab.snapshot(&Focus::default());
+        let snapshot_of = |lab: &Self| lab.snapshot(&Focus::default());
         Comparison {
             divergence,
-            differences: differences(&look(self), &look(other)),
+            differences: differences(&snapshot_of(self), &snapshot_of(other)),
         }
     }
 
-    /// The world after an event that lies behind.
+    /// Replays the run from a checkpoint, and returns the world after the event with the number `event`.
     fn world_at(&self, event: u64) -> World {
         let is_before = |world: &World| world.events() <= event;
         let mut world = self.checkpoints.latest(is_before, &self.scenario.actions);
@@ -143,34 +142,40 @@ impl Lab {
     }
 }
 
-fn next(world: &mut World) -> Option<NextEvent> {
+fn next_event(world: &mut World) -> Option<NextEvent> {
     let at = world.next_time()?;
     let text = world.describe_next()?;
     Some(NextEvent { at, text })
 }
 
-/// What differs between two pictures, node by node.
+/// Lists the properties of each node that differ between two snapshots.
 fn differences(a: &Snapshot, b: &Snapshot) -> Vec<Difference> {
-    let mut ids: Vec<NodeId> = a.nodes.iter().chain(&b.nodes).map(|it| it.id).collect();
+    let mut ids: Vec<NodeId> = a.nodes.iter().chain(&b.nodes).map(|node| node.id).collect();
     ids.sort_unstable();
     ids.dedup();
-    let facts = |snapshot: &Snapshot, id| {
+    let values_in = |snapshot: &Snapshot, id| {
         let node = snapshot.nodes.iter().find(|node| node.id == id);
-        node.map(|node| facts(node, snapshot)).unwrap_or_default()
+        node.map(|node| property_values(node, snapshot))
+            .unwrap_or_default()
     };
-    let of_node = |node: NodeId| {
-        let (left, right) = (facts(a, node), facts(b, node));
-        ABOUT.iter().enumerate().filter_map(move |(place, what)| {
-            let side = |facts: &[String]| facts.get(place).cloned().unwrap_or_default();
-            let sides = [side(&left), side(&right)];
-            (sides[0] != sides[1]).then_some(Difference { node, what, sides })
-        })
-    };
-    ids.into_iter().flat_map(of_node).collect()
+    let mut differences = Vec::new();
+    for node in ids {
+        let values = values_in(a, node).into_iter().zip(values_in(b, node));
+        for (what, (left, right)) in PROPERTIES.into_iter().zip(values) {
+            if left != right {
+                differences.push(Difference {
+                    node,
+                    what,
+                    sides: [left, right],
+                });
+            }
+        }
+    }
+    differences
 }
 
-/// What is said about a node, in this order.
-const ABOUT: [&str; 8] = [
+/// The names of the node properties that are compared.
+const PROPERTIES: [&str; 8] = [
     "process",
     "role",
     "term",
@@ -181,17 +186,22 @@ const ABOUT: [&str; 8] = [
     "queue",
 ];
 
-fn facts(node: &NodeView, snapshot: &Snapshot) -> Vec<String> {
+/// Formats a node's properties, in the order of [`PROPERTIES`].
+fn property_values(node: &NodeView, snapshot: &Snapshot) -> [String; PROPERTIES.len()] {
     let raft = node.raft.as_ref();
     let number = |of: fn(&crate::snapshot::RaftView) -> u64| {
         raft.map(|raft| of(raft).to_string()).unwrap_or_default()
     };
-    let replica = snapshot.sets.replicas.iter().find(|it| it.node == node.id);
+    let replica = snapshot
+        .sets
+        .replicas
+        .iter()
+        .find(|replica| replica.node == node.id);
     let elements = replica.map(|replica| {
         let names = replica.elements.iter().map(|element| element.name.as_str());
         names.collect::<Vec<_>>().join(", ")
     });
-    vec![
+    [
         match node.process {
             ProcessState::Starting { until } => format!("starting until {until} s"),
             process => format!("{process:?}").to_lowercase(),
@@ -202,7 +212,9 @@ fn facts(node: &NodeView, snapshot: &Snapshot) -> Vec<String> {
         number(|raft| raft.commit_index),
         number(|raft| raft.last_index),
         elements.unwrap_or_default(),
-        replica.map(|it| it.context.to_string()).unwrap_or_default(),
+        replica
+            .map(|replica| replica.context.to_string())
+            .unwrap_or_default(),
         node.queue.to_string(),
     ]
 }
@@ -211,23 +223,23 @@ fn facts(node: &NodeView, snapshot: &Snapshot) -> Vec<String> {
 mod tests {
     use super::*;
 
-    /// However long a run is, the place where another one left it is found, to a thousandth of the way.
+    /// Even in a long run, the samples locate the divergence to within a few thousand events.
     #[test]
     fn the_digests_of_a_long_run_are_few() {
         let parts_at = 3_000_000;
         let digests = |upto: u64, after: u64| {
-            let mut trail = Trail::default();
+            let mut trail = DigestTrail::default();
             for events in (0..=upto).step_by(64) {
                 let digest = if events > parts_at { after } else { events };
-                trail.passed(events, digest);
+                trail.record_step(events, digest);
             }
             trail
         };
         let (long, short) = (digests(40_000_000, 1), digests(5_000_000, 2));
-        assert!(long.digests.len() < MOST_DIGESTS);
-        for common in [long.common(&short), short.common(&long)] {
+        assert!(long.digests.len() < MAX_DIGESTS);
+        for common in [long.last_agreement(&short), short.last_agreement(&long)] {
             assert!(common <= parts_at && parts_at - common < 4_000);
         }
-        assert!(long.common(&long) > 40_000_000 - 4_000);
+        assert!(long.last_agreement(&long) > 40_000_000 - 4_000);
     }
 }

@@ -1,7 +1,7 @@
-//! Undo and redo of what was done by hand.
+//! Undo and redo of the actions that a user applied manually.
 //!
-//! A run is its scenario and its list of actions, so an action is undone by running the same without it, from
-//! the last copy before it. Nothing else is kept.
+//! A run is determined by its scenario and its actions. Undoing an action therefore only restores the previous list of
+//! actions, and replays the run from the last checkpoint before the edit.
 
 use quorate_base::Micros;
 
@@ -9,26 +9,27 @@ use super::Lab;
 use super::seek::Target;
 use crate::scenario::action::{self, Action, TimedAction};
 
-/// What was done, and what may be done again.
+/// The undo and redo stacks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Edits {
     done: Vec<Edit>,
     undone: Vec<Edit>,
 }
 
-/// An action by hand.
+/// An action that was applied manually.
 #[derive(Clone, Debug)]
 struct Edit {
     action: Action<action::Target>,
-    /// The last moment before it, and how many events had been by then.
+    /// The last instant before the action.
     at: Micros,
+    /// The number of events before the action.
     event: u64,
-    /// The script without it, or with it if it was undone.
-    other: Vec<TimedAction>,
+    /// The list of actions to switch to: without this action on the undo stack, and with it on the redo stack.
+    other_actions: Vec<TimedAction>,
 }
 
 impl Edits {
-    /// Notes an action before it is done. What was undone before cannot be redone then.
+    /// Pushes an action onto the undo stack, and clears the redo stack. `before` is the list of actions without it.
     pub(super) fn note(
         &mut self,
         action: Action<action::Target>,
@@ -41,7 +42,7 @@ impl Edits {
             action,
             at,
             event,
-            other: before,
+            other_actions: before,
         });
     }
 }
@@ -71,7 +72,7 @@ impl Lab {
             return false;
         };
         let event = edit.event;
-        let undone = self.exchange(edit);
+        let undone = self.swap_actions(edit);
         self.edits.undone.push(undone);
         self.begin_seek(Target::Event(event));
         true
@@ -85,23 +86,26 @@ impl Lab {
         };
         // The action is an event of its own.
         let event = edit.event + 1;
-        let done = self.exchange(edit);
+        let done = self.swap_actions(edit);
         self.edits.done.push(done);
         self.begin_seek(Target::Event(event));
         true
     }
 
-    /// Takes over the other list of actions. What was known of the time after the edit is forgotten.
-    fn exchange(&mut self, edit: Edit) -> Edit {
+    /// Switches to the edit's list of actions, and discards the history after the edit. Returns the opposite edit.
+    fn swap_actions(&mut self, edit: Edit) -> Edit {
         self.forget_after(edit.at, edit.event);
-        let other = std::mem::replace(&mut self.scenario.actions, edit.other);
+        let other_actions = std::mem::replace(&mut self.scenario.actions, edit.other_actions);
         if self.world.events() <= edit.event {
             self.world.adopt_actions(&self.scenario.actions);
         } else {
             let is_before = |world: &crate::World| world.events() <= edit.event;
             self.world = self.checkpoints.latest(is_before, &self.scenario.actions);
         }
-        Edit { other, ..edit }
+        Edit {
+            other_actions,
+            ..edit
+        }
     }
 }
 

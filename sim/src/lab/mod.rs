@@ -1,8 +1,8 @@
-//! One run with its history: run it, step it, seek in it, change it, look at it.
+//! An interactive run with its history, which you can advance, rewind, edit and inspect.
 //!
-//! A world only goes forward. To go back the lab takes a copy it made earlier and goes forward
-//! from there: the run is deterministic, so what it finds is what was. Whatever takes long does
-//! so in slices, each with a budget of events, so that a page stays alive meanwhile.
+//! A world only moves forward. To rewind, the lab restores a checkpoint and replays from there, which gives the same
+//! state because runs are deterministic. Long operations take a budget of events per call, so that a page stays
+//! responsive.
 
 mod checkpoints;
 mod comparison;
@@ -17,7 +17,7 @@ use quorate_traces::Trace;
 pub use comparison::{Comparison, Difference, Divergence, NextEvent};
 
 use self::checkpoints::Checkpoints;
-use self::comparison::Trail;
+use self::comparison::DigestTrail;
 use self::edits::Edits;
 use self::seek::{Seek, Target};
 use crate::action_error::ActionError;
@@ -55,7 +55,7 @@ pub struct Lab {
     world: World,
     history: History,
     checkpoints: Checkpoints,
-    trail: Trail,
+    trail: DigestTrail,
     seek: Option<Seek>,
     scenario: Scenario,
     edits: Edits,
@@ -117,7 +117,7 @@ impl Lab {
         let world = World::with_mutant(scenario.clone(), trace, Recording::On, mutant)?;
         Ok(Self {
             checkpoints: Checkpoints::new(world.clone(), checkpoint_bytes),
-            trail: Trail::default(),
+            trail: DigestTrail::default(),
             history: History::new(&scenario),
             world,
             seek: None,
@@ -334,7 +334,7 @@ impl Lab {
         self.world.act_on(action.clone())?;
         let edited = self.world.edited_scenario();
         let before = std::mem::replace(&mut self.scenario, edited).actions;
-        // The action has a moment of its own, later than all that was before it.
+        // The action runs at an instant of its own, so every earlier event happened by `at - 1`.
         self.edits.note(action, at - Micros(1), events, before);
         self.record();
         Ok(())
@@ -348,7 +348,7 @@ impl Lab {
         self.world.adopt_actions(&self.scenario.actions);
     }
 
-    /// Forgets what is known of the time after an event.
+    /// Discards the history, checkpoints and digests after the first `events` events.
     fn forget_after(&mut self, now: Micros, events: u64) {
         self.history.truncate(now, events);
         self.checkpoints.truncate(events);
@@ -361,7 +361,7 @@ impl Lab {
         view::snapshot(&self.world, focus, status)
     }
 
-    /// Takes the latest checkpoint before the target, unless going on from here is nearer.
+    /// Starts a seek from the latest checkpoint before the target, or from the current state if that is closer.
     fn begin_seek(&mut self, target: Target) {
         let is_before = |world: &World| match target {
             Target::Time(at) => world.now() <= at,
@@ -378,8 +378,9 @@ impl Lab {
         });
     }
 
+    /// Processes and records the next event, if it is due by `until`. Returns whether there was one.
     fn step_once(&mut self, until: Micros) -> bool {
-        // What the history has is not told again: the way back to a known moment is shorter.
+        // Replay is faster without recording, and the history already has these events.
         let is_known = self.world.events() < self.history.last_event();
         self.world.set_recording(if is_known {
             Recording::Off
@@ -390,13 +391,19 @@ impl Lab {
             return false;
         }
         self.record();
-        self.checkpoints.passed(&self.world);
-        self.trail.passed(self.world.events(), self.world.digest());
+        self.checkpoints.record_step(&self.world);
+        self.trail
+            .record_step(self.world.events(), self.world.digest());
         true
     }
 
+    /// Moves the notices of the last event into the history.
     fn record(&mut self) {
-        if let Some(merge) = self.world.set_activity().and_then(|it| it.merge.as_deref()) {
+        if let Some(merge) = self
+            .world
+            .set_activity()
+            .and_then(|activity| activity.merge.as_deref())
+        {
             self.history.record_merge(merge);
         }
         for notice in self.world.notices() {

@@ -1,4 +1,4 @@
-//! The mutants, what each does wrong, and to whom it belongs.
+//! The catalog of mutants: each injected bug, the invariant that must detect it, and the scenarios that expose it.
 
 use super::generators::{
     BEHIND, CLOSINGS, CROWDS, DEAF_LEADER, DUELS, FENCES, GROWTH, Generator, HANDOVER, LEASES,
@@ -20,7 +20,7 @@ pub struct Case {
     pub generator: Generator,
 }
 
-/// A row of the catalogue: the name of a rule, who owns it, where it shows, what is done wrong.
+/// A row of the catalog: the mutant's name, followed by the `owner`, `generator` and `bug` of its [`Case`].
 type Row = (&'static str, Invariant, Generator, &'static str);
 
 /// Returns every generator: a family of random scenarios designed to expose certain injected bugs.
@@ -261,7 +261,7 @@ const SETS: [Row; 15] = [
     ),
 ];
 
-/// The bugs of autoscalers that a cluster suffers from.
+/// The bugs of autoscalers that show in a simulated cluster.
 const SCALING: [Row; 5] = [
     (
         "bounds_hold",

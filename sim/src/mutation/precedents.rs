@@ -1,6 +1,6 @@
-//! Where a bug of the mutation suite was met before.
+//! Real systems that had the bugs that the mutation suite injects.
 //!
-//! Only what can be looked up is listed. The other rules are those that a design easily leaves out.
+//! Only bugs with a public record are listed. The remaining mutants break rules that a design can easily omit.
 
 use super::Case;
 
@@ -23,7 +23,7 @@ impl Case {
     }
 }
 
-/// The rule, the system, and what happened.
+/// Each row holds the mutant's name, followed by the `system` and the `account` of its [`Precedent`].
 const PRECEDENTS: [(&str, &str, &str); 15] = [
     (
         "commits_own_term_only",

@@ -1,11 +1,11 @@
-//! A mutant is run through its generator until its owner notices.
+//! Runs a mutant on the scenarios of its generator until the expected invariant detects it.
 
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate_base::Micros;
 
-use super::generators::Meddling;
+use super::generators::Intervention;
 use super::{Case, Generator};
 use crate::fuzz::{RecoveryPhase, panic_message};
 use crate::mutant::Mutant;
@@ -53,7 +53,7 @@ pub struct Observed {
     pub panic: Option<String>,
 }
 
-/// A message storm ends a run after so many events for each simulated second.
+/// A run with more events per simulated second than this is a message storm, and is stopped.
 const EVENTS_PER_SECOND: u64 = 20_000;
 
 /// Searches for a run that exposes an injected bug, by simulating its scenario with up to `limit` random seeds until
@@ -77,8 +77,8 @@ pub fn search(
         kill: None,
     };
     for seed in 0..limit {
-        let seen = observe(&case.generator, seed, case.mutant, Some(case.owner))?;
-        search.add(case.owner, seed, seen);
+        let observed = observe(&case.generator, seed, case.mutant, Some(case.owner))?;
+        search.add(case.owner, seed, observed);
         if search.kill.is_some() || control(search.seeds).is_break() {
             break;
         }
@@ -99,10 +99,10 @@ pub fn observe(
     until: Option<Invariant>,
 ) -> Result<Observed, ScenarioError> {
     let scenario = generator.scenario(seed);
-    let meddling = generator.meddling;
+    let intervention = generator.intervention;
     let mut world = World::with_mutant(scenario, None, Recording::Off, mutant)?;
-    // The world is not used after a panic but for what it had counted.
-    let ended = catch_unwind(AssertUnwindSafe(|| run(&mut world, meddling, until)));
+    // After a panic, only the world's counters and violations are read.
+    let ended = catch_unwind(AssertUnwindSafe(|| run(&mut world, intervention, until)));
     let panic = ended.err().map(|panic| panic_message(&*panic).to_owned());
     Ok(Observed {
         events: world.events(),
@@ -112,14 +112,15 @@ pub fn observe(
     })
 }
 
-/// Runs to the end. If the scenario ends in a recovery phase, all must come right in it.
-fn run(world: &mut World, meddling: Meddling, until: Option<Invariant>) {
+/// Runs to the end, a message storm or a violation of `until`. Checks the recovery phase if the scenario has one.
+fn run(world: &mut World, intervention: Intervention, until: Option<Invariant>) {
     let mut recovery = RecoveryPhase::of(world.scenario());
-    let mut found = 0;
-    let mut acted = world.next_action();
+    let mut known_violations = 0;
+    let mut next_action = world.next_action();
     while world.step() {
-        if meddling == Meddling::ComparesFromAfar && world.next_action() != acted {
-            acted = world.next_action();
+        if intervention == Intervention::ProbeFromOldestEntry && world.next_action() != next_action
+        {
+            next_action = world.next_action();
             world.compare_from_afar();
         }
         let is_storm = world.events() > EVENTS_PER_SECOND * (10 + world.now().as_secs());
@@ -130,10 +131,10 @@ fn run(world: &mut World, meddling: Meddling, until: Option<Invariant>) {
             recovery.watch(world);
         }
         let violations = world.env.observer.violations().count();
-        if violations > found {
-            found = violations;
-            let is_over = |violation: &Violation| Some(violation.invariant) == until;
-            if world.env.observer.violations().any(is_over) {
+        if violations > known_violations {
+            known_violations = violations;
+            let is_awaited = |violation: &Violation| Some(violation.invariant) == until;
+            if world.env.observer.violations().any(is_awaited) {
                 return;
             }
         }
@@ -144,17 +145,18 @@ fn run(world: &mut World, meddling: Meddling, until: Option<Invariant>) {
 }
 
 impl Search {
+    /// Adds the run of `seed`. It kills the mutant if it violated `owner`.
     fn add(&mut self, owner: Invariant, seed: u64, run: Observed) {
         self.seeds += 1;
         self.events += run.events;
         self.simulated = self.simulated + run.simulated;
         for violation in run.violations {
             let invariant = violation.invariant;
-            if let Err(place) = self
+            if let Err(index) = self
                 .noticed
                 .binary_search_by_key(&invariant, |(name, _)| *name)
             {
-                self.noticed.insert(place, (invariant, seed));
+                self.noticed.insert(index, (invariant, seed));
             }
             if invariant == owner && self.kill.is_none() {
                 self.kill = Some(Kill { seed, violation });

@@ -7,6 +7,6 @@ use crate::world::World;
 /// Returns the value of `key` in the state machine of `node`, which may lag behind the log. Returns `None` if the key
 /// was never written there, or if the node does not exist.
 pub fn stored_value(world: &World, node: NodeId, key: u32) -> Option<u64> {
-    let node = world.nodes.iter().find(|it| it.id == node)?;
+    let node = world.nodes.iter().find(|candidate| candidate.id == node)?;
     node.machine.values().get(key)
 }

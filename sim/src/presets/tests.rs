@@ -31,8 +31,11 @@ fn replicas_at(lab: &mut Lab, seconds: u64) -> Vec<ReplicaView> {
 /// Each replica's elements and ~tombstones.
 fn sets_at(lab: &mut Lab, seconds: u64) -> Vec<String> {
     let describe = |replica: ReplicaView| {
-        let elements = replica.elements.into_iter().map(|it| it.name);
-        let tombstones = replica.tombstones.iter().map(|it| format!("~{}", it.name));
+        let elements = replica.elements.into_iter().map(|item| item.name);
+        let tombstones = replica
+            .tombstones
+            .iter()
+            .map(|item| format!("~{}", item.name));
         // Their order follows the replica IDs, which are random.
         let tombstones: std::collections::BTreeSet<_> = tombstones.collect();
         elements.chain(tombstones).collect::<Vec<_>>().join(" ")
@@ -49,13 +52,13 @@ fn nodes_at(lab: &mut Lab, seconds: u64) -> usize {
 }
 
 fn has_mark(lab: &Lab, kind: MarkKind) -> bool {
-    lab.history().marks().iter().any(|it| it.kind == kind)
+    lab.history().marks().iter().any(|item| item.kind == kind)
 }
 
 /// The node and the term of each leader so far.
 fn leaders(lab: &Lab) -> Vec<(u64, u64)> {
     let leaders = lab.history().leaders().iter();
-    leaders.map(|it| (it.node.0, it.term)).collect()
+    leaders.map(|item| (item.node.0, item.term)).collect()
 }
 
 #[test]

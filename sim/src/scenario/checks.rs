@@ -1,4 +1,4 @@
-//! Whether the settings of a scenario make sense, each with its path.
+//! Validates the settings and actions of a scenario. Each error names the path of the invalid field.
 
 use std::fmt::Display;
 use std::ops::RangeInclusive;
@@ -7,8 +7,8 @@ use quorate_base::{Micros, NodeId};
 use quorate_json::FieldError;
 
 use super::limits::{
-    CLIENT_IDS, CLIENTS, DRIFT, ELEMENT_BYTES, ELEMENTS, ENTRIES, JUMP, KEYS, MAX_VOTERS, NODES,
-    OFTEN, PATIENCE, SHARE, SPAN, VOTERS,
+    CLIENT_IDS, CLIENTS, DRIFT, ELEMENT_BYTES, ELEMENTS, ENTRIES, JUMP, KEYS, MAX_VOTERS,
+    MIN_INTERVAL, NODES, REQUEST_TIMEOUT, SHARE, SPAN, VOTERS,
 };
 use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, format};
 use crate::scenario::action::{Action, DiskChange, LinkChange, Target};
@@ -30,7 +30,7 @@ impl Scenario {
         check_disk(&self.disk)?;
         self.check_clocks()?;
         check_faults(&self.faults)?;
-        self.check_work()?;
+        self.check_workload()?;
         self.check_actions()
     }
 
@@ -40,8 +40,8 @@ impl Scenario {
     ///
     /// Returns a message if the action is invalid, for example because it names an unknown node.
     pub fn check_action(&self, action: &Action<Target>) -> Result<(), String> {
-        self.judge_action(action).map_err(|error| {
-            // "must be at most 1000" needs its subject; who does not exist is named anyway.
+        self.check_action_fields(action).map_err(|error| {
+            // A message such as "must be at most 1000" needs the field as its subject. The others have their own.
             if error.what.starts_with("must be") {
                 format!("{} {}", error.path, error.what)
             } else {
@@ -52,20 +52,20 @@ impl Scenario {
 
     fn check_fleet(&self) -> Result<(), FieldError> {
         let (min_nodes, max_nodes) = self.fleet_bounds();
-        from_to("voters", self.voters, &VOTERS)?;
+        require_in_range("voters", self.voters, &VOTERS)?;
         require(
             "autoscale.guards.bounds.min_nodes",
             min_nodes >= self.voters,
             "must be at least the number of voters, which are never scaled in",
         )?;
-        let holds = NODES.contains(&max_nodes);
+        let is_valid = NODES.contains(&max_nodes);
         let path = "autoscale.guards.bounds.max_nodes";
-        require(path, holds, "must be at most 100")
+        require(path, is_valid, "must be at most 100")
     }
 
     fn check_raft(&self) -> Result<(), FieldError> {
         let raft = &self.raft;
-        span("raft.election_timeout", raft.election_timeout)?;
+        require_duration("raft.election_timeout", raft.election_timeout)?;
         require(
             "raft.heartbeat_interval",
             raft.heartbeat_interval > Micros::ZERO
@@ -73,9 +73,9 @@ impl Scenario {
             "must be above zero and below the election timeout",
         )?;
         let entries = raft.max_entries_per_append;
-        from_to("raft.max_entries_per_append", entries, &ENTRIES)?;
-        some("raft.max_inflight_appends", raft.max_inflight_appends)?;
-        from_to("raft.max_voters", raft.max_voters, &MAX_VOTERS)
+        require_in_range("raft.max_entries_per_append", entries, &ENTRIES)?;
+        require_positive("raft.max_inflight_appends", raft.max_inflight_appends)?;
+        require_in_range("raft.max_voters", raft.max_voters, &MAX_VOTERS)
     }
 
     fn check_clocks(&self) -> Result<(), FieldError> {
@@ -89,15 +89,15 @@ impl Scenario {
         Ok(())
     }
 
-    fn check_work(&self) -> Result<(), FieldError> {
+    fn check_workload(&self) -> Result<(), FieldError> {
         let (workload, sets, service) = (&self.workload, &self.sets, &self.service);
         require(
             "sets.fence_after",
             sets.fence_after == Micros::ZERO || sets.fence_after.0 / 4 >= service.report_interval.0,
             "must be zero or at least 4 times service.report_interval, so that healthy nodes are not fenced",
         )?;
-        from_to("workload.clients", workload.clients, &CLIENTS)?;
-        from_to("workload.keys", workload.keys, &KEYS)?;
+        require_in_range("workload.clients", workload.clients, &CLIENTS)?;
+        require_in_range("workload.keys", workload.keys, &KEYS)?;
         require(
             "workload.swaps_permille",
             SHARE.contains(&(workload.reads_permille).saturating_add(workload.swaps_permille)),
@@ -105,36 +105,36 @@ impl Scenario {
         )?;
         require(
             "workload.request_timeout",
-            PATIENCE.contains(&workload.request_timeout),
+            REQUEST_TIMEOUT.contains(&workload.request_timeout),
             "must be from 1000 microseconds to an hour",
         )?;
-        seldom("sets.sync_interval", sets.sync_interval)?;
-        from_to("workload.elements", workload.elements, &ELEMENTS)?;
-        share("workload.registers_permille", workload.registers_permille)?;
-        some("sets.batch_events", sets.batch_events)?;
-        some("service.capacity_per_node", service.capacity_per_node)?;
-        seldom("service.report_interval", service.report_interval)
+        require_interval("sets.sync_interval", sets.sync_interval)?;
+        require_in_range("workload.elements", workload.elements, &ELEMENTS)?;
+        require_share("workload.registers_permille", workload.registers_permille)?;
+        require_positive("sets.batch_events", sets.batch_events)?;
+        require_positive("service.capacity_per_node", service.capacity_per_node)?;
+        require_interval("service.report_interval", service.report_interval)
     }
 
     fn check_actions(&self) -> Result<(), ScenarioError> {
         let mut last = Micros::ZERO;
         for (at, timed) in self.actions.iter().enumerate() {
-            let place = format!("actions[{at}]");
+            let path = format!("actions[{at}]");
             if timed.at < last {
                 let what = format!(
                     "is at {} s, before the previous action; sort the actions by time",
                     timed.at
                 );
-                return Err(FieldError::at(place, &what).into());
+                return Err(FieldError::at(path, &what).into());
             }
             last = timed.at;
-            self.judge_action(&timed.action)
-                .map_err(|error| error.within(&place))?;
+            self.check_action_fields(&timed.action)
+                .map_err(|error| error.within(&path))?;
         }
         Ok(())
     }
 
-    fn judge_action(&self, action: &Action<Target>) -> Result<(), FieldError> {
+    fn check_action_fields(&self, action: &Action<Target>) -> Result<(), FieldError> {
         if let Some(node) = action.node() {
             self.require_node("node", node)?;
         }
@@ -153,16 +153,16 @@ impl Scenario {
             }
             Action::Lossy { a, b, permille } => {
                 self.require_link(("a", *a), ("b", *b))?;
-                share("permille", *permille)?;
+                require_share("permille", *permille)?;
             }
             Action::Link(change) => {
                 self.require_link(("from", change.from), ("to", change.to))?;
-                judge_link(change)?;
+                check_link_change(change)?;
             }
-            Action::Disk(change) => judge_disk(change)?,
+            Action::Disk(change) => check_disk_change(change)?,
             Action::Drift { ppm, .. } => {
-                let holds = DRIFT.contains(&ppm.unsigned_abs());
-                require("ppm", holds, "must be from -499999 to 499999")?;
+                let is_valid = DRIFT.contains(&ppm.unsigned_abs());
+                require("ppm", is_valid, "must be from -499999 to 499999")?;
             }
             Action::Jump { by, .. } => {
                 require(
@@ -185,8 +185,8 @@ impl Scenario {
                 self.require_voter(*node, what)?;
             }
             Action::Add { element, .. } | Action::Remove { element, .. } => {
-                let holds = ELEMENT_BYTES.contains(&element.len());
-                require("element", holds, "an element must have 1 to 64 bytes")?;
+                let is_valid = ELEMENT_BYTES.contains(&element.len());
+                require("element", is_valid, "an element must have 1 to 64 bytes")?;
             }
             Action::ElectionTimeout { timeout, .. } => {
                 // Only a timeout that the node could draw itself is not a fault.
@@ -194,13 +194,14 @@ impl Scenario {
                 let what = "must be at least raft.election_timeout, and less than twice that";
                 require("timeout", (least..least + least).contains(timeout), what)?;
             }
-            Action::DelaySync { by, .. } => span("by", *by)?,
+            Action::DelaySync { by, .. } => require_duration("by", *by)?,
             _ => {}
         }
         Ok(())
     }
 
-    /// Here and below, a role passes. The node that has the role is checked when the action runs.
+    /// Requires that the target node exists. A role always passes this and the following checks, because its node is
+    /// known only when the action runs.
     fn require_node(&self, field: &str, target: Target) -> Result<(), FieldError> {
         let Some(node) = target.id() else {
             return Ok(());
@@ -222,65 +223,71 @@ impl Scenario {
         require("node", votes, format_args!("{node} {what}"))
     }
 
-    /// The ends of a link are two different nodes or clients.
-    fn require_link(&self, a: (&str, Target), b: (&str, Target)) -> Result<(), FieldError> {
-        for (field, end) in [a, b] {
-            if end.id().is_some_and(|id| !CLIENT_IDS.contains(&id.0)) {
+    /// Requires that the ends of a link are two different nodes or clients. Each end comes with its field name.
+    fn require_link(
+        &self,
+        (first_field, first): (&str, Target),
+        (second_field, second): (&str, Target),
+    ) -> Result<(), FieldError> {
+        for (field, end) in [(first_field, first), (second_field, second)] {
+            let must_be_node = end.id().is_some_and(|id| !CLIENT_IDS.contains(&id.0));
+            if must_be_node {
                 self.require_node(field, end)?;
             }
         }
-        let what = format_args!("a link needs two different ends, but both are {}", a.1);
-        require(b.0, a.1 != b.1, what)
+        let what = format_args!("a link needs two different ends, but both are {first}");
+        require(second_field, first != second, what)
     }
 
     fn is_node(&self, node: NodeId) -> bool {
-        (1..=u64::from(self.fleet_bounds().1)).contains(&node.0)
+        let (_, max_nodes) = self.fleet_bounds();
+        (1..=u64::from(max_nodes)).contains(&node.0)
     }
 }
 
 fn check_network(network: &NetworkSpec) -> Result<(), FieldError> {
-    ordered(
+    require_ordered(
         "network.latency_max",
         "latency_min",
         network.latency_min,
         network.latency_max,
     )?;
-    span("network.latency_max", network.latency_max)?;
-    span("network.tail_mean", network.tail_mean)?;
-    share("network.tail_permille", network.tail_permille)?;
-    share("network.loss_permille", network.loss_permille)?;
-    share("network.duplicate_permille", network.duplicate_permille)?;
-    share("network.overtake_permille", network.overtake_permille)
+    require_duration("network.latency_max", network.latency_max)?;
+    require_duration("network.tail_mean", network.tail_mean)?;
+    require_share("network.tail_permille", network.tail_permille)?;
+    require_share("network.loss_permille", network.loss_permille)?;
+    require_share("network.duplicate_permille", network.duplicate_permille)?;
+    require_share("network.overtake_permille", network.overtake_permille)
 }
 
 fn check_disk(disk: &DiskSpec) -> Result<(), FieldError> {
-    ordered("disk.sync_max", "sync_min", disk.sync_min, disk.sync_max)?;
-    span("disk.sync_max", disk.sync_max)?;
-    share("disk.torn_permille", disk.torn_permille)?;
-    share("disk.lying_permille", disk.lying_permille)
+    require_ordered("disk.sync_max", "sync_min", disk.sync_min, disk.sync_max)?;
+    require_duration("disk.sync_max", disk.sync_max)?;
+    require_share("disk.torn_permille", disk.torn_permille)?;
+    require_share("disk.lying_permille", disk.lying_permille)
 }
 
 fn check_faults(faults: &FaultSpec) -> Result<(), FieldError> {
-    never_or_seldom("faults.crash_interval", faults.crash_interval)?;
-    span("faults.crash_time", faults.crash_time)?;
-    never_or_seldom("faults.pause_interval", faults.pause_interval)?;
-    span("faults.pause_time", faults.pause_time)?;
-    never_or_seldom("faults.partition_interval", faults.partition_interval)?;
-    span("faults.partition_time", faults.partition_time)?;
-    never_or_seldom("faults.drift_interval", faults.drift_interval)?;
-    never_or_seldom("faults.jump_interval", faults.jump_interval)?;
-    span("faults.jump_max", faults.jump_max)
+    require_optional_interval("faults.crash_interval", faults.crash_interval)?;
+    require_duration("faults.crash_time", faults.crash_time)?;
+    require_optional_interval("faults.pause_interval", faults.pause_interval)?;
+    require_duration("faults.pause_time", faults.pause_time)?;
+    require_optional_interval("faults.partition_interval", faults.partition_interval)?;
+    require_duration("faults.partition_time", faults.partition_time)?;
+    require_optional_interval("faults.drift_interval", faults.drift_interval)?;
+    require_optional_interval("faults.jump_interval", faults.jump_interval)?;
+    require_duration("faults.jump_max", faults.jump_max)
 }
 
-fn judge_link(change: &LinkChange<Target>) -> Result<(), FieldError> {
-    share("tail_permille", change.tail_permille)?;
-    share("loss_permille", change.loss_permille)?;
-    share("duplicate_permille", change.duplicate_permille)?;
-    share("overtake_permille", change.overtake_permille)?;
-    span("latency_min", change.latency_min)?;
-    span("latency_max", change.latency_max)?;
-    span("tail_mean", change.tail_mean)?;
-    ordered(
+fn check_link_change(change: &LinkChange<Target>) -> Result<(), FieldError> {
+    require_share("tail_permille", change.tail_permille)?;
+    require_share("loss_permille", change.loss_permille)?;
+    require_share("duplicate_permille", change.duplicate_permille)?;
+    require_share("overtake_permille", change.overtake_permille)?;
+    require_duration("latency_min", change.latency_min)?;
+    require_duration("latency_max", change.latency_max)?;
+    require_duration("tail_mean", change.tail_mean)?;
+    require_ordered(
         "latency_max",
         "latency_min",
         change.latency_min,
@@ -288,63 +295,67 @@ fn judge_link(change: &LinkChange<Target>) -> Result<(), FieldError> {
     )
 }
 
-fn judge_disk(change: &DiskChange<Target>) -> Result<(), FieldError> {
-    share("torn_permille", change.torn_permille)?;
-    share("lying_permille", change.lying_permille)?;
-    span("sync_min", change.sync_min)?;
-    span("sync_max", change.sync_max)?;
-    ordered("sync_max", "sync_min", change.sync_min, change.sync_max)
+fn check_disk_change(change: &DiskChange<Target>) -> Result<(), FieldError> {
+    require_share("torn_permille", change.torn_permille)?;
+    require_share("lying_permille", change.lying_permille)?;
+    require_duration("sync_min", change.sync_min)?;
+    require_duration("sync_max", change.sync_max)?;
+    require_ordered("sync_max", "sync_min", change.sync_min, change.sync_max)
 }
 
-/// A share in thousandths. Here and below, a change may leave a setting as it is.
-fn share(field: &str, share: impl Into<Option<u32>>) -> Result<(), FieldError> {
-    let holds = share.into().is_none_or(|share| SHARE.contains(&share));
-    require(field, holds, "must be at most 1000")
+/// Requires a valid share in thousandths. Here and below, `None` is a setting that a change omits, and passes.
+fn require_share(field: &str, share: impl Into<Option<u32>>) -> Result<(), FieldError> {
+    let is_valid = share.into().is_none_or(|share| SHARE.contains(&share));
+    require(field, is_valid, "must be at most 1000")
 }
 
-/// A latency, a sync or a fault.
-fn span(field: &str, span: impl Into<Option<Micros>>) -> Result<(), FieldError> {
-    let holds = span.into().is_none_or(|span| SPAN.contains(&span));
-    require(field, holds, "must be at most an hour")
+/// Requires a duration of at most an hour.
+fn require_duration(field: &str, span: impl Into<Option<Micros>>) -> Result<(), FieldError> {
+    let is_valid = span.into().is_none_or(|span| SPAN.contains(&span));
+    require(field, is_valid, "must be at most an hour")
 }
 
-/// The upper end of what is drawn, beside the lower one.
-fn ordered(
+/// Requires that `max`, the value of `field`, is at least `min`, the value of the field `lower`.
+fn require_ordered(
     field: &str,
     lower: &str,
     min: impl Into<Option<Micros>>,
     max: impl Into<Option<Micros>>,
 ) -> Result<(), FieldError> {
-    let holds = min
+    let is_valid = min
         .into()
         .zip(max.into())
         .is_none_or(|(min, max)| min <= max);
-    require(field, holds, format_args!("must be at least {lower}"))
+    require(field, is_valid, format_args!("must be at least {lower}"))
 }
 
-/// Something that comes again and again.
-fn seldom(field: &str, interval: Micros) -> Result<(), FieldError> {
-    require(field, interval >= OFTEN, "must be at least 1000")
+/// Requires an interval of at least a millisecond.
+fn require_interval(field: &str, interval: Micros) -> Result<(), FieldError> {
+    require(field, interval >= MIN_INTERVAL, "must be at least 1000")
 }
 
-/// Something that may also never come.
-fn never_or_seldom(field: &str, interval: Micros) -> Result<(), FieldError> {
-    let holds = interval == Micros::ZERO || interval >= OFTEN;
-    require(field, holds, "must be zero, or at least 1000")
+/// Requires an interval of at least a millisecond, or zero, which disables the event.
+fn require_optional_interval(field: &str, interval: Micros) -> Result<(), FieldError> {
+    let is_valid = interval == Micros::ZERO || interval >= MIN_INTERVAL;
+    require(field, is_valid, "must be zero, or at least 1000")
 }
 
-fn some(field: &str, number: impl Into<u64>) -> Result<(), FieldError> {
+fn require_positive(field: &str, number: impl Into<u64>) -> Result<(), FieldError> {
     require(field, number.into() > 0, "must be at least 1")
 }
 
-fn from_to(field: &str, number: u32, range: &RangeInclusive<u32>) -> Result<(), FieldError> {
+fn require_in_range(
+    field: &str,
+    number: u32,
+    range: &RangeInclusive<u32>,
+) -> Result<(), FieldError> {
     let (least, most) = (range.start(), range.end());
     let what = format_args!("must be from {least} to {most}");
     require(field, range.contains(&number), what)
 }
 
-fn require(field: &str, holds: bool, what: impl Display) -> Result<(), FieldError> {
-    if holds {
+fn require(field: &str, is_valid: bool, what: impl Display) -> Result<(), FieldError> {
+    if is_valid {
         return Ok(());
     }
     Err(FieldError::at(field, &what))

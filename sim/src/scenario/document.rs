@@ -1,8 +1,8 @@
-//! Scenarios as JSON, and back.
+//! Reads and writes scenarios as JSON.
 //!
-//! A file is read as a tree first and piece by piece then, so that the version is judged before
-//! anything else, and every error knows the path of the field it is about: also within a load or
-//! an action, whose fields depend on its kind.
+//! A file is first parsed into a JSON tree, and then converted piece by piece. This way the version is checked before
+//! anything else, and every error has the path of its field, even inside a load or an action, whose fields depend on
+//! its kind.
 
 use std::fmt;
 
@@ -36,13 +36,13 @@ impl Opened {
         if json.len() > MAX_BYTES {
             return Err(ScenarioError::TooLarge { bytes: json.len() });
         }
-        let document: Document = serde_json::from_str(json).map_err(|error| {
+        let Document(tree) = serde_json::from_str(json).map_err(|error| {
             let (line, column) = (error.line(), error.column());
             let what = json::syntax_error(json, &error);
             ScenarioError::Json { line, column, what }
         })?;
-        let is_migrated = migrations::is_older(&document.0);
-        let scenario = Scenario::read(document.0)?;
+        let is_migrated = migrations::is_older(&tree);
+        let scenario = Scenario::read(tree)?;
         scenario.check()?;
         Ok(Self {
             scenario,
@@ -69,23 +69,27 @@ impl Scenario {
         serde_json::to_string_pretty(self).expect("plain data has a JSON form")
     }
 
-    /// The scenario as JSON, for a link: without the settings that are as they are if nothing is
-    /// said.
+    /// Serializes the scenario as compact JSON for a link, omitting the settings that have their default values.
     pub(crate) fn to_short_json(&self) -> String {
         let mut tree = serde_json::to_value(self).expect("plain data has a JSON form");
-        let mut policy = json!({ "strategy": { "kind": tree["autoscale"]["strategy"]["kind"] } });
-        migrations::spell_out(&mut policy);
-        let policy = json::read::<Policy>(&policy);
-        // Whatever has no short form stays as long as it is.
-        let usual = Self {
-            autoscale: policy.unwrap_or_else(|_| self.autoscale.clone()),
+        let mut default_policy =
+            json!({ "strategy": { "kind": tree["autoscale"]["strategy"]["kind"] } });
+        migrations::insert_legacy_defaults(&mut default_policy);
+        // A strategy with required settings has no default policy to compare with.
+        let autoscale =
+            json::read::<Policy>(&default_policy).unwrap_or_else(|_| self.autoscale.clone());
+        let default_scenario = Self {
+            autoscale,
             ..Self::quiet("", self.voters)
         };
-        let usual = serde_json::to_value(usual).expect("plain data has a JSON form");
-        if let (Value::Object(fields), Value::Object(usual)) = (&mut tree, &usual) {
+        let default_tree =
+            serde_json::to_value(default_scenario).expect("plain data has a JSON form");
+        if let (Value::Object(fields), Value::Object(defaults)) = (&mut tree, &default_tree) {
             let is_optional = |name: &str| OPTIONAL.contains(&name);
-            fields.retain(|name, field| !is_optional(name) || differs(name, field, usual));
+            fields
+                .retain(|name, field| !is_optional(name) || strip_defaults(name, field, defaults));
         }
+        // Use the short form only if it reads back as the same scenario.
         let is_same = |short: &Value| Self::read(short.clone()).is_ok_and(|read| read == *self);
         if is_same(&tree) {
             return tree.to_string();
@@ -93,7 +97,7 @@ impl Scenario {
         serde_json::to_string(self).expect("plain data has a JSON form")
     }
 
-    /// Reads the tree. Loads and actions come first: they know their fields better.
+    /// Converts a JSON tree. The load and the actions are first read on their own, which gives more precise errors.
     fn read(tree: Value) -> Result<Self, ScenarioError> {
         let mut fields = json::object(tree)?;
         migrations::update(&mut fields)?;
@@ -102,8 +106,8 @@ impl Scenario {
         }
         if let Some(Value::Array(actions)) = fields.get("actions") {
             for (at, action) in actions.iter().enumerate() {
-                let place = format!("actions[{at}]");
-                TimedAction::read(action.clone()).map_err(|error| error.within(&place))?;
+                let path = format!("actions[{at}]");
+                TimedAction::read(action.clone()).map_err(|error| error.within(&path))?;
             }
         }
         Ok(Self::deserialize(json::Reader::of(&Value::Object(fields)))?)
@@ -122,7 +126,7 @@ impl<'de> Deserialize<'de> for Scenario {
     }
 }
 
-/// What may be left out, in whole or in part.
+/// The sections that may be omitted, in whole or in part.
 const OPTIONAL: [&str; 10] = [
     "raft",
     "network",
@@ -135,17 +139,17 @@ const OPTIONAL: [&str; 10] = [
     "autoscale",
     "actions",
 ];
-/// The fields that name a variant: without them the others mean nothing.
+/// The fields that select a variant. They are always kept, because the other fields depend on them.
 const TAGS: [&str; 2] = ["kind", "type"];
 
-/// Takes out of a field what is as usual; whether anything is left.
-fn differs(name: &str, field: &mut Value, usual: &Map<String, Value>) -> bool {
-    match (field, usual.get(name)) {
-        (Value::Object(fields), Some(Value::Object(usual))) => {
-            fields.retain(|name, field| differs(name, field, usual));
+/// Recursively removes the default values from `field`. Returns whether the field must be kept.
+fn strip_defaults(name: &str, field: &mut Value, defaults: &Map<String, Value>) -> bool {
+    match (field, defaults.get(name)) {
+        (Value::Object(fields), Some(Value::Object(defaults))) => {
+            fields.retain(|name, field| strip_defaults(name, field, defaults));
             !fields.is_empty()
         }
-        (field, Some(usual)) => TAGS.contains(&name) || field != usual,
+        (field, Some(defaults)) => TAGS.contains(&name) || field != defaults,
         (_, None) => true,
     }
 }
@@ -157,20 +161,20 @@ impl From<FieldError> for ScenarioError {
     }
 }
 
-/// A tree in which no field is named twice: of two, one would silently not count.
+/// A JSON tree without duplicate fields. `Value` alone would silently keep only one of the duplicates.
 struct Document(Value);
 
 impl<'de> Deserialize<'de> for Document {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Tree).map(Self)
+        deserializer.deserialize_any(TreeBuilder).map(Self)
     }
 }
 
-/// Builds the tree.
+/// A visitor that builds a JSON tree and rejects duplicate fields.
 #[derive(Clone, Copy)]
-struct Tree;
+struct TreeBuilder;
 
-impl<'de> DeserializeSeed<'de> for Tree {
+impl<'de> DeserializeSeed<'de> for TreeBuilder {
     type Value = Value;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Value, D::Error> {
@@ -178,7 +182,7 @@ impl<'de> DeserializeSeed<'de> for Tree {
     }
 }
 
-impl<'de> Visitor<'de> for Tree {
+impl<'de> Visitor<'de> for TreeBuilder {
     type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -1,4 +1,4 @@
-//! Why a scenario was refused.
+//! The error for a scenario that cannot be read or is invalid.
 
 use quorate_traces::LoadError;
 
@@ -42,7 +42,7 @@ pub enum ScenarioError {
     Load(LoadError),
 }
 
-/// Why a version is not read.
+/// Explains why a format version is not supported.
 fn version(found: u64) -> String {
     if found < u64::from(OLDEST) {
         return format!(

@@ -1,8 +1,8 @@
-//! Reading the scenarios of older versions.
+//! Migrates scenarios from older versions of the format.
 //!
-//! Files and links leave out default settings, so another default would silently change their runs. Such a change needs
-//! a higher [`VERSION`], and [`update`] must write out the old default for the earlier ones. The default of a policy
-//! needs a line in [`spell_out`]. `sim/tests/stored` fails if either was forgotten.
+//! Files and links omit default settings, so changing a default would silently change their runs. Such a change needs a
+//! higher [`VERSION`], and [`update`] must write out the old default for earlier versions. A changed default of a
+//! policy needs a line in [`insert_legacy_defaults`]. `sim/tests/stored` fails if either was forgotten.
 //!
 //! Every scenario has the current version once it is read. It keeps its settings and actions, but the simulator runs
 //! today's code, so the run may differ from the one in the release that wrote it.
@@ -28,17 +28,18 @@ pub(super) fn update(fields: &mut Map<String, Value>) -> Result<(), ScenarioErro
         None => return Err(FieldError::here("missing field `version`").into()),
     }
     if let Some(policy) = fields.get_mut("autoscale") {
-        spell_out(policy);
+        insert_legacy_defaults(policy);
     }
     fields.insert("version".into(), VERSION.into());
     Ok(())
 }
 
-/// Writes down what a policy in a scenario leaves out, where a policy by itself has another default by now.
+/// Fills in the omitted settings of a scenario's policy whose default differs from that of a standalone policy.
 ///
-/// A policy has no version. What it takes for granted is corrected if the system that it copies does
-/// otherwise, and a stored scenario goes on to mean what it meant.
-pub(super) fn spell_out(policy: &mut Value) {
+/// A policy has no version, and its defaults are corrected when they differ from the system that it models. A stored
+/// scenario must keep its meaning, so it keeps the old defaults.
+pub(super) fn insert_legacy_defaults(policy: &mut Value) {
+    // Find `guards.bounds`, and create the objects on the way if they are missing.
     let bounds = ["guards", "bounds"]
         .into_iter()
         .try_fold(&mut *policy, |outer, name| {
@@ -52,11 +53,11 @@ pub(super) fn spell_out(policy: &mut Value) {
         return;
     };
     if strategy.get("kind").is_some_and(|kind| kind == "nomad") {
-        for (name, usual) in [
+        for (name, default) in [
             ("cooldown_on_scale_up_micros", Value::from(300_000_000)),
             ("on_check_error", Value::from("ignore")),
         ] {
-            strategy.entry(name).or_insert(usual);
+            strategy.entry(name).or_insert(default);
         }
     }
 }

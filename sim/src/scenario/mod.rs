@@ -1,7 +1,7 @@
-//! What to run: a configuration, a seed, and what is done to the cluster when.
+//! The scenario: a configuration, a seed and timed actions, which together determine a run.
 //!
-//! A scenario is checked once, when it is read. Unknown fields are errors, because a misspelled
-//! setting that is silently ignored makes a run that looks right and is another one.
+//! A scenario is validated once, when it is read. Unknown fields are errors, because ignoring a misspelled setting
+//! would produce a plausible but different run.
 
 pub(crate) mod action;
 mod checks;
@@ -81,7 +81,7 @@ pub struct Scenario {
     /// The service's request rate over time.
     pub load: LoadSpec,
     /// The autoscaling policy. Its bounds limit the fleet size.
-    #[cfg_attr(feature = "schema", schemars(transform = restrictions::fleet_of_a_scenario))]
+    #[cfg_attr(feature = "schema", schemars(transform = restrictions::fleet_bounds))]
     pub autoscale: Policy,
     /// Faults and operations, sorted by time.
     #[serde(default)]
@@ -140,7 +140,7 @@ impl Scenario {
         (1..=u64::from(self.fleet_bounds().1)).map(NodeId)
     }
 
-    /// The kernel's configuration of one voter.
+    /// Returns the Raft configuration of the node `id`.
     pub(crate) fn raft_config(&self, id: NodeId, seed: u64) -> quorate_raft::Config {
         let reads = match self.raft.reads {
             ReadSpec::Quorum => ReadPolicy::Quorum,
@@ -160,16 +160,16 @@ impl Scenario {
         }
     }
 
-    /// The group of the voters.
+    /// Returns the initial Raft membership.
     pub(crate) fn group(&self) -> Membership {
         Membership::of_voters(self.voter_ids()).expect("a checked scenario has a possible group")
     }
 
-    /// Whether no timeout passes by itself, unless something is done to the cluster: nothing is lost
-    /// or late, and answers come well before anybody loses patience.
+    /// Returns whether only an action can cause a timeout: there are no random faults, no message is lost or delayed,
+    /// and a round trip is well within the election timeout.
     pub(crate) fn is_quiet(&self) -> bool {
         let (network, faults) = (&self.network, &self.faults);
-        let by_chance = [
+        let fault_intervals = [
             faults.crash_interval,
             faults.pause_interval,
             faults.partition_interval,
@@ -181,7 +181,9 @@ impl Scenario {
             && network.tail_permille == 0
             && network.bytes_per_second == 0
             && self.clocks.max_drift_ppm <= 1_000
-            && by_chance.iter().all(|interval| *interval == Micros::ZERO)
+            && fault_intervals
+                .iter()
+                .all(|interval| *interval == Micros::ZERO)
             && round_trip + self.raft.heartbeat_interval < self.raft.election_timeout
     }
 
@@ -196,7 +198,7 @@ impl Scenario {
     }
 }
 
-/// The default thresholds for a fleet within bounds.
+/// Returns the default threshold policy for a fleet with these bounds.
 pub(crate) fn threshold_policy(min_nodes: u32, max_nodes: u32) -> Policy {
     let bounds = Bounds::new(min_nodes.max(1), max_nodes.max(1)).expect("the caller orders them");
     Policy::new(

@@ -1,4 +1,4 @@
-//! The limits of settings in the words of a JSON Schema, for the attributes beside the fields.
+//! Schema transforms that add the limits of settings to the JSON Schema. The `schemars` attributes of fields use them.
 
 use std::ops::RangeInclusive;
 
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::format::{OLDEST, VERSION};
 use super::limits::{CLIENT_IDS, ELEMENT_BYTES, NODES, VOTERS};
 
-/// The ends of a range.
+/// Restricts a number to `range`.
 pub(crate) fn within<T: Serialize>(range: RangeInclusive<T>) -> impl Transform {
     let ends = [json!(range.start()), json!(range.end())];
     move |schema: &mut Schema| {
@@ -21,14 +21,14 @@ pub(crate) fn within<T: Serialize>(range: RangeInclusive<T>) -> impl Transform {
     }
 }
 
-/// As far below zero as above it.
-pub(crate) fn either_way<T: Copy + TryInto<i64>>(range: RangeInclusive<T>) -> impl Transform {
+/// Restricts a signed number to a magnitude of at most the end of `range`.
+pub(crate) fn plus_or_minus<T: Copy + TryInto<i64>>(range: RangeInclusive<T>) -> impl Transform {
     let end = (*range.end()).try_into().unwrap_or(i64::MAX);
     within(-end..=end)
 }
 
-/// Zero, or at least so long.
-pub(crate) fn never_or(least: Micros) -> impl Transform {
+/// Restricts a duration to zero, or at least `least`.
+pub(crate) fn zero_or_at_least(least: Micros) -> impl Transform {
     move |schema: &mut Schema| {
         schema.insert(
             "anyOf".into(),
@@ -37,18 +37,18 @@ pub(crate) fn never_or(least: Micros) -> impl Transform {
     }
 }
 
-/// The versions that are read.
+/// Restricts the format version to those that can be read.
 pub(crate) fn known_versions(schema: &mut Schema) {
     let known: Vec<u32> = (OLDEST..=VERSION).collect();
     *schema = json_schema!({ "description": schema.get("description"), "enum": known });
 }
 
-/// A node that votes.
+/// Restricts a node ID to those that an initial voter can have.
 pub(crate) fn voter(schema: &mut Schema) {
     within(*NODES.start()..=*VOTERS.end()).transform(schema);
 }
 
-/// A node or a client.
+/// Restricts an ID to those of nodes and clients.
 pub(crate) fn link_end(schema: &mut Schema) {
     let ends = json!([
         { "minimum": NODES.start(), "maximum": NODES.end() },
@@ -58,14 +58,15 @@ pub(crate) fn link_end(schema: &mut Schema) {
     schema.insert("anyOf".into(), ends);
 }
 
-/// An element of a set. Characters are counted, and no text has more of them than bytes.
+/// Restricts the length of a set element. JSON Schema counts characters instead of bytes, so it accepts every valid
+/// element, but also some that are too long.
 pub(crate) fn element(schema: &mut Schema) {
     schema.insert("minLength".into(), json!(ELEMENT_BYTES.start()));
     schema.insert("maxLength".into(), json!(ELEMENT_BYTES.end()));
 }
 
-/// Bounds of a fleet in which all voters have a place.
-pub(crate) fn fleet_of_a_scenario(schema: &mut Schema) {
+/// Requires a policy to have fleet bounds with room for the voters.
+pub(crate) fn fleet_bounds(schema: &mut Schema) {
     let within = json!({ "minimum": VOTERS.start(), "maximum": NODES.end() });
     let bounds = json!({
         "properties": { "min_nodes": within, "max_nodes": within },
@@ -76,7 +77,8 @@ pub(crate) fn fleet_of_a_scenario(schema: &mut Schema) {
     schema.insert("required".into(), json!(["guards"]));
 }
 
-/// The fields of a change are those of the settings, without defaults: what is left out, or `null`, stays.
+/// Copies the fields of the settings `T` into the schema of their partial update. Each field becomes nullable and loses
+/// its default, because an omitted or `null` field leaves the setting unchanged.
 pub(crate) fn settings_of<T: JsonSchema>(change: &mut Schema) {
     let settings = T::json_schema(&mut SchemaGenerator::default());
     let (Some(Value::Object(settings)), Some(Value::Object(fields))) =

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 #[cfg(feature = "schema")]
 use super::limits;
 #[cfg(feature = "schema")]
-use super::restrictions::{never_or, within};
+use super::restrictions::{within, zero_or_at_least};
 
 /// Defines a struct of settings, with a default for each field.
 macro_rules! settings {
@@ -154,29 +154,29 @@ settings! {
         /// When random faults stop and those in progress are repaired, in microseconds. Zero means never.
         pub until: Micros = Micros::ZERO,
         /// The mean time between crashes in the cluster. Zero disables them.
-        #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
+        #[cfg_attr(feature = "schema", schemars(transform = zero_or_at_least(limits::MIN_INTERVAL)))]
         pub crash_interval: Micros = Micros::ZERO,
         /// The mean downtime after a crash.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub crash_time: Micros = Micros::from_secs(5),
         /// The mean time between process pauses in the cluster. Zero disables them.
-        #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
+        #[cfg_attr(feature = "schema", schemars(transform = zero_or_at_least(limits::MIN_INTERVAL)))]
         pub pause_interval: Micros = Micros::ZERO,
         /// The mean length of a pause.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub pause_time: Micros = Micros::from_secs(1),
         /// The mean time between partitions, which split the fleet in two. Zero disables them.
-        #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
+        #[cfg_attr(feature = "schema", schemars(transform = zero_or_at_least(limits::MIN_INTERVAL)))]
         pub partition_interval: Micros = Micros::ZERO,
         /// The mean length of a partition.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub partition_time: Micros = Micros::from_secs(5),
         /// The mean time between changes to a random clock's drift, within [`ClockSpec::max_drift_ppm`]. Zero
         /// disables them.
-        #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
+        #[cfg_attr(feature = "schema", schemars(transform = zero_or_at_least(limits::MIN_INTERVAL)))]
         pub drift_interval: Micros = Micros::ZERO,
         /// The mean time between clock jumps in the cluster. Zero disables them.
-        #[cfg_attr(feature = "schema", schemars(transform = never_or(limits::OFTEN)))]
+        #[cfg_attr(feature = "schema", schemars(transform = zero_or_at_least(limits::MIN_INTERVAL)))]
         pub jump_interval: Micros = Micros::ZERO,
         /// The largest jump, forward or back.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
@@ -191,7 +191,7 @@ settings! {
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct SetSpec {
         /// The time between a replica's sync rounds, in microseconds.
-        #[cfg_attr(feature = "schema", schemars(range(min = limits::OFTEN.0)))]
+        #[cfg_attr(feature = "schema", schemars(range(min = limits::MIN_INTERVAL.0)))]
         pub sync_interval: Micros = Micros::from_millis(500),
         /// The number of peers contacted in each round.
         pub fanout: u32 = 2,
@@ -199,7 +199,7 @@ settings! {
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         pub batch_events: u32 = 4_096,
         /// How long a replica may be silent before it is fenced, in microseconds. Zero disables fencing.
-        #[cfg_attr(feature = "schema", schemars(transform = never_or(Micros(4 * limits::OFTEN.0))))]
+        #[cfg_attr(feature = "schema", schemars(transform = zero_or_at_least(Micros(4 * limits::MIN_INTERVAL.0))))]
         pub fence_after: Micros = Micros::from_secs(60),
         /// When replicas prune their tombstones.
         pub prune: PruneSpec = PruneSpec::default(),
@@ -242,7 +242,7 @@ settings! {
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub swaps_permille: u32 = 100,
         /// How long a client waits before it tries another node, in microseconds.
-        #[cfg_attr(feature = "schema", schemars(transform = within(limits::PATIENCE)))]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::REQUEST_TIMEOUT)))]
         pub request_timeout: Micros = Micros::from_secs(1),
         /// The rate of set operations. 1000 means one per second.
         pub set_operations_per_second_milli: u32 = 1_000,
@@ -269,7 +269,7 @@ settings! {
         /// The boot time of a new node, in microseconds.
         pub startup: Micros = Micros::from_secs(20),
         /// The time between a node's metric reports, in microseconds.
-        #[cfg_attr(feature = "schema", schemars(range(min = limits::OFTEN.0)))]
+        #[cfg_attr(feature = "schema", schemars(range(min = limits::MIN_INTERVAL.0)))]
         pub report_interval: Micros = Micros::from_secs(5),
     }
 }

@@ -1,42 +1,42 @@
-//! Delta debugging: ever smaller blocks of a list are left out.
+//! Delta debugging: removes ever smaller blocks of actions from a failing scenario.
 
 use crate::scenario::Scenario;
 use crate::scenario::action::TimedAction;
 
 use super::trial::Trial;
 
-/// Leaves out actions until no single one can be: blocks of half of them first, then of a quarter,
-/// and so on.
+/// Tries to remove all actions, then blocks of half of them, a quarter, and so on down to single actions. Returns
+/// whether any were removed.
 pub(super) fn fewer_actions(trial: &mut Trial<'_>) -> bool {
-    let mut helped = false;
-    let mut block = trial.best.actions.len().max(1);
-    while block > 0 && !trial.is_over() {
-        let mut at = 0;
-        while at < trial.best.actions.len() && !trial.is_over() {
-            let end = (at + block).min(trial.best.actions.len());
-            let left_out = without(&trial.best, |place, _| (at..end).contains(&place));
-            if trial.accept(&left_out) {
-                // What came behind it has moved up to here.
-                helped = true;
+    let mut has_shrunk = false;
+    let mut block_size = trial.best.actions.len().max(1);
+    while block_size > 0 && !trial.is_over() {
+        let mut start = 0;
+        while start < trial.best.actions.len() && !trial.is_over() {
+            let end = (start + block_size).min(trial.best.actions.len());
+            let candidate = without(&trial.best, |index, _| (start..end).contains(&index));
+            if trial.accept(&candidate) {
+                // The following actions have moved up to `start`, so try the same position again.
+                has_shrunk = true;
             } else {
-                at = end;
+                start = end;
             }
         }
-        block /= 2;
+        block_size /= 2;
     }
-    helped
+    has_shrunk
 }
 
-/// The scenario without some of its actions.
+/// Returns a copy of the scenario without the actions for which `leave_out` holds, given their index.
 pub(super) fn without(
     scenario: &Scenario,
     leave_out: impl Fn(usize, &TimedAction) -> bool,
 ) -> Scenario {
     let mut smaller = scenario.clone();
-    let mut place = 0;
+    let mut index = 0;
     smaller.actions.retain(|timed| {
-        place += 1;
-        !leave_out(place - 1, timed)
+        index += 1;
+        !leave_out(index - 1, timed)
     });
     smaller
 }

@@ -1,4 +1,4 @@
-//! The passes of shrinking, from what removes most to what removes least.
+//! The shrinking passes, ordered from the coarsest to the finest. Each returns whether it simplified the scenario.
 
 use quorate_base::Micros;
 use quorate_traces::LoadSpec;
@@ -38,15 +38,15 @@ pub fn shrink(
     control: Control<'_>,
 ) -> Result<Shrunk, NotFailing> {
     let mut trial = Trial::begin(scenario, mutant, runs, control)?;
-    trial.cut_off_the_end();
+    trial.truncate_after_violation();
     while !trial.is_over() {
-        // Not lazily: each pass makes the next one cheaper.
+        // Run every pass in each round, because each makes the next one cheaper.
         let passes = [
             fewer_nodes(&mut trial),
             fewer_actions(&mut trial),
-            less_work(&mut trial),
-            plainer_settings(&mut trial),
-            plainer_times(&mut trial),
+            lighter_workload(&mut trial),
+            default_settings(&mut trial),
+            simpler_times(&mut trial),
         ];
         if !passes.contains(&true) {
             break;
@@ -61,12 +61,12 @@ pub fn shrink(
     })
 }
 
-/// No workers, and three voters if they are enough.
+/// Tries to remove the workers, and to reduce the voters to the smallest odd number that still fails.
 fn fewer_nodes(trial: &mut Trial<'_>) -> bool {
-    let mut helped = false;
+    let mut has_shrunk = false;
     for voters in (3..=trial.best.voters).step_by(2) {
         let mut smaller = without(&trial.best, |_, timed| {
-            names_beyond(&timed.action, u64::from(voters))
+            names_removed_node(&timed.action, u64::from(voters))
         });
         for timed in &mut smaller.actions {
             if let Action::Partition { groups } = &mut timed.action {
@@ -79,16 +79,16 @@ fn fewer_nodes(trial: &mut Trial<'_>) -> bool {
         smaller.autoscale = threshold_policy(voters, voters);
         smaller.load = quiet_load(voters);
         if trial.accept(&smaller) {
-            helped = true;
+            has_shrunk = true;
             break;
         }
     }
-    helped
+    has_shrunk
 }
 
-/// Whether an action is about a node that is not there any more. A partition is not: its groups can
-/// do without.
-fn names_beyond(action: &Action<Target>, nodes: u64) -> bool {
+/// Returns whether an action names an ID above `nodes`. A partition never counts, because the caller removes such IDs
+/// from its groups.
+fn names_removed_node(action: &Action<Target>, nodes: u64) -> bool {
     let beyond = |node: Target| node.id().is_some_and(|id| id.0 > nodes);
     let ends = match action {
         Action::Cut { a, b } | Action::Mend { a, b } | Action::Lossy { a, b, .. } => {
@@ -99,9 +99,9 @@ fn names_beyond(action: &Action<Target>, nodes: u64) -> bool {
     ends.into_iter().flatten().any(beyond)
 }
 
-/// Less that users do by themselves.
-fn less_work(trial: &mut Trial<'_>) -> bool {
-    let mut helped = false;
+/// Tries to turn off or halve the client operations, the set operations and the load.
+fn lighter_workload(trial: &mut Trial<'_>) -> bool {
+    let mut has_shrunk = false;
     let changes: [fn(&mut Scenario); 6] = [
         |scenario| scenario.workload.set_operations_per_second_milli = 0,
         |scenario| scenario.workload.client_operations_per_second_milli = 0,
@@ -115,14 +115,14 @@ fn less_work(trial: &mut Trial<'_>) -> bool {
         },
     ];
     for change in changes {
-        helped |= trial.accept(&changed(&trial.best, change));
+        has_shrunk |= trial.accept(&changed(&trial.best, change));
     }
-    helped
+    has_shrunk
 }
 
-/// Every setting as in a quiet cluster.
-fn plainer_settings(trial: &mut Trial<'_>) -> bool {
-    let mut helped = false;
+/// Tries to reset each group of settings to its default.
+fn default_settings(trial: &mut Trial<'_>) -> bool {
+    let mut has_shrunk = false;
     let changes: [fn(&mut Scenario, &Scenario); 10] = [
         |scenario, quiet| {
             scenario.network = quiet.network;
@@ -143,46 +143,47 @@ fn plainer_settings(trial: &mut Trial<'_>) -> bool {
     ];
     for change in changes {
         let quiet = Scenario::quiet("", trial.best.voters);
-        helped |= trial.accept(&changed(&trial.best, |scenario| change(scenario, &quiet)));
+        has_shrunk |= trial.accept(&changed(&trial.best, |scenario| change(scenario, &quiet)));
     }
-    helped
+    has_shrunk
 }
 
-/// Times that a person can read: whole seconds, or tenths, or hundredths; and no waiting.
-fn plainer_times(trial: &mut Trial<'_>) -> bool {
-    let mut helped = false;
-    for grain in [1_000_000, 100_000, 10_000, 1_000] {
-        let all = changed(&trial.best, |scenario| {
+/// Tries to round the times of actions to the coarsest unit that still fails, and to halve long gaps between them.
+fn simpler_times(trial: &mut Trial<'_>) -> bool {
+    let mut has_shrunk = false;
+    for unit_micros in [1_000_000, 100_000, 10_000, 1_000] {
+        let rounded = changed(&trial.best, |scenario| {
             for timed in &mut scenario.actions {
-                timed.at = Micros(timed.at.0.next_multiple_of(grain));
+                timed.at = Micros(timed.at.0.next_multiple_of(unit_micros));
             }
         });
-        if trial.accept(&all) {
-            helped = true;
+        if trial.accept(&rounded) {
+            has_shrunk = true;
             break;
         }
     }
-    for place in 0..trial.best.actions.len() {
-        // A shorter end may have dropped some.
-        let Some(timed) = trial.best.actions.get(place) else {
+    for index in 0..trial.best.actions.len() {
+        // An accepted candidate may have been truncated, which drops its last actions.
+        let Some(timed) = trial.best.actions.get(index) else {
             break;
         };
-        let before = place
+        let before = index
             .checked_sub(1)
             .map_or(Micros::ZERO, |at| trial.best.actions[at].at);
         let gap = timed.at.since(before);
         if gap < Micros::from_secs(2) {
             continue;
         }
-        let sooner = Micros(gap.0 / 2 / 1_000 * 1_000);
+        // Half of the gap, rounded down to milliseconds.
+        let shift = Micros(gap.0 / 2 / 1_000 * 1_000);
         let earlier = changed(&trial.best, |scenario| {
-            for timed in &mut scenario.actions[place..] {
-                timed.at = Micros(timed.at.0 - sooner.0);
+            for timed in &mut scenario.actions[index..] {
+                timed.at = Micros(timed.at.0 - shift.0);
             }
         });
-        helped |= trial.accept(&earlier);
+        has_shrunk |= trial.accept(&earlier);
     }
-    helped
+    has_shrunk
 }
 
 fn changed(scenario: &Scenario, change: impl FnOnce(&mut Scenario)) -> Scenario {

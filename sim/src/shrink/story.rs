@@ -1,4 +1,4 @@
-//! What happened in a run, as a list that a person can follow.
+//! Summarizes a run as a short list of its key events.
 
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -36,102 +36,132 @@ pub fn story(
     most: usize,
 ) -> Result<Vec<Chapter>, ScenarioError> {
     let mut world = World::with_mutant(scenario.clone(), None, Recording::On, mutant)?;
-    let mut chapters: Vec<(Weight, Chapter)> = Vec::new();
+    let mut chapters: Vec<Candidate> = Vec::new();
     loop {
-        // The kernel panics where it finds itself in an impossible state: the story ends there.
+        // The kernel panics when it reaches an impossible state, which ends the story.
         let stepped = catch_unwind(AssertUnwindSafe(|| world.step()));
         for notice in world.take_notices() {
-            if let Some((weight, text)) = told(&notice) {
-                let at = notice.at;
-                chapters.push((weight, Chapter { at, text }));
-            }
+            chapters.extend(describe(&notice));
         }
         if stepped.is_err() {
-            let text = "the kernel panics".into();
-            let at = world.now();
-            chapters.push((Weight::Cause, Chapter { at, text }));
+            chapters.push(Candidate::new(
+                Importance::Cause,
+                world.now(),
+                "the kernel panics".into(),
+            ));
             break;
         }
         if world.is_violated() {
             break;
         }
         if matches!(stepped, Ok(false)) {
+            // The run ended without a violation. Repeat it with the fuzzer's final checks, which may find one.
             let outcome = run(scenario, mutant)?;
             let broken = outcome
                 .violation
                 .or(outcome.loss.map(|loss| loss.violation));
-            chapters.extend(broken.map(|violation| (Weight::Cause, broke_in_the_end(&violation))));
+            chapters.extend(broken.as_ref().map(final_violation));
             break;
         }
     }
     Ok(shortened(chapters, most))
 }
 
-fn broke_in_the_end(violation: &Violation) -> Chapter {
-    let Violation {
-        invariant, witness, ..
-    } = violation;
-    Chapter {
-        at: violation.at,
-        text: violated(invariant, witness),
-    }
+fn final_violation(violation: &Violation) -> Candidate {
+    let text = describe_violation(&violation.invariant, &violation.witness);
+    Candidate::new(Importance::Cause, violation.at, text)
 }
 
-fn violated(name: &str, witness: &str) -> String {
+fn describe_violation(name: &str, witness: &str) -> String {
     format!("{} is violated: {witness}", Invariant::title_of(name))
 }
 
-/// How much a line matters.
+/// The importance of a chapter. The least important are omitted first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Weight {
-    Use,
-    Election,
+enum Importance {
+    /// A commit, a change to the set or a prune.
+    Operation,
+    /// A change of leader or of the fleet.
+    ClusterChange,
+    /// An action, a violation or a panic.
     Cause,
 }
 
-fn told(notice: &Notice) -> Option<(Weight, String)> {
+/// A chapter that may be omitted if the story is too long.
+struct Candidate {
+    importance: Importance,
+    chapter: Chapter,
+}
+
+impl Candidate {
+    fn new(importance: Importance, at: Micros, text: String) -> Self {
+        Self {
+            importance,
+            chapter: Chapter { at, text },
+        }
+    }
+}
+
+/// Describes a notice, or returns `None` if it is not a key event.
+fn describe(notice: &Notice) -> Option<Candidate> {
     let who = notice.node.unwrap_or(NodeId(0));
-    Some(match &notice.kind {
-        NoticeKind::Acted { action } => (Weight::Cause, action.to_string()),
+    let (importance, text) = match &notice.kind {
+        NoticeKind::Acted { action } => (Importance::Cause, action.to_string()),
         NoticeKind::Violated { invariant, witness } => {
-            (Weight::Cause, violated(invariant, witness))
+            (Importance::Cause, describe_violation(invariant, witness))
         }
         NoticeKind::Role {
             to: Role::Leader,
             term,
             ..
-        } => (Weight::Election, format!("{who} leads term {term}")),
+        } => (
+            Importance::ClusterChange,
+            format!("{who} leads term {term}"),
+        ),
         NoticeKind::Role {
             from: Role::Leader,
             term,
             ..
-        } => (Weight::Election, format!("{who} steps down in term {term}")),
+        } => (
+            Importance::ClusterChange,
+            format!("{who} steps down in term {term}"),
+        ),
         NoticeKind::Committed { index, command, .. } => (
-            Weight::Use,
+            Importance::Operation,
             format!("{who} commits index {index}: {command}"),
         ),
-        NoticeKind::SetChanged { text } => (Weight::Use, format!("{who} {text}")),
-        NoticeKind::Pruned { records, .. } => {
-            (Weight::Use, format!("{who} prunes {records} tombstones"))
-        }
-        NoticeKind::Ready => (Weight::Election, format!("{who} is ready")),
-        NoticeKind::Draining => (Weight::Election, format!("{who} starts draining")),
-        NoticeKind::Stopped => (Weight::Election, format!("{who} is switched off")),
+        NoticeKind::SetChanged { text } => (Importance::Operation, format!("{who} {text}")),
+        NoticeKind::Pruned { records, .. } => (
+            Importance::Operation,
+            format!("{who} prunes {records} tombstones"),
+        ),
+        NoticeKind::Ready => (Importance::ClusterChange, format!("{who} is ready")),
+        NoticeKind::Draining => (Importance::ClusterChange, format!("{who} starts draining")),
+        NoticeKind::Stopped => (Importance::ClusterChange, format!("{who} is switched off")),
         _ => return None,
-    })
+    };
+    Some(Candidate::new(importance, notice.at, text))
 }
 
-/// Leaves out the lightest lines, the earliest of them first: what led to the end stands near it.
-fn shortened(mut chapters: Vec<(Weight, Chapter)>, most: usize) -> Vec<Chapter> {
-    for weight in [Weight::Use, Weight::Election, Weight::Cause] {
+/// Keeps at most `most` chapters. Omits the least important first, and among those the earliest, because the cause of a
+/// violation is usually close to it.
+fn shortened(mut chapters: Vec<Candidate>, most: usize) -> Vec<Chapter> {
+    for importance in [
+        Importance::Operation,
+        Importance::ClusterChange,
+        Importance::Cause,
+    ] {
         let mut surplus = chapters.len().saturating_sub(most);
-        chapters.retain(|(of, _)| {
-            let goes = surplus > 0 && *of == weight;
-            surplus -= usize::from(goes);
-            !goes
+        chapters.retain(|candidate| {
+            let is_omitted = surplus > 0 && candidate.importance == importance;
+            surplus -= usize::from(is_omitted);
+            !is_omitted
         });
     }
-    chapters.into_iter().map(|(_, chapter)| chapter).collect()
+    chapters
+        .into_iter()
+        .map(|candidate| candidate.chapter)
+        .collect()
 }
 
 impl fmt::Display for Chapter {

@@ -1,4 +1,4 @@
-//! One question, asked many times: does this scenario still fail in the same way?
+//! Tests whether a candidate scenario still violates the same invariant, and keeps the smallest one that does.
 
 use std::ops::ControlFlow;
 
@@ -23,10 +23,10 @@ pub enum NotFailing {
     Clean,
 }
 
-/// How many seeds a candidate is given.
+/// The number of seeds with which a candidate is tried.
 const SEEDS: u64 = 4;
 
-/// The smallest failing scenario so far, and what may still be spent on making it smaller.
+/// The state of shrinking: the smallest failing scenario so far, and the budget of runs.
 pub(super) struct Trial<'a> {
     pub(super) best: Scenario,
     pub(super) violation: Violation,
@@ -38,7 +38,7 @@ pub(super) struct Trial<'a> {
 }
 
 impl<'a> Trial<'a> {
-    /// Runs the scenario to see what breaks.
+    /// Runs the original scenario to find the violation to preserve.
     pub(super) fn begin(
         scenario: &Scenario,
         mutant: Mutant,
@@ -60,26 +60,27 @@ impl<'a> Trial<'a> {
         Ok(trial)
     }
 
-    /// Whether nothing more may be tried.
+    /// Returns whether the budget is spent or the caller has stopped the search.
     pub(super) fn is_over(&self) -> bool {
         self.stopped || self.runs >= self.budget
     }
 
-    /// Takes the candidate over if it fails like the original, with its own seed or another.
+    /// Makes the candidate the best scenario if it violates the same invariant, with its own seed or one of a few
+    /// others. Returns whether it did.
     pub(super) fn accept(&mut self, candidate: &Scenario) -> bool {
-        // Another seed alone makes nothing smaller.
+        // The pass changed nothing, and another seed alone would be no improvement.
         if *candidate == self.best {
             return false;
         }
-        (0..SEEDS).any(|other| self.accept_as_it_is(&reseeded(candidate, other)))
+        (0..SEEDS).any(|attempt| self.try_candidate(&reseeded(candidate, attempt)))
     }
 
-    fn accept_as_it_is(&mut self, candidate: &Scenario) -> bool {
+    fn try_candidate(&mut self, candidate: &Scenario) -> bool {
         if self.is_over() {
             return false;
         }
         self.runs += 1;
-        // A candidate that is no scenario is a change too far.
+        // An invalid candidate is rejected like one that does not fail.
         let violation = run(candidate, self.mutant)
             .ok()
             .and_then(|outcome| outcome.violation);
@@ -88,14 +89,15 @@ impl<'a> Trial<'a> {
         if let Some(violation) = same {
             self.violation = violation;
             self.best = candidate.clone();
-            self.cut_off_the_end();
+            self.truncate_after_violation();
         }
         self.report();
         accepted
     }
 
-    /// What comes after the violation did not cause it. What breaks only in the end keeps its end.
-    pub(super) fn cut_off_the_end(&mut self) {
+    /// Ends the best scenario at its violation, if the same violation still occurs then. One that only the final checks
+    /// find may need the whole run.
+    pub(super) fn truncate_after_violation(&mut self) {
         let at = self.violation.at;
         let mut shorter = self.best.clone();
         shorter.until = at.max(Micros(1));
@@ -115,12 +117,12 @@ impl<'a> Trial<'a> {
     }
 }
 
-/// The scenario with its own seed, or one of the few others it is given: small ones, which are short in
-/// a link.
-fn reseeded(scenario: &Scenario, other: u64) -> Scenario {
+/// Returns the scenario with its own seed for attempt 0, and otherwise with `attempt` as the seed. Small seeds keep
+/// links short.
+fn reseeded(scenario: &Scenario, attempt: u64) -> Scenario {
     let mut scenario = scenario.clone();
-    if other > 0 {
-        scenario.seed = other;
+    if attempt > 0 {
+        scenario.seed = attempt;
     }
     scenario
 }

@@ -1,4 +1,4 @@
-//! What can be done to a cluster, as bytes.
+//! The wire encoding of actions.
 
 use crate::scenario::action::{Action, DiskChange, LinkChange};
 use crate::{wire_enum, wire_struct};

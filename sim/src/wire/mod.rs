@@ -1,15 +1,15 @@
-//! Pictures, histories and actions as bytes: for a view in another thread than its run.
+//! A binary encoding of snapshots, histories and actions, for a view that runs in another thread than its run.
 //!
-//! Both sides are of one build. So nothing is stored in this form, and every version may change it; what is
-//! stored is a [`Scenario`](crate::Scenario).
+//! Both threads run the same build, so any release may change the encoding. Never store it: store a
+//! [`Scenario`](crate::Scenario) instead.
 //!
 //! ```
 //! use quorate_sim::{Focus, Lab, Snapshot, presets, wire};
 //!
 //! let scenario = presets::find("five-nodes").expect("a preset of this name").scenario;
-//! let picture = Lab::new(scenario, None)?.snapshot(&Focus::default());
-//! let bytes = wire::to_bytes(&picture);
-//! assert_eq!(wire::from_bytes::<Snapshot>(&bytes)?, picture);
+//! let snapshot = Lab::new(scenario, None)?.snapshot(&Focus::default());
+//! let bytes = wire::to_bytes(&snapshot);
+//! assert_eq!(wire::from_bytes::<Snapshot>(&bytes)?, snapshot);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
@@ -32,7 +32,7 @@ pub trait Wire: Sized {
     ///
     /// # Errors
     ///
-    /// If the bytes are no such value: they come from another build.
+    /// Fails if the bytes do not encode such a value, for example because another build wrote them.
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
 }
 
@@ -47,7 +47,7 @@ pub fn to_bytes(value: &impl Wire) -> Vec<u8> {
 ///
 /// # Errors
 ///
-/// If the bytes are no such value, or more than that.
+/// Fails if the bytes do not encode such a value, or if bytes are left over.
 pub fn from_bytes<T: Wire>(bytes: &[u8]) -> Result<T, DecodeError> {
     let mut reader = Reader::new(bytes);
     let value = T::read(&mut reader)?;
@@ -55,14 +55,14 @@ pub fn from_bytes<T: Wire>(bytes: &[u8]) -> Result<T, DecodeError> {
     Ok(value)
 }
 
-/// Implements [`Wire`](crate::wire::Wire) for a struct, field by field. Fields after a semicolon stay behind, and
-/// arrive as their defaults.
+/// Implements [`Wire`](crate::wire::Wire) for a struct, field by field. Fields after a semicolon are not encoded, and
+/// are decoded as their defaults.
 #[macro_export]
 macro_rules! wire_struct {
-    ($type:ty { $($field:ident),+ $(,)? $(; $($left:ident),+)? }) => {
+    ($type:ty { $($field:ident),+ $(,)? $(; $($skipped:ident),+)? }) => {
         impl $crate::wire::Wire for $type {
             fn write(&self, bytes: &mut Vec<u8>) {
-                let Self { $($field,)+ $($($left: _,)+)? } = self;
+                let Self { $($field,)+ $($($skipped: _,)+)? } = self;
                 $($crate::wire::Wire::write($field, bytes);)+
             }
 
@@ -71,14 +71,14 @@ macro_rules! wire_struct {
             ) -> Result<Self, $crate::wire::DecodeError> {
                 Ok(Self {
                     $($field: $crate::wire::Wire::read(reader)?,)+
-                    $($($left: Default::default(),)+)?
+                    $($($skipped: Default::default(),)+)?
                 })
             }
         }
     };
 }
 
-/// Implements [`Wire`](crate::wire::Wire) for an enum, each variant with the number that stands for it.
+/// Implements [`Wire`](crate::wire::Wire) for an enum. Each variant is listed with its one-byte tag.
 #[macro_export]
 macro_rules! wire_enum {
     ($type:ty {

@@ -1,4 +1,4 @@
-//! Numbers, text and collections as bytes, and what the kernel names things by.
+//! The wire encoding of numbers, text, collections and the kernel's identifiers.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -21,7 +21,7 @@ impl Wire for u64 {
     }
 }
 
-/// Shorter integers travel as the longest one.
+/// Implements `Wire` for narrow integer types by converting them to a 64-bit type.
 macro_rules! integers {
     ($($type:ty as $long:ty),+) => {
         $(impl Wire for $type {
@@ -41,13 +41,13 @@ integers!(u32 as u64, usize as u64, i32 as i64);
 
 impl Wire for i64 {
     fn write(&self, bytes: &mut Vec<u8>) {
-        // Small numbers are short, whatever their sign.
+        // Zigzag encoding keeps small numbers short, whatever their sign.
         ((self << 1) ^ (self >> 63)).cast_unsigned().write(bytes);
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let folded = reader.varint()?;
-        Ok((folded >> 1).cast_signed() ^ -(folded & 1).cast_signed())
+        let zigzag = reader.varint()?;
+        Ok((zigzag >> 1).cast_signed() ^ -(zigzag & 1).cast_signed())
     }
 }
 
@@ -94,17 +94,18 @@ impl Wire for &'static str {
         put_bytes(bytes, self.as_bytes());
     }
 
-    /// The words of a program are few, so each is kept for good when it arrives first.
+    /// Interns the string: leaks it the first time, and reuses it afterwards. A program has few static strings, so the
+    /// leak is bounded.
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         thread_local! {
-            static WORDS: RefCell<BTreeSet<&'static str>> = const { RefCell::new(BTreeSet::new()) };
+            static INTERNED: RefCell<BTreeSet<&'static str>> = const { RefCell::new(BTreeSet::new()) };
         }
-        let word = text(reader)?;
-        Ok(WORDS.with_borrow_mut(|words| {
-            words.get(word).copied().unwrap_or_else(|| {
-                let word = &*word.to_owned().leak();
-                words.insert(word);
-                word
+        let string = text(reader)?;
+        Ok(INTERNED.with_borrow_mut(|interned| {
+            interned.get(string).copied().unwrap_or_else(|| {
+                let string = &*string.to_owned().leak();
+                interned.insert(string);
+                string
             })
         }))
     }
@@ -132,7 +133,7 @@ impl<T: Wire> Wire for Vec<T> {
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        // Not by `collect`, which is several functions more for each type in what a browser downloads.
+        // A loop, because `collect` would add several functions per type to the WebAssembly download.
         let count = reader.count(1)?;
         let mut items = Self::with_capacity(count);
         for _ in 0..count {

@@ -1,4 +1,4 @@
-//! A picture as bytes, part by part.
+//! The wire encoding of a [`Snapshot`] and its parts.
 
 use quorate_raft::{EntryKind, ProgressState, Role};
 
@@ -182,7 +182,7 @@ wire_struct!(TombstoneView {
     stable
 });
 
-// The chains of the decisions stay behind: they are a program's, and a view tells them in words.
+// `decisions` is not encoded: a view shows a description of each decision instead of its chain of reasoning.
 wire_struct!(ScalingView {
     source,
     points,
@@ -227,13 +227,13 @@ mod tests {
             let mut lab = Lab::new(preset.scenario, None).unwrap();
             for second in [0, 3, 40, 61] {
                 lab.advance(Micros::from_secs(second), 50_000);
-                let mut picture = lab.snapshot(&Focus {
+                let mut snapshot = lab.snapshot(&Focus {
                     selected_index: Some(2),
                     ..Focus::default()
                 });
-                let copy: Snapshot = from_bytes(&to_bytes(&picture)).unwrap();
-                picture.scaling.decisions.clear();
-                assert_eq!(copy, picture, "{}", preset.slug);
+                let copy: Snapshot = from_bytes(&to_bytes(&snapshot)).unwrap();
+                snapshot.scaling.decisions.clear();
+                assert_eq!(copy, snapshot, "{}", preset.slug);
             }
         }
     }

@@ -1,23 +1,24 @@
-//! A load that comes and goes, and a fleet that follows it.
+//! The generator of flash crowds, which exposes bugs in the autoscaler's guards.
 
 use quorate_autoscale::guard::{ChangeBudget, ChangeLimit, ChangeWindow, GuardSettings};
 use quorate_autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
 use quorate_base::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
-use super::{Generator, Meddling, SECOND, at, busy, random};
+use super::{Generator, Intervention, SECOND, at, busy, random};
 use crate::scenario::Scenario;
 use crate::scenario::action::Action;
 
-/// A crowd comes and goes.
+/// A flash crowd makes the fleet grow and shrink.
 pub(in crate::mutation) const CROWDS: Generator = Generator {
     name: "crowds",
     about: "the load rises and falls, and leaders fail during scaling",
     draw: crowds,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// The seed's thresholds with a short cooldown, within bounds and budgets.
+/// Returns the default threshold policy with a short cooldown, the given bounds, and a change budget if `windows` is
+/// not empty.
 pub(super) fn crowd_policy(min_nodes: u32, max_nodes: u32, windows: Vec<ChangeWindow>) -> Policy {
     let settings = ThresholdSettings {
         cooldown: Micros::from_secs(20),
@@ -36,7 +37,7 @@ pub(super) fn crowd_policy(min_nodes: u32, max_nodes: u32, windows: Vec<ChangeWi
         .expect("a possible policy")
 }
 
-/// A budget of so many nodes a minute, each way, and of half the fleet.
+/// Returns a budget that limits the change per minute, in each direction, to three nodes and to half the fleet.
 fn budget() -> ChangeWindow {
     let limit = ChangeLimit {
         nodes: Some(3),
@@ -53,8 +54,8 @@ fn crowds(seed: u64) -> Scenario {
     let random = &mut random(seed);
     let mut scenario = busy(3, random);
     scenario.until = Micros::from_secs(180);
-    let is_short_of_money = seed.is_multiple_of(2);
-    scenario.autoscale = if is_short_of_money {
+    let has_change_budget = seed.is_multiple_of(2);
+    scenario.autoscale = if has_change_budget {
         crowd_policy(3, 12, vec![budget()])
     } else {
         crowd_policy(3, 7, Vec::new())
@@ -78,10 +79,10 @@ fn crowds(seed: u64) -> Scenario {
             0 => Action::Transfer { node },
             _ => Action::Isolate { node },
         };
-        // While a voter is away, a worker that drains cannot hand over.
-        let back = start + [3, 25][random.index(2)] * SECOND;
+        // While a voter is isolated, a draining worker cannot hand over its events.
+        let healed = start + [3, 25][random.index(2)] * SECOND;
         scenario.actions.push(at(start, action));
-        scenario.actions.push(at(back, Action::Heal));
+        scenario.actions.push(at(healed, Action::Heal));
     }
     scenario.actions.sort_by_key(|timed| timed.at);
     scenario

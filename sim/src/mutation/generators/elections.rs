@@ -1,49 +1,49 @@
-//! Elections, leases, and who may lead: what one bad voter can do to the others.
+//! Generators that expose bugs in elections, leadership transfers and leases.
 
 use quorate_base::{Micros, NodeId};
 
-use super::{Generator, Meddling, SECOND, at, busy, random};
+use super::{Generator, Intervention, SECOND, at, busy, random};
 use crate::scenario::action::Action;
 use crate::scenario::{ReadSpec, Scenario};
 
-/// Elections on top of each other.
+/// Overlapping elections.
 pub(in crate::mutation) const DUELS: Generator = Generator {
     name: "duels",
     about: "voters repeatedly start competing elections on a slow network",
     draw: duels,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// A leader that all others hear, and that hears none of them.
+/// A leader that can send messages but not receive them.
 pub(in crate::mutation) const DEAF_LEADER: Generator = Generator {
     name: "deaf-leader",
     about: "the leader can send messages but cannot receive any",
     draw: deaf_leader,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// A candidate that cannot win.
+/// A candidate whose log is too old to win.
 pub(in crate::mutation) const BEHIND: Generator = Generator {
     name: "behind",
     about: "the leader is gone, and a voter that lacks committed entries keeps starting elections",
     draw: behind,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// Leadership is handed round.
+/// Repeated leadership transfers.
 pub(in crate::mutation) const HANDOVER: Generator = Generator {
     name: "handover",
     about: "leadership is transferred between voters, with no faults",
     draw: handover,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// Reads by lease at a leader that was cut off.
+/// Lease reads at a leader that was cut off.
 pub(in crate::mutation) const LEASES: Generator = Generator {
     name: "leases",
     about: "clients use lease reads while the leader is cut off and clock drift is at its limit",
     draw: leases,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
 fn duels(seed: u64) -> Scenario {
@@ -59,7 +59,7 @@ fn duels(seed: u64) -> Scenario {
         let actions = &mut scenario.actions;
         actions.push(at(start, Action::Transfer { node: leader }));
         actions.push(at(start + SECOND / 2, Action::Isolate { node: leader }));
-        // By now no node has heard a leader for an election timeout, and all grant their votes.
+        // By now no node has heard from a leader for an election timeout, so all are willing to vote.
         for node in (1..=5).map(NodeId).filter(|node| *node != leader) {
             let later = start + SECOND / 2 + 420_000 + random.below(30_000);
             actions.push(at(later, Action::Campaign { node }));
@@ -94,20 +94,20 @@ fn behind(seed: u64) -> Scenario {
     scenario.until = Micros::from_secs(40);
     scenario.raft.election_timeout = Micros::from_secs(2);
     scenario.raft.heartbeat_interval = Micros::from_millis(200);
-    let [leader, third] = [[1, 2], [2, 3], [3, 1]][random.index(3)].map(NodeId);
+    let [leader, lagging] = [[1, 2], [2, 3], [3, 1]][random.index(3)].map(NodeId);
     let mut actions = vec![
         at(5 * SECOND, Action::Transfer { node: leader }),
-        at(8 * SECOND, Action::Isolate { node: third }),
+        at(8 * SECOND, Action::Isolate { node: lagging }),
         at(12 * SECOND, Action::Crash { node: leader }),
         at(12 * SECOND + 1, Action::Heal),
     ];
-    let stands = |step: u64| {
+    let campaign = |step: u64| {
         at(
             12 * SECOND + 50_000 + step * 70_000,
-            Action::Campaign { node: third },
+            Action::Campaign { node: lagging },
         )
     };
-    actions.extend((0..100).map(stands));
+    actions.extend((0..100).map(campaign));
     scenario.actions = actions;
     scenario
 }
@@ -144,6 +144,7 @@ fn leases(seed: u64) -> Scenario {
         let leader = NodeId(1 + random.below(3));
         let start = (3 + 5 * round) * SECOND;
         let actions = &mut scenario.actions;
+        // The leader's clock runs slow and the others run fast, which is the worst case for a lease.
         for node in (1..=3).map(NodeId) {
             let ppm = if node == leader { -200_000 } else { 200_000 };
             actions.push(at(start, Action::Drift { node, ppm }));

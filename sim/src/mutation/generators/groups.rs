@@ -1,19 +1,19 @@
-//! Groups that grow while leaders fall.
+//! Generators that expose bugs in membership changes.
 
 use quorate_base::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
 use super::crowds::crowd_policy;
-use super::{Generator, Meddling, SECOND, at, busy, random};
+use super::{Generator, Intervention, SECOND, at, busy, random};
 use crate::scenario::Scenario;
 use crate::scenario::action::{Action, DiskChange};
 
-/// A group that changes while leaders fall.
+/// Membership changes while leaders fail.
 pub(in crate::mutation) const GROWTH: Generator = Generator {
     name: "growth",
     about: "workers join, become voters and leave while leaders crash or are cut off",
     draw: growth,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
 /// Elections while a membership change is in flight.
@@ -21,19 +21,19 @@ pub(in crate::mutation) const RELAYS: Generator = Generator {
     name: "relays",
     about: "leadership passes from node to node while workers become voters",
     draw: relays,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// Members that begin with a snapshot.
+/// New members that start from a snapshot.
 pub(in crate::mutation) const NEWCOMERS: Generator = Generator {
     name: "newcomers",
     about: "workers join an idle group that has compacted its log",
     draw: newcomers,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// Lets the fleet grow by so many workers within seconds, when a crowd comes at a second and stays for
-/// some.
+/// Adds a flash crowd that begins at second `at_s` and lasts `hold_s` seconds, and lets the fleet grow by up to
+/// `workers` nodes within seconds.
 fn add_workers(scenario: &mut Scenario, workers: u32, at_s: u64, hold_s: u64) {
     let voters = scenario.voters;
     scenario.autoscale = crowd_policy(voters, voters + workers, Vec::new());
@@ -53,7 +53,7 @@ fn growth(seed: u64) -> Scenario {
     let random = &mut random(seed);
     let mut scenario = busy(3, random);
     scenario.until = Micros::from_secs(100);
-    // What a slow disk has to write must not pile up for minutes.
+    // Keep the write rate low, or the slow disk would build up a backlog of minutes.
     scenario.workload.client_operations_per_second_milli = 3_000;
     add_workers(&mut scenario, 4, 4, 30);
     scenario.raft.max_voters = 7;
@@ -68,7 +68,7 @@ fn growth(seed: u64) -> Scenario {
         ..DiskChange::of(slow)
     };
     scenario.actions.push(at(5 * SECOND, Action::Disk(change)));
-    // It stands as often as it can, and so also with a commit that is not on its disk yet.
+    // The slow node campaigns often, so that it sometimes does so before a commit has reached its disk.
     for step in 0..80 {
         let moment = 6 * SECOND + step * 300_000;
         let node = slow;
@@ -103,10 +103,10 @@ fn growth(seed: u64) -> Scenario {
     scenario
 }
 
-/// The log before the snapshot is gone, and nothing is written any more, when a node joins.
+/// Extends [`growth`] with a leadership transfer every 400 ms.
 fn relays(seed: u64) -> Scenario {
     let mut scenario = growth(seed);
-    // A change then stays uncommitted for long enough to meet an election.
+    // With slow disks, a membership change stays uncommitted for long enough to overlap an election.
     scenario.disk.sync_max = Micros::from_millis(150);
     for step in 0..60 {
         let node = NodeId(1 + (step + seed % 3) % 3);
@@ -117,6 +117,7 @@ fn relays(seed: u64) -> Scenario {
     scenario
 }
 
+/// Workers join after the log was compacted, while nothing is being written.
 fn newcomers(seed: u64) -> Scenario {
     let random = &mut random(seed);
     let mut scenario = busy(3, random);
@@ -127,7 +128,7 @@ fn newcomers(seed: u64) -> Scenario {
     scenario.raft.snapshot_after = 100;
     scenario.raft.keep_entries = 0;
     let writes = (0..110).map(|step| (3 * SECOND + step * 100_000, step));
-    // The last one lets the run see whether all have come to rest after it.
+    // The final write lets the run check that the cluster settles afterwards.
     for (moment, value) in writes.chain([(55 * SECOND, 0)]) {
         let node = NodeId(1 + random.below(3));
         let put = Action::Put {

@@ -1,9 +1,8 @@
-//! What a mutant is put through: kinds of scenarios, each in as many variants as there are seeds.
+//! The families of scenarios that mutants are run on. Each family has one scenario per seed.
 //!
-//! A random scenario of everything shows most bugs after some thousand runs, if at all: the bug in a
-//! change of membership needs a fleet that grows while leaders fall. So each kind has what one family
-//! of bugs needs, and little else. Nothing in them is outside of the fault model: the unbroken
-//! program passes every one.
+//! Fully random scenarios expose most bugs only after thousands of runs, if at all. A bug in membership changes, for
+//! example, needs a fleet that grows while leaders fail. Each family therefore sets up what one class of bugs needs,
+//! and little else. All their faults are within the fault model, so the unmodified program passes every scenario.
 
 mod crowds;
 mod elections;
@@ -31,16 +30,16 @@ pub struct Generator {
     /// A description of the generator's scenarios.
     pub about: &'static str,
     pub(super) draw: fn(u64) -> Scenario,
-    pub(super) meddling: Meddling,
+    pub(super) intervention: Intervention,
 }
 
-/// Whether more is done to a cluster than a scenario can say.
+/// An intervention in a run that a scenario's actions cannot express.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Meddling {
-    /// No.
+pub(super) enum Intervention {
+    /// The scenario runs unchanged.
     None,
-    /// After every action the leader compares logs from the oldest entry it has.
-    ComparesFromAfar,
+    /// After every action, the leader probes its followers' logs again, starting from its oldest entry.
+    ProbeFromOldestEntry,
 }
 
 impl Generator {
@@ -53,36 +52,36 @@ impl Generator {
     }
 }
 
-/// Anything at all.
+/// The fuzzer's short random scenarios.
 pub(super) const SWARM: Generator = Generator {
     name: "swarm",
     about: "a random cluster under random faults",
     draw: swarm,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// Workers leave and return.
+/// The fuzzer's long scenarios, in which workers leave and return.
 pub(super) const WAVES: Generator = Generator {
     name: "waves",
     about: "the load rises and falls several times, under random faults",
     draw: |seed| long_swarm(Model::Inside, seed),
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// In microseconds.
+/// One second, in microseconds.
 const SECOND: u64 = 1_000_000;
 
-/// The randomness for the details of a scenario.
+/// Returns the random generator for the details of a scenario.
 fn random(seed: u64) -> Random {
     Random::new(seed ^ 0x9a11_e47b_u64)
 }
 
-/// An action at so many microseconds.
+/// Schedules an action at a time in microseconds.
 fn at(micros: u64, action: Action) -> TimedAction {
     TimedAction::new(Micros(micros), action)
 }
 
-/// A cluster with clients that write much and wait little.
+/// Returns a base scenario whose clients write often and time out quickly.
 fn busy(voters: u32, random: &mut Random) -> Scenario {
     let mut scenario = Scenario::quiet("", voters);
     scenario.workload.clients = 4;

@@ -1,17 +1,17 @@
-//! Replicas of the sets that are away for long: fenced, closed, and back.
+//! Generators that expose bugs in fencing, closing and readmitting the replicas of the sets.
 
 use quorate_base::{Micros, NodeId};
 
-use super::{Generator, Meddling, SECOND, at, busy, random};
+use super::{Generator, Intervention, SECOND, at, busy, random};
 use crate::scenario::Scenario;
 use crate::scenario::action::Action;
 
-/// Replicas come, go and are away for long.
+/// Replicas crash or are isolated for long enough to be fenced.
 pub(in crate::mutation) const FENCES: Generator = Generator {
     name: "fences",
     about: "silent replicas are fenced and closed, and then return",
     draw: fences,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
 /// One replica is away until it is closed.
@@ -19,7 +19,7 @@ pub(in crate::mutation) const CLOSINGS: Generator = Generator {
     name: "closings",
     about: "a replica disappears after its last events reached only one peer",
     draw: closings,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
 /// An event that arrives just before its replica is fenced.
@@ -27,7 +27,7 @@ pub(in crate::mutation) const STRAGGLERS: Generator = Generator {
     name: "stragglers",
     about: "a replica's last event reaches one peer just before the replica is fenced",
     draw: stragglers,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
 /// Replicas that return one by one.
@@ -35,7 +35,7 @@ pub(in crate::mutation) const RETURNS: Generator = Generator {
     name: "returns",
     about: "three replicas stay away until they are closed, and then return one by one",
     draw: returns,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
 fn fences(seed: u64) -> Scenario {
@@ -62,8 +62,8 @@ fn fences(seed: u64) -> Scenario {
         let node = NodeId(1 + random.below(u64::from(voters)));
         let other = NodeId(1 + random.below(u64::from(voters)));
         let actions = &mut scenario.actions;
-        let cuts = random.below(3);
-        if cuts == 0 {
+        let crashes = random.below(3) == 0;
+        if crashes {
             actions.push(at(start, Action::Crash { node }));
             actions.push(at(start + 5 * SECOND, Action::Restart { node }));
         } else {
@@ -82,15 +82,15 @@ fn fences(seed: u64) -> Scenario {
     scenario
 }
 
-/// A replica that is silent for two seconds is fenced, and sets change by actions only.
+/// Fences replicas after two seconds of silence, and turns off random set operations.
 fn fence_soon(scenario: &mut Scenario) {
     scenario.workload.set_operations_per_second_milli = 0;
     scenario.service.report_interval = Micros::from_millis(500);
     scenario.sets.fence_after = Micros::from_secs(2);
 }
 
-/// Only nodes that share a group reach each other.
-fn groups(groups: &[&[u64]]) -> Action {
+/// Returns a partition in which only nodes that share a group reach each other.
+fn partition(groups: &[&[u64]]) -> Action {
     let nodes = |ids: &&[u64]| ids.iter().copied().map(NodeId).collect();
     Action::Partition {
         groups: groups.iter().map(nodes).collect(),
@@ -109,15 +109,15 @@ fn closings(seed: u64) -> Scenario {
         node: NodeId(5),
         element: "figs".into(),
     };
-    let parted = 10 * SECOND + random.below(SECOND);
+    let partitioned = 10 * SECOND + random.below(SECOND);
     scenario.actions = vec![
         at(5 * SECOND, Action::Transfer { node: NodeId(1) }),
-        // Only n4 hears what n5 has to say, and then only n1 hears n4.
-        at(parted, groups(&[&[1, 2, 3], &[4, 5]])),
-        at(parted + 1, add),
+        // Only n4 receives the add of n5. Afterwards, n4 can reach only n1.
+        at(partitioned, partition(&[&[1, 2, 3], &[4, 5]])),
+        at(partitioned + 1, add),
         at(
-            parted + SECOND * 3 / 2,
-            groups(&[&[1, 2, 3], &[1, 4], &[5]]),
+            partitioned + SECOND * 3 / 2,
+            partition(&[&[1, 2, 3], &[1, 4], &[5]]),
         ),
         at(40 * SECOND, Action::Heal),
     ];
@@ -138,7 +138,7 @@ fn stragglers(seed: u64) -> Scenario {
     };
     scenario.actions = vec![
         at(5 * SECOND, Action::Transfer { node: NodeId(1) }),
-        at(10 * SECOND, groups(&[&[1, 2, 3, 4], &[4, 5]])),
+        at(10 * SECOND, partition(&[&[1, 2, 3, 4], &[4, 5]])),
         // The leader fences n5 after two seconds. By then n4 has the event, but has not reported it.
         at(12 * SECOND - 30_000 + random.below(50_000), add),
         at(18 * SECOND, Action::Heal),
@@ -164,9 +164,9 @@ fn returns(seed: u64) -> Scenario {
     };
     let jitter = random.below(SECOND);
     scenario.actions = vec![
-        at(10 * SECOND, groups(&[&[1, 2, 3, 4], &[5, 6, 7]])),
+        at(10 * SECOND, partition(&[&[1, 2, 3, 4], &[5, 6, 7]])),
         at(10 * SECOND + jitter, add),
-        at(30 * SECOND, groups(&[&[1, 2, 3, 4, 6], &[5, 7]])),
+        at(30 * SECOND, partition(&[&[1, 2, 3, 4, 6], &[5, 7]])),
         at(40 * SECOND + jitter, remove),
         at(45 * SECOND, Action::Heal),
     ];

@@ -1,25 +1,25 @@
-//! Disks that are slower than leaders change: what was written, and what was not.
+//! Generators that expose bugs in persistence, using disks that are slower than changes of leader.
 
 use quorate_base::{Micros, NodeId};
 
-use super::{Generator, Meddling, SECOND, at, busy, random};
+use super::{Generator, Intervention, SECOND, at, busy, random};
 use crate::scenario::Scenario;
 use crate::scenario::action::{Action, DiskChange};
 
-/// Writes overtaken by writes.
+/// Entries are replaced while they are still being written to disk.
 pub(in crate::mutation) const SLOW_DISKS: Generator = Generator {
     name: "slow-disks",
     about: "leaders change faster than disks sync, and crashes tear writes",
     draw: slow_disks,
-    meddling: Meddling::None,
+    intervention: Intervention::None,
 };
 
-/// A leader that is cut off with much that no other node has, and leads again.
+/// A leader is cut off with many unreplicated entries, and is later re-elected.
 pub(in crate::mutation) const OVERTAKEN: Generator = Generator {
     name: "overtaken",
     about: "a leader with a slow disk is cut off, has its entries replaced, and is re-elected at once",
     draw: overtaken,
-    meddling: Meddling::ComparesFromAfar,
+    intervention: Intervention::ProbeFromOldestEntry,
 };
 
 fn slow_disks(seed: u64) -> Scenario {
@@ -90,13 +90,13 @@ fn overtaken(seed: u64) -> Scenario {
     scenario.workload.clients = 12;
     scenario.workload.client_operations_per_second_milli = 60_000;
     scenario.workload.reads_permille = 0;
-    // Clients that have asked the old leader do not ask the new one for a while.
+    // With a long timeout, clients that are waiting for the old leader do not write to the new one for a while.
     scenario.workload.request_timeout = Micros::from_secs(6);
     for round in 0..6 {
         let start = (3 + 10 * round) * SECOND;
         let first = random.below(3);
         let [node, second, third] = [0, 1, 2].map(|place| NodeId(1 + (first + place) % 3));
-        // Writes queue up, and those that say what has replaced them come behind.
+        // The old leader's writes queue up on its disk, ahead of the writes that replace their entries.
         let slow = Action::Disk(DiskChange {
             sync_min: Some(Micros::from_millis(150)),
             sync_max: Some(Micros::from_millis(250)),
@@ -107,7 +107,7 @@ fn overtaken(seed: u64) -> Scenario {
         let pair = Action::Partition {
             groups: vec![vec![node, second], vec![third]],
         };
-        // In every other round it hears whom the others elect, and drops what it has at once.
+        // In odd rounds the old leader still hears the new one, and so truncates its log at once.
         let cut_off = if round % 2 == 0 {
             Action::Isolate { node }
         } else {

@@ -1,4 +1,4 @@
-//! New settings for one link or one node's disks: only what changes is named.
+//! Partial updates to the settings of one link or of one node's disks.
 
 use quorate_base::{Micros, NodeId};
 use serde::{Deserialize, Serialize};
@@ -34,7 +34,7 @@ macro_rules! change {
                 Self { $($id,)* $($setting: None,)* }
             }
 
-            /// Returns the same change with its nodes named in another way.
+            /// Converts the node names with `name`, or returns its first error.
             pub(super) fn try_map<M, E>(
                 self,
                 mut name: impl FnMut(N) -> Result<M, E>,
@@ -42,9 +42,9 @@ macro_rules! change {
                 Ok($change { $($id: name(self.$id)?,)* $($setting: self.$setting,)* })
             }
 
-            /// Returns the settings `now` with this change applied.
-            pub(crate) fn applied_to(&self, now: &$settings) -> $settings {
-                $settings { $($setting: self.$setting.unwrap_or(now.$setting),)* }
+            /// Returns the settings `current` with this change applied.
+            pub(crate) fn applied_to(&self, current: &$settings) -> $settings {
+                $settings { $($setting: self.$setting.unwrap_or(current.$setting),)* }
             }
         }
     };

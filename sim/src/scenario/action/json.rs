@@ -34,7 +34,7 @@ impl<'de, N: Serialize + DeserializeOwned> Deserialize<'de> for Action<N> {
 }
 
 impl TimedAction {
-    /// Reads the object; an error says which of its fields is wrong.
+    /// Reads a timed action from a JSON object. An error names the invalid field.
     pub(crate) fn read(value: Value) -> Result<Self, FieldError> {
         let mut fields = json::object(value)?;
         let at = fields

@@ -1,7 +1,7 @@
-//! What can be done to a cluster from outside: faults, and operations of its users.
+//! Actions: the faults and user operations that a scenario applies to a cluster.
 //!
-//! A scenario is a configuration, a seed and a list of timed actions. An action taken by hand in
-//! the lab is one more of them, so every run, edited or not, can be written down and repeated.
+//! A scenario is a configuration, a seed and a list of timed actions. An action that a user applies in the lab is added
+//! to that list, so even an edited run can be saved and repeated.
 
 mod change;
 mod json;
@@ -125,7 +125,7 @@ pub enum Action<N = NodeId> {
         /// The node.
         node: N,
         /// The drift in parts per million. A negative value slows the clock.
-        #[cfg_attr(feature = "schema", schemars(transform = restrictions::either_way(limits::DRIFT)))]
+        #[cfg_attr(feature = "schema", schemars(transform = restrictions::plus_or_minus(limits::DRIFT)))]
         ppm: i32,
     },
     /// Moves the node's clock forward or back.
@@ -133,7 +133,7 @@ pub enum Action<N = NodeId> {
         /// The node.
         node: N,
         /// The jump in microseconds. A negative value moves the clock back.
-        #[cfg_attr(feature = "schema", schemars(transform = restrictions::either_way(limits::JUMP)))]
+        #[cfg_attr(feature = "schema", schemars(transform = restrictions::plus_or_minus(limits::JUMP)))]
         by: i64,
     },
     /// Makes a voter start an election.

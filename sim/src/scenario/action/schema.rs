@@ -1,4 +1,4 @@
-//! The JSON Schema of an action and its time, which stand in one object.
+//! The JSON Schemas of action targets and of timed actions.
 
 use std::borrow::Cow;
 
@@ -13,7 +13,7 @@ impl JsonSchema for Target {
         "Target".into()
     }
 
-    /// Each field has its own range of IDs.
+    /// The schema is inlined because each field has its own range of IDs.
     fn inline_schema() -> bool {
         true
     }
@@ -29,7 +29,7 @@ impl JsonSchema for TimedAction {
         "TimedAction".into()
     }
 
-    /// An action, and beside its fields when it happens.
+    /// Adds the required field `at` to the schema of every kind of action.
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let mut schema = Action::<Target>::json_schema(generator);
         let mut at = generator.subschema_for::<Micros>();

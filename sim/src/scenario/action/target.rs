@@ -51,13 +51,13 @@ impl From<Action> for Action<Target> {
 impl Action<Target> {
     /// Returns whether any field of the action names `target`.
     pub(crate) fn names(&self, target: Target) -> bool {
-        let stop_at_it = |other| if other == target { Err(()) } else { Ok(()) };
-        self.clone().try_map(stop_at_it).is_err()
+        let fail_on_target = |other| if other == target { Err(()) } else { Ok(()) };
+        self.clone().try_map(fail_on_target).is_err()
     }
 }
 
 impl<N> Action<N> {
-    /// Returns the same action with its nodes named in another way, or the first error of `name`.
+    /// Converts every node name in the action with `name`, or returns its first error.
     pub(crate) fn try_map<M, E>(
         self,
         mut name: impl FnMut(N) -> Result<M, E>,

@@ -1,4 +1,4 @@
-//! Descriptions of actions.
+//! Human-readable descriptions of actions.
 
 use core::fmt;
 
@@ -19,16 +19,16 @@ impl<N: Copy + fmt::Display + Into<Target>> fmt::Display for Action<N> {
                 f.write_str("partition")?;
                 for (i, group) in groups.iter().enumerate() {
                     f.write_str(if i == 0 { " " } else { " | " })?;
-                    list(f, group)?;
+                    write_nodes(f, group)?;
                 }
                 Ok(())
             }
             Self::Cut { a, b } => write!(f, "{a}–{b} is cut"),
             Self::CutOneWay { from, to } => {
                 f.write_str("messages are blocked from ")?;
-                list(f, from)?;
+                write_nodes(f, from)?;
                 f.write_str(" to ")?;
-                list(f, to)
+                write_nodes(f, to)
             }
             Self::Mend { a, b } => write!(f, "{a}–{b} is restored"),
             Self::Lossy { a, b, permille } => write!(f, "{a}–{b} loses {}", Percent(*permille)),
@@ -71,7 +71,7 @@ impl<N: Copy + fmt::Display + Into<Target>> fmt::Display for Action<N> {
 impl<N: fmt::Display> fmt::Display for LinkChange<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} to {}:", self.from, self.to)?;
-        let mut list = List(false);
+        let mut list = SettingList::default();
         list.span(f, "latency at least", self.latency_min)?;
         list.span(f, "latency at most", self.latency_max)?;
         list.share(f, "delayed", self.tail_permille)?;
@@ -80,32 +80,37 @@ impl<N: fmt::Display> fmt::Display for LinkChange<N> {
         list.share(f, "duplicated", self.duplicate_permille)?;
         list.share(f, "reordered", self.overtake_permille)?;
         if let Some(rate) = self.bytes_per_second {
-            list.comma(f)?;
+            list.start_item(f)?;
             write!(f, " {rate} B/s")?;
         }
-        list.nothing(f)
+        list.finish(f)
     }
 }
 
 impl<N: fmt::Display> fmt::Display for DiskChange<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "disks of {}:", self.node)?;
-        let mut list = List(false);
+        let mut list = SettingList::default();
         list.span(f, "fsync takes at least", self.sync_min)?;
         list.span(f, "fsync takes at most", self.sync_max)?;
         list.share(f, "torn writes", self.torn_permille)?;
         list.share(f, "skipped syncs", self.lying_permille)?;
-        list.nothing(f)
+        list.finish(f)
     }
 }
 
-/// Writes a list of settings, and knows whether it has begun.
-struct List(bool);
+/// Writes the changed settings as a comma-separated list, and skips those that are `None`.
+#[derive(Default)]
+struct SettingList {
+    has_items: bool,
+}
 
-impl List {
-    fn comma(&mut self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let first = !std::mem::replace(&mut self.0, true);
-        f.write_str(if first { "" } else { "," })
+impl SettingList {
+    /// Starts an item, with a comma unless it is the first.
+    fn start_item(&mut self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let separator = if self.has_items { "," } else { "" };
+        self.has_items = true;
+        f.write_str(separator)
     }
 
     fn span(
@@ -117,7 +122,7 @@ impl List {
         let Some(Micros(span)) = span else {
             return Ok(());
         };
-        self.comma(f)?;
+        self.start_item(f)?;
         match span % 1_000 {
             0 if span % 1_000_000 == 0 && span > 0 => write!(f, " {name} {} s", span / 1_000_000),
             0 => write!(f, " {name} {} ms", span / 1_000),
@@ -134,12 +139,13 @@ impl List {
         let Some(permille) = permille else {
             return Ok(());
         };
-        self.comma(f)?;
+        self.start_item(f)?;
         write!(f, " {} {name}", Percent(permille))
     }
 
-    fn nothing(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(if self.0 { "" } else { " unchanged" })
+    /// Ends the list, with "unchanged" if it is empty.
+    fn finish(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if self.has_items { "" } else { " unchanged" })
     }
 }
 
@@ -155,11 +161,11 @@ impl fmt::Display for Percent {
     }
 }
 
-/// Up to so many names are all written.
+/// A list of up to this many nodes is written in full.
 const SHORT_LIST: usize = 12;
 
-/// `n1 n2 n3`, and of a fleet `n1 n5…n50`.
-fn list<N: Copy + fmt::Display + Into<Target>>(
+/// Writes a list of nodes, such as `n1 n2 n3`. A long list abbreviates consecutive IDs, as in `n1 n5…n50`.
+fn write_nodes<N: Copy + fmt::Display + Into<Target>>(
     f: &mut fmt::Formatter<'_>,
     nodes: &[N],
 ) -> fmt::Result {
@@ -169,8 +175,8 @@ fn list<N: Copy + fmt::Display + Into<Target>>(
         _ => false,
     };
     let runs = nodes.chunk_by(|a, b| is_long && is_next(*a, *b));
-    for (at, run) in runs.enumerate() {
-        f.write_str(if at == 0 { "" } else { " " })?;
+    for (index, run) in runs.enumerate() {
+        f.write_str(if index == 0 { "" } else { " " })?;
         match run {
             [first, second] => write!(f, "{first} {second}")?,
             [first, .., last] => write!(f, "{first}…{last}")?,
