@@ -1,43 +1,43 @@
-//! How much is written beside a node, and where it starts.
+//! The levels of detail of a node's label on the ring, with the size and position of the label at each level.
 
 use crate::shared::canvas::{Align, Point, Rect};
 
-/// How much is written beside a node.
+/// How much text a node's label has. The variants go from the most text to the least.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Density {
-    /// Role, numbers and a remark, above or below the node. This leaves the width of a high stage to the ring.
+    /// The role, the term and a remark, above or below the node. On a tall stage, the ring can then use the full width.
     Stacked,
-    /// Role, numbers and a remark, beside the node.
+    /// The role, the term and a remark, beside the node.
     Full,
-    /// Role and numbers.
+    /// The role and the term.
     Brief,
-    /// Two short lines under the node; beside the one at the top.
+    /// Two short lines below the node. The top node has them beside it.
     Narrow,
-    /// The same lines, outside the ring.
+    /// The same two lines, on the outer side of the ring.
     Terse,
-    /// The term.
+    /// Only the term.
     Bare,
-    /// Nothing.
+    /// No label.
     Silent,
 }
 
-/// The radius of a node.
+/// The limits of a node's radius.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Radii {
-    /// At least this.
-    pub(super) least: f64,
-    /// At most this.
-    pub(super) most: f64,
-    /// In between, this share of the height of the stage.
-    pub(super) share: f64,
+    /// The smallest radius.
+    pub(super) min: f64,
+    /// The largest radius.
+    pub(super) max: f64,
+    /// The preferred radius, as a fraction of the stage's height.
+    pub(super) height_fraction: f64,
 }
 
 /// The height of letters above their baseline.
 const ASCENT: f64 = 11.0;
 
 impl Density {
-    /// All under which something is written, the most first.
-    pub(super) const WRITTEN: [Self; 5] = [
+    /// The densities that have a label and suit a stage of any shape, from the most text to the least.
+    pub(super) const WITH_LABELS: [Self; 5] = [
         Self::Full,
         Self::Brief,
         Self::Narrow,
@@ -45,9 +45,9 @@ impl Density {
         Self::Bare,
     ];
 
-    /// How large nodes are.
+    /// The limits of a node's radius at this density.
     pub(super) const fn radii(self) -> Radii {
-        let (least, most, share) = match self {
+        let (min, max, height_fraction) = match self {
             Self::Stacked => (26.0, 36.0, 0.066),
             Self::Full => (20.0, 42.0, 0.072),
             Self::Brief => (18.0, 32.0, 0.06),
@@ -56,10 +56,14 @@ impl Density {
             Self::Bare => (10.0, 18.0, 0.05),
             Self::Silent => (4.0, 16.0, 0.04),
         };
-        Radii { least, most, share }
+        Radii {
+            min,
+            max,
+            height_fraction,
+        }
     }
 
-    /// How far outside a node its timer ends and a click still means the node.
+    /// The space around a node that holds its election timer. A click in this space also selects the node.
     pub(super) const fn margin(self) -> f64 {
         match self {
             Self::Stacked | Self::Full | Self::Brief | Self::Narrow => 16.0,
@@ -69,7 +73,7 @@ impl Density {
         }
     }
 
-    /// Width and height of what is written, as wide as the longest words that are usual.
+    /// The width and height of a label. The width fits the longest text that commonly occurs.
     pub(super) const fn size(self) -> (f64, f64) {
         match self {
             Self::Stacked | Self::Full => (150.0, 47.0),
@@ -81,43 +85,48 @@ impl Density {
         }
     }
 
-    /// Where the first line beside a node at the origin starts, on the outer side of the ring, and
-    /// which end of the lines lies there.
+    /// The anchor and the alignment of the label's first line, relative to the node's centre.
+    ///
+    /// `angle` is the node's position on the ring, clockwise from the right.
     pub(super) fn label(self, angle: f64, radius: f64) -> (Point, Align) {
         let (sin, cos) = angle.sin_cos();
-        let sideways = |gap: f64, drop: f64| {
-            if cos > -0.05 {
-                (Point::new(radius + gap, drop), Align::Start)
+        let is_top_node = sin < -0.95;
+        let is_on_right_half = cos > -0.05;
+        let is_on_upper_half = sin < 0.0;
+        let beside = |gap: f64, y: f64| {
+            if is_on_right_half {
+                (Point::new(radius + gap, y), Align::Start)
             } else {
-                (Point::new(-radius - gap, drop), Align::End)
+                (Point::new(-radius - gap, y), Align::End)
             }
         };
-        let upright = |above: f64, below: f64| {
-            let drop = if sin < 0.0 {
-                -radius - above
+        let above_or_below = |gap_above: f64, gap_below: f64| {
+            let y = if is_on_upper_half {
+                -radius - gap_above
             } else {
-                radius + below
+                radius + gap_below
             };
-            (Point::new(0.0, drop), Align::Middle)
+            (Point::new(0.0, y), Align::Middle)
         };
+        // The smaller `cos.abs()` is, the nearer the node is to the top or the bottom of the ring.
         match self {
-            Self::Stacked if sin < -0.95 => sideways(24.0, -14.0),
-            Self::Stacked => upright(53.0, 30.0),
-            // At the top the lines start as high as the node, out of the way of the next one.
-            Self::Full if sin < -0.95 => sideways(24.0, ASCENT - radius - self.margin()),
-            Self::Full => sideways(24.0, -14.0),
-            Self::Brief if cos.abs() < 0.25 => upright(38.0, 28.0),
-            Self::Brief => sideways(20.0, -2.0),
-            Self::Narrow if sin < -0.95 => sideways(18.0, -10.0),
+            Self::Stacked if is_top_node => beside(24.0, -14.0),
+            Self::Stacked => above_or_below(53.0, 30.0),
+            // The top node's label starts level with the node's upper edge, to stay clear of the next node.
+            Self::Full if is_top_node => beside(24.0, ASCENT - radius - self.margin()),
+            Self::Full => beside(24.0, -14.0),
+            Self::Brief if cos.abs() < 0.25 => above_or_below(38.0, 28.0),
+            Self::Brief => beside(20.0, -2.0),
+            Self::Narrow if is_top_node => beside(18.0, -10.0),
             Self::Narrow => (Point::new(0.0, radius + 28.0), Align::Middle),
-            Self::Terse if cos.abs() < 0.8 => upright(28.0, 24.0),
-            Self::Terse => sideways(14.0, -2.0),
-            Self::Bare if cos.abs() < 0.8 => upright(11.0, 19.0),
-            Self::Bare | Self::Silent => sideways(11.0, 4.0),
+            Self::Terse if cos.abs() < 0.8 => above_or_below(28.0, 24.0),
+            Self::Terse => beside(14.0, -2.0),
+            Self::Bare if cos.abs() < 0.8 => above_or_below(11.0, 19.0),
+            Self::Bare | Self::Silent => beside(11.0, 4.0),
         }
     }
 
-    /// What is written covers this, if its first line starts at `label`.
+    /// The rectangle that a label covers if its first line is anchored at `label`.
     pub(super) fn label_box(self, label: Point, align: Align) -> Rect {
         let (width, height) = self.size();
         let x = match align {
@@ -128,15 +137,15 @@ impl Density {
         Rect::new(x, label.y - ASCENT, width, height)
     }
 
-    /// The box around a node at the origin and what is written beside it.
-    pub(super) fn surroundings(self, angle: f64, radius: f64) -> Rect {
+    /// The rectangle that encloses a node and its label, relative to the node's centre.
+    pub(super) fn bounding_box(self, angle: f64, radius: f64) -> Rect {
         let (label, align) = self.label(angle, radius);
-        let words = self.label_box(label, align);
+        let text = self.label_box(label, align);
         let body = Rect::around(Point::default(), radius + self.margin());
-        let (x, y) = (words.x.min(body.x), words.y.min(body.y));
+        let (x, y) = (text.x.min(body.x), text.y.min(body.y));
         let (right, bottom) = (
-            words.right().max(body.right()),
-            words.bottom().max(body.bottom()),
+            text.right().max(body.right()),
+            text.bottom().max(body.bottom()),
         );
         Rect::new(x, y, right - x, bottom - y)
     }

@@ -1,4 +1,6 @@
-//! A node in words, under the subjects that do not draw the ring. Its button, the strip and the table share them.
+//! Describes a node in text for the subjects without a ring: Merges, Tombstones and Scaling.
+//!
+//! The node's button, the selection strip and the Table view all use these descriptions.
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
@@ -9,10 +11,10 @@ use crate::format::{percent, thousands};
 use crate::lab::state::{LabState, Selection};
 use crate::subject::Subject;
 
-/// The most elements that a cell names.
-const MOST_NAMES: usize = 8;
+/// The maximum number of elements that a cell lists by name.
+const MAX_NAMES: usize = 8;
 
-/// The names of the cells of [`cells`].
+/// The column names for the values that [`cells`] returns.
 pub(super) const fn columns(subject: Subject) -> &'static [&'static str] {
     if subject.shows_sets() {
         &["elements", "tombstones"]
@@ -21,14 +23,14 @@ pub(super) const fn columns(subject: Subject) -> &'static [&'static str] {
     }
 }
 
-/// The facts of a node. One that is not running has fewer cells than there are columns.
+/// A node's value for each of the [`columns`]. A node that is not running has only its status.
 pub(super) fn cells(snapshot: &Snapshot, node: &NodeView, state: LabState) -> Vec<String> {
     let status = status(snapshot, node).to_owned();
     match (replica(snapshot, node.id), state.subject.get().shows_sets()) {
         (None, _) => vec![status],
         (Some(replica), true) => vec![
             list(
-                replica.elements.iter().map(|it| it.name.as_str()),
+                replica.elements.iter().map(|element| element.name.as_str()),
                 replica.elements.len(),
             ),
             tombstones(state, node.id),
@@ -37,21 +39,20 @@ pub(super) fn cells(snapshot: &Snapshot, node: &NodeView, state: LabState) -> Ve
     }
 }
 
-/// The cells with their names, as one line.
+/// All of a node's values on one line, each after its column name.
 pub(super) fn line(snapshot: &Snapshot, node: &NodeView, state: LabState) -> String {
     if replica(snapshot, node.id).is_none() {
         return "not running".into();
     }
-    let named = columns(state.subject.get())
+    let pairs: Vec<_> = columns(state.subject.get())
         .iter()
-        .zip(cells(snapshot, node, state));
-    let named: Vec<_> = named
+        .zip(cells(snapshot, node, state))
         .map(|(name, cell)| format!("{name}: {cell}"))
         .collect();
-    named.join("; ")
+    pairs.join("; ")
 }
 
-/// What a node's process is doing, in a word or two.
+/// The state of a node's process, as a short label.
 pub(super) fn status(snapshot: &Snapshot, node: &NodeView) -> &'static str {
     match node.process {
         ProcessState::Crashed => "crashed",
@@ -65,38 +66,48 @@ pub(super) fn status(snapshot: &Snapshot, node: &NodeView) -> &'static str {
 
 /// Whether a node cannot reach the larger side of a partition.
 fn is_cut_off(snapshot: &Snapshot, node: NodeId) -> bool {
-    let hub = snapshot
+    // Test the link to one node of the largest side, or to the leader if the voters are not partitioned.
+    let reference = snapshot
         .sides
         .first()
         .map(|side| side[0])
         .or(snapshot.leader);
-    hub.is_some_and(|hub| {
+    reference.is_some_and(|reference| {
         let mut links = snapshot.links.iter();
-        links.any(|link| (link.a, link.b) == (hub.min(node), hub.max(node)) && link.state.is_cut())
+        links.any(|link| {
+            (link.a, link.b) == (reference.min(node), reference.max(node)) && link.state.is_cut()
+        })
     })
 }
 
+/// Looks up a node in the snapshot.
 pub(super) fn find(snapshot: &Snapshot, node: NodeId) -> Option<&NodeView> {
     snapshot.nodes.iter().find(|view| view.id == node)
 }
 
+/// Looks up a node's set replica. A node that is not running has none.
 pub(super) fn replica(snapshot: &Snapshot, node: NodeId) -> Option<&ReplicaView> {
-    snapshot.sets.replicas.iter().find(|it| it.node == node)
-}
-
-fn tombstones(state: LabState, node: NodeId) -> String {
-    let all = &state.notes.read_untracked().stage.replicas;
-    let details = all.iter().find(|it| it.node == node);
-    let names = details
+    snapshot
+        .sets
+        .replicas
         .iter()
-        .flat_map(|it| &it.tombstones)
-        .map(|((name, _), _)| name.as_str());
-    list(names, details.map_or(0, |it| it.tombstone_count))
+        .find(|replica| replica.node == node)
 }
 
-/// The first of `count` names, and the number of the others.
+/// Lists the elements for which a node has tombstones.
+fn tombstones(state: LabState, node: NodeId) -> String {
+    let replicas = &state.notes.read_untracked().stage.replicas;
+    let replica = replicas.iter().find(|replica| replica.node == node);
+    let names = replica
+        .iter()
+        .flat_map(|replica| &replica.tombstones)
+        .map(|((name, _), _)| name.as_str());
+    list(names, replica.map_or(0, |replica| replica.tombstone_count))
+}
+
+/// Joins the first [`MAX_NAMES`] of `count` names, and says how many are omitted.
 fn list<'a>(names: impl Iterator<Item = &'a str>, count: usize) -> String {
-    let first: Vec<_> = names.take(MOST_NAMES).collect();
+    let first: Vec<_> = names.take(MAX_NAMES).collect();
     match count - first.len() {
         _ if first.is_empty() => "none".into(),
         0 => first.join(", "),
@@ -104,7 +115,7 @@ fn list<'a>(names: impl Iterator<Item = &'a str>, count: usize) -> String {
     }
 }
 
-/// The button that selects a node. Of the buttons in one group, only one is a tab stop.
+/// A button that selects or deselects a node. Only the first button of a group is a tab stop.
 pub(super) fn node_button(node: NodeId, is_first: Signal<bool>, content: AnyView) -> AnyView {
     let state = expect_context::<LabState>();
     let label = state.view(move |snapshot| {

@@ -1,6 +1,6 @@
-//! A node under the subject Elections: its shape, role, numbers and one remark.
+//! Derives the shape and the label of each node for the subject Elections.
 //!
-//! The canvas, the labels for screen readers and the table all take their text from here.
+//! The canvas, the screen reader labels and the Table view all take their text from here.
 
 use quorate_base::NodeId;
 use quorate_raft::Role;
@@ -12,57 +12,58 @@ use crate::shared::canvas::GlyphKind;
 /// Shown in place of a worker's term and log.
 const NO_VOTE: &str = "no vote";
 
-/// A node as it is drawn and read out.
+/// Everything that the ring shows about one node.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Figure {
-    /// Who it is.
+    /// The node's ID.
     pub(super) node: NodeId,
-    /// Its name.
+    /// The name inside the shape, such as `n1`.
     pub(super) name: String,
-    /// Its shape.
+    /// The shape, which stands for the role.
     pub(super) kind: GlyphKind,
-    /// The term that colours it.
+    /// The node's term, which determines its colour.
     pub(super) term: u64,
-    /// Whether it has a vote.
-    pub(super) votes: bool,
-    /// Whether it has an election timer.
-    pub(super) timed: bool,
-    /// Its role in words.
+    /// Whether the node runs Raft. Voters and learners do, and workers do not.
+    pub(super) runs_raft: bool,
+    /// Whether its election timer is running.
+    pub(super) has_timer: bool,
+    /// The name of its role.
     pub(super) title: &'static str,
-    /// Its numbers, one line or two.
-    pub(super) numbers: [String; 2],
-    /// What is remarkable about it.
+    /// The lines of the label that give the term. A line that is not needed is empty.
+    pub(super) lines: [String; 2],
+    /// A note about an unusual state, such as a lagging log.
     pub(super) remark: Option<Remark>,
 }
 
 /// One short line about a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Remark {
-    /// The line.
+    /// The text of the line.
     pub(super) text: String,
-    /// How it is meant.
+    /// The tone, which determines the colour.
     pub(super) tone: Tone,
 }
 
-/// How a remark is meant.
+/// Whether a remark reports a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tone {
-    /// For information.
+    /// The remark only informs.
     Plain,
-    /// Something is wrong.
+    /// The remark reports a problem.
     Bad,
 }
 
-/// What the remarks about all nodes need to know about the cluster.
+/// The cluster-wide facts that are needed to describe a single node.
 #[derive(Debug)]
 pub(super) struct Cluster<'a> {
     snapshot: &'a Snapshot,
     voters: usize,
-    last_index: u64,
+    /// The last index of the leader's log, or 0 if there is no leader.
+    leader_last_index: u64,
 }
 
 impl<'a> Cluster<'a> {
-    /// Looks at `snapshot` once.
+    /// Collects the facts from `snapshot`.
     pub(super) fn new(snapshot: &'a Snapshot) -> Self {
         let raft = |node: &'a NodeView| node.raft.as_ref();
         let leader = snapshot
@@ -72,16 +73,16 @@ impl<'a> Cluster<'a> {
         Self {
             snapshot,
             voters: snapshot.log.voters.len(),
-            last_index: leader.and_then(raft).map_or(0, |raft| raft.last_index),
+            leader_last_index: leader.and_then(raft).map_or(0, |raft| raft.last_index),
         }
     }
 
-    /// How many nodes vote.
+    /// The number of voters.
     pub(super) fn voters(&self) -> usize {
         self.voters
     }
 
-    /// What is said of `node` where there is room for `density`.
+    /// Describes `node` with as much text as `density` allows.
     pub(super) fn figure(&self, node: &NodeView, density: Density) -> Figure {
         let has_remark = matches!(density, Density::Stacked | Density::Full);
         Figure {
@@ -89,34 +90,36 @@ impl<'a> Cluster<'a> {
             name: node.id.to_string(),
             kind: kind(node),
             term: node.raft.as_ref().map_or(0, |raft| raft.term),
-            votes: node.raft.is_some(),
-            timed: is_timed(node),
+            runs_raft: node.raft.is_some(),
+            has_timer: is_timed(node),
             title: title(self.snapshot, node),
-            numbers: self.numbers(node, density),
+            lines: self.lines(node, density),
             remark: if has_remark { self.remark(node) } else { None },
         }
     }
 
-    fn numbers(&self, node: &NodeView, density: Density) -> [String; 2] {
-        let one = |line: String| [line, String::new()];
+    /// The lines with the term. At the narrow densities, they also include the role.
+    fn lines(&self, node: &NodeView, density: Density) -> [String; 2] {
+        let one_line = |line: String| [line, String::new()];
         let title = title(self.snapshot, node);
         match (density, &node.raft) {
             (Density::Stacked | Density::Full | Density::Brief, Some(raft)) => {
-                one(format!("term {}", raft.term))
+                one_line(format!("term {}", raft.term))
             }
             (Density::Stacked | Density::Full | Density::Brief | Density::Terse, None) => {
-                one(NO_VOTE.to_owned())
+                one_line(NO_VOTE.to_owned())
             }
             (Density::Narrow | Density::Terse, Some(raft)) => [
                 title.replace("Pre-candidate", "Pre-vote"),
                 format!("term {}", raft.term),
             ],
             (Density::Narrow, None) => [title.to_owned(), NO_VOTE.to_owned()],
-            (Density::Bare, Some(raft)) => one(format!("term {}", raft.term)),
-            (Density::Bare, None) | (Density::Silent, _) => one(String::new()),
+            (Density::Bare, Some(raft)) => one_line(format!("term {}", raft.term)),
+            (Density::Bare, None) | (Density::Silent, _) => one_line(String::new()),
         }
     }
 
+    /// The most important remark that applies to `node`, if any.
     fn remark(&self, node: &NodeView) -> Option<Remark> {
         let bad = |text: String| {
             Some(Remark {
@@ -136,17 +139,21 @@ impl<'a> Cluster<'a> {
         if raft.tail.iter().any(is_lost) {
             return bad("lost a committed entry".into());
         }
-        // A follower drops everything from its first conflict on.
-        let doomed = raft
+        // A follower discards its first conflicting entry and all later ones.
+        let discarded = raft
             .tail
             .iter()
             .skip_while(|cell| !cell.conflicting)
             .count();
-        if doomed > 0 {
-            // Only the end of the log is shown here; there may be more before it.
-            let more = if doomed == raft.tail.len() { "+" } else { "" };
-            let entries = if doomed == 1 { "entry" } else { "entries" };
-            return bad(format!("{doomed}{more} {entries} will be overwritten"));
+        if discarded > 0 {
+            // The snapshot has only the tail of the log, so earlier entries may conflict too.
+            let more = if discarded == raft.tail.len() {
+                "+"
+            } else {
+                ""
+            };
+            let entries = if discarded == 1 { "entry" } else { "entries" };
+            return bad(format!("{discarded}{more} {entries} will be overwritten"));
         }
         if node.process == ProcessState::Crashed {
             return plain(format!("log on disk up to {}", raft.stable_index));
@@ -163,7 +170,7 @@ impl<'a> Cluster<'a> {
             }
             _ => {}
         }
-        let behind = self.last_index.saturating_sub(raft.last_index);
+        let behind = self.leader_last_index.saturating_sub(raft.last_index);
         if behind >= 5 {
             return plain(format!("{behind} entries behind"));
         }
@@ -174,7 +181,7 @@ impl<'a> Cluster<'a> {
         self.voters / 2 + 1
     }
 
-    /// How many voters a node reaches, itself included, if they are no quorum.
+    /// The number of voters on a node's side of a partition, if they are fewer than a quorum.
     fn reach_without_quorum(&self, node: NodeId) -> Option<usize> {
         let side = self
             .snapshot
@@ -199,7 +206,7 @@ pub(super) fn kind(node: &NodeView) -> GlyphKind {
     }
 }
 
-/// The role of a node in words.
+/// The name of a node's role.
 pub(super) fn title(snapshot: &Snapshot, node: &NodeView) -> &'static str {
     match kind(node) {
         GlyphKind::Leader => "Leader",
@@ -214,7 +221,7 @@ pub(super) fn title(snapshot: &Snapshot, node: &NodeView) -> &'static str {
     }
 }
 
-/// Whether a node has an election timer that runs.
+/// Whether a node's election timer is running.
 pub(super) fn is_timed(node: &NodeView) -> bool {
     node.process != ProcessState::Crashed
         && node
@@ -223,7 +230,7 @@ pub(super) fn is_timed(node: &NodeView) -> bool {
             .is_some_and(|raft| raft.timer_permille.is_some())
 }
 
-/// A node in one sentence, for those who hear the page.
+/// Describes a node for screen readers.
 pub(super) fn spoken(snapshot: &Snapshot, node: &NodeView) -> String {
     match &node.raft {
         Some(raft) => format!(
@@ -237,16 +244,16 @@ pub(super) fn spoken(snapshot: &Snapshot, node: &NodeView) -> String {
     }
 }
 
-/// Who a node is, in a few words.
-pub(super) fn standing(snapshot: &Snapshot, node: &NodeView) -> String {
+/// A node's role and term, such as `Leader · term 3`.
+pub(super) fn role_and_term(snapshot: &Snapshot, node: &NodeView) -> String {
     match &node.raft {
         Some(raft) => format!("{} · term {}", title(snapshot, node), raft.term),
         None => title(snapshot, node).to_owned(),
     }
 }
 
-/// The numbers of a node on one line.
-pub(super) fn facts(node: &NodeView) -> String {
+/// A node's last, stable and commit indexes on one line.
+pub(super) fn log_summary(node: &NodeView) -> String {
     match &node.raft {
         Some(raft) => format!(
             "last {} · on disk {} · commit {}",
@@ -256,8 +263,8 @@ pub(super) fn facts(node: &NodeView) -> String {
     }
 }
 
-/// How safe an entry is, as the shape of its cell says it.
-pub(super) const fn safety_word(safety: Safety) -> &'static str {
+/// The label for how durable a log entry is.
+pub(super) const fn safety_label(safety: Safety) -> &'static str {
     match safety {
         Safety::Volatile => "in memory",
         Safety::Durable => "on disk",
@@ -347,7 +354,7 @@ pub(super) mod tests {
             Density::Bare,
         ] {
             let figure = cluster.figure(&snapshot.nodes[0], density);
-            assert!(!figure.numbers[0].is_empty(), "{density:?}");
+            assert!(!figure.lines[0].is_empty(), "{density:?}");
         }
     }
 
@@ -356,7 +363,7 @@ pub(super) mod tests {
         let mut snapshot = fresh();
         snapshot.nodes[0].cpu_permille = 420;
         let figure = Cluster::new(&snapshot).figure(&snapshot.nodes[0], Density::Brief);
-        assert_eq!(figure.numbers[0], "term 0");
+        assert_eq!(figure.lines[0], "term 0");
     }
 
     #[test]

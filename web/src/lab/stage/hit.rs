@@ -1,25 +1,24 @@
-//! The buttons over the picture: one per node, and one per link of the selected node.
+//! The buttons over the ring's canvas: one for each node, and one for each link of the selected node.
 //!
-//! Twenty nodes have a hundred and ninety links; as many tab stops would bury the rest of the
-//! page. So the nodes are one tab stop, with arrow keys from one to the next, and only the links
-//! of the selected node have buttons, again as one tab stop.
+//! Twenty nodes have 190 links, which would be far too many tab stops. So all nodes share one tab stop, and the arrow
+//! keys move between them. Only the selected node's links have buttons, and they share a second tab stop.
 
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use quorate_base::NodeId;
 
 use super::figure::spoken;
-use super::hover::{link_words, since};
-use super::scene::Laid;
+use super::hover::{describe_link, explain_role};
+use super::scene::SizedScene;
 use crate::lab::arrows::move_focus;
 use crate::lab::state::{LabState, Selection};
 use crate::shared::canvas::Point;
 
-/// The buttons.
+/// The two groups of buttons.
 #[component]
-pub(super) fn Hits(
-    /// Where everything stands.
-    laid: Memo<Option<Laid>>,
+pub(super) fn NodeAndLinkButtons(
+    /// The scene that gives the buttons their positions.
+    sized_scene: Memo<Option<SizedScene>>,
 ) -> impl IntoView {
     let state = expect_context::<LabState>();
     let nodes = Memo::new(move |_| {
@@ -32,7 +31,7 @@ pub(super) fn Hits(
             .collect::<Vec<_>>()
     });
     let last_focus = RwSignal::new(None::<NodeId>);
-    // Of the nodes, the selected one is the tab stop, else the one that had the focus last.
+    // The tab stop is the selected node, or else the last focused node, or else the first node.
     let tab_stop = Memo::new(move |_| {
         let nodes = nodes.read();
         let selected = match state.selection.get() {
@@ -47,50 +46,51 @@ pub(super) fn Hits(
     view! {
         <div role="group" aria-label="Nodes" on:keydown=move |event| move_focus(&event)>
             <For each=move || nodes.get() key=|node| *node let:node>
-                <NodeHit node laid tab_stop last_focus />
+                <NodeButton node sized_scene tab_stop last_focus />
             </For>
         </div>
-        <LinkHits laid />
+        <LinkButtons sized_scene />
     }
 }
 
+/// The button over one node.
 #[component]
-fn NodeHit(
+fn NodeButton(
     node: NodeId,
-    laid: Memo<Option<Laid>>,
+    sized_scene: Memo<Option<SizedScene>>,
     tab_stop: Memo<Option<NodeId>>,
     last_focus: RwSignal<Option<NodeId>>,
 ) -> impl IntoView {
     let state = expect_context::<LabState>();
     let style = Memo::new(move |_| {
-        let laid = laid.read();
-        let Laid { scene, extent } = laid.as_ref()?;
+        let sized_scene = sized_scene.read();
+        let SizedScene { scene, extent } = sized_scene.as_ref()?;
         let place = scene.ring.place(node)?;
-        let side = scene.ring.reach() * 2.0 * extent.unit;
+        let diameter = scene.ring.hit_radius() * 2.0 * extent.unit;
         Some(format!(
-            "{};width:{side:.1}px;height:{side:.1}px",
+            "{};width:{diameter:.1}px;height:{diameter:.1}px",
             position(place.at, extent.unit)
         ))
     });
     let label = Memo::new(move |_| {
-        let picture = state.reading.read();
-        let Some(view) = picture.nodes.iter().find(|view| view.id == node) else {
+        let snapshot = state.reading.read();
+        let Some(view) = snapshot.nodes.iter().find(|view| view.id == node) else {
             return node.to_string();
         };
-        spoken(&picture, view)
+        spoken(&snapshot, view)
     });
-    let is_pointed_at = RwSignal::new(false);
-    // It searches the history, which is too much work for all nodes all the time.
-    let tip = move || {
-        let is_wanted = is_pointed_at.get() || last_focus.get() == Some(node);
+    let is_hovered = RwSignal::new(false);
+    // Explaining a role searches the history, which is slow. So only the hovered or focused node gets an explanation.
+    let tooltip = move || {
+        let is_wanted = is_hovered.get() || last_focus.get() == Some(node);
         if !is_wanted {
             return label.get();
         }
-        let (picture, end) = (state.reading.read(), state.run.read().end);
-        let since = state.with_history(|history| since(history, &picture, node, end));
-        format!("{}. {}", label.get(), since.unwrap_or_default())
+        let (snapshot, end) = (state.reading.read(), state.run.read().end);
+        let explanation = state.with_history(|history| explain_role(history, &snapshot, node, end));
+        format!("{}. {}", label.get(), explanation.unwrap_or_default())
     };
-    let choose = move |event: MouseEvent| {
+    let select = move |event: MouseEvent| {
         event.stop_propagation();
         state.selection.set(Selection::Node(node));
     };
@@ -103,25 +103,25 @@ fn NodeHit(
             tabindex=move || if tab_stop.get() == Some(node) { "0" } else { "-1" }
             aria-pressed=move || (state.selection.get() == Selection::Node(node)).to_string()
             aria-label=label
-            title=tip
+            title=tooltip
             data-tip
-            on:mouseenter=move |_| is_pointed_at.set(true)
-            on:mouseleave=move |_| is_pointed_at.set(false)
+            on:mouseenter=move |_| is_hovered.set(true)
+            on:mouseleave=move |_| is_hovered.set(false)
             on:focus=move |_| last_focus.set(Some(node))
-            on:click=choose
+            on:click=select
         ></button>
     }
 }
 
-/// The buttons on the links of the selected node, or of the first end of the selected link.
+/// The buttons on the links of one node, the *hub*. This is the selected node, or one end of the selected link.
 #[component]
-fn LinkHits(laid: Memo<Option<Laid>>) -> impl IntoView {
+fn LinkButtons(sized_scene: Memo<Option<SizedScene>>) -> impl IntoView {
     let state = expect_context::<LabState>();
     let hub = Memo::new(
-        move |before: Option<&Option<NodeId>>| match state.selection.get() {
+        move |previous_hub: Option<&Option<NodeId>>| match state.selection.get() {
             Selection::Node(node) => Some(node),
-            // The buttons stay where they are while one of them is selected.
-            Selection::Link(a, b) => before
+            // Keep the hub when one of its links is selected, so that the buttons stay in place.
+            Selection::Link(a, b) => previous_hub
                 .copied()
                 .flatten()
                 .filter(|hub| [a, b].contains(hub))
@@ -130,13 +130,16 @@ fn LinkHits(laid: Memo<Option<Laid>>) -> impl IntoView {
         },
     );
     let links = Memo::new(move |_| {
-        let (Some(hub), Some(Laid { scene, .. })) = (hub.get(), &*laid.read()) else {
+        let (Some(hub), Some(SizedScene { scene, .. })) = (hub.get(), &*sized_scene.read()) else {
             return Vec::new();
         };
-        // Only the links to voters get a button, or a crowd would have fifty.
-        let others = scene.figures.iter().filter(|other| other.votes);
-        let others = others.map(|figure| figure.node).filter(|node| *node != hub);
-        others.map(|node| (hub.min(node), hub.max(node))).collect()
+        // Links to workers get no button. Otherwise a large cluster would have fifty of them.
+        scene
+            .figures
+            .iter()
+            .filter(|other| other.runs_raft && other.node != hub)
+            .map(|other| (hub.min(other.node), hub.max(other.node)))
+            .collect()
     });
     view! {
         <div
@@ -146,34 +149,39 @@ fn LinkHits(laid: Memo<Option<Laid>>) -> impl IntoView {
             on:keydown=move |event| move_focus(&event)
         >
             <For each=move || links.get() key=|link| *link let:link>
-                <LinkHit link links laid />
+                <LinkButton link links sized_scene />
             </For>
         </div>
     }
 }
 
+/// The button on one link. `links` has all links of the group.
 #[component]
-fn LinkHit(
+fn LinkButton(
     link: (NodeId, NodeId),
     links: Memo<Vec<(NodeId, NodeId)>>,
-    laid: Memo<Option<Laid>>,
+    sized_scene: Memo<Option<SizedScene>>,
 ) -> impl IntoView {
     let state = expect_context::<LabState>();
-    let selection = Selection::Link(link.0, link.1);
+    let (a, b) = link;
+    let selection = Selection::Link(a, b);
     let style = Memo::new(move |_| {
-        let laid = laid.read();
-        let Laid { scene, extent } = laid.as_ref()?;
-        Some(position(scene.ring.bead(link.0, link.1)?, extent.unit))
+        let sized_scene = sized_scene.read();
+        let SizedScene { scene, extent } = sized_scene.as_ref()?;
+        Some(position(
+            scene.ring.link_button_position(a, b)?,
+            extent.unit,
+        ))
     });
     let label = Memo::new(move |_| {
-        let state = link_words(&state.reading.read(), link);
-        format!("Link {}–{}, {state}", link.0, link.1)
+        let condition = describe_link(&state.reading.read(), link);
+        format!("Link {a}–{b}, {condition}")
     });
     let is_tab_stop = move || match state.selection.get() {
-        Selection::Link(a, b) => (a, b) == link,
+        selected @ Selection::Link(..) => selected == selection,
         _ => links.read().first() == Some(&link),
     };
-    let choose = move |event: MouseEvent| {
+    let select = move |event: MouseEvent| {
         event.stop_propagation();
         state.selection.set(selection);
     };
@@ -187,12 +195,12 @@ fn LinkHit(
             aria-label=label
             title=label
             data-tip
-            on:click=choose
+            on:click=select
         ></button>
     }
 }
 
-/// The style that puts a button on a point of the picture.
+/// The CSS that places a button at a point of the canvas. `unit` is the number of CSS pixels per canvas unit.
 pub(super) fn position(at: Point, unit: f64) -> String {
     format!("left:{:.1}px;top:{:.1}px", at.x * unit, at.y * unit)
 }

@@ -1,4 +1,4 @@
-//! The tooltips of messages, links and nodes.
+//! Builds the tooltips of the messages, links and nodes on the ring.
 
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{FlightView, History, LaneRole, LinkState, Snapshot};
@@ -10,25 +10,28 @@ use crate::format;
 use crate::lab::why;
 use crate::shared::canvas::Point;
 
-/// How near to a message a pointer has to be.
-const REACH: f64 = 9.0;
+/// The maximum distance from the pointer to a message that it hovers over.
+const HOVER_DISTANCE: f64 = 9.0;
 
-/// The nearest message, or else the link; nothing beside them.
-pub(super) fn words_at(scene: &Scene, picture: &Snapshot, at: Point, motion: Motion) -> String {
-    let place = |flight| Some(place_of(scene, flight, picture.now, motion)?.distance(at));
-    let flights = picture.flights.iter();
-    let near = flights.filter_map(|flight| Some((place(flight)?, flight)));
-    let nearest = near.min_by(|a, b| a.0.total_cmp(&b.0));
-    match nearest.filter(|(distance, _)| *distance <= REACH) {
-        Some((_, flight)) => message(flight, picture.now),
+/// The tooltip at a point: that of the nearest message, or else of the nearest link. It is empty if neither is near.
+pub(super) fn tooltip_at(scene: &Scene, snapshot: &Snapshot, at: Point, motion: Motion) -> String {
+    let distance_to =
+        |flight| Some(message_position(scene, flight, snapshot.now, motion)?.distance(at));
+    let nearest = snapshot
+        .flights
+        .iter()
+        .filter_map(|flight| Some((distance_to(flight)?, flight)))
+        .min_by(|(a, _), (b, _)| a.total_cmp(b));
+    match nearest.filter(|(distance, _)| *distance <= HOVER_DISTANCE) {
+        Some((_, flight)) => message(flight, snapshot.now),
         None => link_at(scene, at).map_or_else(String::new, |(a, b)| {
-            format!("Link {a}–{b}: {}", link_words(picture, (a, b)))
+            format!("Link {a}–{b}: {}", describe_link(snapshot, (a, b)))
         }),
     }
 }
 
-/// Where a message is drawn.
-pub(super) fn place_of(
+/// The position of a message at `now`, or `None` if its sender or receiver has left the cluster.
+pub(super) fn message_position(
     scene: &Scene,
     flight: &FlightView,
     now: Micros,
@@ -38,8 +41,8 @@ pub(super) fn place_of(
     Some(trip.position(flight, now, &scene.division, motion).at)
 }
 
-/// The state of a link in words.
-pub(super) fn link_words(snapshot: &Snapshot, (a, b): (NodeId, NodeId)) -> String {
+/// Describes the state of the link between two nodes. The lower ID must come first.
+pub(super) fn describe_link(snapshot: &Snapshot, (a, b): (NodeId, NodeId)) -> String {
     let link = snapshot
         .links
         .iter()
@@ -47,7 +50,7 @@ pub(super) fn link_words(snapshot: &Snapshot, (a, b): (NodeId, NodeId)) -> Strin
     link.map_or_else(|| "connected".to_owned(), |link| link_state(link.state))
 }
 
-/// What is wrong with a link.
+/// Describes a link's fault.
 pub(super) fn link_state(state: LinkState) -> String {
     match state {
         LinkState::Cut => "cut".to_owned(),
@@ -57,22 +60,22 @@ pub(super) fn link_state(state: LinkState) -> String {
     }
 }
 
-/// Since when a node has the role that it has in the picture, and why, in a run that lasts until `end`.
-pub(super) fn since(
+/// Says since when a node has had its current role, and why. `end`, the end of the run, determines the time format.
+pub(super) fn explain_role(
     history: &History,
-    picture: &Snapshot,
+    snapshot: &Snapshot,
     node: NodeId,
     end: Micros,
 ) -> Option<String> {
     let span = history
         .roles(node)
         .iter()
-        .rfind(|span| span.from <= picture.now)?;
+        .rfind(|span| span.from <= snapshot.now)?;
     let why = match span.role {
         LaneRole::Leader => "a majority voted for it",
         LaneRole::Candidate => "it started this term and does not have a majority yet",
         LaneRole::PreCandidate => "it starts a new term only if a majority would vote for it",
-        LaneRole::Follower if picture.log.learners.contains(&node) => {
+        LaneRole::Follower if snapshot.log.learners.contains(&node) => {
             "it receives the log but does not vote"
         }
         LaneRole::Follower if span.term == 0 => "every voter starts as a follower",
@@ -80,12 +83,10 @@ pub(super) fn since(
         LaneRole::Worker => "it serves requests but does not vote",
         LaneRole::Off => "it is not running",
     };
-    // Rows are kept of the recent past only.
-    let mut rows = history
+    // The history keeps only recent events, so the event that caused the role may be gone.
+    let event = history
         .events()
-        .filter(|row| row.at == span.from && row.node == Some(node));
-    let event = rows
-        .next()
+        .find(|row| row.at == span.from && row.node == Some(node))
         .map(|row| format!(" ({})", row.text))
         .unwrap_or_default();
     Some(format!(
@@ -94,7 +95,7 @@ pub(super) fn since(
     ))
 }
 
-/// `n1 to n3: append 53, term 2, in flight for 4 ms.`, and what it is for.
+/// Describes a message, such as `n1 to n3: append 53, term 2, in flight for 4 ms.`, and then explains its purpose.
 pub(super) fn message(flight: &FlightView, now: Micros) -> String {
     let FlightView {
         from,
@@ -109,10 +110,10 @@ pub(super) fn message(flight: &FlightView, now: Micros) -> String {
     } else {
         String::new()
     };
-    let way = format::span(now.since(sent));
-    let end = if flight.lost { "; it will be lost" } else { "" };
+    let elapsed = format::span(now.since(sent));
+    let loss = if flight.lost { "; it will be lost" } else { "" };
     let why = why::message(flight.kind);
-    format!("{from} to {to}: {label}{term}, in flight for {way}{end}. {why}")
+    format!("{from} to {to}: {label}{term}, in flight for {elapsed}{loss}. {why}")
 }
 
 #[cfg(test)]
@@ -126,15 +127,15 @@ mod tests {
 
     #[test]
     fn a_message_is_named_before_its_link() {
-        let mut picture = fresh();
-        let scene = selecting(&picture, crate::lab::state::Selection::Node(NodeId(1)));
+        let mut snapshot = fresh();
+        let scene = selecting(&snapshot, crate::lab::state::Selection::Node(NodeId(1)));
         let [a, b] = [0, 1].map(|place: usize| scene.ring.places[place].at);
         let middle = a.towards(b, 0.5);
         assert_eq!(
-            words_at(&scene, &picture, middle, Motion::Smooth),
+            tooltip_at(&scene, &snapshot, middle, Motion::Smooth),
             "Link n1–n2: connected"
         );
-        picture.flights = vec![FlightView {
+        snapshot.flights = vec![FlightView {
             id: 1,
             from: NodeId(1),
             to: NodeId(2),
@@ -145,15 +146,15 @@ mod tests {
             lost: true,
             label: "heartbeat".into(),
         }];
-        picture.now = Micros(4_000);
-        let words = words_at(&scene, &picture, middle, Motion::Smooth);
+        snapshot.now = Micros(4_000);
+        let tooltip = tooltip_at(&scene, &snapshot, middle, Motion::Smooth);
         assert_eq!(
-            words,
+            tooltip,
             "n1 to n2: heartbeat, term 2, in flight for 4 ms; it will be lost. \
              The leader sends heartbeats so that followers do not start an election."
         );
         assert_eq!(
-            words_at(&scene, &picture, Point::new(-90.0, -90.0), Motion::Smooth),
+            tooltip_at(&scene, &snapshot, Point::new(-90.0, -90.0), Motion::Smooth),
             ""
         );
     }

@@ -1,42 +1,50 @@
-//! The buttons on the messages of a paused run, for the keyboard: one tab stop, with arrow keys from one to the next.
+//! The buttons over the messages on the ring, which let keyboard users inspect them.
+//!
+//! The buttons share one tab stop, and the arrow keys move between them.
 
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use quorate_sim::FlightView;
 
 use super::hit::position;
-use super::hover::{message, place_of};
-use super::scene::Laid;
+use super::hover::{message, message_position};
+use super::scene::SizedScene;
 use super::trip::Motion;
 use crate::lab::arrows::move_focus;
 use crate::lab::state::{LabState, Selection};
 use crate::shared::canvas::ReducedMotion;
 
-/// The buttons. A message that moves could not be read.
+/// A button for each message in flight. They exist only while the run is paused, because a moving message cannot be
+/// read.
 #[component]
-pub(super) fn MessageHits(laid: Memo<Option<Laid>>) -> impl IntoView {
+pub(super) fn MessageButtons(sized_scene: Memo<Option<SizedScene>>) -> impl IntoView {
     let state = expect_context::<LabState>();
-    let reduced = ReducedMotion::query();
+    let reduced_motion = ReducedMotion::query();
     let flights = Memo::new(move |_| {
         if state.running.get() {
             return Vec::new();
         }
         state.frame.read().flights.clone()
     });
-    let hit = move |at: usize| {
-        let flight = Memo::new(move |_| flights.read().get(at).cloned());
+    let button = move |index: usize| {
+        let flight = Memo::new(move |_| flights.read().get(index).cloned());
         let style = move || {
-            let (laid, now) = (laid.read(), state.frame.read().now);
-            let Laid { scene, extent } = laid.as_ref()?;
-            let place = place_of(scene, flight.read().as_ref()?, now, Motion::of(reduced))?;
+            let (sized_scene, now) = (sized_scene.read(), state.frame.read().now);
+            let SizedScene { scene, extent } = sized_scene.as_ref()?;
+            let place = message_position(
+                scene,
+                flight.read().as_ref()?,
+                now,
+                Motion::of(reduced_motion),
+            )?;
             Some(position(place, extent.unit))
         };
-        let words = move || Some(message(flight.read().as_ref()?, state.frame.read().now));
+        let tooltip = move || Some(message(flight.read().as_ref()?, state.frame.read().now));
         let name = move || {
             let FlightView { from, to, .. } = *flight.read().as_ref()?;
             Some(format!("Message from {from} to {to}"))
         };
-        let choose_link = move |event: MouseEvent| {
+        let select_link = move |event: MouseEvent| {
             event.stop_propagation();
             if let Some(FlightView { from, to, .. }) = flight.get_untracked() {
                 state
@@ -49,11 +57,11 @@ pub(super) fn MessageHits(laid: Memo<Option<Laid>>) -> impl IntoView {
                 class="message-hit"
                 type="button"
                 style=style
-                tabindex=if at == 0 { "0" } else { "-1" }
+                tabindex=if index == 0 { "0" } else { "-1" }
                 aria-label=name
-                title=words
+                title=tooltip
                 data-tip
-                on:click=choose_link
+                on:click=select_link
             ></button>
         }
     };
@@ -65,7 +73,7 @@ pub(super) fn MessageHits(laid: Memo<Option<Laid>>) -> impl IntoView {
             hidden=move || count.get() == 0
             on:keydown=move |event| move_focus(&event)
         >
-            <For each=move || 0..count.get() key=|at| *at children=hit />
+            <For each=move || 0..count.get() key=|index| *index children=button />
         </div>
     }
 }

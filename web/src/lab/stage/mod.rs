@@ -1,11 +1,11 @@
-//! The stage: the cluster as it stands now, and the tools to break it.
+//! The stage, which shows the current state of the cluster and has the tools that inject faults.
 //!
-//! Each subject has its own picture: `replicas` for Merges and Tombstones, `fleet` for Scaling, and a ring beside
-//! `logs` for Elections. A table says the same in words.
+//! Each subject has its own view: `replicas` for Merges and Tombstones, `fleet` for Scaling, and `ring_view` beside
+//! `logs` for Elections. `tables` shows the same state as text.
 //!
-//! The ring is drawn on two canvases, because most of it stands still most of the time: the lower one is drawn when
-//! something happened, the upper one with every frame. Over both lie real buttons, one per node, per link of the
-//! selected node and per message of a paused run, so that a keyboard can reach everything that a pointer can.
+//! The ring uses two canvases, because most of it rarely changes. The lower canvas is redrawn after an event, and the
+//! upper one in every frame. HTML buttons lie over both, so that the keyboard can reach everything that the pointer
+//! can: the nodes, the links of the selected node, and the messages of a paused run.
 
 #![expect(
     unreachable_pub,
@@ -14,30 +14,30 @@
 
 mod arrows;
 mod density;
+mod division;
 mod edits;
 mod ellipse;
 mod facts;
+mod fault_menu;
 mod figure;
 mod fleet;
-mod ground;
 mod hit;
 mod hover;
-mod key;
+mod legend;
 mod logs;
 mod message_hit;
-mod more;
 mod motion;
 mod pick;
-mod picture;
 mod replicas;
 mod ring;
+mod ring_view;
 mod scene;
-mod side;
 mod size;
+mod static_layer;
 mod strip;
+mod tables;
 mod tools;
 mod trip;
-mod twin;
 
 use leptos::prelude::*;
 
@@ -47,27 +47,28 @@ use crate::lab::state::LabState;
 use crate::shared::icon::{Icon, IconName};
 use crate::subject::Subject;
 
-/// The stage, its tools, and the facts of what is selected.
+/// The stage, its toolbar, and the details of the selection.
 #[component]
 pub fn Stage() -> impl IntoView {
     let state = expect_context::<LabState>();
     let as_table = RwSignal::new(false);
-    // Merges and Tombstones share their cards, with whatever has been typed into them.
-    let kind = Memo::new(move |_| match state.subject.get() {
+    // Treat Merges and Tombstones as one subject here, so that switching between them keeps the text typed into the
+    // cards.
+    let view_subject = Memo::new(move |_| match state.subject.get() {
         Subject::Tombstones => Subject::Merges,
         other => other,
     });
-    let picture = move || match kind.get() {
+    let subject_view = move || match view_subject.get() {
         Subject::Elections => Step::Nodes.makes(move || {
-            view! { <div class="election-stage"><picture::Picture />{logs::table(state)}</div> }
+            view! { <div class="election-stage"><ring_view::RingView />{logs::table(state)}</div> }
         }),
         Subject::Scaling => Step::Nodes.makes(fleet::Fleet),
         Subject::Merges | Subject::Tombstones => Step::Nodes.makes(replicas::Replicas),
     };
     view! {
         <section class="stage" aria-label="Stage">
-            <Show when=move || as_table.get() fallback=move || picture>
-                <twin::Twin />
+            <Show when=move || as_table.get() fallback=move || subject_view>
+                <tables::Tables />
             </Show>
             <strip::Strip />
         </section>

@@ -1,28 +1,28 @@
-//! Draws what moves on the stage: election timers and messages.
+//! Draws the animated layer of the ring: election timers and messages in flight.
 
 use quorate_base::Micros;
 use quorate_sim::{FlightKind, FlightView, Snapshot};
 
-use super::ground::{timer_radius, timer_width};
 use super::ring::Density;
 use super::scene::Scene;
+use super::static_layer::{timer_radius, timer_width};
 use super::trip::{Motion, Position, Trip};
 use crate::shared::canvas::{Align, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, real};
 
-/// The longest trail behind a message.
-const TRAIL: f64 = 30.0;
-/// More labels than this are noise.
-const MOST_LABELS: usize = 9;
-/// Below this share of its time an election timer is shown as due.
+/// The maximum length of the trail behind a message.
+const MAX_TRAIL: f64 = 30.0;
+/// The maximum number of message labels. More would clutter the ring.
+const MAX_LABELS: usize = 9;
+/// An election timer gets the warning colour when less than this share of its time remains.
 const DUE_PERMILLE: u32 = 200;
-/// A message that is in flight for so many frames can be read.
-const READ_IN: u64 = 24;
+/// The number of frames that a message must be in flight for its label to be readable.
+const READABLE_FRAMES: u64 = 24;
 
-/// Which messages are labelled, where there is room: others would flicker by.
+/// Decides which messages get a label. The label of a fast message would only flicker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Captions {
-    /// Those that are in flight for so long.
-    shortest: Micros,
+    /// A message gets a label only if it is in flight for at least this long.
+    min_flight_time: Micros,
 }
 
 /// Draws the timers and messages of `snapshot` over `scene`.
@@ -34,43 +34,44 @@ pub(super) fn draw(
     captions: Captions,
 ) {
     draw_timers(pen, scene, snapshot, motion);
-    let is_read = |flight: &FlightView| flight.arrives.since(flight.sent) >= captions.shortest;
+    let is_readable =
+        |flight: &FlightView| flight.arrives.since(flight.sent) >= captions.min_flight_time;
     let has_room = matches!(
         scene.ring.density,
         Density::Stacked | Density::Full | Density::Brief | Density::Narrow
     );
     draw_busy_links(pen, scene, snapshot);
-    let mut drawn = Vec::new();
+    let mut labelled = Vec::new();
     for flight in &snapshot.flights {
         let Some(trip) = Trip::between(&scene.ring, flight.from, flight.to) else {
             continue;
         };
         let position = trip.position(flight, snapshot.now, &scene.division, motion);
         draw_flight(pen, flight, &trip, position);
-        drawn.extend((has_room && is_read(flight)).then_some((flight, trip, position)));
+        labelled.extend((has_room && is_readable(flight)).then_some((flight, trip, position)));
     }
-    if drawn.is_empty() {
+    if labelled.is_empty() {
         return;
     }
     // The labels come last and avoid the messages, so that neither covers the other.
-    let messages = drawn
+    let messages = labelled
         .iter()
         .map(|(.., position)| Rect::around(position.at, 4.0));
-    let mut taken: Vec<_> = scene.ring.obstacles().chain(messages).collect();
-    let most = taken.len() + MOST_LABELS;
-    for (flight, trip, position) in drawn {
-        if taken.len() < most {
-            draw_caption(pen, flight, &trip, position, &mut taken);
+    let mut occupied: Vec<_> = scene.ring.obstacles().chain(messages).collect();
+    let max_occupied = occupied.len() + MAX_LABELS;
+    for (flight, trip, position) in labelled {
+        if occupied.len() < max_occupied {
+            draw_caption(pen, flight, &trip, position, &mut occupied);
         }
     }
 }
 
-/// A link is visible for as long as it carries a message.
+/// Draws a line for each link that is carrying a message.
 fn draw_busy_links(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot) {
     let ring = &scene.ring;
     let stroke = Stroke::solid(pen.palette().structure.fade(0.6), 1.0);
     pen.lines(stroke, |lines| {
-        for flight in snapshot.flights.iter().filter(|it| !it.lost) {
+        for flight in snapshot.flights.iter().filter(|flight| !flight.lost) {
             if let (Some(from), Some(to)) = (ring.place(flight.from), ring.place(flight.to)) {
                 let (along, gap) = (from.at.direction(to.at), ring.clearance());
                 lines.add(from.at.moved(along, gap), to.at.moved(along, -gap));
@@ -79,6 +80,7 @@ fn draw_busy_links(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot) {
     });
 }
 
+/// Draws the remaining time of each election timer as an arc around its node.
 fn draw_timers(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot, motion: Motion) {
     let palette = pen.palette();
     for ((figure, place), node) in scene
@@ -87,18 +89,18 @@ fn draw_timers(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot, motion: Mo
         .zip(&scene.ring.places)
         .zip(&snapshot.nodes)
     {
-        let left = node.raft.as_ref().and_then(|raft| raft.timer_permille);
-        let Some(left) = left.filter(|_| figure.timed) else {
+        let timer = node.raft.as_ref().and_then(|raft| raft.timer_permille);
+        let Some(remaining) = timer.filter(|_| figure.has_timer) else {
             continue;
         };
-        let color = if left < DUE_PERMILLE {
+        let color = if remaining < DUE_PERMILLE {
             palette.warn
         } else {
             palette.second
         };
         let shown = match motion {
-            Motion::Smooth => left,
-            Motion::Stepwise => left.next_multiple_of(100),
+            Motion::Smooth => remaining,
+            Motion::Stepwise => remaining.next_multiple_of(100),
         };
         let turns = real(u64::from(shown.clamp(20, 1_000))) / 1_000.0;
         let radius = timer_radius(&scene.ring, figure.kind);
@@ -107,7 +109,7 @@ fn draw_timers(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot, motion: Mo
     }
 }
 
-/// The picture of a kind of message.
+/// The glyph for a kind of message.
 pub(super) const fn glyph(kind: FlightKind) -> GlyphKind {
     match kind {
         FlightKind::Append { .. } => GlyphKind::Append,
@@ -122,23 +124,25 @@ pub(super) const fn glyph(kind: FlightKind) -> GlyphKind {
     }
 }
 
+/// Draws a message and its trail.
 fn draw_flight(pen: &mut Pen<'_>, flight: &FlightView, trip: &Trip, position: Position) {
     let palette = pen.palette();
     let color = palette.term(flight.term).line;
     let tail = position
         .at
-        .moved(trip.direction, -TRAIL.min(position.travelled));
+        .moved(trip.direction, -MAX_TRAIL.min(position.travelled));
     pen.round_line(Stroke::solid(color.fade(0.45), 2.0), tail, position.at);
     let mark = Mark::new(position.at, 5.0, flight.term);
-    if position.dead {
+    if position.is_lost {
         pen.glyph(GlyphKind::Lost, mark);
         return;
     }
+    // An append with more entries is drawn longer.
     let stretch = match flight.kind {
         FlightKind::Append { entries } => 0.85 + 0.25 * real(u64::from(entries.clamp(1, 6))),
         _ => 1.0,
     };
-    // Bars lie along their way and triangles point it; all else stands upright.
+    // Bars and triangles point in the direction of travel. All other glyphs stay upright.
     let angle = match flight.kind {
         FlightKind::Append { .. }
         | FlightKind::Proposal
@@ -154,25 +158,25 @@ fn draw_flight(pen: &mut Pen<'_>, flight: &FlightView, trip: &Trip, position: Po
     pen.glyph(glyph(flight.kind), mark);
 }
 
-/// Writes what a message says on its outer side, unless something is written there already.
+/// Draws a message's label to the right of its path and adds it to `occupied`. Skips a label that would overlap.
 fn draw_caption(
     pen: &mut Pen<'_>,
     flight: &FlightView,
     trip: &Trip,
     position: Position,
-    written: &mut Vec<Rect>,
+    occupied: &mut Vec<Rect>,
 ) {
-    if flight.label.is_empty() || position.dead || flight.kind == FlightKind::Heartbeat {
+    if flight.label.is_empty() || position.is_lost || flight.kind == FlightKind::Heartbeat {
         return;
     }
     let right = trip.direction.right();
-    let at = position.at.moved(right, 12.0);
+    let anchor = position.at.moved(right, 12.0);
     let (align, nudge) = match right.x {
         x if x > 0.35 => (Align::Start, 0.0),
         x if x < -0.35 => (Align::End, 0.0),
         _ => (Align::Middle, if right.y > 0.0 { 4.0 } else { -2.0 }),
     };
-    let at = Point::new(at.x, at.y + 4.0 + nudge);
+    let at = Point::new(anchor.x, anchor.y + 4.0 + nudge);
     // The font is monospaced, so its text need not be measured.
     let width = 6.7 * real(flight.label.chars().count() as u64);
     let left = match align {
@@ -180,21 +184,22 @@ fn draw_caption(
         Align::Middle => at.x - width / 2.0,
         Align::End => at.x - width,
     };
-    let place = Rect::new(left, at.y - 10.0, width, 13.0);
-    if written.iter().any(|other| other.overlaps(place)) {
+    let bounds = Rect::new(left, at.y - 10.0, width, 13.0);
+    if occupied.iter().any(|other| other.overlaps(bounds)) {
         return;
     }
-    written.push(place);
+    occupied.push(bounds);
     pen.haloed(Font::Mono, align, pen.palette().second, at, &flight.label);
 }
 
-/// The messages that can be read when simulated time goes on by `pace` from frame to frame: in slow motion all,
-/// otherwise those of slow links.
+/// Chooses the messages to label when simulated time advances by `pace` per frame.
+///
+/// In slow motion and while paused, all messages are readable. Otherwise only those on slow links are.
 pub(super) fn captions(is_running: bool, pace: Micros) -> Captions {
     let is_slow = !is_running || pace < Micros(1_500);
-    let frames = if is_slow { 0 } else { READ_IN };
+    let frames = if is_slow { 0 } else { READABLE_FRAMES };
     Captions {
-        shortest: Micros(pace.0.saturating_mul(frames)),
+        min_flight_time: Micros(pace.0.saturating_mul(frames)),
     }
 }
 
@@ -204,8 +209,14 @@ mod tests {
 
     #[test]
     fn labels_are_hidden_when_they_would_flicker() {
-        assert_eq!(captions(true, Micros(800)).shortest, Micros::ZERO);
-        assert_eq!(captions(true, Micros(16_000)).shortest, Micros(384_000));
-        assert_eq!(captions(false, Micros(160_000)).shortest, Micros::ZERO);
+        assert_eq!(captions(true, Micros(800)).min_flight_time, Micros::ZERO);
+        assert_eq!(
+            captions(true, Micros(16_000)).min_flight_time,
+            Micros(384_000)
+        );
+        assert_eq!(
+            captions(false, Micros(160_000)).min_flight_time,
+            Micros::ZERO
+        );
     }
 }

@@ -1,24 +1,21 @@
-//! Which link lies under the pointer.
+//! Finds the link under the pointer.
 
 use quorate_base::NodeId;
 
 use super::scene::Scene;
 use crate::shared::canvas::Point;
 
-/// How near to a link a click has to be.
-const REACH: f64 = 8.0;
+/// The maximum distance from the pointer to a link that it hits.
+const HIT_DISTANCE: f64 = 8.0;
 
-/// The link nearest to `at`, the smaller end first, if it is near enough.
-///
-/// Tries every pair: at most 190 of them, once per click.
+/// The drawn link that is nearest to `at`, with the lower node ID first. Returns `None` if no link is near enough.
 pub(super) fn link_at(scene: &Scene, at: Point) -> Option<(NodeId, NodeId)> {
-    let distances = scene
+    scene
         .links
         .iter()
-        .map(|it| (at.distance_to_segment(it.a, it.b), it.nodes));
-    let nearest = distances.min_by(|a, b| a.0.total_cmp(&b.0));
-    nearest
-        .filter(|(distance, _)| *distance <= REACH)
+        .map(|link| (at.distance_to_segment(link.a, link.b), link.nodes))
+        .min_by(|(a, _), (b, _)| a.total_cmp(b))
+        .filter(|(distance, _)| *distance <= HIT_DISTANCE)
         .map(|(_, nodes)| nodes)
 }
 

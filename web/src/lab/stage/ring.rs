@@ -1,14 +1,12 @@
-//! Where the nodes stand, and where there is room to write beside them.
+//! Computes the positions of the nodes and their labels on the ring.
 //!
-//! All nodes stand on one ring, voters first, so that every link is a chord and no message passes
-//! through a third node. Spaced by equal angles, the nodes of a flat ring crowd together at its
-//! ends; larger crowds are therefore spaced by equal arcs. Among many workers the voters would stand side by side,
-//! with no room for their links: there they have a ring of their own, inside that of the workers.
+//! The nodes lie on one ring, voters first, so that every link is a chord and no message passes through a third node. A
+//! few nodes are spaced by equal angles. More nodes are spaced by equal arcs, because equal angles would crowd them at
+//! the ends of a flat ring. Among many workers, the voters would be too close together to show their links, so they get
+//! an inner ring.
 //!
-//! How large a node is and how much is written beside it depend on the room there is. A formula for
-//! that is right for the windows it was made for and fails in the next one. So arrangements are
-//! tried, from the most words and the largest nodes downwards, and the first one in which nothing
-//! touches anything is taken.
+//! The node size and the label density depend on the available space, and no formula suits every window. So layouts are
+//! tried in order, from the most text and the largest nodes downwards, and the first one without overlaps wins.
 
 use core::f64::consts::{FRAC_PI_2, TAU};
 
@@ -19,126 +17,142 @@ use super::density::Radii;
 use super::ellipse::Ellipse;
 use crate::shared::canvas::{Align, Extent, Point, Rect, real};
 
-/// One node's place.
+/// The position of one node and its label.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Place {
-    /// Who stands there.
+    /// The node's ID.
     pub(super) node: NodeId,
-    /// Its centre.
+    /// The node's centre.
     pub(super) at: Point,
-    /// The baseline of the first line written beside it.
+    /// The anchor of the label, on the baseline of its first line.
     pub(super) label: Point,
-    /// Which end of the lines lies there.
+    /// The alignment of the label at that anchor.
     pub(super) align: Align,
 }
 
-/// All places.
+/// The layout of all nodes.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Ring {
     /// The radius of a node.
     pub(super) radius: f64,
-    /// How much is written.
+    /// How much text the labels have.
     pub(super) density: Density,
     /// One place per node, in the order given.
     pub(super) places: Vec<Place>,
 }
 
-/// What lies on the stage keeps this far from its edge.
-const EDGE: f64 = 4.0;
-/// The distance from the left and right edges.
-const SIDE_EDGE: f64 = 8.0;
-/// How much wider than high a ring may be.
+/// The margin at the top and bottom edges of the stage.
+const TOP_MARGIN: f64 = 4.0;
+/// The margin at the left and right edges.
+const SIDE_MARGIN: f64 = 8.0;
+/// The ratios of width to height to try for the ring.
 const FLATNESS: [f64; 6] = [1.25, 1.45, 1.7, 2.0, 2.4, 3.0];
-/// A stage that is less than this much wider than high has its words above and below the nodes.
-const SQUARE: f64 = 1.4;
-/// Up to this many nodes stand at equal angles.
-const FEW: usize = 5;
+/// A stage whose ratio of width to height is below this counts as tall. It can have labels above and below the nodes.
+const TALL_STAGE_RATIO: f64 = 1.4;
+/// Up to this many nodes are spaced by equal angles.
+const MAX_AT_EQUAL_ANGLES: usize = 5;
 /// Up to this many nodes, voters and workers share a ring.
-const MOST_ON_ONE_RING: usize = 16;
+const MAX_ON_ONE_RING: usize = 16;
 
-/// The part of the stage that the nodes have.
-pub(super) fn room(extent: Extent) -> Rect {
+/// The part of the stage that is available for nodes and labels.
+pub(super) fn usable_area(extent: Extent) -> Rect {
     Rect::new(
-        SIDE_EDGE,
-        EDGE,
-        extent.width - 2.0 * SIDE_EDGE,
-        extent.height - 2.0 * EDGE,
+        SIDE_MARGIN,
+        TOP_MARGIN,
+        extent.width - 2.0 * SIDE_MARGIN,
+        extent.height - 2.0 * TOP_MARGIN,
     )
 }
 
-/// Who is to be placed.
+/// The nodes to place.
 #[derive(Clone, Copy)]
-struct Crowd<'a> {
+struct Members<'a> {
     nodes: &'a [NodeId],
-    /// Those of them that stand on the inner ring.
+    /// The subset of `nodes` that goes on the inner ring.
     inner: &'a [NodeId],
 }
 
 impl Ring {
-    /// Places `nodes`, of which `voters` vote, on a stage of `extent`.
+    /// Lays out `nodes` on a stage of size `extent`. `voters` is the subset that may get an inner ring.
     pub(super) fn new(nodes: &[NodeId], voters: &[NodeId], extent: Extent) -> Self {
-        let is_high = nodes.len() <= FEW && extent.width < SQUARE * extent.height;
-        let stacked = is_high.then_some(Density::Stacked);
-        let room = room(extent);
-        let are_few = nodes.len() > MOST_ON_ONE_RING && voters.len() * 2 < nodes.len();
-        let inner = if are_few { voters } else { &[] };
-        let crowd = Crowd { nodes, inner };
+        let is_small_cluster_on_tall_stage =
+            nodes.len() <= MAX_AT_EQUAL_ANGLES && extent.width < TALL_STAGE_RATIO * extent.height;
+        let stacked = is_small_cluster_on_tall_stage.then_some(Density::Stacked);
+        let area = usable_area(extent);
+        let is_mostly_workers = nodes.len() > MAX_ON_ONE_RING && voters.len() * 2 < nodes.len();
+        let inner = if is_mostly_workers { voters } else { &[] };
+        let members = Members { nodes, inner };
         let sizes = stacked
             .into_iter()
-            .chain(Density::WRITTEN)
-            .filter(|density| may_fit(crowd.nodes.len(), *density, room))
+            .chain(Density::WITH_LABELS)
+            .filter(|density| may_fit(members.nodes.len(), *density, area))
             .flat_map(|density| radii(density, extent).map(move |radius| (density, radius)));
-        // A few nodes look best on a round ring; a crowd needs the longest one.
-        let mut flatness = FLATNESS;
-        if crowd.nodes.len() > FEW {
-            flatness.reverse();
+        // A few nodes look best on a round ring, while many nodes need the longest one.
+        let mut ratios = FLATNESS;
+        if members.nodes.len() > MAX_AT_EQUAL_ANGLES {
+            ratios.reverse();
         }
-        let rings = sizes.flat_map(|(density, radius)| {
-            flatness.map(|flat| Self::arranged(crowd, room, density, radius, flat))
+        let mut rings = sizes.flat_map(|(density, radius)| {
+            ratios.map(|flatness| Self::arranged(members, area, density, radius, flatness))
         });
-        let mut clear = rings.filter(|ring| ring.is_clear(room));
-        clear.next().unwrap_or_else(|| Self::silent(crowd, room))
+        rings
+            .find(|ring| ring.is_clear(area))
+            .unwrap_or_else(|| Self::silent(members, area))
     }
 
-    /// A crowd without words: nodes as large as their distance allows.
-    fn silent(crowd: Crowd<'_>, room: Rect) -> Self {
-        let Radii { least, most, .. } = Density::Silent.radii();
-        let ring = |radius| Self::arranged(crowd, room, Density::Silent, radius, f64::INFINITY);
-        let tight = ring(least).places;
-        let gaps = tight.iter().enumerate().flat_map(|(i, a)| {
-            let earlier = tight[..i].iter();
-            earlier.map(|b| a.at.distance(b.at))
-        });
-        ring((gaps.fold(f64::INFINITY, f64::min) * 0.3).clamp(least, most))
+    /// The fallback layout, without labels. The nodes are as large as the smallest distance between two of them allows.
+    fn silent(members: Members<'_>, area: Rect) -> Self {
+        let Radii { min, max, .. } = Density::Silent.radii();
+        let ring = |radius| Self::arranged(members, area, Density::Silent, radius, f64::INFINITY);
+        let places = ring(min).places;
+        let distances = places
+            .iter()
+            .enumerate()
+            .flat_map(|(i, place)| places[..i].iter().map(|other| place.at.distance(other.at)));
+        let smallest_distance = distances.fold(f64::INFINITY, f64::min);
+        ring((smallest_distance * 0.3).clamp(min, max))
     }
 
-    fn arranged(crowd: Crowd<'_>, room: Rect, density: Density, radius: f64, flat: f64) -> Self {
+    /// One candidate layout, on a ring that is at most `flatness` times as wide as it is high. It may have overlaps.
+    fn arranged(
+        members: Members<'_>,
+        area: Rect,
+        density: Density,
+        radius: f64,
+        flatness: f64,
+    ) -> Self {
         let ellipse = |angles: &[f64]| {
-            let around = |angle: &f64| (*angle, density.surroundings(*angle, radius));
-            Ellipse::within(room, &angles.iter().map(around).collect::<Vec<_>>(), flat)
+            let around = |angle: &f64| (*angle, density.bounding_box(*angle, radius));
+            Ellipse::within(
+                area,
+                &angles.iter().map(around).collect::<Vec<_>>(),
+                flatness,
+            )
         };
-        let count = crowd.nodes.len() - crowd.inner.len();
-        let turn = |i: usize| TAU * real(i as u64) / real(count as u64) - FRAC_PI_2;
-        let mut angles: Vec<f64> = (0..count).map(turn).collect();
+        let count = members.nodes.len() - members.inner.len();
+        let equal_angle = |i: usize| TAU * real(i as u64) / real(count as u64) - FRAC_PI_2;
+        let mut angles: Vec<f64> = (0..count).map(equal_angle).collect();
         let mut outer = ellipse(&angles);
-        if count > FEW {
+        if count > MAX_AT_EQUAL_ANGLES {
             angles = outer.equal_arcs(count);
             outer = ellipse(&angles);
         }
         let inner = outer.inner();
-        let inner_angles = match crowd.inner.len() {
+        let mut inner_angles = match members.inner.len() {
             0 => Vec::new(),
             count => inner.equal_arcs(count),
-        };
-        let mut rings = [
-            (outer, angles.into_iter()),
-            (inner, inner_angles.into_iter()),
-        ];
+        }
+        .into_iter();
+        let mut outer_angles = angles.into_iter();
         let place = |node: &NodeId| {
-            let (ring, angles) = &mut rings[usize::from(crowd.inner.contains(node))];
-            let angle = angles.next()?;
-            let (at, (label, align)) = (ring.at(angle), density.label(angle, radius));
-            let label = Point::new(at.x + label.x, at.y + label.y);
+            let (ring, angle) = if members.inner.contains(node) {
+                (inner, inner_angles.next()?)
+            } else {
+                (outer, outer_angles.next()?)
+            };
+            let at = ring.at(angle);
+            let (offset, align) = density.label(angle, radius);
+            let label = Point::new(at.x + offset.x, at.y + offset.y);
             Some(Place {
                 node: *node,
                 at,
@@ -149,40 +163,40 @@ impl Ring {
         Self {
             radius,
             density,
-            places: crowd.nodes.iter().filter_map(place).collect(),
+            places: members.nodes.iter().filter_map(place).collect(),
         }
     }
 
-    /// Whether nothing touches anything, and all of it lies in the `room`.
-    fn is_clear(&self, room: Rect) -> bool {
-        let body = |place: &Place| Rect::around(place.at, self.reach());
+    /// Whether all nodes and labels lie inside `area` and none of them overlap.
+    fn is_clear(&self, area: Rect) -> bool {
+        let body = |place: &Place| Rect::around(place.at, self.hit_radius());
         self.places.iter().enumerate().all(|(i, place)| {
             let label = self.label_box(place);
             let is_apart = |other: &Place| {
-                let others = self.label_box(other);
-                place.at.distance(other.at) >= 2.0 * self.reach()
-                    && !label.overlaps(others)
+                let other_label = self.label_box(other);
+                place.at.distance(other.at) >= 2.0 * self.hit_radius()
+                    && !label.overlaps(other_label)
                     && !label.overlaps(body(other))
-                    && !others.overlaps(body(place))
+                    && !other_label.overlaps(body(place))
             };
-            room.contains(label)
-                && room.contains(body(place))
+            area.contains(label)
+                && area.contains(body(place))
                 && self.places[..i].iter().all(is_apart)
         })
     }
 
-    /// Where `node` stands.
+    /// The position of `node`, if it is on the ring.
     pub(super) fn place(&self, node: NodeId) -> Option<&Place> {
         self.places.iter().find(|place| place.node == node)
     }
 
-    /// How far from a node's centre its messages start and end.
+    /// The distance from a node's centre at which its messages start and end.
     pub(super) fn clearance(&self) -> f64 {
         self.radius * 1.3
     }
 
-    /// The radius of the circle that a node is clicked in.
-    pub(super) fn reach(&self) -> f64 {
+    /// The radius around a node's centre within which a click selects the node.
+    pub(super) fn hit_radius(&self) -> f64 {
         self.radius + self.density.margin()
     }
 
@@ -191,28 +205,29 @@ impl Ring {
         self.density != Density::Silent || self.radius >= 12.0
     }
 
-    /// A point on the link between two nodes that keeps clear of all others: its middle, or as
-    /// near to it as there is room.
-    pub(super) fn bead(&self, a: NodeId, b: NodeId) -> Option<Point> {
+    /// The position of the button on the link between two nodes. It is the middle of the link, or a nearby point if the
+    /// middle is too close to a third node.
+    pub(super) fn link_button_position(&self, a: NodeId, b: NodeId) -> Option<Point> {
         let (from, to) = (self.place(a)?.at, self.place(b)?.at);
         let others = || {
             let is_other = |place: &&Place| place.node != a && place.node != b;
             self.places.iter().filter(is_other)
         };
-        let room = |at: &Point| {
+        // The distance to the nearest other node, capped at a distance that is enough.
+        let free_space = |at: &Point| {
             let distances = others().map(|place| place.at.distance(*at));
-            distances.fold(self.reach() + 6.0, f64::min)
+            distances.fold(self.hit_radius() + 6.0, f64::min)
         };
         let shares = [0.5, 0.42, 0.58, 0.35, 0.65, 0.28, 0.72, 0.22, 0.78];
         let points = shares.map(|share| from.towards(to, share));
-        // Of equals the last is taken, so the middle comes last.
+        // `max_by` returns the last of equal points, so reverse the list to prefer the middle.
         points
             .into_iter()
             .rev()
-            .max_by(|x, y| room(x).total_cmp(&room(y)))
+            .max_by(|x, y| free_space(x).total_cmp(&free_space(y)))
     }
 
-    /// What the nodes and what is written beside them cover, roughly.
+    /// The approximate rectangles that the nodes and their labels cover.
     pub(super) fn obstacles(&self) -> impl Iterator<Item = Rect> + '_ {
         self.places.iter().flat_map(|place| {
             [
@@ -222,27 +237,32 @@ impl Ring {
         })
     }
 
-    /// What is written beside a node covers about this much.
+    /// The approximate rectangle that a node's label covers.
     pub(super) fn label_box(&self, place: &Place) -> Rect {
         self.density.label_box(place.label, place.align)
     }
 }
 
-/// The radii to try, from the one that suits the stage downwards.
+/// The node radii to try, from the preferred radius for this stage down to the minimum.
 fn radii(density: Density, extent: Extent) -> impl Iterator<Item = f64> {
-    let Radii { least, most, share } = density.radii();
-    let largest = (extent.height * share).clamp(least, most);
-    let smaller = (0..).map(move |step| largest - real(step));
-    smaller
-        .take_while(move |radius| *radius > least)
-        .chain([least])
+    let Radii {
+        min,
+        max,
+        height_fraction,
+    } = density.radii();
+    let largest = (extent.height * height_fraction).clamp(min, max);
+    (0..)
+        .map(move |step| largest - real(step))
+        .take_while(move |radius| *radius > min)
+        .chain([min])
 }
 
-/// Whether so many nodes of the least size would fit if they were mere areas. Saves most of the tries.
-fn may_fit(count: usize, density: Density, room: Rect) -> bool {
+/// Whether the total area of `count` minimal nodes and their labels fits into `area`. This cheap test rules out most
+/// layouts.
+fn may_fit(count: usize, density: Density, area: Rect) -> bool {
     let (width, height) = density.size();
-    let side = 2.0 * (density.radii().least + density.margin());
-    real(count as u64) * (width * height + side * side) < room.width * room.height
+    let side = 2.0 * (density.radii().min + density.margin());
+    real(count as u64) * (width * height + side * side) < area.width * area.height
 }
 
 #[cfg(test)]
@@ -262,8 +282,8 @@ mod tests {
         (1..=count).map(NodeId).collect()
     }
 
-    /// Stages as they come: a large screen, laptops with and without the bars of a browser, with a
-    /// narrow and a wide panel, tablets, telephones.
+    /// Common stage sizes: a large screen, laptops with and without browser toolbars and with a narrow or wide panel,
+    /// tablets and phones.
     const STAGES: [(f64, f64); 15] = [
         (1_080.0, 700.0),
         (822.0, 459.0),
@@ -289,7 +309,7 @@ mod tests {
     #[test]
     fn nothing_on_the_stage_touches_anything() {
         for (width, height) in STAGES {
-            let room = room(extent(width, height));
+            let room = usable_area(extent(width, height));
             let fleets =
                 crowds().flat_map(|count| [1, 3, 5, 9].map(|voters| (count, count.min(voters))));
             for (count, voters) in fleets {
@@ -303,12 +323,12 @@ mod tests {
                 );
                 for (i, place) in ring.places.iter().enumerate() {
                     assert!(
-                        room.contains(Rect::around(place.at, ring.reach())),
+                        room.contains(Rect::around(place.at, ring.hit_radius())),
                         "{what}"
                     );
                     for other in &ring.places[..i] {
                         assert!(
-                            place.at.distance(other.at) >= 2.0 * ring.reach() - 1.0,
+                            place.at.distance(other.at) >= 2.0 * ring.hit_radius() - 1.0,
                             "{what}"
                         );
                     }
@@ -356,11 +376,11 @@ mod tests {
         for count in 2..=10 {
             let ring = Ring::new(&nodes(count), &[], extent(822.0, 459.0));
             for (a, b) in (1..count).flat_map(|a| (a + 1..=count).map(move |b| (a, b))) {
-                let bead = ring.bead(NodeId(a), NodeId(b)).unwrap();
+                let link_button_position = ring.link_button_position(NodeId(a), NodeId(b)).unwrap();
                 let at = |node| ring.place(NodeId(node)).unwrap().at;
-                assert!(bead.distance_to_segment(at(a), at(b)) < 1e-6);
+                assert!(link_button_position.distance_to_segment(at(a), at(b)) < 1e-6);
                 for other in (1..=count).filter(|other| *other != a && *other != b) {
-                    let room = bead.distance(at(other));
+                    let room = link_button_position.distance(at(other));
                     assert!(
                         room > ring.radius + 4.0,
                         "n{a}–n{b} of {count}: {room} from n{other}"

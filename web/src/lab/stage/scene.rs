@@ -1,8 +1,7 @@
-//! All of the stage that stands still between two events.
+//! Describes the static layer of the ring as a value.
 //!
-//! Timers and messages move with every frame; shapes, words, links and the partition change only
-//! when something happened. The still part is described by a value, so that one comparison tells
-//! whether it has to be drawn again.
+//! Timers and messages move in every frame, but shapes, labels, links and the partition change only after an event.
+//! Comparing two [`Scene`] values tells whether the static layer must be redrawn.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,9 +9,9 @@ use std::sync::Arc;
 use quorate_base::NodeId;
 use quorate_sim::{LinkState, Snapshot};
 
+use super::division::Division;
 use super::figure::{Cluster, Figure};
 use super::ring::Ring;
-use super::side::Division;
 use crate::lab::state::Selection;
 use crate::shared::canvas::{Extent, Point};
 
@@ -21,46 +20,46 @@ use crate::shared::canvas::{Extent, Point};
 pub(super) struct Link {
     /// Its two nodes, the lower ID first.
     pub(super) nodes: (NodeId, NodeId),
-    /// One end.
+    /// The position of one end.
     pub(super) a: Point,
-    /// The other end.
+    /// The position of the other end.
     pub(super) b: Point,
-    /// How it looks.
-    pub(super) look: Look,
+    /// The line style.
+    pub(super) style: LinkStyle,
 }
 
-/// How a link looks.
+/// The state of a link, which determines its line style.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Look {
-    /// Whole.
-    Whole,
-    /// Cut by the partition that is drawn anyway.
-    Severed,
-    /// Cut by itself.
+pub(super) enum LinkStyle {
+    /// The link has no fault.
+    Healthy,
+    /// The link crosses the partition, which is drawn separately.
+    Partitioned,
+    /// The link is cut, but not by a partition.
     Cut,
-    /// It loses messages.
+    /// The link loses messages, or has other custom settings.
     Lossy,
 }
 
-/// The still part of the stage.
+/// Everything that the static layer shows.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Scene {
-    /// Where the nodes stand.
+    /// The positions of the nodes.
     pub(super) ring: Arc<Ring>,
-    /// What is said of them, in the same order.
+    /// The shape and label of each node, in the order of the ring's places.
     pub(super) figures: Vec<Figure>,
     /// The partition.
     pub(super) division: Division,
-    /// The links.
+    /// The links to draw.
     pub(super) links: Vec<Link>,
-    /// The selected link.
-    pub(super) chosen: Option<(Point, Point)>,
-    /// Where the buttons of the selection's links may lie.
-    pub(super) handles: Vec<Point>,
+    /// The end points of the selected link.
+    pub(super) selected_link: Option<(Point, Point)>,
+    /// The positions that link buttons may take for the current selection. Arrow labels avoid them.
+    pub(super) link_buttons: Vec<Point>,
 }
 
 impl Scene {
-    /// The scene of `snapshot` on a stage of `extent`, where its nodes stand on `ring`.
+    /// Builds the scene for `snapshot` on a stage of size `extent`, with the nodes placed by `ring`.
     pub(super) fn new(
         snapshot: &Snapshot,
         ring: Arc<Ring>,
@@ -77,7 +76,7 @@ impl Scene {
             .map(|node| cluster.figure(node, ring.density))
             .collect();
         let links = links(&faults, &ring, snapshot.log.rows.len(), selection);
-        let chosen = match selection {
+        let selected_link = match selection {
             Selection::Link(a, b) => ring.place(a).zip(ring.place(b)).map(|(a, b)| (a.at, b.at)),
             _ => None,
         };
@@ -89,39 +88,41 @@ impl Scene {
         let spokes = hubs
             .iter()
             .flat_map(|hub| snapshot.log.voters.iter().map(move |voter| (*hub, *voter)));
-        let handles = spokes
-            .filter_map(|(a, b)| ring.bead(a.min(b), a.max(b)))
+        let link_buttons = spokes
+            .filter_map(|(a, b)| ring.link_button_position(a.min(b), a.max(b)))
             .collect();
         Self {
             ring,
             figures,
             division,
             links,
-            chosen,
-            handles,
+            selected_link,
+            link_buttons,
         }
     }
 }
 
-/// The links that are drawn even without a message: those with a fault of their own, and those from the selected node
-/// to the voters. Learners count as `voters` here: they get the log as well.
-fn links(faults: &Faults<'_>, ring: &Ring, voters: usize, selection: Selection) -> Vec<Link> {
+/// The links that are drawn even when they carry no message: the faulty ones, the selected one, and those between the
+/// selected node and the Raft nodes. `raft_nodes` is the number of voters and learners.
+fn links(faults: &Faults<'_>, ring: &Ring, raft_nodes: usize, selection: Selection) -> Vec<Link> {
     let mut links = Vec::new();
     for (i, first) in ring.places.iter().enumerate() {
         for second in &ring.places[i + 1..] {
-            let look = faults.look(first.node, second.node);
-            let hub = [first.node, second.node]
+            let style = faults.style(first.node, second.node);
+            let touches_selected_node = [first.node, second.node]
                 .map(Selection::Node)
                 .contains(&selection);
-            let nodes = (first.node.min(second.node), first.node.max(second.node));
-            // Voters come first, so a link to one has it at its first end.
-            let is_selected = i < voters && hub || selection == Selection::Link(nodes.0, nodes.1);
-            if matches!(look, Look::Cut | Look::Lossy) || is_selected {
+            // The Raft nodes come first on the ring, so a link to one of them has it at its first end.
+            let touches_raft_node = i < raft_nodes;
+            let (low, high) = (first.node.min(second.node), first.node.max(second.node));
+            let is_selected = (touches_selected_node && touches_raft_node)
+                || selection == Selection::Link(low, high);
+            if matches!(style, LinkStyle::Cut | LinkStyle::Lossy) || is_selected {
                 links.push(Link {
-                    nodes,
+                    nodes: (low, high),
                     a: first.at,
                     b: second.at,
-                    look,
+                    style,
                 });
             }
         }
@@ -129,7 +130,7 @@ fn links(faults: &Faults<'_>, ring: &Ring, voters: usize, selection: Selection) 
     links
 }
 
-/// What is wrong with the links, by link: a crowd has more than a thousand of them.
+/// An index of the link faults, for fast lookups. A large cluster has more than a thousand links.
 #[derive(Debug)]
 struct Faults<'a> {
     states: BTreeMap<(NodeId, NodeId), LinkState>,
@@ -153,25 +154,36 @@ impl<'a> Faults<'a> {
         self.states.get(&(a.min(b), a.max(b))).copied()
     }
 
-    /// The first side of which a node reaches another.
+    /// The index of the first side on which `node` can reach a voter.
     fn side(&self, node: NodeId) -> Option<usize> {
         let reaches = |other: &NodeId| !self.state(node, *other).is_some_and(LinkState::is_cut);
         self.sides.iter().position(|side| side.iter().any(reaches))
     }
 
-    fn look(&self, a: NodeId, b: NodeId) -> Look {
+    fn style(&self, a: NodeId, b: NodeId) -> LinkStyle {
         match self.state(a, b) {
-            None => Look::Whole,
-            Some(LinkState::Lossy(_) | LinkState::Changed) => Look::Lossy,
+            None => LinkStyle::Healthy,
+            Some(LinkState::Lossy(_) | LinkState::Changed) => LinkStyle::Lossy,
             Some(LinkState::Cut | LinkState::CutForth | LinkState::CutBack) => {
-                // With a partition every node is on some side, even if it is on no list.
+                // Workers and crashed voters are not listed in `sides`, so their links determine their side.
                 let listed = |node| self.sides.iter().position(|side| side.contains(&node));
                 let side = |node| listed(node).or_else(|| self.side(node));
-                let is_severed = !self.sides.is_empty() && side(a) != side(b);
-                if is_severed { Look::Severed } else { Look::Cut }
+                let crosses_partition = !self.sides.is_empty() && side(a) != side(b);
+                if crosses_partition {
+                    LinkStyle::Partitioned
+                } else {
+                    LinkStyle::Cut
+                }
             }
         }
     }
+}
+
+/// A scene, and the stage size that it was laid out for.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct SizedScene {
+    pub(super) scene: Arc<Scene>,
+    pub(super) extent: Extent,
 }
 
 #[cfg(test)]
@@ -199,8 +211,12 @@ pub(super) mod tests {
         Scene::new(snapshot, ring, STAGE, selection)
     }
 
-    fn count(scene: &Scene, look: Look) -> usize {
-        scene.links.iter().filter(|link| link.look == look).count()
+    fn count(scene: &Scene, style: LinkStyle) -> usize {
+        scene
+            .links
+            .iter()
+            .filter(|link| link.style == style)
+            .count()
     }
 
     #[test]
@@ -209,7 +225,7 @@ pub(super) mod tests {
         assert_eq!(
             count(
                 &selecting(&fresh(), Selection::Node(NodeId(3))),
-                Look::Whole
+                LinkStyle::Healthy
             ),
             4
         );
@@ -224,16 +240,22 @@ pub(super) mod tests {
             state: LinkState::Cut,
         };
         snapshot.links = vec![cut(1, 2)];
-        let picture = scene(&snapshot);
+        let drawn = scene(&snapshot);
         assert_eq!(
-            (count(&picture, Look::Cut), count(&picture, Look::Whole)),
+            (
+                count(&drawn, LinkStyle::Cut),
+                count(&drawn, LinkStyle::Healthy)
+            ),
             (1, 0)
         );
         snapshot.links = vec![cut(1, 2), cut(1, 3), cut(1, 4), cut(1, 5)];
         snapshot.sides = vec![(2..=5).map(NodeId).collect(), vec![NodeId(1)]];
-        let picture = selecting(&snapshot, Selection::Node(NodeId(2)));
+        let drawn = selecting(&snapshot, Selection::Node(NodeId(2)));
         assert_eq!(
-            (count(&picture, Look::Severed), count(&picture, Look::Whole)),
+            (
+                count(&drawn, LinkStyle::Partitioned),
+                count(&drawn, LinkStyle::Healthy)
+            ),
             (1, 3)
         );
     }
@@ -248,13 +270,4 @@ pub(super) mod tests {
         }
         assert_eq!(scene(&before), scene(&after));
     }
-}
-
-/// The still part of the stage and the size it was laid out for.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct Laid {
-    /// What stands still.
-    pub(super) scene: Arc<Scene>,
-    /// The size of the stage.
-    pub(super) extent: Extent,
 }

@@ -1,4 +1,4 @@
-//! The choice of the cluster's size.
+//! The menu that changes the size of the cluster.
 
 use leptos::html::Select;
 use leptos::prelude::*;
@@ -6,34 +6,41 @@ use leptos::prelude::*;
 use crate::lab::state::LabState;
 use crate::protocol::RunSource;
 
+/// The standard cluster sizes.
 const SIZES: [u32; 5] = [3, 5, 9, 25, 50];
 
-/// The run's own size is among the options.
+/// A menu with the standard sizes and the current one.
+///
+/// Choosing a size starts a new run. If that would discard the visitor's edits, the menu asks for confirmation first.
 pub(super) fn menu(state: LabState) -> AnyView {
-    let current = state.of_run(|run| run.fleet.most);
-    let grows = state.of_run(|run| run.fleet.most > run.fleet.least);
-    // The size that waits for the visitor's confirmation.
-    let asked = RwSignal::new(None);
+    let current_size = state.of_run(|run| run.fleet.most);
+    let autoscales = state.of_run(|run| run.fleet.most > run.fleet.least);
+    // The size that is waiting for the visitor's confirmation.
+    let pending_size = RwSignal::new(None);
     let menu = NodeRef::<Select>::new();
     Effect::new(move |_| {
         state.run_epoch.track();
-        asked.set(None);
+        pending_size.set(None);
     });
     let choose = move |event| {
         let count = event_target_value(&event).parse().unwrap_or(SIZES[0]);
-        if untrack(|| state.is_guided() && !state.is_turn() || !state.run.read().is_edited) {
+        // The edits in a story are not the visitor's own, except during a chapter's challenge.
+        let is_scripted = || state.is_guided() && !state.is_turn();
+        let has_own_edits = untrack(|| !is_scripted() && state.run.read().is_edited);
+        if !has_own_edits {
             return state.open(RunSource::Nodes(count));
         }
-        let size = current.get_untracked().to_string();
+        // Show the current size again until the visitor confirms.
+        let size = current_size.get_untracked().to_string();
         event_target::<web_sys::HtmlSelectElement>(&event).set_value(&size);
-        asked.set(Some(count));
+        pending_size.set(Some(count));
     };
     let close = move || {
-        asked.set(None);
-        // The pressed button is about to vanish. If the menu cannot take the focus, the page does.
-        let _ = menu.get_untracked().map(|it| it.focus());
+        pending_size.set(None);
+        // The pressed button is about to disappear, so focus the menu. If that fails, the focus falls back to the page.
+        let _ = menu.get_untracked().map(|select| select.focus());
     };
-    let question = move |count: u32| {
+    let confirmation = move |count: u32| {
         let start = move |_| {
             close();
             state.open(RunSource::Nodes(count));
@@ -48,18 +55,22 @@ pub(super) fn menu(state: LabState) -> AnyView {
         }
     };
     let option = move |count: u32| {
-        let text = format!("{}{count} nodes", if grows.get() { "Up to " } else { "" });
-        view! { <option value=count.to_string() prop:selected={count == current.get()}>{text}</option> }
+        let text = format!(
+            "{}{count} nodes",
+            if autoscales.get() { "Up to " } else { "" }
+        );
+        view! { <option value=count.to_string() prop:selected={count == current_size.get()}>{text}</option> }
     };
     let sizes = move || {
-        (1..=current.get().max(50)).filter(move |it| SIZES.contains(it) || *it == current.get())
+        (1..=current_size.get().max(50))
+            .filter(move |size| SIZES.contains(size) || *size == current_size.get())
     };
     view! {
         <div class="size">
             <select class="input small" aria-label="Cluster size" node_ref=menu on:change=choose>
                 {move || sizes().map(option).collect_view()}
             </select>
-            {move || asked.get().map(question)}
+            {move || pending_size.get().map(confirmation)}
         </div>
     }
     .into_any()

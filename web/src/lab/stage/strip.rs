@@ -1,4 +1,4 @@
-//! The strip under the stage: the facts of what is selected, and what can be done to it, or else the key.
+//! The strip below the stage. It shows the details and actions of the selection, or the legend if nothing is selected.
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
@@ -6,28 +6,28 @@ use quorate_raft::Role;
 use quorate_sim::{Action, LinkState, NodeView, ProcessState, Snapshot};
 
 use super::facts::{self, find};
-use super::figure::{facts, standing};
-use super::hover::link_words;
-use super::key::Key;
-use super::more::{More, link_choices, node_choices};
+use super::fault_menu::{FaultMenu, link_choices, node_choices};
+use super::figure::{log_summary, role_and_term};
+use super::hover::describe_link;
+use super::legend::Legend;
 use crate::format;
 use crate::lab::state::{LabState, Selection};
 use crate::protocol::stage::Gesture;
 use crate::shared::icon::{Icon, IconName};
 use crate::subject::Subject;
 
-/// How much a lossy link loses, in thousandths.
+/// The share of messages that the "Drop" button makes a link lose, in thousandths.
 const LOSS_PERMILLE: u32 = 300;
 
-/// The strip.
+/// The strip, with the contents for the current selection.
 #[component]
 pub(super) fn Strip() -> impl IntoView {
     let state = expect_context::<LabState>();
     let content = move || match state.selection.get() {
         Selection::Node(node) => view! { <NodeStrip node /> }.into_any(),
         Selection::Link(a, b) => view! { <LinkStrip a b /> }.into_any(),
-        Selection::None => view! { <Key /> }.into_any(),
-        selection => view! { <p>{move || idle_words(state, selection)}</p> }.into_any(),
+        Selection::None => view! { <Legend /> }.into_any(),
+        selection => view! { <p>{move || describe_selection(state, selection)}</p> }.into_any(),
     };
     view! {
         <div class="inspect" role="region" aria-label="Selection" tabindex="0">
@@ -36,13 +36,13 @@ pub(super) fn Strip() -> impl IntoView {
     }
 }
 
-/// What is said when neither a node nor a link is selected.
-fn idle_words(state: LabState, selection: Selection) -> String {
+/// Describes the selected log entry or event. If it is no longer known, returns a hint instead.
+fn describe_selection(state: LabState, selection: Selection) -> String {
     let hint = || "Select a node or a link to inspect it or inject a fault.".to_owned();
     match selection {
         Selection::Entry(index) => {
-            let picture = state.reading.read();
-            let entry = picture
+            let snapshot = state.reading.read();
+            let entry = snapshot
                 .log
                 .selected
                 .as_ref()
@@ -54,10 +54,11 @@ fn idle_words(state: LabState, selection: Selection) -> String {
         Selection::Event(event) => state.with_history(|history| {
             let end = state.run.read().end;
             let row = history.events().rfind(|row| row.event == event);
-            // Marks are kept for longer than rows.
+            // The history keeps marks for longer than event rows, so fall back on the mark.
             let mark = || history.marks().iter().rfind(|mark| mark.event == event);
-            let known = row.map(|row| (row.at, &row.text));
-            let known = known.or_else(|| mark().map(|mark| (mark.at, &mark.text)));
+            let known = row
+                .map(|row| (row.at, &row.text))
+                .or_else(|| mark().map(|mark| (mark.at, &mark.text)));
             known.map_or_else(hint, |(at, text)| {
                 format!("{}: {text}", format::moment(at, end))
             })
@@ -66,71 +67,72 @@ fn idle_words(state: LabState, selection: Selection) -> String {
     }
 }
 
-/// What decides which actions apply to a node.
+/// The facts that determine which actions apply to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Standing {
+struct NodeStatus {
     is_down: bool,
-    votes: bool,
-    leads: bool,
+    is_voter: bool,
+    is_leader: bool,
 }
 
-impl Standing {
+impl NodeStatus {
     fn of(snapshot: &Snapshot, view: &NodeView) -> Self {
         let role = view.raft.as_ref().map(|raft| raft.role);
         Self {
             is_down: view.process == ProcessState::Crashed,
-            votes: snapshot.log.voters.contains(&view.id),
-            leads: role == Some(Role::Leader),
+            is_voter: snapshot.log.voters.contains(&view.id),
+            is_leader: role == Some(Role::Leader),
         }
     }
 }
 
+/// A node's role and details, and the actions that apply to it.
 #[component]
 fn NodeStrip(node: NodeId) -> impl IntoView {
     let state = expect_context::<LabState>();
     let role = Memo::new(move |_| {
-        let picture = state.reading.read();
-        find(&picture, node).map_or_else(
+        let snapshot = state.reading.read();
+        find(&snapshot, node).map_or_else(
             || "has left the cluster".to_owned(),
-            |view| standing(&picture, view),
+            |view| role_and_term(&snapshot, view),
         )
     });
-    let words = Memo::new(move |_| {
-        let picture = state.reading.read();
-        find(&picture, node).map(|view| match state.subject.get() {
-            Subject::Elections => facts(view),
-            _ => facts::line(&picture, view, state),
+    let details = Memo::new(move |_| {
+        let snapshot = state.reading.read();
+        find(&snapshot, node).map(|view| match state.subject.get() {
+            Subject::Elections => log_summary(view),
+            _ => facts::line(&snapshot, view, state),
         })
     });
-    let applies =
-        state.view(move |picture| find(picture, node).map(|view| Standing::of(picture, view)));
+    let status =
+        state.view(move |snapshot| find(snapshot, node).map(|view| NodeStatus::of(snapshot, view)));
     let choices = Memo::new(move |_| {
-        let picture = state.reading.read();
-        let choices = find(&picture, node).map(node_choices).unwrap_or_default();
-        let named = choices
+        let snapshot = state.reading.read();
+        let choices = find(&snapshot, node).map(node_choices).unwrap_or_default();
+        choices
             .into_iter()
-            .map(|(word, action)| (word.to_owned(), action));
-        named.collect::<Vec<_>>()
+            .map(|(label, action)| (label.to_owned(), action))
+            .collect::<Vec<_>>()
     });
     let actions = move || {
-        let Standing {
+        let NodeStatus {
             is_down,
-            votes,
-            leads,
-        } = applies.get()?;
+            is_voter,
+            is_leader,
+        } = status.get()?;
         let isolate = action_button(
             state,
             IconName::Isolate,
             "Isolate",
             Action::Isolate { node },
         );
-        let campaign = (votes && !leads && !is_down)
+        let campaign = (is_voter && !is_leader && !is_down)
             .then(|| action_button(state, IconName::Vote, "Campaign", Action::Campaign { node }));
-        let more = view! { <More label=format!("More faults for {node}") choices /> };
+        let more = view! { <FaultMenu label=format!("More faults for {node}") choices /> };
         let subject = state.subject.get();
         let prune = (!is_down && subject.shows_sets())
             .then(|| action_button(state, IconName::Cross, "Prune", Action::Prune { node }));
-        let write = (leads && !is_down && subject == Subject::Elections).then(|| {
+        let write = (is_leader && !is_down && subject == Subject::Elections).then(|| {
             let write = move |_| state.gesture(Gesture::Write(Some(node)));
             view! { <button class="btn small" type="button" on:click=write>"Write here"</button> }
         });
@@ -139,27 +141,31 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
     view! {
         <div class="who">
             <span><b>{node.to_string()}</b>" "{role}</span>
-            <span>{words}</span>
+            <span>{details}</span>
         </div>
         <div class="acts">{actions}</div>
     }
 }
 
+/// A link's state, and the buttons that cut, restore or degrade it.
 #[component]
 fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
     let state = expect_context::<LabState>();
-    let condition = Memo::new(move |_| link_words(&state.reading.read(), (a, b)));
+    let condition = Memo::new(move |_| describe_link(&state.reading.read(), (a, b)));
     let in_flight = Memo::new(move |_| {
-        let picture = state.reading.read();
+        let snapshot = state.reading.read();
         let on_link = |from, to| (from, to) == (a, b) || (from, to) == (b, a);
-        picture
+        snapshot
             .flights
             .iter()
             .filter(|flight| on_link(flight.from, flight.to))
             .count()
     });
-    let fault = state.view(move |picture| {
-        let link = picture.links.iter().find(|link| (link.a, link.b) == (a, b));
+    let fault = state.view(move |snapshot| {
+        let link = snapshot
+            .links
+            .iter()
+            .find(|link| (link.a, link.b) == (a, b));
         link.map(|link| link.state)
     });
     let lossy = Action::Lossy {
@@ -167,7 +173,7 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
         b,
         permille: LOSS_PERMILLE,
     };
-    let lossy_word = format!("Drop {}%", LOSS_PERMILLE / 10);
+    let lossy_label = format!("Drop {}%", LOSS_PERMILLE / 10);
     view! {
         <div class="who">
             <span><b>{format!("{a}–{b}")}</b>" link"</span>
@@ -198,24 +204,24 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
                 on:click=move |_| state.act(lossy.clone())
             >
                 <Icon name=IconName::Lossy />
-                {lossy_word}
+                {lossy_label}
             </button>
-            <More label=format!("More faults for link {a}–{b}") choices=link_choices(a, b) />
+            <FaultMenu label=format!("More faults for link {a}–{b}") choices=link_choices(a, b) />
         </div>
     }
 }
 
-/// A button that does one thing to the cluster.
+/// A button that applies `action` to the cluster.
 fn action_button(
     state: LabState,
     icon: IconName,
-    word: &'static str,
+    label: &'static str,
     action: Action,
 ) -> impl IntoView + use<> {
     view! {
         <button class="btn small" type="button" on:click=move |_| state.act(action.clone())>
             <Icon name=icon />
-            {word}
+            {label}
         </button>
     }
 }

@@ -1,7 +1,7 @@
-//! The fault tools.
+//! The toolbar buttons that inject faults: Partition, Crash and Link.
 //!
-//! They act on what is selected. With nothing selected they act on the leader, because that is
-//! the fault a visitor wants to see first; each button's tooltip says whom it will hit.
+//! They act on the selected node. If nothing is selected, they act on the leader, because that is the fault that a
+//! visitor wants to see first. Each button's tooltip names its target.
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
@@ -12,26 +12,28 @@ use crate::partition;
 use crate::shared::icon::{Icon, IconName};
 use crate::subject::Subject;
 
-/// What the tools would act on.
+/// The node that the tools act on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Target {
-    /// The node.
     node: NodeId,
-    /// Whether it is down.
     is_down: bool,
 }
 
-/// The node that is selected, or else the last one that was crashed here, as long as it is down, or else the
-/// leader, or else the first node.
-fn target(snapshot: &Snapshot, selection: Selection, victim: Option<NodeId>) -> Option<Target> {
+/// Chooses the target. In order of preference, it is the selected node, the `last_crashed` node while it is still down,
+/// the leader, or the first node.
+fn target(
+    snapshot: &Snapshot,
+    selection: Selection,
+    last_crashed: Option<NodeId>,
+) -> Option<Target> {
     let is_down = |node: &NodeId| {
         let mut nodes = snapshot.nodes.iter();
         nodes.any(|view| view.id == *node && view.process == ProcessState::Crashed)
     };
     let wanted = match selection {
         Selection::Node(node) | Selection::Link(node, _) => Some(node),
-        // Otherwise a second click would crash the next leader.
-        _ => victim.filter(is_down).or(snapshot.leader),
+        // Stay on the crashed node, so that a second click restarts it instead of crashing the next leader.
+        _ => last_crashed.filter(is_down).or(snapshot.leader),
     };
     let nodes = &snapshot.nodes;
     let view = nodes
@@ -53,24 +55,30 @@ fn link_of(snapshot: &Snapshot, target: NodeId) -> Option<(NodeId, NodeId)> {
             .map(|view| view.id)
             .filter(|id| *id != target)
     };
-    let other = snapshot.leader.filter(|leader| *leader != target);
-    let other = other
+    let other = snapshot
+        .leader
+        .filter(|leader| *leader != target)
         .or_else(|| others().find(|id| *id > target))
         .or_else(|| others().next())?;
     Some((target.min(other), target.max(other)))
 }
 
-/// The tools.
+/// The group of fault buttons.
 #[component]
 pub(super) fn Tools() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let victim = RwSignal::new(None);
-    let target =
-        Memo::new(move |_| target(&state.reading.read(), state.selection.get(), victim.get()));
+    let last_crashed = RwSignal::new(None);
+    let target = Memo::new(move |_| {
+        target(
+            &state.reading.read(),
+            state.selection.get(),
+            last_crashed.get(),
+        )
+    });
     view! {
         <div class="faults" role="group" aria-label="Faults" data-part="faults">
             <PartitionTool state target />
-            <CrashTool state target victim />
+            <CrashTool state target last_crashed />
             <LinkTool state target />
         </div>
     }
@@ -83,6 +91,7 @@ fn name(target: Memo<Option<Target>>) -> String {
         .map_or_else(String::new, |target| target.node.to_string())
 }
 
+/// Partitions the target into a minority, or heals the network if any link is cut.
 #[component]
 fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
     let is_cut = state.view(|snapshot| snapshot.links.iter().any(|link| link.state.is_cut()));
@@ -101,6 +110,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
             state.act(Action::Partition { groups });
         }
     };
+    // Outside Elections, this button counts as advanced, except when the visitor needs it to heal the network.
     view! {
         <button
             class="btn small"
@@ -115,21 +125,22 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
     }
 }
 
+/// Crashes the target, or restarts it if it is down.
 #[component]
 fn CrashTool(
     state: LabState,
     target: Memo<Option<Target>>,
-    victim: RwSignal<Option<NodeId>>,
+    last_crashed: RwSignal<Option<NodeId>>,
 ) -> impl IntoView {
     let is_down = Memo::new(move |_| target.get().is_some_and(|target| target.is_down));
-    let word = move || if is_down.get() { "Restart" } else { "Crash" };
-    let key = move || if is_down.get() { 'R' } else { 'C' };
+    let label = move || if is_down.get() { "Restart" } else { "Crash" };
+    let shortcut = move || if is_down.get() { 'R' } else { 'C' };
     let crash = move |_| {
         if let Some(Target { node, is_down }) = target.get_untracked() {
             let action = if is_down {
                 Action::Restart { node }
             } else {
-                victim.set(Some(node));
+                last_crashed.set(Some(node));
                 Action::Crash { node }
             };
             state.act(action);
@@ -139,23 +150,24 @@ fn CrashTool(
         <button
             class="btn small"
             type="button"
-            title=move || format!("{} {} ({})", word(), name(target), key())
+            title=move || format!("{} {} ({})", label(), name(target), shortcut())
             on:click=crash
         >
             <Icon name=IconName::Bolt />
-            {word}
+            {label}
         </button>
     }
 }
 
+/// Selects one of the target's links, so that the strip shows the link's fault buttons.
 #[component]
 fn LinkTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
-    let is_chosen = Memo::new(move |_| matches!(state.selection.get(), Selection::Link(..)));
-    let choose = move |_| {
-        let frame = state.frame.get_untracked();
+    let is_link_selected = Memo::new(move |_| matches!(state.selection.get(), Selection::Link(..)));
+    let select_link = move |_| {
+        let snapshot = state.frame.get_untracked();
         let link = target
             .get_untracked()
-            .and_then(|target| link_of(&frame, target.node));
+            .and_then(|target| link_of(&snapshot, target.node));
         if let Some((a, b)) = link {
             state.selection.set(Selection::Link(a, b));
         }
@@ -164,9 +176,9 @@ fn LinkTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
         <button
             class="btn small advanced"
             type="button"
-            aria-pressed=move || is_chosen.get().to_string()
+            aria-pressed=move || is_link_selected.get().to_string()
             title=move || format!("Select one of {}'s links to cut it or make it drop messages", name(target))
-            on:click=choose
+            on:click=select_link
         >
             <Icon name=IconName::Lossy />
             "Link…"

@@ -1,32 +1,31 @@
-//! Where a message is.
+//! Computes the position of a message in flight.
 //!
-//! A message is drawn between two moments the simulator knows exactly, when it left and when it
-//! arrives, at the share of the way that simulated time has covered. It keeps to the right of its
-//! link, so that a request and its answer do not hide each other.
+//! The simulator knows when a message was sent and when it arrives, so the position is interpolated between those
+//! times. Messages keep to the right of their link, so that a request and its reply do not hide each other.
 
 use quorate_base::{Micros, NodeId};
 use quorate_sim::FlightView;
 
+use super::division::Division;
 use super::ring::Ring;
-use super::side::{Border, Division};
 use crate::shared::canvas::{Point, ReducedMotion, progress};
 
-/// How far to the right of the link messages keep.
-const LANE: f64 = 6.0;
-/// How far before a border a message dies.
-const SHY: f64 = 9.0;
+/// How far to the right of its link a message travels.
+const LANE_OFFSET: f64 = 6.0;
+/// How far before a partition's border a lost message stops.
+const BORDER_GAP: f64 = 9.0;
 
 /// How messages move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Motion {
-    /// Along their way, with time.
+    /// Messages move continuously.
     Smooth,
-    /// From event to event: a message in flight waits halfway.
+    /// Messages do not move: each stays halfway along its link while it is in flight.
     Stepwise,
 }
 
 impl Motion {
-    /// As the user's system asks for.
+    /// Follows the user's `prefers-reduced-motion` setting.
     pub(super) fn of(reduced: ReducedMotion) -> Self {
         if reduced.is_wanted() {
             Self::Stepwise
@@ -36,42 +35,45 @@ impl Motion {
     }
 }
 
-/// The way of one message.
+/// The straight path of one message.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Trip {
-    /// Where it starts.
+    /// The start of the path, just outside the sender.
     pub(super) start: Point,
-    /// The way it goes, of length 1.
+    /// The unit vector towards the receiver.
     pub(super) direction: Point,
-    /// How long its way is.
+    /// The length of the path.
     length: f64,
 }
 
-/// Where a message is on its way.
+/// A message's position on its path.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Position {
-    /// The place.
+    /// The point on the canvas.
     pub(super) at: Point,
-    /// How far it has come.
+    /// The distance from the start of the path.
     pub(super) travelled: f64,
-    /// It died here.
-    pub(super) dead: bool,
+    /// Whether the message was lost at this point.
+    pub(super) is_lost: bool,
 }
 
 impl Trip {
-    /// The way from one node to another; `None` if either has left the stage.
+    /// The path from one node to another, or `None` if either has left the cluster.
     pub(super) fn between(ring: &Ring, from: NodeId, to: NodeId) -> Option<Self> {
         let (a, b) = (ring.place(from)?.at, ring.place(to)?.at);
         let direction = a.direction(b);
         let gap = ring.clearance();
         Some(Self {
-            start: a.moved(direction, gap).moved(direction.right(), LANE),
+            start: a
+                .moved(direction, gap)
+                .moved(direction.right(), LANE_OFFSET),
             direction,
             length: (a.distance(b) - 2.0 * gap).max(1.0),
         })
     }
 
-    /// Where `flight` is at `now`. A lost message stops halfway, or before the border.
+    /// The position of `flight` at `now`. A lost message stops before the border if it would cross one, and otherwise
+    /// halfway.
     pub(super) fn position(
         &self,
         flight: &FlightView,
@@ -83,33 +85,31 @@ impl Trip {
             Motion::Smooth => progress(flight.sent, flight.arrives, now),
             Motion::Stepwise => 0.5,
         };
-        let end = if flight.lost {
-            self.death(division)
+        let mut limit = if flight.lost {
+            self.loss_distance(division)
         } else {
             f64::INFINITY
         };
-        let end = if motion == Motion::Stepwise {
-            end.min(self.length * 0.5)
-        } else {
-            end
-        };
-        let travelled = (self.length * share).min(end);
-        let dead = flight.lost && travelled >= end;
+        if motion == Motion::Stepwise {
+            limit = limit.min(self.length * 0.5);
+        }
+        let travelled = (self.length * share).min(limit);
+        let is_lost = flight.lost && travelled >= limit;
         Position {
             at: self.start.moved(self.direction, travelled),
             travelled,
-            dead,
+            is_lost,
         }
     }
 
-    fn death(&self, division: &Division) -> f64 {
-        let crossing = |border: &Border| border.crossing(self.start, self.direction);
-        let border = match division {
-            Division::Border(border) => crossing(border),
+    /// The distance that a lost message travels before it stops.
+    fn loss_distance(&self, division: &Division) -> f64 {
+        let to_border = match division {
+            Division::Border(border) => border.crossing(self.start, self.direction),
             _ => None,
         };
-        match border {
-            Some(way) if way < self.length => (way - SHY).max(4.0),
+        match to_border {
+            Some(distance) if distance < self.length => (distance - BORDER_GAP).max(4.0),
             _ => self.length * 0.5,
         }
     }
@@ -159,7 +159,7 @@ mod tests {
         let starts = at(1_000, false, &Division::None, Motion::Smooth);
         let ends = at(99_000, false, &Division::None, Motion::Smooth);
         assert!(starts.at.distance(a) < ring.radius * 1.6 && starts.travelled < 1e-9);
-        assert!(ends.at.distance(b) < ring.radius * 1.6 && !ends.dead);
+        assert!(ends.at.distance(b) < ring.radius * 1.6 && !ends.is_lost);
         let half = at(6_000, false, &Division::None, Motion::Smooth);
         assert!((half.at.distance(a) - half.at.distance(b)).abs() < 1e-6);
     }
@@ -169,14 +169,14 @@ mod tests {
         let there = Trip::between(&ring(), NodeId(2), NodeId(3)).unwrap();
         let back = Trip::between(&ring(), NodeId(3), NodeId(2)).unwrap();
         let middle = |trip: &Trip| trip.start.moved(trip.direction, trip.length / 2.0);
-        assert!((middle(&there).distance(middle(&back)) - 2.0 * LANE).abs() < 1e-6);
+        assert!((middle(&there).distance(middle(&back)) - 2.0 * LANE_OFFSET).abs() < 1e-6);
     }
 
     #[test]
     fn a_lost_message_dies_halfway_or_at_the_border() {
         let half = at(9_000, true, &Division::None, Motion::Smooth);
-        assert!(half.dead);
-        assert!(!at(3_000, true, &Division::None, Motion::Smooth).dead);
+        assert!(half.is_lost);
+        assert!(!at(3_000, true, &Division::None, Motion::Smooth).is_lost);
         let sides = [
             vec![NodeId(3), NodeId(4), NodeId(5)],
             vec![NodeId(1), NodeId(2)],
@@ -185,10 +185,10 @@ mod tests {
         let Division::Border(border) = &division else {
             panic!("neighbours")
         };
-        let dead = at(9_000, true, &division, Motion::Smooth);
-        let inside = Point::new(dead.at.x - border.origin.x, dead.at.y - border.origin.y);
+        let lost = at(9_000, true, &division, Motion::Smooth);
+        let inside = Point::new(lost.at.x - border.origin.x, lost.at.y - border.origin.y);
         assert!(
-            dead.dead && inside.dot(border.beyond) > 0.0,
+            lost.is_lost && inside.dot(border.beyond) > 0.0,
             "n2 is the minority"
         );
     }
@@ -198,7 +198,7 @@ mod tests {
         let early = at(2_000, false, &Division::None, Motion::Stepwise);
         let late = at(10_000, false, &Division::None, Motion::Stepwise);
         assert_eq!(early, late);
-        assert!(at(2_000, true, &Division::None, Motion::Stepwise).dead);
+        assert!(at(2_000, true, &Division::None, Motion::Stepwise).is_lost);
     }
 
     #[test]

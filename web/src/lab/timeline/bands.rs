@@ -1,7 +1,8 @@
-//! How to draw more leaders, roles and faults than there is time for.
+//! Converts leader terms and faults into bands on the time axis, and limits their number.
 //!
-//! Hours of random faults have thousands of each. Up to a number, all are drawn as they are. Beyond it the axis has
-//! stretches of equal width, and one band stands for all the short ones in a stretch.
+//! Hours of random faults produce thousands of terms and faults, which would be too slow to draw. Up to a limit, every
+//! item gets its exact band. Above the limit, the axis is divided into slots of equal width, and one band stands for
+//! all short items in a slot.
 
 use quorate_base::Micros;
 use quorate_sim::FaultBand;
@@ -9,60 +10,77 @@ use quorate_sim::FaultBand;
 use super::scale::Scale;
 use crate::shared::canvas::real;
 
-/// An item, and where it begins and ends on the axis.
-pub(super) type Band<'a, T> = (&'a T, f64, f64);
-
-/// The least width of a band, if no more than `most` of `count` are to be drawn.
-fn least_width(count: usize, most: usize, scale: &Scale) -> f64 {
-    if count <= most {
-        return 0.0;
-    }
-    scale.width() / real(most as u64)
+/// An item, and its horizontal extent on the axis.
+#[derive(Debug)]
+pub(super) struct Band<'a, T> {
+    pub(super) item: &'a T,
+    pub(super) left: f64,
+    pub(super) right: f64,
 }
 
-/// About `most` of items that follow each other, cut to the axis and to `reached`, where the last one ends if it lasts.
-pub(super) fn in_a_row<'a, T>(
+/// The slot width at which about `max_bands` of `count` items are drawn. It is 0 if all of them can be drawn.
+fn slot_width(count: usize, max_bands: usize, scale: &Scale) -> f64 {
+    if count <= max_bands {
+        return 0.0;
+    }
+    scale.width() / real(max_bands as u64)
+}
+
+/// The bands for items that follow each other in time, thinned out to about `max_bands`.
+///
+/// `times` gives an item's start and, unless it is still open, its end. The bands are clipped to the axis and to
+/// `reached`, the latest simulated time.
+pub(super) fn sequential<'a, T>(
     items: &'a [T],
     times: fn(&T) -> (Micros, Option<Micros>),
-    (scale, reached): (&Scale, Micros),
-    most: usize,
+    scale: &Scale,
+    reached: Micros,
+    max_bands: usize,
 ) -> Vec<Band<'a, T>> {
-    let least = least_width(items.len(), most, scale);
-    let right = scale.x(reached).min(scale.right);
-    let (mut bands, mut covered) = (Vec::new(), scale.left);
+    let slot = slot_width(items.len(), max_bands, scale);
+    let limit = scale.x(reached).min(scale.right);
+    let mut bands = Vec::new();
+    let mut free_from = scale.left;
     for item in items {
         let (from, to) = times(item);
-        let x0 = scale.x(from).max(covered);
-        let x1 = to.map_or(right, |to| scale.x(to).min(right));
-        if x1 > x0 {
-            let x1 = x1.max(x0 + least).min(right);
-            bands.push((item, x0, x1));
-            // An old leader that is cut off goes on beside the new one.
-            covered = if least > 0.0 { x0 + least } else { scale.left };
+        let left = scale.x(from).max(free_from);
+        let end = to.map_or(limit, |to| scale.x(to).min(limit));
+        if end > left {
+            let right = end.max(left + slot).min(limit);
+            bands.push(Band { item, left, right });
+            // Exact bands may overlap, because a partitioned leader stays in office after a new one is elected.
+            free_from = if slot > 0.0 { left + slot } else { scale.left };
         }
     }
     bands
 }
 
-/// The faults that have begun by `reached` and touch the axis: all long ones, and about `most` of the short ones.
+/// The bands for the faults that started by `reached` and overlap the axis: all long ones, and about `max_bands` short
+/// ones.
 pub(super) fn of_faults<'a>(
     faults: &'a [FaultBand],
-    (scale, reached): (&Scale, Micros),
-    most: usize,
+    scale: &Scale,
+    reached: Micros,
+    max_bands: usize,
 ) -> Vec<Band<'a, FaultBand>> {
     let mut bands = Vec::new();
     for fault in faults {
         let end = fault.to.unwrap_or(reached).min(reached);
         if end >= scale.from && fault.from <= scale.to.min(reached) {
-            bands.push((fault, scale.x(fault.from), scale.x(end)));
+            bands.push(Band {
+                item: fault,
+                left: scale.x(fault.from),
+                right: scale.x(end),
+            });
         }
     }
-    let least = least_width(bands.len(), most, scale);
+    let slot = slot_width(bands.len(), max_bands, scale);
     let mut free_from = f64::NEG_INFINITY;
-    bands.retain(|&(_, x0, x1)| {
-        let is_drawn = x0 >= free_from || x1 - x0 >= least;
+    bands.retain(|band| {
+        let is_long = band.right - band.left >= slot;
+        let is_drawn = band.left >= free_from || is_long;
         if is_drawn {
-            free_from = x0 + least;
+            free_from = band.left + slot;
         }
         is_drawn
     });
@@ -86,8 +104,11 @@ mod tests {
 
     fn places(spans: &[(u64, u64)], reached: u64, most: usize) -> Vec<(f64, f64)> {
         let times = |&(from, to): &(u64, u64)| (Micros(from), Some(Micros(to)));
-        let bands = in_a_row(spans, times, (&SCALE, Micros(reached)), most);
-        bands.into_iter().map(|(_, x0, x1)| (x0, x1)).collect()
+        let bands = sequential(spans, times, &SCALE, Micros(reached), most);
+        bands
+            .into_iter()
+            .map(|band| (band.left, band.right))
+            .collect()
     }
 
     #[test]
@@ -116,9 +137,9 @@ mod tests {
             lab.act(Action::Resume { node }).unwrap();
             lab.advance(lab.now() + Micros(1_000), u64::MAX);
         }
-        let drawn = |most| of_faults(lab.history().faults(), (&SCALE, SCALE.to), most);
+        let drawn = |most| of_faults(lab.history().faults(), &SCALE, SCALE.to, most);
         assert_eq!(drawn(101).len(), 101);
         assert!(drawn(64).len() < 10);
-        assert!(drawn(64).iter().any(|(fault, ..)| fault.nodes == [other]));
+        assert!(drawn(64).iter().any(|band| band.item.nodes == [other]));
     }
 }

@@ -1,4 +1,4 @@
-//! Which marks the timeline shows for each subject.
+//! Chooses the kinds of marks that the timeline shows for each subject.
 
 use quorate_sim::MarkKind;
 

@@ -1,6 +1,6 @@
-//! The timeline: the transport, and a track of the whole run that you drag to seek.
+//! The timeline: the playback controls, and a track of the whole run that you drag to seek.
 //!
-//! Merges and Tombstones have no track, because their stage has the history of the replicas.
+//! Merges and Tombstones have no track, because their stage has its own History diagram.
 
 #![expect(
     unreachable_pub,
@@ -13,7 +13,7 @@ mod hover;
 mod other_branch;
 mod pointer;
 mod scale;
-mod thin;
+mod thinning;
 mod track;
 mod track_pane;
 
@@ -28,7 +28,7 @@ use crate::lab::state::LabState;
 use crate::shared::canvas::{Glyph, GlyphKind};
 use crate::subject::Subject;
 
-/// The timeline.
+/// The playback controls and, if the subject has one, the track with its legend.
 #[component]
 pub fn Timeline() -> impl IntoView {
     let view = View::new(expect_context::<LabState>());
@@ -60,11 +60,12 @@ pub fn Timeline() -> impl IntoView {
     }
 }
 
-/// The marks of a subject with their names. The rare violation comes last.
+/// The glyph and name of each kind of mark that the subject shows.
 fn legend(subject: Subject) -> impl IntoView {
     let marks = emphasis::marks(subject).iter().copied();
     let mut kinds: Vec<_> = marks.map(track::glyph).collect();
     kinds.extend((subject == Subject::Scaling).then_some(GlyphKind::NotCarriedOut));
+    // Violations are first in importance, but they are rare, so the legend lists them last.
     kinds.rotate_left(1);
     let entry = |kind: GlyphKind| view! { <span><Glyph kind term=0 />{kind.name()}</span> };
     kinds.into_iter().map(entry).collect_view()
@@ -92,24 +93,21 @@ impl View {
         let until = state.of_run(|run| run.end);
         let present = Memo::new(move |_| {
             let now = state.frame.read().now;
-            let reached = state.with_history(History::end);
-            let horizon = match state.subject.get() {
-                Subject::Elections => scale::horizon_of_terms,
-                _ => scale::horizon,
+            let reached = state.with_history(History::end).max(now);
+            let default_end = match state.subject.get() {
+                Subject::Elections => scale::election_axis_end,
+                _ => scale::axis_end,
             };
-            // A story fills the axis, however long its scenario could go on.
+            // During a story, the axis ends just after the story does, even if its scenario goes on for longer.
             let story_end = state
                 .story
                 .read()
                 .as_ref()
-                .map(|it| it.end + Micros(it.end.0 / 16));
-            let reached = reached.max(now);
-            Present {
-                now,
-                end: story_end
-                    .filter(|end| reached < *end)
-                    .unwrap_or_else(|| horizon(until.get(), reached)),
-            }
+                .map(|story| story.end + Micros(story.end.0 / 16));
+            let end = story_end
+                .filter(|end| reached < *end)
+                .unwrap_or_else(|| default_end(until.get(), reached));
+            Present { now, end }
         });
         Self {
             state,
@@ -119,7 +117,7 @@ impl View {
         }
     }
 
-    /// Goes to a moment, at most the end of the scenario.
+    /// Seeks to a time, but not beyond the end of the scenario.
     fn seek(&self, to: Micros) {
         self.state.seek(to.min(self.until.get_untracked()));
     }

@@ -1,4 +1,6 @@
-//! The lane of the branch that an action in the past has replaced: its leaders, and a button that opens it.
+//! The timeline's lane for the other branch: the part of the run that an action in the past replaced.
+//!
+//! The lane shows that branch's leaders, and a click on it switches to the branch.
 
 use leptos::html::Button;
 use leptos::prelude::*;
@@ -8,16 +10,19 @@ use super::{View, track};
 use crate::protocol::{OtherFuture, Request};
 use crate::shared::canvas::{Sheet, use_extent, use_palette};
 
-/// The lane, while there is another branch.
+/// Shows the lane while another branch exists.
 #[component]
 pub(super) fn OtherBranchLane(view: View) -> impl IntoView {
     let other = view.state.of_run(|run| run.other.clone());
-    let is_there = Memo::new(move |_| other.read().is_some());
-    move || is_there.get().then(|| untrack(|| lane(view, other)))
+    let exists = Memo::new(move |_| other.read().is_some());
+    move || exists.get().then(|| untrack(|| lane(view, other)))
 }
 
+/// The lane itself: a button that contains a canvas on the same axis as the track.
 fn lane(view: View, other: Memo<Option<OtherFuture>>) -> impl IntoView {
-    let (state, node, sheet) = (view.state, NodeRef::<Button>::new(), Sheet::new());
+    let state = view.state;
+    let node = NodeRef::<Button>::new();
+    let sheet = Sheet::new();
     let extent = use_extent(node, state.theme_epoch);
     let palette = use_palette(state.theme_epoch);
     let end = Memo::new(move |_| view.present.read().end);

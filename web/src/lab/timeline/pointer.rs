@@ -1,4 +1,4 @@
-//! What a pointer on a drawing means: where it is, and which mark it hits.
+//! Converts pointer events on the track into canvas coordinates, and selects the mark under the pointer.
 
 use leptos::ev::PointerEvent;
 use leptos::html::Div;
@@ -12,17 +12,17 @@ use super::scale::Scale;
 use crate::lab::state::Selection;
 use crate::shared::canvas::{Extent, Point};
 
-/// An element that is drawn on, as a pointer sees it.
+/// An element that contains a canvas and receives its pointer events.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Ground {
+pub(super) struct Surface {
     /// The element.
     pub(super) node: NodeRef<Div>,
     /// Its size.
     pub(super) extent: ReadSignal<Extent>,
 }
 
-impl Ground {
-    /// Where a pointer is, in the units of the drawing.
+impl Surface {
+    /// The pointer's position in canvas units, or `None` if the element has no size yet.
     pub(super) fn point(&self, event: &MouseEvent) -> Option<Point> {
         let bounds = self.node.get_untracked()?.get_bounding_client_rect();
         let unit = self.extent.get_untracked().unit;
@@ -31,28 +31,28 @@ impl Ground {
         (unit > 0.0).then(|| Point::new(x / unit, y / unit))
     }
 
-    /// Where the main button went down. From then on all events of the pointer come here, wherever
-    /// it goes.
+    /// Captures the pointer and returns its position, if the primary button was pressed.
+    ///
+    /// The element then receives all of the pointer's events, even when the pointer leaves it.
     pub(super) fn press(&self, event: &PointerEvent) -> Option<Point> {
         let at = self.point(event).filter(|_| event.button() == 0)?;
         let element = self.node.get_untracked()?;
         let element: &Element = element.as_ref();
-        // It fails only if the pointer is gone already, and then there is nothing to drag.
-        let _gone = element.set_pointer_capture(event.pointer_id());
+        // Capturing fails only if the pointer is already gone, and then there is nothing to drag.
+        let _ = element.set_pointer_capture(event.pointer_id());
         Some(at)
     }
 }
 
-/// Selects the mark nearest to `x` and goes to its moment. `is_here` says whether a mark lies at
-/// the height of the pointer. False if none is near.
+/// Selects the mark nearest to `x` that satisfies `is_eligible`, and seeks to its time. Returns whether there was one.
 pub(super) fn select_mark(
     view: View,
     scale: &Scale,
     x: f64,
-    is_here: impl Fn(&Mark) -> bool,
+    is_eligible: impl Fn(&Mark) -> bool,
 ) -> bool {
     let nearest = view.state.with_history(|history| {
-        mark_at(history, scale, x, is_here).map(|mark| (mark.event, mark.at))
+        mark_at(history, scale, x, is_eligible).map(|mark| (mark.event, mark.at))
     });
     let Some((event, at)) = nearest else {
         return false;

@@ -1,41 +1,41 @@
-//! Time on a horizontal axis.
+//! Maps simulated time to horizontal positions, and chooses the ticks and the end of the time axis.
 
 use quorate_base::Micros;
 
 use crate::shared::canvas::real;
 
-/// A stretch of time on a stretch of pixels.
+/// A linear mapping from a time range to a range of x coordinates.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Scale {
     /// The time at the left end.
     pub(super) from: Micros,
-    /// The time at the right end; later than `from`.
+    /// The time at the right end. It is later than `from`.
     pub(super) to: Micros,
-    /// The left end.
+    /// The x coordinate of the left end.
     pub(super) left: f64,
-    /// The right end.
+    /// The x coordinate of the right end.
     pub(super) right: f64,
 }
 
 impl Scale {
-    /// Where a moment lies; outside of the axis for moments outside of its time.
+    /// The x coordinate of a time. It lies outside the axis if the time is out of range.
     pub(super) fn x(&self, at: Micros) -> f64 {
         let offset = real(at.0) - real(self.from.0);
         self.left + offset / self.span() * self.width()
     }
 
-    /// The moment at `x`, within the axis.
+    /// The time at `x`, clamped to the axis.
     pub(super) fn time(&self, x: f64) -> Micros {
         let share = ((x - self.left) / self.width()).clamp(0.0, 1.0);
-        Micros(self.from.0 + whole(share * self.span()))
+        Micros(self.from.0 + round_to_u64(share * self.span()))
     }
 
-    /// The span of time that `width` takes.
+    /// The duration that a distance of `width` represents.
     pub(super) fn span_of(&self, width: f64) -> Micros {
-        Micros(whole(width.abs() / self.width() * self.span()))
+        Micros(round_to_u64(width.abs() / self.width() * self.span()))
     }
 
-    /// How wide the axis is.
+    /// The width of the axis, which is at least 1.
     pub(super) fn width(&self) -> f64 {
         (self.right - self.left).max(1.0)
     }
@@ -44,27 +44,28 @@ impl Scale {
         real(self.to.since(self.from).0.max(1))
     }
 
-    /// The ticks: a round distance at least `least` wide, and all its multiples on the axis.
-    pub(super) fn ticks(&self, least: f64) -> (Micros, impl Iterator<Item = Micros> + use<>) {
-        let least = self.span_of(least).0;
-        let distance = STEPS
+    /// Chooses a round interval that puts ticks at least `min_spacing` apart. Returns the interval and the ticks'
+    /// times.
+    pub(super) fn ticks(&self, min_spacing: f64) -> (Micros, impl Iterator<Item = Micros> + use<>) {
+        let min_interval = self.span_of(min_spacing).0;
+        let interval = TICK_INTERVALS
             .iter()
             .copied()
-            .find(|step| *step >= least)
+            .find(|step| *step >= min_interval)
             .unwrap_or(DAY);
-        let multiples = self.from.0.div_ceil(distance)..=self.to.0 / distance;
+        let multiples = self.from.0.div_ceil(interval)..=self.to.0 / interval;
         (
-            Micros(distance),
-            multiples.map(move |i| Micros(i * distance)),
+            Micros(interval),
+            multiples.map(move |i| Micros(i * interval)),
         )
     }
 }
 
 const DAY: u64 = 86_400_000_000;
 
-/// Round distances between ticks: one, two and five of each decade of a second, then what clocks
-/// count in.
-const STEPS: [u64; 28] = [
+/// The round intervals between ticks, in microseconds. They follow the 1-2-5 series up to ten seconds, and then the
+/// usual divisions of a clock.
+const TICK_INTERVALS: [u64; 28] = [
     100,
     200,
     500,
@@ -95,40 +96,40 @@ const STEPS: [u64; 28] = [
     43_200_000_000,
 ];
 
-/// Where the upper axis ends: the end of the run, or, in a long run that has only begun, a round
-/// time a little ahead of what was reached, so that the beginning is not one pixel wide.
-pub(super) fn horizon(until: Micros, reached: Micros) -> Micros {
-    const FIRST: u64 = 60;
+/// Chooses the end of the axis for a scenario that lasts `until` and has been simulated up to `reached`.
+///
+/// Early in a long run, this is a round time a little after `reached`, so that the simulated part is not squeezed into
+/// a few pixels. Otherwise it is the end of the scenario.
+pub(super) fn axis_end(until: Micros, reached: Micros) -> Micros {
+    const MINUTES: [u64; 13] = [1, 2, 5, 10, 15, 30, 60, 120, 360, 720, 1_440, 2_880, 10_080];
     let ahead = Micros(reached.0.saturating_add(reached.0 / 8));
-    let mut end = FIRST;
-    for factor in [2, 5, 10, 15, 30, 60, 120, 360, 720, 1_440, 2_880, 10_080] {
-        if ahead <= Micros::from_secs(end) {
-            break;
-        }
-        end = FIRST * factor;
-    }
-    let end = Micros::from_secs(end).max(ahead);
-    end.min(until.max(reached)).max(Micros(1))
+    let round_end = MINUTES
+        .into_iter()
+        .map(|minutes| Micros::from_secs(60 * minutes))
+        .find(|end| ahead <= *end)
+        .unwrap_or(ahead);
+    round_end.min(until.max(reached)).max(Micros(1))
 }
 
-/// Where the upper axis ends in the subject Elections.
+/// Like [`axis_end`], for the subject Elections.
 ///
-/// A short scenario is about its first seconds, and its terms need room for their names.
-pub(super) fn horizon_of_terms(until: Micros, reached: Micros) -> Micros {
+/// In a scenario shorter than a minute, the axis starts at a few seconds and grows, so that the terms have room for
+/// their labels.
+pub(super) fn election_axis_end(until: Micros, reached: Micros) -> Micros {
     let ahead = Micros(reached.0.saturating_add(reached.0 / 8));
     let mut ends = [3, 6, 12, 24].into_iter().map(Micros::from_secs);
     let near = ends.find(|end| (ahead..until).contains(end));
     near.filter(|_| until < Micros::from_secs(60))
-        .unwrap_or_else(|| horizon(until, reached))
+        .unwrap_or_else(|| axis_end(until, reached))
 }
 
-/// A length as a whole number.
+/// Rounds to the nearest integer. Negative values become 0.
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
     reason = "clamped to 0..=2^53"
 )]
-pub(super) fn whole(value: f64) -> u64 {
+pub(super) fn round_to_u64(value: f64) -> u64 {
     value.round().clamp(0.0, 9_007_199_254_740_992.0) as u64
 }
 
@@ -174,15 +175,18 @@ mod tests {
     fn the_horizon_keeps_ahead_of_a_long_run() {
         let day = Micros::from_secs(86_400);
         assert_eq!(
-            horizon(Micros::from_secs(30), Micros::ZERO),
+            axis_end(Micros::from_secs(30), Micros::ZERO),
             Micros::from_secs(30)
         );
-        assert_eq!(horizon(day, Micros::from_secs(3)), Micros::from_secs(60));
-        assert_eq!(horizon(day, Micros::from_secs(100)), Micros::from_secs(120));
-        assert_eq!(horizon(day, Micros::from_secs(86_000)), day);
+        assert_eq!(axis_end(day, Micros::from_secs(3)), Micros::from_secs(60));
+        assert_eq!(
+            axis_end(day, Micros::from_secs(100)),
+            Micros::from_secs(120)
+        );
+        assert_eq!(axis_end(day, Micros::from_secs(86_000)), day);
         for reached in (0..86_400).step_by(61) {
             let reached = Micros::from_secs(reached);
-            assert!(horizon(day, reached) >= reached);
+            assert!(axis_end(day, reached) >= reached);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The track on the page: a slider of simulated time.
+//! The component that shows the track and makes it a slider for simulated time, for both pointer and keyboard.
 
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Div;
@@ -6,31 +6,32 @@ use leptos::prelude::*;
 use quorate_base::Micros;
 use quorate_sim::{Mark, MarkKind};
 
-use super::pointer::{Ground, select_mark};
+use super::pointer::{Surface, select_mark};
 use super::scale::Scale;
-use super::thin::Columns;
-use super::track::{self, Marks, Outline};
+use super::thinning::Columns;
+use super::track::{self, MarksVersion, RedrawKey};
 use super::{View, emphasis, hover};
 use crate::format;
 use crate::lab::state::Selection;
 use crate::shared::canvas::{Extent, Point, Sheet, use_extent, use_palette};
 use crate::subject::Subject;
 
-/// The track.
+/// The track's two canvases, inside an element with the `slider` role.
 #[component]
 pub(super) fn TrackPane(view: View) -> impl IntoView {
     let node = NodeRef::<Div>::new();
     let extent = use_extent(node, view.state.theme_epoch);
-    let (still, moving) = draw_track(view, extent);
-    let hand = Hand::new(view, Ground { node, extent });
+    let (static_sheet, animated_sheet) = draw_track(view, extent);
+    let scrubber = Scrubber::new(view, Surface { node, extent });
     let spoken = Memo::new(move |_| spoken_time(view));
     let now_ms = Memo::new(move |_| view.state.reading.read().now.as_millis() / 10 * 10);
-    let has_keys = RwSignal::new(false);
+    // Keyboard users cannot hover, so their tooltip describes the last mark before the playhead.
+    let uses_keyboard = RwSignal::new(false);
     let title = move || {
-        if has_keys.get() {
-            last_mark(view)
+        if uses_keyboard.get() {
+            keyboard_tooltip(view)
         } else {
-            hand.words.get()
+            scrubber.tooltip.get()
         }
     };
     view! {
@@ -46,78 +47,77 @@ pub(super) fn TrackPane(view: View) -> impl IntoView {
             aria-valuetext=spoken
             title=title
             data-tip
-            on:focus=move |_| has_keys.set(true)
-            on:blur=move |_| has_keys.set(false)
-            on:pointerdown=move |event| hand.press(&event)
+            on:focus=move |_| uses_keyboard.set(true)
+            on:blur=move |_| uses_keyboard.set(false)
+            on:pointerdown=move |event| scrubber.press(&event)
             on:pointermove=move |event| {
-                has_keys.set(false);
-                hand.follow(&event);
+                uses_keyboard.set(false);
+                scrubber.pointer_moved(&event);
             }
-            on:pointerup=move |_| hand.release()
-            on:pointercancel=move |_| hand.release()
+            on:pointerup=move |_| scrubber.release()
+            on:pointercancel=move |_| scrubber.release()
             on:keydown=move |event| press_key(view, &event)
         >
-            <canvas class="layer" node_ref=still.node() aria-hidden="true"></canvas>
-            <canvas class="layer" node_ref=moving.node() aria-hidden="true"></canvas>
+            <canvas class="layer" node_ref=static_sheet.node() aria-hidden="true"></canvas>
+            <canvas class="layer" node_ref=animated_sheet.node() aria-hidden="true"></canvas>
         </div>
     }
 }
 
-/// Draws the bands and marks when they change, and the present with every frame.
+/// Creates the two canvases. The static one is redrawn when its contents change, and the animated one in every frame.
 fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
-    let (still, moving) = (Sheet::new(), Sheet::new());
+    let (static_sheet, animated_sheet) = (Sheet::new(), Sheet::new());
     let palette = use_palette(view.state.theme_epoch);
-    // At the pace of text: a busy run has a commit in nearly every frame.
+    // Check for new marks only as often as text is updated, because a busy run has a commit in nearly every frame.
     let marks = Memo::new(move |_| {
         view.state.reading.track();
-        view.state.with_history(Marks::of)
+        view.state.with_history(MarksVersion::of)
     });
-    let outline = Memo::new(move |_| {
+    let redraw_key = Memo::new(move |_| {
         view.state.frame.track();
         let (extent, end) = (extent.get(), view.present.get().end);
         let (marks, run, subject) = (marks.get(), view.state.run_epoch.get(), view.subject.get());
-        let outline = || {
+        extent.is_visible().then(|| {
             view.state
-                .with_history(|history| Outline::new(history, marks, extent, end, run, subject))
-        };
-        extent.is_visible().then(outline)
+                .with_history(|history| RedrawKey::new(history, marks, extent, end, run, subject))
+        })
     });
     let columns = StoredValue::new_local(Columns::default());
     Effect::new(move |_| {
-        let (palette, outline) = (palette.read(), outline.get());
-        let (Some(palette), Some(outline)) = (&*palette, outline) else {
+        let (palette, redraw_key) = (palette.read(), redraw_key.get());
+        let (Some(palette), Some(redraw_key)) = (&*palette, redraw_key) else {
             return;
         };
         let until = view.until.get();
-        still.draw(palette, outline.extent, palette.surface, &|pen| {
+        static_sheet.draw(palette, redraw_key.extent, palette.surface, &|pen| {
             columns.update_value(|columns| {
                 view.state.with_history(|history| {
-                    track::draw_still(pen, history, &outline, columns, until);
+                    track::draw_static(pen, history, &redraw_key, columns, until);
                 });
             });
         });
     });
-    let chosen = Memo::new(move |_| chosen_moment(view));
+    let selected = Memo::new(move |_| selected_time(view));
     Effect::new(move |_| {
         let (palette, extent, present) = (palette.read(), extent.get(), view.present.get());
         if let Some(palette) = palette.as_ref().filter(|_| extent.is_visible()) {
             let scale = track::scale(extent, Micros::ZERO, present.end);
-            moving.draw(palette, extent, palette.surface, &|pen| {
-                track::draw_moving(pen, &scale, chosen.get(), present.now);
+            animated_sheet.draw(palette, extent, palette.surface, &|pen| {
+                track::draw_moving(pen, &scale, selected.get(), present.now);
             });
         }
     });
-    (still, moving)
+    (static_sheet, animated_sheet)
 }
 
-/// Whether a mark can be pointed at. Commits are too many to be drawn one by one.
-fn has_shape(view: View) -> impl Fn(&Mark) -> bool {
+/// Returns a test for the marks that the pointer can hit. Commits are excluded, because not all of them are drawn.
+fn is_selectable(view: View) -> impl Fn(&Mark) -> bool {
     let kinds = emphasis::marks(view.subject.get_untracked());
     move |mark| mark.kind != MarkKind::Commit && kinds.contains(&mark.kind)
 }
 
-/// The last mark up to the present, for the keyboard.
-fn last_mark(view: View) -> String {
+/// The tooltip for keyboard users: the last mark up to the current time, and the keys that move between marks.
+fn keyboard_tooltip(view: View) -> String {
     const KEYS: &str = "Press < or > to go to the previous or next mark.";
     let (now, end) = (view.state.reading.read().now, view.until.get());
     let subject = view.subject.get();
@@ -126,13 +126,13 @@ fn last_mark(view: View) -> String {
         let mut past = marks[..marks.partition_point(|mark| mark.at <= now)].iter();
         past.rfind(|mark| subject.stops_at(mark.kind)).map_or_else(
             || KEYS.to_owned(),
-            |mark| format!("{} {KEYS}", hover::mark_words(history, mark, end)),
+            |mark| format!("{} {KEYS}", hover::describe_mark(history, mark, end)),
         )
     })
 }
 
-/// The moment of the selected mark.
-fn chosen_moment(view: View) -> Option<Micros> {
+/// The time of the selected mark.
+fn selected_time(view: View) -> Option<Micros> {
     let Selection::Event(event) = view.state.selection.get() else {
         return None;
     };
@@ -146,41 +146,41 @@ fn chosen_moment(view: View) -> Option<Micros> {
     })
 }
 
-/// A pointer on the track, which drags the present.
+/// Handles the pointer on the track: it drags the playhead, selects marks and shows their tooltips.
 #[derive(Clone, Copy, Debug)]
-struct Hand {
+struct Scrubber {
     view: View,
-    ground: Ground,
+    surface: Surface,
     is_dragging: StoredValue<bool>,
-    /// Whether the run moved when the present was taken hold of.
+    /// Whether the run was playing when the drag started.
     was_running: StoredValue<bool>,
-    /// The mark under it.
-    words: RwSignal<String>,
+    /// The description of the mark under the pointer.
+    tooltip: RwSignal<String>,
 }
 
-impl Hand {
-    fn new(view: View, ground: Ground) -> Self {
+impl Scrubber {
+    fn new(view: View, surface: Surface) -> Self {
         Self {
             view,
-            ground,
+            surface,
             is_dragging: StoredValue::new(false),
             was_running: StoredValue::new(false),
-            words: RwSignal::new(String::new()),
+            tooltip: RwSignal::new(String::new()),
         }
     }
 
     fn scale(&self) -> Scale {
         let end = self.view.present.get_untracked().end;
-        track::scale(self.ground.extent.get_untracked(), Micros::ZERO, end)
+        track::scale(self.surface.extent.get_untracked(), Micros::ZERO, end)
     }
 
-    /// Takes hold. While the present is held, the run stands still.
+    /// Selects the mark under the pointer, or else starts a drag. The run pauses during the drag.
     fn press(&self, event: &PointerEvent) {
-        let Some(at) = self.ground.press(event) else {
+        let Some(at) = self.surface.press(event) else {
             return;
         };
         if track::is_on_marks(at.y)
-            && select_mark(self.view, &self.scale(), at.x, has_shape(self.view))
+            && select_mark(self.view, &self.scale(), at.x, is_selectable(self.view))
         {
             return;
         }
@@ -193,29 +193,30 @@ impl Hand {
         self.drag(at.x);
     }
 
-    fn follow(&self, event: &PointerEvent) {
-        let Some(at) = self.ground.point(event) else {
+    /// Handles a pointer move: it continues the drag, or else updates the tooltip.
+    fn pointer_moved(&self, event: &PointerEvent) {
+        let Some(at) = self.surface.point(event) else {
             return;
         };
         if self.is_dragging.get_value() {
             self.drag(at.x);
             return;
         }
-        self.look(at);
+        self.update_tooltip(at);
     }
 
-    fn look(&self, at: Point) {
+    fn update_tooltip(&self, at: Point) {
         let end = self.view.until.get_untracked();
         let mark = track::is_on_marks(at.y).then(|| {
             let scale = self.scale();
             self.view.state.with_history(|history| {
-                let mark = hover::mark_at(history, &scale, at.x, has_shape(self.view))?;
-                Some(hover::mark_words(history, mark, end))
+                let mark = hover::mark_at(history, &scale, at.x, is_selectable(self.view))?;
+                Some(hover::describe_mark(history, mark, end))
             })
         });
-        let words = mark.flatten().unwrap_or_default();
-        if *self.words.read_untracked() != words {
-            self.words.set(words);
+        let tooltip = mark.flatten().unwrap_or_default();
+        if *self.tooltip.read_untracked() != tooltip {
+            self.tooltip.set(tooltip);
         }
     }
 
@@ -223,6 +224,7 @@ impl Hand {
         self.view.seek(self.scale().time(x));
     }
 
+    /// Ends the drag, and resumes the run if it was playing before.
     fn release(&self) {
         self.is_dragging.set_value(false);
         if self.was_running.get_value() {
@@ -232,7 +234,7 @@ impl Hand {
     }
 }
 
-/// The keys of the slider. Those it does not take go on to the page.
+/// Seeks with the arrow and page keys. All other keys are left to the page's shortcuts.
 fn press_key(view: View, event: &KeyboardEvent) {
     let present = view.present.get_untracked();
     let page = Micros(present.end.0 / 10);
@@ -252,21 +254,21 @@ fn press_key(view: View, event: &KeyboardEvent) {
     event.prevent_default();
 }
 
-/// The present and the state of the cluster, for a screen reader.
+/// Describes the current time and the state of the cluster for screen readers.
 fn spoken_time(view: View) -> String {
-    let picture = view.state.reading.read();
+    let snapshot = view.state.reading.read();
     let until = view.until.get();
     let moment = |at| format::moment(at, until);
-    let status = match (view.subject.get(), picture.leader) {
+    let status = match (view.subject.get(), snapshot.leader) {
         (Subject::Elections, None) => "no leader".to_owned(),
         (Subject::Elections, Some(leader)) => {
-            let node = picture.nodes.iter().find(|node| node.id == leader);
+            let node = snapshot.nodes.iter().find(|node| node.id == leader);
             let term = node
                 .and_then(|node| node.raft.as_ref())
                 .map_or(0, |raft| raft.term);
             format!("{leader} leads term {term}")
         }
-        _ => format::count(picture.nodes.len(), "node", "nodes"),
+        _ => format::count(snapshot.nodes.len(), "node", "nodes"),
     };
-    format!("{} of {}, {status}", moment(picture.now), moment(until))
+    format!("{} of {}, {status}", moment(snapshot.now), moment(until))
 }

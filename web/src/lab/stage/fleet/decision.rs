@@ -9,14 +9,14 @@ use crate::protocol::Request;
 use crate::protocol::scaling::{Columns, Gauge};
 use crate::protocol::stage::policy_name;
 
+/// The card for the decision that the visitor selected, or else for the latest one.
 pub(super) fn card(state: LabState) -> AnyView {
-    let shown = Memo::new(move |_| {
-        state
-            .notes
-            .read()
+    let shown_columns = Memo::new(move |_| {
+        let notes = state.notes.read();
+        notes
             .decision
             .as_ref()
-            .map(|it| it.columns.clone())
+            .map(|decision| decision.columns.clone())
     });
     let title = Memo::new(move |_| {
         let policy = policy_name(state.notes.read().stage.fleet.policy);
@@ -28,46 +28,34 @@ pub(super) fn card(state: LabState) -> AnyView {
             None => "No decision yet".into(),
         }
     });
-    let next = state.view(move |snapshot| {
-        let wait = state
-            .notes
-            .read_untracked()
-            .stage
-            .fleet
-            .next_check
-            .since(snapshot.now);
+    let countdown = state.view(move |snapshot| {
+        let next_check = state.notes.read_untracked().stage.fleet.next_check;
+        let wait = next_check.since(snapshot.now);
         match snapshot.leader {
             Some(_) => format!("Next check in {} s", wait.0.div_ceil(1_000_000)),
             None => "No leader, so no checks".into(),
         }
     });
-    // The nodes above the card show the present, which can differ from this measurement.
-    let measured = state.view(move |snapshot| {
+    // The heading gives the age of the measurement, because the nodes above the card may have changed since.
+    let measured_heading = state.view(move |snapshot| {
         let at = state.shown_decision().unwrap_or(snapshot.now);
         match snapshot.now.since(at).as_secs() {
             0 => "Measured".to_owned(),
             seconds => format!("Measured {seconds} s ago"),
         }
     });
-    let otherwise = Memo::new(move |_| {
-        Some(
-            state
-                .notes
-                .read()
-                .decision
-                .as_ref()?
-                .what_would_change_it
-                .clone(),
-        )
+    let counterfactual = Memo::new(move |_| {
+        let notes = state.notes.read();
+        Some(notes.decision.as_ref()?.what_would_change_it.clone())
     });
-    // Its title names the selected policy, which wins the race.
-    let is_secret = move || state.is_about("race") && state.keeps_secret();
+    // The title names the selected policy, which is the answer to the story's question about the race.
+    let would_reveal_answer = move || state.is_about("race") && state.keeps_secret();
     let is_chosen = Memo::new(move |_| state.chosen_decision().is_some());
     view! {
-        <section class="decision" aria-label="Decision" data-part="decision" hidden=is_secret>
+        <section class="decision" aria-label="Decision" data-part="decision" hidden=would_reveal_answer>
             <header>
                 <h2>{title}</h2>
-                <span class="sub" hidden=is_chosen>{next}</span>
+                <span class="sub" hidden=is_chosen>{countdown}</span>
                 <button
                     class="text-button"
                     type="button"
@@ -77,18 +65,19 @@ pub(super) fn card(state: LabState) -> AnyView {
                     "Show the latest"
                 </button>
             </header>
-            <ol>{move || shown.get().map(|it| columns(it, measured))}</ol>
-            <p class="otherwise" hidden=move || state.is_guided() || otherwise.read().is_none()>
-                <b>"What would change it: "</b>{otherwise}
+            <ol>{move || shown_columns.get().map(|shown| columns(shown, measured_heading))}</ol>
+            <p class="otherwise" hidden=move || state.is_guided() || counterfactual.read().is_none()>
+                <b>"What would change it: "</b>{counterfactual}
             </p>
         </section>
     }
     .into_any()
 }
 
-/// The column that settled the outcome is outlined: a limit if one changed it, and otherwise the measurement.
-fn columns(it: Columns, heading: Memo<String>) -> AnyView {
-    let is_limited = it.limits.iter().any(|(_, refuses)| *refuses);
+/// The four steps of a decision. The step that determined the outcome is outlined: the limits if one of them changed
+/// the size, and otherwise the measurement.
+fn columns(decision: Columns, heading: Memo<String>) -> AnyView {
+    let is_limited = decision.limits.iter().any(|(_, refuses)| *refuses);
     let limit = |(text, refuses): (String, bool)| {
         let (sign, verdict) = if refuses {
             ("✗", "Refuses:")
@@ -99,25 +88,29 @@ fn columns(it: Columns, heading: Memo<String>) -> AnyView {
     };
     view! {
         <li class:settled=!is_limited data-part="measured">
-            <h3>{heading}</h3>{it.gauge.map(gauge)}<p>{it.measured}</p>
+            <h3>{heading}</h3>{decision.gauge.map(gauge)}<p>{decision.measured}</p>
         </li>
-        <li><h3>"The policy wants"</h3><b>{format::count(it.wanted as usize, "node", "nodes")}</b><p>{it.rule}</p></li>
+        <li>
+            <h3>"The policy wants"</h3>
+            <b>{format::count(decision.wanted as usize, "node", "nodes")}</b>
+            <p>{decision.rule}</p>
+        </li>
         <li class:settled=is_limited data-part="limits">
-            <h3>"Limits"</h3>{it.limits.into_iter().map(limit).collect_view()}
+            <h3>"Limits"</h3>{decision.limits.into_iter().map(limit).collect_view()}
         </li>
-        <li data-part="order"><h3>"Order"</h3><b>{it.order}</b><p>{it.effect}</p></li>
+        <li data-part="order"><h3>"Order"</h3><b>{decision.order}</b><p>{decision.effect}</p></li>
     }
     .into_any()
 }
 
-fn gauge(
-    Gauge {
+/// A bar that shows the measurement against the level at which the policy acts.
+fn gauge(gauge: Gauge) -> AnyView {
+    let Gauge {
         name,
         value,
         fill,
         mark,
-    }: Gauge,
-) -> AnyView {
+    } = gauge;
     let class = if fill >= mark { "gauge high" } else { "gauge" };
     view! { <div class=class style=format!("--fill:{fill}%;--mark:{mark}%")>{name}" "<b>{value}</b></div> }.into_any()
 }

@@ -1,4 +1,5 @@
-//! The stage of Scaling: the load's controls, the policies, and the nodes, decision and chart of the selected one.
+//! The stage for the subject Scaling: the load controls, the policies, and the selected policy's nodes, decision and
+//! chart.
 
 mod chart;
 mod decision;
@@ -16,13 +17,13 @@ use crate::format;
 use crate::lab::state::LabState;
 use crate::protocol::stage::Gesture;
 
-/// The picture.
+/// The Scaling stage. It shows either one policy in detail or the race, which compares all policies.
 #[component]
 pub(super) fn Fleet() -> impl IntoView {
     let state = expect_context::<LabState>();
     let plot = state.view(move |snapshot| Plot::new(state, snapshot));
     let wants_race = RwSignal::new(false);
-    // A visitor who leaves a story keeps its picture.
+    // Copy the story's choice of view, so that the view stays when the visitor leaves the story.
     Effect::new(move |_| {
         if state.is_guided() {
             wants_race.set(state.is_about("race"));
@@ -36,7 +37,7 @@ pub(super) fn Fleet() -> impl IntoView {
         }
     });
     let has_logs = Memo::new(move |_| state.is_about("logs"));
-    let choice = move |label: &'static str, shows_race: bool| {
+    let view_button = move |label: &'static str, shows_race: bool| {
         view! {
             <button
                 class="btn small"
@@ -54,7 +55,7 @@ pub(super) fn Fleet() -> impl IntoView {
                 <header>
                     {slider(state)}
                     <div class="group" role="group" aria-label="Policies shown" hidden=move || state.is_guided()>
-                        {choice("One policy", false)}{choice("All four", true)}
+                        {view_button("One policy", false)}{view_button("All four", true)}
                     </div>
                 </header>
                 {move || (!is_race.get()).then(|| (policies::policies(state), nodes::nodes(state)))}
@@ -66,18 +67,21 @@ pub(super) fn Fleet() -> impl IntoView {
     }
 }
 
-/// The slider follows the load, except while the visitor holds it. Letting go is one action.
+/// The load slider and the Spike button. The slider follows the load, except while the visitor drags it. Releasing it
+/// sets the load, as one undoable action.
 fn slider(state: LabState) -> AnyView {
     let load = state.view(|snapshot| snapshot.scaling.rate_milli / 1_000);
-    let held = RwSignal::new(None::<u64>);
-    // It keeps the chosen value until the engine's picture has it too.
+    let dragged_value = RwSignal::new(None::<u64>);
+    // Keep showing the dragged value until the engine reports the changed run.
     Effect::new(move |_| {
         state.run.track();
-        held.set(None);
+        dragged_value.set(None);
     });
-    let value = Memo::new(move |_| held.get().unwrap_or_else(|| load.get()));
-    let range = state.of_run(|run| u64::from(run.fleet.capacity) * (u64::from(run.fleet.most) + 1));
-    let most = Memo::new(move |_| range.get().max(load.get()).max(1));
+    let value = Memo::new(move |_| dragged_value.get().unwrap_or_else(|| load.get()));
+    // The slider goes one node beyond the capacity of the largest fleet, so that any fleet can be overloaded.
+    let overload_rate =
+        state.of_run(|run| u64::from(run.fleet.capacity) * (u64::from(run.fleet.most) + 1));
+    let max_load = Memo::new(move |_| overload_rate.get().max(load.get()).max(1));
     let step = state.of_run(|run| (run.fleet.capacity / 10).max(1).to_string());
     view! {
         <label class="load-slider">
@@ -86,18 +90,18 @@ fn slider(state: LabState) -> AnyView {
                 class="range"
                 type="range"
                 min="0"
-                max=move || most.get().to_string()
+                max=move || max_load.get().to_string()
                 step=step
                 aria-label="Load in requests a second"
-                style=move || format!("--p:{}%", value.get() * 100 / most.get())
+                style=move || format!("--p:{}%", value.get() * 100 / max_load.get())
                 prop:value=move || value.get().to_string()
-                on:input:target=move |event| held.set(event.target().value().parse().ok())
+                on:input:target=move |event| dragged_value.set(event.target().value().parse().ok())
                 on:change:target=move |event| {
                     if let Ok(rate) = event.target().value().parse() {
                         state.gesture(Gesture::SetLoad(rate));
                     }
                 }
-                on:blur=move |_| _ = held.try_set(None)
+                on:blur=move |_| _ = dragged_value.try_set(None)
             />
             <span><b>{move || format::exact_rate(value.get() * 1_000)}</b>" requests/s"</span>
         </label>

@@ -1,4 +1,4 @@
-//! The nodes of the selected policy, which boot, serve, queue and drain.
+//! Shows the selected policy's nodes as tiles, each with its state, CPU usage and queue.
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
@@ -10,32 +10,33 @@ use crate::lab::stage::facts::{self, node_button};
 use crate::lab::state::LabState;
 use crate::protocol::Run;
 
-/// The most dots in a queue.
-const MOST_DOTS: u64 = 20;
+/// The maximum number of dots that show a queue.
+const MAX_DOTS: u64 = 20;
 /// With more nodes than this, a tile has less text.
-const FEW: usize = 10;
-/// With more than this, it has only its name.
-const MANY: usize = 17;
+const MAX_DETAILED_TILES: usize = 10;
+/// With more nodes than this, a tile shows only the node's name.
+const MAX_COMPACT_TILES: usize = 17;
 
-/// What is drawn of one node.
+/// The contents of one node's tile.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Tile {
     class: &'static str,
     /// Its CPU usage, or how far it has booted, in percent.
     fill: u64,
+    /// The large text: the CPU usage, or the remaining boot time.
     value: String,
     caption: &'static str,
-    /// A dot stands for two seconds of work in its queue.
+    /// The length of its queue. Each dot stands for two seconds of work.
     dots: u64,
-    leads: bool,
+    is_leader: bool,
 }
 
 impl Tile {
     fn new(snapshot: &Snapshot, node: &NodeView, run: &Run) -> Self {
-        let limit = snapshot.scaling.cpu_thresholds.map_or(1_000, |(up, _)| up);
+        let scale_out_threshold = snapshot.scaling.cpu_thresholds.map_or(1_000, |(up, _)| up);
         let status = facts::status(snapshot, node);
         let mut tile = Self {
-            class: if node.cpu_permille >= limit {
+            class: if node.cpu_permille >= scale_out_threshold {
                 "tile hot"
             } else {
                 "tile"
@@ -46,15 +47,15 @@ impl Tile {
             dots: node
                 .queue
                 .div_ceil(2 * u64::from(run.fleet.capacity.max(1)))
-                .min(MOST_DOTS),
-            leads: snapshot.leader == Some(node.id),
+                .min(MAX_DOTS),
+            is_leader: snapshot.leader == Some(node.id),
         };
         match node.process {
             ProcessState::Starting { until } => {
-                let left = until.since(snapshot.now);
+                let remaining = until.since(snapshot.now);
                 tile.class = "tile booting";
-                tile.fill = run.startup.since(left).0 * 100 / run.startup.0.max(1);
-                tile.value = format!("{} s", left.0.div_ceil(1_000_000));
+                tile.fill = run.startup.since(remaining).0 * 100 / run.startup.0.max(1);
+                tile.value = format!("{} s", remaining.0.div_ceil(1_000_000));
             }
             ProcessState::Crashed => {
                 tile = Self {
@@ -65,6 +66,7 @@ impl Tile {
                 };
             }
             ProcessState::Draining => tile.class = "tile draining",
+            // The node is paused or cut off.
             ProcessState::Running | ProcessState::Paused if status != "ready" => {
                 tile.class = "tile faulty";
             }
@@ -74,32 +76,48 @@ impl Tile {
     }
 }
 
+/// The row of tiles, below the feed: an animated line of requests from the load balancer.
 pub(super) fn nodes(state: LabState) -> AnyView {
-    let nodes = state.view(|snapshot| snapshot.nodes.iter().map(|it| it.id).collect::<Vec<_>>());
-    // The feed ends above the last node that takes requests.
-    let fed = state.view(|snapshot| snapshot.nodes.iter().rposition(is_fed).unwrap_or(0));
-    // The requests on it are closer together under a higher load.
+    let nodes = state.view(|snapshot| {
+        snapshot
+            .nodes
+            .iter()
+            .map(|node| node.id)
+            .collect::<Vec<_>>()
+    });
+    // The feed ends above the last node that receives requests.
+    let last_fed = state.view(|snapshot| {
+        snapshot
+            .nodes
+            .iter()
+            .rposition(receives_requests)
+            .unwrap_or(0)
+    });
+    // The higher the load, the closer together the requests on the feed. Without load, there are none.
     let spacing = state.view(move |snapshot| {
         let fleet = state.run.read().fleet;
-        let most = u64::from(fleet.capacity) * u64::from(fleet.most) * 1_000;
-        (10 * most)
+        let max_capacity = u64::from(fleet.capacity) * u64::from(fleet.most) * 1_000;
+        (10 * max_capacity)
             .checked_div(snapshot.scaling.rate_milli)
             .map(|pixels| pixels.clamp(10, 60))
     });
     let style = move || {
         let (count, spacing) = (nodes.read().len().max(1), spacing.get().unwrap_or(0));
-        format!("--columns:{count};--fed:{};--spacing:{spacing}", fed.get())
+        format!(
+            "--columns:{count};--fed:{};--spacing:{spacing}",
+            last_fed.get()
+        )
     };
     let rate = state.view(|snapshot| format::exact_rate(snapshot.scaling.rate_milli));
-    let waiting =
-        state.view(|snapshot| format::thousands(snapshot.nodes.iter().map(|it| it.queue).sum()));
-    let each = state.of_run(|run| format::thousands(run.fleet.capacity.into()));
+    let waiting = state
+        .view(|snapshot| format::thousands(snapshot.nodes.iter().map(|node| node.queue).sum()));
+    let capacity = state.of_run(|run| format::thousands(run.fleet.capacity.into()));
     view! {
         <div
             class="fleet"
             data-part="nodes"
-            class:many=move || nodes.read().len().gt(&FEW)
-            class:rows=move || nodes.read().len().gt(&MANY)
+            class:many=move || nodes.read().len().gt(&MAX_DETAILED_TILES)
+            class:rows=move || nodes.read().len().gt(&MAX_COMPACT_TILES)
             class:flowing=state.running
             class:idle=move || spacing.get().is_none()
             style=style
@@ -107,7 +125,7 @@ pub(super) fn nodes(state: LabState) -> AnyView {
             <header>
                 <p><b>{rate}</b>" requests a second"</p>
                 <p data-part="waiting">"Waiting: "{waiting}</p>
-                <p>"Each node serves "{each}" a second"</p>
+                <p>"Each node serves "{capacity}" a second"</p>
             </header>
             <div class="tiles" role="group" aria-label="Nodes" on:keydown=move |event| move_focus(&event)>
                 <i class="feed"></i>
@@ -118,11 +136,12 @@ pub(super) fn nodes(state: LabState) -> AnyView {
     .into_any()
 }
 
-/// Whether the load balancer sends requests to a node. It does not notice a pause.
-const fn is_fed(node: &NodeView) -> bool {
+/// Whether the load balancer sends requests to a node. The load balancer does not notice that a node is paused.
+const fn receives_requests(node: &NodeView) -> bool {
     matches!(node.process, ProcessState::Running | ProcessState::Paused)
 }
 
+/// One node's tile, as a button that selects the node.
 fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {
     let tile = state.view(move |snapshot| {
         let view = facts::find(snapshot, node);
@@ -130,7 +149,8 @@ fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {
             Tile::new(snapshot, view, &state.run.read())
         })
     });
-    // The figures are drawn from attributes. The button's name has them in words, and starts with its only text.
+    // CSS draws the values from `data-` attributes, so the node's name is the only visible text in the DOM. The
+    // button's accessible name starts with that text and includes the values.
     let content = move || {
         let tile = tile.get();
         let part = format!("{node} {}", tile.caption);
@@ -145,7 +165,7 @@ fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {
                 <i class="drop"></i>
                 <i class="queue"></i>
                 <span class="body" data-part=part data-value=tile.value data-caption=tile.caption>
-                    <b class:leads=tile.leads>{node.to_string()}</b>
+                    <b class:leads=tile.is_leader>{node.to_string()}</b>
                 </span>
             </span>
         }

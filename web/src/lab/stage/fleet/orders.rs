@@ -1,4 +1,6 @@
-//! The decisions of the selected policy, as buttons on its line of capacity.
+//! Marks the selected policy's decisions on the capacity line of the chart.
+//!
+//! A decision that resizes the fleet is an *order*, and any other decision is a *check*.
 
 use leptos::prelude::*;
 use quorate_base::Micros;
@@ -8,39 +10,43 @@ use crate::format;
 use crate::lab::state::LabState;
 use crate::protocol::{DecisionMark, Request};
 
-/// The room that a button needs, in rem.
+/// The horizontal space that a button needs, in rem.
 const BUTTON_REM: f64 = 1.7;
 
 /// A decision on the chart.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Marker {
     at: Micros,
+    /// The CSS position on the chart.
     style: String,
-    /// An order without room is only a dot.
+    /// Whether there is room for a button. An order without room is drawn as a dot.
     is_button: bool,
-    /// By how much it changes the size, together with the orders beside it that have no room. A check has none.
+    /// The change in fleet size, including nearby orders that are only dots. It is `None` for a check.
     change: Option<i64>,
 }
 
-/// The markers on a chart that is `width` rem wide. Each keeps its element, and so the focus, while the run moves.
+/// The markers for a chart that is `width` rem wide. They are keyed by time, so a button keeps the keyboard focus while
+/// the run advances.
 pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>, width: RwSignal<f64>) -> AnyView {
-    let all = Memo::new(move |_| {
+    let all_markers = Memo::new(move |_| {
         let gap = 100.0 * BUTTON_REM / width.get().max(1.0);
         plot.read()
             .as_ref()
-            .map_or_else(Vec::new, |it| markers(it, gap))
+            .map_or_else(Vec::new, |plot| markers(plot, gap))
     });
     let keys = move || {
-        all.read()
+        all_markers
+            .read()
             .iter()
-            .map(|it| (it.at, it.is_button))
+            .map(|marker| (marker.at, marker.is_button))
             .collect::<Vec<_>>()
     };
-    let marker = move |(at, is_button): (Micros, bool)| {
+    let marker_view = move |(at, is_button): (Micros, bool)| {
         let marker = Memo::new(move |_| {
-            all.read()
+            all_markers
+                .read()
                 .iter()
-                .find(|it| it.at == at)
+                .find(|marker| marker.at == at)
                 .cloned()
                 .unwrap_or_default()
         });
@@ -48,7 +54,7 @@ pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>, width: RwSignal<f6
         if !is_button {
             return view! { <i class="order" style=style></i> }.into_any();
         }
-        let change = move || marker.read().change.map(|it| format!("{it:+}"));
+        let change = move || marker.read().change.map(|change| format!("{change:+}"));
         let time = format::tick(at, Micros::from_secs(1), at);
         view! {
             <button
@@ -64,51 +70,52 @@ pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>, width: RwSignal<f6
         }
         .into_any()
     };
-    view! { <For each=keys key=|it| *it children=marker /> }.into_any()
+    view! { <For each=keys key=|key| *key children=marker_view /> }.into_any()
 }
 
-/// Buttons are at least `gap` apart. Orders get one before checks do, and later ones before earlier ones.
+/// Builds the markers, with buttons at least `gap` percent apart.
+///
+/// Orders get a button before checks do, and later decisions before earlier ones. A check without a button is omitted.
 fn markers(plot: &Plot, gap: f64) -> Vec<Marker> {
-    let mut ranked: Vec<_> = plot.decisions.iter().rev().collect();
-    ranked.sort_by_key(|it| !is_order(it));
-    let mut with_room: Vec<Micros> = Vec::new();
-    for mark in ranked {
-        if with_room
-            .iter()
-            .all(|it| (plot.x(*it) - plot.x(mark.at)).abs() >= gap)
-        {
-            with_room.push(mark.at);
+    let mut by_priority: Vec<_> = plot.decisions.iter().rev().collect();
+    by_priority.sort_by_key(|decision| !is_order(decision));
+    let mut button_times: Vec<Micros> = Vec::new();
+    for decision in by_priority {
+        let is_far_enough = |other: &Micros| (plot.x(*other) - plot.x(decision.at)).abs() >= gap;
+        if button_times.iter().all(is_far_enough) {
+            button_times.push(decision.at);
         }
     }
-    let orders = || plot.decisions.iter().filter(|it| is_order(it));
-    // Orders in opposite directions would cancel each other in a label.
+    let orders = || plot.decisions.iter().filter(|decision| is_order(decision));
+    let scales_out = |order: &DecisionMark| order.target > order.current;
+    // An order counts towards the nearest button of the same direction, because opposite orders would cancel out.
     let nearest_button = |order: &DecisionMark| {
-        let is_alike =
-            |it: &&DecisionMark| (it.target > it.current) == (order.target > order.current);
-        let buttons = orders()
-            .filter(is_alike)
-            .map(|it| it.at)
-            .filter(|it| with_room.contains(it));
-        buttons.min_by_key(|it| it.0.abs_diff(order.at.0))
-    };
-    let total = |at| -> i64 {
         orders()
-            .filter(|it| nearest_button(it) == Some(at))
-            .map(|it| i64::from(it.target) - i64::from(it.current))
+            .filter(|other| scales_out(other) == scales_out(order))
+            .map(|other| other.at)
+            .filter(|at| button_times.contains(at))
+            .min_by_key(|at| at.0.abs_diff(order.at.0))
+    };
+    let total_change = |at| -> i64 {
+        orders()
+            .filter(|order| nearest_button(order) == Some(at))
+            .map(|order| i64::from(order.target) - i64::from(order.current))
             .sum()
     };
     let marker = |mark: &DecisionMark| {
         let at = mark.at;
-        let capacity = value_at(&plot.own().ready, at) * plot.per_node;
+        let capacity = value_at(&plot.selected().ready, at) * plot.node_capacity;
         Marker {
             at,
             style: format!("left:{:.1}%;top:{:.1}%", plot.x(at), plot.y(capacity)),
-            is_button: with_room.contains(&at),
-            change: is_order(mark).then(|| total(at)),
+            is_button: button_times.contains(&at),
+            change: is_order(mark).then(|| total_change(at)),
         }
     };
-    let all = plot.decisions.iter().map(marker);
-    all.filter(|it| it.is_button || it.change.is_some())
+    plot.decisions
+        .iter()
+        .map(marker)
+        .filter(|marker| marker.is_button || marker.change.is_some())
         .collect()
 }
 

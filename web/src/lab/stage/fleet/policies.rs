@@ -1,4 +1,4 @@
-//! A tab for each policy, with its time overloaded and its cost under the same load.
+//! The policy tabs. Each shows a policy's fleet size, time overloaded and cost under the same load.
 
 use leptos::prelude::*;
 use quorate_base::Micros;
@@ -8,52 +8,79 @@ use crate::lab::state::LabState;
 use crate::protocol::RunSource;
 use crate::protocol::stage::{POLICIES, Score, policy_name};
 
-/// The kind of each policy, and what it does.
-pub(super) fn kinds(state: LabState) -> Memo<Vec<(&'static str, &'static str)>> {
+/// A policy that the visitor can select.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Policy {
+    /// The kind of its strategy, such as `hpa`.
+    pub(super) kind: &'static str,
+    /// A short description of what it does.
+    pub(super) about: &'static str,
+}
+
+/// The formatted results on a policy's tab.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Results {
+    size: String,
+    overloaded_seconds: String,
+    cost: String,
+}
+
+/// The standard policies, followed by the scenario's own policy if it is of another kind.
+pub(super) fn available(state: LabState) -> Memo<Vec<Policy>> {
     Memo::new(move |_| {
-        let mut kinds = POLICIES.map(|(kind, _, about)| (kind, about)).to_vec();
-        // A scenario may have a policy of a further kind.
+        let mut policies = POLICIES
+            .map(|(kind, _, about)| Policy { kind, about })
+            .to_vec();
         for score in &state.notes.read().stage.fleet.scores {
-            if kinds.iter().all(|(kind, _)| *kind != score.policy) {
-                kinds.push((score.policy, "From this scenario"));
+            if policies.iter().all(|policy| policy.kind != score.policy) {
+                policies.push(Policy {
+                    kind: score.policy,
+                    about: "From this scenario",
+                });
             }
         }
-        kinds
+        policies
     })
 }
 
-/// The size of a policy's fleet, or how far its simulation has come if that is clearly behind the run.
+/// The size of a policy's fleet. If its simulation lags the run by more than two seconds, this is the time that the
+/// simulation has reached instead.
 pub(super) fn size(score: &Score, now: Micros) -> Option<String> {
-    Some(
-        match score.behind.filter(|at| now.since(*at).as_secs() > 2) {
-            Some(at) => format!("as of {}", format::tick(at, Micros::from_secs(1), at)),
-            None => format::count(score.ready.last()?.1.try_into().ok()?, "node", "nodes"),
-        },
-    )
+    if let Some(at) = score.behind.filter(|at| now.since(*at).as_secs() > 2) {
+        return Some(format!(
+            "as of {}",
+            format::tick(at, Micros::from_secs(1), at)
+        ));
+    }
+    let &(_, nodes) = score.ready.last()?;
+    Some(format::count(nodes.try_into().ok()?, "node", "nodes"))
 }
 
+/// The row of tabs.
 pub(super) fn policies(state: LabState) -> AnyView {
-    let kinds = kinds(state);
+    let policies = available(state);
     view! {
         <div class="policies" role="group" aria-label="Policies under the same load">
-            <For each=move || kinds.get() key=|it| it.0 children=move |(kind, about)| tab(state, kind, about) />
+            <For each=move || policies.get() key=|policy| policy.kind children=move |policy| tab(state, policy) />
         </div>
     }
     .into_any()
 }
 
-fn tab(state: LabState, kind: &'static str, about: &'static str) -> AnyView {
-    let figures = state.view(move |snapshot| {
+/// A button that shows a policy's results and switches the run to that policy.
+fn tab(state: LabState, Policy { kind, about }: Policy) -> AnyView {
+    let results = state.view(move |snapshot| {
         let note = &state.notes.read_untracked().stage.fleet;
-        let score = note.scores.iter().find(|it| it.policy == kind)?;
-        let cost = format::tenths(score.cost_in_tenths());
-        Some([
-            size(score, snapshot.now)?,
-            thousands(score.overloaded_seconds),
-            cost,
-        ])
+        let score = note.scores.iter().find(|score| score.policy == kind)?;
+        Some(Results {
+            size: size(score, snapshot.now)?,
+            overloaded_seconds: thousands(score.overloaded_seconds),
+            cost: format::tenths(score.cost_in_tenths()),
+        })
     });
-    let figure = move |at: usize| move || figures.get().map(|it| it[at].clone());
+    let fleet_size = move || Some(results.get()?.size);
+    let overloaded_seconds = move || Some(results.get()?.overloaded_seconds);
+    let cost = move || Some(results.get()?.cost);
     view! {
         <button
             type="button"
@@ -61,9 +88,9 @@ fn tab(state: LabState, kind: &'static str, about: &'static str) -> AnyView {
             aria-pressed=move || (state.notes.read().stage.fleet.policy == kind).to_string()
             on:click=move |_| state.open(RunSource::Policy(kind.into()))
         >
-            <p><b>{policy_name(kind)}</b>" "<span>{figure(0)}</span></p>
-            <p class="overloaded"><b>{figure(1)}" s"</b>" overloaded"</p>
-            <p><b>{figure(2)}</b>" node-minutes"</p>
+            <p><b>{policy_name(kind)}</b>" "<span>{fleet_size}</span></p>
+            <p class="overloaded"><b>{overloaded_seconds}" s"</b>" overloaded"</p>
+            <p><b>{cost}</b>" node-minutes"</p>
         </button>
     }
     .into_any()

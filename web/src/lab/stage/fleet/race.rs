@@ -1,18 +1,21 @@
-//! The race: a row for each policy, on shared axes.
+//! The race view, which compares all policies under the same load. Each policy has a row, and all rows share their
+//! axes.
 
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use super::plot::Plot;
-use super::{orders, policies};
+use super::orders;
+use super::plot::{Gaps, Plot};
+use super::policies::{self, Policy};
 use crate::format;
 use crate::lab::state::LabState;
 use crate::protocol::RunSource;
 use crate::protocol::stage::{Score, policy_name};
 use crate::shared::width;
 
+/// The legend, the rows and the time axis.
 pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>) -> AnyView {
-    let kinds = policies::kinds(state);
+    let policies = policies::available(state);
     let load = state.view(|snapshot| format::exact_rate(snapshot.scaling.rate_milli));
     let times = move || {
         let plot = plot.read();
@@ -34,37 +37,31 @@ pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>) -> AnyView {
                 <span>"Overloaded"</span>
                 <span>"Node-minutes"</span>
             </header>
-            <For each=move || kinds.get() key=|it| it.0 children=move |(kind, about)| row(state, plot, kind, about) />
+            <For each=move || policies.get() key=|policy| policy.kind children=move |policy| row(state, plot, policy) />
             <footer aria-hidden="true"><p>{times}</p></footer>
         </section>
     }
     .into_any()
 }
 
-/// The button with the policy's name reaches over the whole row, below the buttons of the decisions.
-fn row(
-    state: LabState,
-    plot: Memo<Option<Plot>>,
-    kind: &'static str,
-    about: &'static str,
-) -> AnyView {
-    let frame = NodeRef::<Div>::new();
-    let width = width::observed(move || frame.get().map(Into::into));
+/// One policy's name, chart and scores. The button with the name covers the whole row, behind the decision buttons.
+fn row(state: LabState, plot: Memo<Option<Plot>>, Policy { kind, about }: Policy) -> AnyView {
+    let container = NodeRef::<Div>::new();
+    let width = width::observed(move || container.get().map(Into::into));
     let is_selected = Memo::new(move |_| state.notes.read().stage.fleet.policy == kind);
-    // The selected policy is also the answer to the story's question.
-    let is_marked = move || is_selected.get() && !state.keeps_secret();
-    let drawn = move |draw: fn(&Plot, &Score) -> AnyView| {
+    // Do not highlight the selected policy while it is the answer to the story's open question.
+    let is_highlighted = move || is_selected.get() && !state.keeps_secret();
+    // Turns a drawing function into a reactive view of this policy's score.
+    let render = move |draw: fn(&Plot, &Score) -> AnyView| {
         move || {
             let plot = plot.read();
             let plot = plot.as_ref()?;
-            Some(draw(
-                plot,
-                plot.note.scores.iter().find(|it| it.policy == kind)?,
-            ))
+            let score = plot.note.scores.iter().find(|score| score.policy == kind)?;
+            Some(draw(plot, score))
         }
     };
     view! {
-        <div class="row" class:selected=is_marked>
+        <div class="row" class:selected=is_highlighted>
             <button
                 type="button"
                 aria-pressed=move || is_selected.get().to_string()
@@ -72,20 +69,21 @@ fn row(
             >
                 <b data-part=format!("race.names race.{kind}")>{policy_name(kind)}</b>
                 " "<span>{about}</span>
-                " "<span>{drawn(|plot, it| policies::size(it, plot.now).into_any())}</span>
+                " "<span>{render(|plot, score| policies::size(score, plot.now).into_any())}</span>
             </button>
-            <div class="plot" node_ref=frame>
-                {drawn(lines)}
+            <div class="plot" node_ref=container>
+                {render(lines)}
                 {move || is_selected.get().then(|| orders::view(state, plot, width))}
             </div>
-            {drawn(scores)}
+            {render(scores)}
         </div>
     }
     .into_any()
 }
 
+/// A policy's chart: the load, the capacity, and the areas between them.
 fn lines(plot: &Plot, score: &Score) -> AnyView {
-    let (overload, unused) = plot.gaps(score);
+    let Gaps { overload, unused } = plot.gaps(score);
     view! {
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label=plot.description(score)>
             <path class="unused" d=unused />
@@ -100,39 +98,34 @@ fn lines(plot: &Plot, score: &Score) -> AnyView {
 
 /// The time overloaded and the cost. The bars of a column share a scale that starts at zero.
 fn scores(plot: &Plot, score: &Score) -> AnyView {
-    let figure = |class: &'static str,
-                  value: fn(&Score) -> u64,
-                  text: fn(u64) -> String,
-                  unit: &'static str| {
-        let all = || plot.note.scores.iter().map(value);
-        let (own, least, most) = (
-            value(score),
-            all().min().unwrap_or(0),
-            all().max().unwrap_or(0),
-        );
-        // A policy that is still catching up has only a part of its score.
-        let is_best =
-            own == least && least < most && plot.note.scores.iter().all(|it| it.behind.is_none());
+    let bar = |class: &'static str,
+               value: fn(&Score) -> u64,
+               text: fn(u64) -> String,
+               unit: &'static str| {
+        let values = || plot.note.scores.iter().map(value);
+        let own = value(score);
+        let lowest = values().min().unwrap_or(0);
+        let highest = values().max().unwrap_or(0);
+        // A policy whose simulation is still catching up has only part of its score, so it would win unfairly.
+        let are_all_current = plot.note.scores.iter().all(|other| other.behind.is_none());
+        let is_best = own == lowest && lowest < highest && are_all_current;
         view! {
-            <p class=class style=format!("--share:{}%", own * 100 / most.max(1))>
+            <p class=class style=format!("--share:{}%", own * 100 / highest.max(1))>
                 <b class:best=is_best>{text(own)}</b>" "<span>{unit}</span>
             </p>
         }
     };
-    let overloaded = figure(
+    let overloaded = bar(
         "overloaded",
-        |it| it.overloaded_seconds,
-        |it| format::thousands(it) + " s",
+        |score| score.overloaded_seconds,
+        |seconds| format::thousands(seconds) + " s",
         "overloaded",
     );
-    (
-        overloaded,
-        figure(
-            "cost",
-            Score::cost_in_tenths,
-            format::tenths,
-            "node-minutes",
-        ),
-    )
-        .into_any()
+    let cost = bar(
+        "cost",
+        Score::cost_in_tenths,
+        format::tenths,
+        "node-minutes",
+    );
+    (overloaded, cost).into_any()
 }

@@ -1,4 +1,4 @@
-//! The logs as data: which indexes have a column, and what each voter has there.
+//! Computes the contents of the log table: which indexes have a column, and which entry each voter has there.
 
 use quorate_base::NodeId;
 use quorate_raft::{EntryKind, Role};
@@ -8,42 +8,53 @@ use quorate_sim::{CellView, LogRow, LogView, Safety, Snapshot};
 use crate::shared::canvas::GlyphKind;
 use crate::shared::canvas::glyph::term_class;
 
-/// A run of this many settled entries folds into one column.
-const SHORTEST_FOLD: u64 = 3;
+/// The minimum number of consecutive entries that fold into one column. Every node must have committed them.
+const MIN_FOLD_LENGTH: u64 = 3;
 
-/// The first and the last index of a column. They differ if it is folded.
-pub(super) type Column = (u64, u64);
+/// The log indexes that one column covers. Only a folded column covers more than one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Column {
+    pub(super) first: u64,
+    pub(super) last: u64,
+}
 
+/// The columns and rows of the table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Grid {
     pub(super) columns: Vec<Column>,
     pub(super) rows: Vec<Row>,
 }
 
+/// One node's role, term and log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Row {
     pub(super) node: NodeId,
     pub(super) glyph: GlyphKind,
     pub(super) term: u64,
-    /// Whether a partition leaves it without a majority.
+    /// Whether the node is on a side of a partition that has no majority.
     pub(super) is_in_minority: bool,
-    /// Whether the partition runs between it and the row above.
+    /// Whether a partition separates the node from the one in the row above.
     pub(super) is_below_cut: bool,
-    /// One for each column.
+    /// The node's entry in each column, or `None` where its log has none.
     pub(super) entries: Vec<Option<Entry>>,
 }
 
+/// One cell of the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Entry {
     cell: CellView,
-    /// Its name, if the visitor wrote it.
+    /// The letter that names the entry, if the visitor wrote it.
     letter: Option<char>,
     is_folded: bool,
+    /// Whether the entry's index is the highlighted one.
     pub(super) is_marked: bool,
 }
 
 impl Grid {
-    /// The last `count` columns, or those from the `marked` index on. `written` has the visitor's entries.
+    /// Builds a grid of `count` columns. It shows the end of the logs, or starts at the `marked` index if that is
+    /// earlier.
+    ///
+    /// `written` has the index and the term of each entry that the visitor wrote. These entries are never folded.
     pub(super) fn new(
         snapshot: &Snapshot,
         written: &[(u64, u64)],
@@ -51,34 +62,54 @@ impl Grid {
         count: usize,
     ) -> Self {
         let log = &snapshot.log;
-        let is_kept = |index| marked == Some(index) || written.iter().any(|it| it.0 == index);
-        let mut columns = folded(log, &is_kept);
-        let first_marked = columns.iter().position(|it| Some(it.0) == marked);
-        let first = columns.len().saturating_sub(count);
-        columns.drain(..first_marked.map_or(first, |it| it.min(first)));
-        // A young log leaves columns empty, so that the cells keep their size while it grows.
-        let next = columns.last().map_or(log.from, |it| it.1 + 1);
-        columns.extend((next..).map(|it| (it, it)).take(count));
+        let stays_unfolded = |index| {
+            marked == Some(index)
+                || written
+                    .iter()
+                    .any(|&(written_index, _)| written_index == index)
+        };
+        let mut columns = folded(log, &stays_unfolded);
+        let marked_column = columns
+            .iter()
+            .position(|column| Some(column.first) == marked);
+        let tail_start = columns.len().saturating_sub(count);
+        columns.drain(..marked_column.map_or(tail_start, |position| position.min(tail_start)));
+        // Pad a short log with empty columns, so that the cells keep their size while it grows.
+        let next_index = columns.last().map_or(log.from, |column| column.last + 1);
+        columns.extend(
+            (next_index..)
+                .map(|index| Column {
+                    first: index,
+                    last: index,
+                })
+                .take(count),
+        );
         columns.truncate(count);
         let row = |row: &LogRow| {
-            let entry = |&(first, last): &Column| {
+            let entry = |&Column { first, last }: &Column| {
                 let cell = *cell_at(row, last)?;
-                let write = written.iter().position(|it| *it == (cell.index, cell.term));
+                let write = written
+                    .iter()
+                    .position(|write| *write == (cell.index, cell.term));
                 Some(Entry {
                     cell,
-                    letter: write.map(|it| letter(it as u64 + 1)),
+                    letter: write.map(|position| letter(position as u64 + 1)),
                     is_folded: first != last,
                     is_marked: marked == Some(last),
                 })
             };
             let side = side_of(snapshot, row.node);
-            let above = log.rows.iter().take_while(|it| it.node != row.node).last();
+            let above = log
+                .rows
+                .iter()
+                .take_while(|other| other.node != row.node)
+                .last();
             Row {
                 node: row.node,
                 glyph: glyph_of(row.role),
                 term: row.term,
-                is_in_minority: side.is_some_and(|it| 2 * it.len() <= log.voters.len()),
-                is_below_cut: above.is_some_and(|it| side_of(snapshot, it.node) != side),
+                is_in_minority: side.is_some_and(|side| 2 * side.len() <= log.voters.len()),
+                is_below_cut: above.is_some_and(|above| side_of(snapshot, above.node) != side),
                 entries: columns.iter().map(entry).collect(),
             }
         };
@@ -87,30 +118,32 @@ impl Grid {
     }
 }
 
-/// The running voters on a node's side of the partition. A node that is down is on no list, but still has its links.
+/// The running voters on a node's side of the partition. A crashed node is not in `sides`, so its links determine its
+/// side.
 fn side_of(snapshot: &Snapshot, node: NodeId) -> Option<&Vec<NodeId>> {
     let reaches = |other: &NodeId| {
         let ends = (node.min(*other), node.max(*other));
         let mut links = snapshot.links.iter();
-        !links.any(|it| (it.a, it.b) == ends && it.state.is_cut())
+        !links.any(|link| (link.a, link.b) == ends && link.state.is_cut())
     };
     let sides = || snapshot.sides.iter();
-    let listed = sides().find(|it| it.contains(&node));
-    listed.or_else(|| sides().find(|it| it.iter().any(reaches)))
+    let listed = sides().find(|side| side.contains(&node));
+    listed.or_else(|| sides().find(|side| side.iter().any(reaches)))
 }
 
 fn cell_at(row: &LogRow, index: u64) -> Option<&CellView> {
-    let found = row.cells.binary_search_by_key(&index, |it| it.index);
+    let found = row.cells.binary_search_by_key(&index, |cell| cell.index);
     row.cells.get(found.ok()?)
 }
 
-/// A column for each index of the longest log. Runs of entries that every node has committed share one.
-fn folded(log: &LogView, is_kept: &dyn Fn(u64) -> bool) -> Vec<Column> {
-    let ends = log.rows.iter().filter_map(|it| it.cells.last());
-    let end = ends.map(|it| it.index).max().unwrap_or(0);
+/// Creates the columns up to the end of the longest log. Consecutive entries that every node has committed share a
+/// column, except at the indexes for which `stays_unfolded` is true.
+fn folded(log: &LogView, stays_unfolded: &dyn Fn(u64) -> bool) -> Vec<Column> {
+    let ends = log.rows.iter().filter_map(|row| row.cells.last());
+    let end = ends.map(|cell| cell.index).max().unwrap_or(0);
     let is_settled = |index: &u64| {
-        let is_final = |it: &CellView| it.safety == Safety::Committed && !it.conflicting;
-        !is_kept(*index)
+        let is_final = |cell: &CellView| cell.safety == Safety::Committed && !cell.conflicting;
+        !stays_unfolded(*index)
             && log
                 .rows
                 .iter()
@@ -118,18 +151,18 @@ fn folded(log: &LogView, is_kept: &dyn Fn(u64) -> bool) -> Vec<Column> {
     };
     let (mut columns, mut first) = (Vec::new(), log.from);
     while first <= end {
-        let run = (first..=end).take_while(is_settled).last();
-        let last = run
-            .filter(|last| last + 1 - first >= SHORTEST_FOLD)
+        let settled_end = (first..=end).take_while(is_settled).last();
+        let last = settled_end
+            .filter(|last| last + 1 - first >= MIN_FOLD_LENGTH)
             .unwrap_or(first);
-        columns.push((first, last));
+        columns.push(Column { first, last });
         first = last + 1;
     }
     columns
 }
 
-/// `4`, or `1–6`. A long range has only its end.
-pub(super) fn heading((first, last): Column) -> String {
+/// The heading of a column, such as `4` or `1–6`. A range that ends at 100 or later shows only its end.
+pub(super) fn heading(Column { first, last }: Column) -> String {
     match last {
         _ if first == last => last.to_string(),
         ..100 => format!("{first}–{last}"),
@@ -138,6 +171,7 @@ pub(super) fn heading((first, last): Column) -> String {
 }
 
 impl Entry {
+    /// The CSS classes for the entry's shape, durability and term colour.
     pub(super) fn class(self) -> String {
         let shape = match self.letter {
             Some(_) => "write",
@@ -160,7 +194,7 @@ impl Entry {
         )
     }
 
-    /// Its letter, or its term, or the end of that if it has more than three digits.
+    /// The text in the cell: the entry's letter, or else its term. A term above 999 shows only its last two digits.
     pub(super) fn text(self) -> String {
         match (self.letter, self.cell.term) {
             (Some(letter), _) => letter.into(),
@@ -170,7 +204,7 @@ impl Entry {
         }
     }
 
-    /// What its shape and its colour say.
+    /// Explains the entry's shape and colour, for the tooltip and for screen readers.
     pub(super) fn description(self) -> String {
         let CellView { term, safety, .. } = self.cell;
         let what = match self.letter {

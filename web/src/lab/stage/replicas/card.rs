@@ -15,17 +15,22 @@ use crate::notice::Notice;
 use crate::protocol::stage::{Gesture, MOST_CHIPS, ReplicaNote};
 use crate::shared::icon::{Icon, IconName};
 
-/// The most elements that a card lists.
-pub(super) const MOST_ELEMENTS: usize = 40;
-/// The most characters of an element that is typed in.
-const LONGEST_ELEMENT: &str = "40";
+/// The maximum number of elements that a card lists.
+pub(super) const MAX_ELEMENTS: usize = 40;
+/// The maximum length of a typed element, as the value of the `maxlength` attribute.
+const MAX_ELEMENT_LENGTH: &str = "40";
 
-/// The card. In a large cluster the roster has the buttons that select nodes, and the card has none.
+/// A node's card. Its badge selects the node, unless the cluster is large enough to have a roster for that.
 pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
     let state = expect_context::<LabState>();
-    let details = use_note(state, node);
-    let is_offline = Memo::new(move |_| details.read().as_ref().is_some_and(|it| it.is_offline));
-    let process = state.view(move |snapshot| facts::find(snapshot, node).map(|it| it.process));
+    let replica_note = use_note(state, node);
+    let is_offline = Memo::new(move |_| {
+        replica_note
+            .read()
+            .as_ref()
+            .is_some_and(|note| note.is_offline)
+    });
+    let process = state.view(move |snapshot| facts::find(snapshot, node).map(|view| view.process));
     let is_running = Memo::new(move |_| process.get() == Some(ProcessState::Running));
     let status = move || match process.get() {
         Some(ProcessState::Running) if is_offline.get() => "Offline",
@@ -44,7 +49,7 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
             node_button(node, true.into(), name)
         }
     };
-    let count = of_replica(state, node, |it| it.elements.len());
+    let count = of_replica(state, node, |replica| replica.elements.len());
     let is_down = move || process.get() == Some(ProcessState::Crashed);
     let input = NodeRef::<Input>::new();
     view! {
@@ -70,8 +75,8 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
             </header>
             {elements(state, node, is_running, input)}
             <p class="sub" hidden=move || !is_down()>"This is what its disk holds."</p>
-            {field(state, node, input)}
-            {metadata(state, node, details)}
+            {add_form(state, node, input)}
+            {metadata(state, node, replica_note)}
         </section>
     }
     .into_any()
@@ -84,19 +89,23 @@ where
 {
     state.view(move |snapshot| {
         let notes = state.notes.read_untracked();
-        let disks = notes.stage.replicas.iter().flat_map(|it| &it.stored);
-        let mut all = snapshot.sets.replicas.iter().chain(disks);
-        all.find(|it| it.node == node)
+        let on_disk = notes.stage.replicas.iter().flat_map(|note| &note.stored);
+        snapshot
+            .sets
+            .replicas
+            .iter()
+            .chain(on_disk)
+            .find(|replica| replica.node == node)
             .map_or_else(T::default, derive)
     })
 }
 
-/// The length of a list that may have to scroll. Two rows always fit.
+/// The element count for a card's header. It is shown only above two elements, where the list may need scrolling.
 pub(super) fn total(count: usize) -> Option<String> {
     (count > 2).then(|| format!("{count} elements"))
 }
 
-/// What follows the chips of a list of this length.
+/// The text after the chips of a list with `count` items: "none", nothing, or the number of omitted items.
 pub(super) fn more(count: usize) -> String {
     match count {
         0 => "none".into(),
@@ -105,25 +114,34 @@ pub(super) fn more(count: usize) -> String {
     }
 }
 
+/// The list of elements, each with the dots of its adds and a button that removes it.
 fn elements(
     state: LabState,
     node: NodeId,
     is_running: Memo<bool>,
     input: NodeRef<Input>,
 ) -> AnyView {
-    let all = of_replica(state, node, |ReplicaView { elements, .. }| {
-        let listed = elements.iter().take(MOST_ELEMENTS);
-        let listed: Vec<_> = listed
-            .map(|it| (it.name.clone(), it.dots.clone()))
-            .collect();
-        (listed, elements.len().saturating_sub(MOST_ELEMENTS))
+    let listed = of_replica(state, node, |replica| {
+        replica
+            .elements
+            .iter()
+            .take(MAX_ELEMENTS)
+            .map(|element| (element.name.clone(), element.dots.clone()))
+            .collect::<Vec<_>>()
+    });
+    let omitted_count = of_replica(state, node, |replica| {
+        replica.elements.len().saturating_sub(MAX_ELEMENTS)
     });
     let row = move |(name, dots): (String, Vec<Dot>)| {
         let (label, element) = (format!("Remove {name} at {node}"), name.clone());
-        let others = (dots.len() > 2).then(|| format!("+{}", dots.len() - 2));
+        let omitted_dots = (dots.len() > 2).then(|| format!("+{}", dots.len() - 2));
         let remove = move |event: MouseEvent| {
-            // This button is about to disappear. A pointer needs no new focus, which would open a phone's keyboard.
-            if let Some(input) = input.get_untracked().filter(|_| event.detail() == 0) {
+            // This button is about to disappear, so move the keyboard focus to the text field. After a tap, that would
+            // open a phone's on-screen keyboard.
+            let is_from_keyboard = event.detail() == 0;
+            if let Some(input) = input.get_untracked()
+                && is_from_keyboard
+            {
                 let _ = input.focus();
             }
             let element = element.clone();
@@ -134,7 +152,7 @@ fn elements(
             <li data-part=part>
                 <span class="name">{name}</span>
                 {dots.into_iter().take(2).map(dot).collect_view()}
-                {others}
+                {omitted_dots}
                 <button
                     class="btn ghost icon small"
                     type="button"
@@ -148,48 +166,55 @@ fn elements(
         }
     };
     let omitted = move || {
-        let omitted = all.read().1;
+        let omitted = omitted_count.get();
         (omitted > 0).then(|| view! { <li class="sub">{format!("and {omitted} more")}</li> })
     };
     view! {
         <ul class="elements" aria-label=format!("Elements of {node}")>
-            <For each=move || all.get().0 key=Clone::clone children=row />
+            <For each=move || listed.get() key=Clone::clone children=row />
             {omitted}
         </ul>
     }
     .into_any()
 }
 
+/// A dot, in the colour of the node that made the add.
 fn dot(dot: Dot) -> AnyView {
     let title = format!("Added by edit number {} of {}", dot.counter, dot.replica);
     view! { <code class=colour(dot.replica.node) title=title>{dot.to_string()}</code> }.into_any()
 }
 
-/// Adds up the sessions of each node, so that those of one node do not crowd out the other nodes.
+/// Formats a version vector with one entry per node. A node's sessions are added up, so that they do not crowd out the
+/// other nodes.
 fn edits_by_node(version: impl Iterator<Item = (ReplicaId, u64)>) -> Vec<(NodeId, String)> {
     let entry = |sessions: &[(ReplicaId, u64)]| {
-        let (node, edits) = (sessions[0].0.node, sessions.iter().map(|it| it.1).sum());
+        let (first_session, _) = sessions[0];
+        let node = first_session.node;
+        let edits = sessions.iter().map(|(_, edits)| *edits).sum();
         match sessions {
             [(only, _)] => (node, format::seen(only, edits)),
             _ => (node, format!("{edits} of {node}")),
         }
     };
     let version: Vec<_> = version.collect();
-    let nodes = version.chunk_by(|a, b| a.0.node == b.0.node);
-    nodes.map(entry).collect()
+    version
+        .chunk_by(|(a, _), (b, _)| a.node == b.node)
+        .map(entry)
+        .collect()
 }
 
-/// The field is made once for the card, so nothing that happens in the run clears it.
-fn field(state: LabState, node: NodeId, input: NodeRef<Input>) -> AnyView {
-    // The engine answers with a changed run or with a refusal. After a refusal, the text returns for another try.
+/// The form that adds an element. It is created once per card, so events in the run never clear its text.
+fn add_form(state: LabState, node: NodeId, input: NodeRef<Input>) -> AnyView {
+    // The engine replies with a changed run or a refusal. After a refusal, restore the text so that the visitor can
+    // retry.
     let sent = StoredValue::new(String::new());
     Effect::new(move |_| {
         state.run.track();
         let is_refused = state.notice.read().as_ref().is_some_and(Notice::is_refusal);
         let text = std::mem::take(&mut *sent.write_value());
-        if let Some(input) = input
-            .get_untracked()
-            .filter(|it| is_refused && it.value().is_empty())
+        if let Some(input) = input.get_untracked()
+            && is_refused
+            && input.value().is_empty()
         {
             input.set_value(&text);
         }
@@ -214,7 +239,7 @@ fn field(state: LabState, node: NodeId, input: NodeRef<Input>) -> AnyView {
                 class="input"
                 node_ref=input
                 placeholder="Add an element"
-                maxlength=LONGEST_ELEMENT
+                maxlength=MAX_ELEMENT_LENGTH
                 autocomplete="off"
                 autocapitalize="off"
                 aria-label=format!("Element at {node}")
@@ -229,7 +254,7 @@ fn field(state: LabState, node: NodeId, input: NodeRef<Input>) -> AnyView {
 
 /// The tombstones and the version vector.
 fn metadata(state: LabState, node: NodeId, details: Memo<Option<ReplicaNote>>) -> AnyView {
-    let seen = of_replica(state, node, |it| edits_by_node(it.context.iter()));
+    let seen = of_replica(state, node, |replica| edits_by_node(replica.context.iter()));
     let tombstone = |((name, add), is_confirmed): ((String, Dot), bool)| {
         let title = if is_confirmed {
             "Every node has confirmed it"

@@ -1,15 +1,15 @@
-//! The classic OR-Set under each card, and what Quorate's set pays to do better.
+//! Shows the classic OR-Set's replicas below Quorate's, for comparison in the subject Tombstones.
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
 
-use super::card::{MOST_ELEMENTS, more, total};
+use super::card::{MAX_ELEMENTS, more, total};
 use super::{colour, use_note};
 use crate::format;
 use crate::lab::state::LabState;
 use crate::protocol::stage::{Gesture, MOST_CHIPS};
 
-/// The heading above Quorate's cards.
+/// The heading above Quorate's cards, with the button that forces pruning.
 pub(super) fn heading() -> AnyView {
     let state = expect_context::<LabState>();
     view! {
@@ -29,7 +29,7 @@ pub(super) fn heading() -> AnyView {
     .into_any()
 }
 
-/// The comparison for the nodes that have a card.
+/// The classic set's cards for the `shown` nodes, and a note on the size of Quorate's version vectors.
 pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
     let state = expect_context::<LabState>();
     let cost = state.view(move |snapshot| {
@@ -45,7 +45,11 @@ pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
                 "The classic set has grown too large, so it is no longer simulated.".into(),
             );
         }
-        let sizes = snapshot.sets.replicas.iter().map(|it| it.bytes.context);
+        let sizes = snapshot
+            .sets
+            .replicas
+            .iter()
+            .map(|replica| replica.bytes.context);
         let vectors = format::bytes(sizes.max()?);
         Some(format!(
             "To keep deleted elements out, a Quorate replica pays {vectors} for version vectors."
@@ -66,38 +70,66 @@ pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
     .into_any()
 }
 
+/// The contents of one node's classic set.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct Contents {
+    elements: Vec<String>,
+    /// The elements that were removed and have reappeared.
+    resurrected: Vec<String>,
+    tombstones: Vec<String>,
+}
+
+/// The read-only card of one node's classic set.
 fn replica(state: LabState, node: NodeId) -> AnyView {
     let contents = Memo::new(move |_| {
         let notes = state.notes.read();
         let report = notes.tombstones.as_ref()?;
-        let of_node = |all: &[(NodeId, Vec<String>)]| {
-            all.iter()
-                .find(|(it, _)| *it == node)
-                .map(|it| it.1.clone())
+        let of_node = |by_node: &[(NodeId, Vec<String>)]| {
+            by_node
+                .iter()
+                .find(|(owner, _)| *owner == node)
+                .map(|(_, names)| names.clone())
         };
-        let back = of_node(&report.resurrected).unwrap_or_default();
-        Some((
-            of_node(&notes.classic)?,
-            back,
-            of_node(&report.classic_tombstones)?,
-        ))
+        Some(Contents {
+            elements: of_node(&notes.classic)?,
+            resurrected: of_node(&report.resurrected).unwrap_or_default(),
+            tombstones: of_node(&report.classic_tombstones)?,
+        })
     });
     let details = use_note(state, node);
-    let is_offline = Memo::new(move |_| details.read().as_ref().is_some_and(|it| it.is_offline));
-    let is_down = Memo::new(move |_| details.read().iter().any(|it| it.stored.is_some()));
+    let is_offline = Memo::new(move |_| {
+        details
+            .read()
+            .as_ref()
+            .is_some_and(|details| details.is_offline)
+    });
+    // The note has the contents of the disk only while the node is crashed.
+    let is_down = Memo::new(move |_| {
+        details
+            .read()
+            .as_ref()
+            .is_some_and(|details| details.stored.is_some())
+    });
     let card = move || {
-        let status = is_down.get().then_some("Crashed");
-        let status = status.or(is_offline.get().then_some("Offline"));
-        let (elements, back, tombstones) = contents.get().unwrap_or_default();
+        let status = match (is_down.get(), is_offline.get()) {
+            (true, _) => Some("Crashed"),
+            (false, true) => Some("Offline"),
+            (false, false) => None,
+        };
+        let Contents {
+            elements,
+            resurrected,
+            tombstones,
+        } = contents.get().unwrap_or_default();
         let row = |name: &String| {
-            let is_back = back.contains(name);
+            let is_resurrected = resurrected.contains(name);
             view! {
-                <li class:back=is_back data-part=format!("classic.{name}")>
-                    <span class="name">{name.clone()}</span>{is_back.then_some(" is back")}
+                <li class:back=is_resurrected data-part=format!("classic.{name}")>
+                    <span class="name">{name.clone()}</span>{is_resurrected.then_some(" is back")}
                 </li>
             }
         };
-        let omitted = elements.len().saturating_sub(MOST_ELEMENTS);
+        let omitted = elements.len().saturating_sub(MAX_ELEMENTS);
         let chips = tombstones
             .iter()
             .take(MOST_CHIPS)
@@ -109,7 +141,7 @@ fn replica(state: LabState, node: NodeId) -> AnyView {
                 <span>{status}</span>
             </header>
             <ul class="elements" tabindex="0" aria-label=format!("Classic set of {node}")>
-                {elements.iter().take(MOST_ELEMENTS).map(row).collect_view()}
+                {elements.iter().take(MAX_ELEMENTS).map(row).collect_view()}
                 {(omitted > 0).then(|| view! { <li class="sub">{format!("and {omitted} more")}</li> })}
             </ul>
             <dl data-part="classic.tombstones">

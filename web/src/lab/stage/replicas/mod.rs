@@ -1,4 +1,4 @@
-//! The stage of Merges and Tombstones: a card for each replica, and their history.
+//! The stage for the subjects Merges and Tombstones: a card for each replica, and the History diagram.
 
 mod card;
 mod classic;
@@ -18,11 +18,17 @@ use crate::protocol::stage::ReplicaNote;
 use crate::protocol::stories::Phase;
 use crate::subject::Subject;
 
-/// The picture.
+/// The cards and the history. In a large cluster only some nodes have a card, and a roster lists all of them.
 #[component]
 pub(super) fn Replicas() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let nodes = state.view(|snapshot| snapshot.nodes.iter().map(|it| it.id).collect::<Vec<_>>());
+    let nodes = state.view(|snapshot| {
+        snapshot
+            .nodes
+            .iter()
+            .map(|node| node.id)
+            .collect::<Vec<_>>()
+    });
     let shown = Memo::new(move |_| {
         let lanes = &state.notes.read().stage.lanes;
         lanes
@@ -31,35 +37,36 @@ pub(super) fn Replicas() -> impl IntoView {
             .map(|(node, _)| *node)
             .collect::<Vec<_>>()
     });
-    let are_many = Memo::new(move |_| (1..nodes.read().len()).contains(&shown.read().len()));
-    let (pointed, focused) = (RwSignal::new(None), RwSignal::new(None));
+    let has_roster = Memo::new(move |_| (1..nodes.read().len()).contains(&shown.read().len()));
+    let (hovered, focused) = (RwSignal::new(None), RwSignal::new(None));
+    // Ask the engine to keep the cards that the visitor is using, so that they are not swapped for other nodes' cards.
     Effect::new(move |_| {
         let selected = match state.selection.get() {
             Selection::Node(node) => Some(node),
             _ => None,
         };
-        if are_many.get() {
-            let held = [selected, focused.get(), pointed.get()];
+        if has_roster.get() {
+            let held = [selected, focused.get(), hovered.get()];
             state.ask(&Request::HoldCards(held.into_iter().flatten().collect()));
         }
     });
     let card = move |node| {
         view! {
             <div
-                on:pointerenter=move |_| pointed.set(Some(node))
-                on:pointerleave=move |_| _ = pointed.try_set(None)
+                on:pointerenter=move |_| hovered.set(Some(node))
+                on:pointerleave=move |_| _ = hovered.try_set(None)
                 on:focusin=move |_| focused.set(Some(node))
                 on:focusout=move |_| _ = focused.try_set(None)
             >
-                {card::card(node, are_many)}
+                {card::card(node, has_roster)}
             </div>
         }
     };
     let has_costs = Memo::new(move |_| state.is_about("cost"));
     let has_classic = Memo::new(move |_| state.subject.get() == Subject::Tombstones);
     let merge = Memo::new(move |_| {
-        let story = state.story.get().filter(|it| !it.is_seeking)?;
-        // On the way to a merge, the one before it would look like its result.
+        let story = state.story.get().filter(|story| !story.is_seeking)?;
+        // While a story plays towards a merge, the previous merge would be mistaken for its result.
         let is_shown = story.phase != Phase::Playing && story.is_about("merge");
         is_shown.then(|| state.notes.read().merge.clone())?
     });
@@ -67,29 +74,30 @@ pub(super) fn Replicas() -> impl IntoView {
         <div class="stage-html replica-stage" style=move || format!("--cards:{}", shown.read().len())>
             {move || has_classic.get().then(classic::heading)}
             <div class="replica-nodes" role="group" aria-label="Nodes">
-                {move || are_many.get().then(|| roster(nodes, shown))}
+                {move || has_roster.get().then(|| roster(nodes, shown))}
                 <div class="per-card replica-cards">
                     <For each=move || shown.get() key=|node| *node children=card />
                 </div>
             </div>
             {history::history(state)}
             {move || has_costs.get().then(|| costs::with_and_without_pruning(state))}
-            {move || merge.get().map(|it| tables(&it))}
+            {move || merge.get().map(|merge| tables(&merge))}
             {move || has_classic.get().then(|| classic::comparison(shown))}
         </div>
     }
 }
 
-/// A mark for every node of a large cluster, in the colour of what it holds. It gives that node a card.
+/// A chip for every node of a large cluster. Nodes with equal replicas share a colour. Selecting a chip gives the node
+/// a card.
 fn roster(nodes: Memo<Vec<NodeId>>, shown: Memo<Vec<NodeId>>) -> AnyView {
     let state = expect_context::<LabState>();
     let chip = move |node: NodeId| {
         let note = use_note(state, node);
-        let group = move || note.read().as_ref().and_then(|it| it.group);
+        let group = move || note.read().as_ref().and_then(|note| note.group);
         let content = view! {
             <span
-                data-group=move || group().map_or("down".into(), |it| it.to_string())
-                class:offline=move || note.read().as_ref().is_some_and(|it| it.is_offline)
+                data-group=move || group().map_or("down".into(), |index| index.to_string())
+                class:offline=move || note.read().as_ref().is_some_and(|note| note.is_offline)
                 class:shown=move || shown.read().contains(&node)
             >
                 {node.to_string()}
@@ -99,7 +107,7 @@ fn roster(nodes: Memo<Vec<NodeId>>, shown: Memo<Vec<NodeId>>) -> AnyView {
         node_button(node, is_first, content.into_any())
     };
     let groups = Memo::new(move |_| state.notes.read().stage.groups.clone());
-    let entry = |(at, text): (usize, String)| view! { <span><i data-group=at.to_string()></i>{text}</span> };
+    let entry = |(index, text): (usize, String)| view! { <span><i data-group=index.to_string()></i>{text}</span> };
     view! {
         <div class="roster" on:keydown=move |event| move_focus(&event)>
             <For each=move || nodes.get() key=|node| *node children=chip />
@@ -112,6 +120,7 @@ fn roster(nodes: Memo<Vec<NodeId>>, shown: Memo<Vec<NodeId>>) -> AnyView {
     .into_any()
 }
 
+/// The engine's details about a node's replica.
 fn use_note(state: LabState, node: NodeId) -> Memo<Option<ReplicaNote>> {
     Memo::new(move |_| {
         let notes = state.notes.read();
@@ -119,12 +128,13 @@ fn use_note(state: LabState, node: NodeId) -> Memo<Option<ReplicaNote>> {
             .stage
             .replicas
             .iter()
-            .find(|it| it.node == node)
+            .find(|note| note.node == node)
             .cloned()
     })
 }
 
-/// The merge that a story talks about, beside the same one in the classic set if the story compares them.
+/// The table of the merge that a story discusses. If the story compares both sets, the classic set's table is beside
+/// it.
 fn tables(merge: &MergeView) -> AnyView {
     let section =
         |title: &'static str, about: &'static str, table: &MergeTable, part: &'static str| {

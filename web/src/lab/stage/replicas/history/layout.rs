@@ -1,4 +1,7 @@
-//! Places the events of History from left to right, in their order and not by their times. Lengths are in em.
+//! Lays out the History diagram, which has a horizontal lane for each node.
+//!
+//! Events go from left to right in the order in which they happened. The distances between them do not reflect time.
+//! All lengths are in em.
 
 use quorate_base::{Micros, NodeId};
 
@@ -6,41 +9,45 @@ use crate::protocol::lanes::{Event, Kind, Lanes, Presence, Transfer};
 use crate::shared::canvas::real;
 
 /// The width of a character in a box.
-const LETTER: f64 = 0.43;
-/// The most characters of an element that a box has.
-const LONGEST_NAME: usize = 12;
+const CHARACTER_WIDTH: f64 = 0.43;
+/// The maximum number of characters of an element's name in a box.
+const MAX_NAME_LENGTH: usize = 12;
 /// The width of the button around a merge.
-const DOT: f64 = 1.5;
-/// The room for the name of an absence.
-const ABSENCE_NAME: f64 = 3.25;
-/// The room after the last event, for the label of its arrow.
-const LABEL: f64 = 4.75;
-/// The least space between neighbours.
+const MERGE_WIDTH: f64 = 1.5;
+/// The space for the label "Offline" or "Down".
+const ABSENCE_LABEL_WIDTH: f64 = 3.25;
+/// The space after the last event, for the label of its arrow.
+const ARROW_LABEL_WIDTH: f64 = 4.75;
+/// The minimum space between neighbouring events in a lane.
 const GAP: f64 = 0.375;
 
+/// The positions of everything in the diagram.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Layout {
+    /// The node of each lane, from top to bottom.
     pub(super) nodes: Vec<NodeId>,
-    /// One for each event.
+    /// One mark for each event, in order.
     pub(super) marks: Vec<Mark>,
     pub(super) absences: Vec<Absence>,
     pub(super) width: f64,
 }
 
+/// A position in a lane.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Spot {
     pub(super) x: f64,
     pub(super) lane: usize,
 }
 
+/// An event and its position.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Mark {
     pub(super) event: Event,
     pub(super) center: Spot,
     pub(super) width: f64,
-    /// The text of its box. A merge has none if its sender has a lane.
+    /// The text in its box. A merge has no box if an arrow from the sender's lane shows it.
     pub(super) text: String,
-    /// Where its arrow starts.
+    /// The start of the arrow that leads to this event, if it is the arrival of a message.
     pub(super) origin: Option<Spot>,
 }
 
@@ -48,29 +55,45 @@ pub(super) struct Mark {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Absence {
     pub(super) start: Spot,
+    /// The right edge, or `None` if the node is still absent.
     pub(super) end: Option<f64>,
     pub(super) presence: Presence,
 }
 
+/// The sending of a message. Departures sort by their time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Departure {
+    sent: Micros,
+    /// The index of the event in which the message arrives.
+    arrival: usize,
+    /// The sender's lane.
+    lane: usize,
+}
+
 impl Layout {
-    /// `step` is the least distance from one event to the next.
+    /// Places all events of `lanes`. `step` is the minimum distance from one event to the next.
     pub(super) fn new(lanes: &Lanes, step: f64) -> Self {
         let nodes: Vec<_> = lanes.nodes.iter().map(|(node, _)| *node).collect();
-        let lane_of = |node| nodes.iter().position(|it| *it == node);
+        let lane_of = |node| nodes.iter().position(|other| *other == node);
         let mut placer = Placer {
             step,
-            free: vec![0.0; nodes.len()],
+            free_from: vec![0.0; nodes.len()],
             ..Placer::default()
         };
         for (lane, (_, presence)) in lanes.nodes.iter().enumerate() {
             placer.set_presence(Spot { x: 0.0, lane }, *presence);
         }
-        // Sending has its own place in the order. An arrow must not seem to carry an edit that was made after it left.
+        // Departures get their own positions between the events. Otherwise an arrow could seem to carry an edit that
+        // was made after the message left.
         let departure = |(index, event): (usize, &Event)| {
             let message = transfer(event)?;
-            Some((message.sent, index, lane_of(message.from)?))
+            Some(Departure {
+                sent: message.sent,
+                arrival: index,
+                lane: lane_of(message.from)?,
+            })
         };
-        let mut departures: Vec<(Micros, usize, usize)> = lanes
+        let mut departures: Vec<_> = lanes
             .events
             .iter()
             .enumerate()
@@ -79,9 +102,10 @@ impl Layout {
         departures.sort_unstable();
         let mut origins = vec![None; lanes.events.len()];
         for (index, event) in lanes.events.iter().enumerate() {
-            for (_, arrival, lane) in departures.extract_if(.., |(sent, arrival, _)| {
-                *sent < event.at || *arrival == index
-            }) {
+            // Place the messages that were sent before this event, and the one that arrives in it.
+            let is_due =
+                |departure: &mut Departure| departure.sent < event.at || departure.arrival == index;
+            for Departure { arrival, lane, .. } in departures.extract_if(.., is_due) {
                 origins[arrival] = Some(placer.depart(lane));
             }
             if let Some(lane) = lane_of(event.node) {
@@ -90,9 +114,9 @@ impl Layout {
         }
         Self {
             width: placer
-                .free
+                .free_from
                 .iter()
-                .fold(placer.latest + LABEL, |most, free| most.max(*free)),
+                .fold(placer.last_x + ARROW_LABEL_WIDTH, |width, x| width.max(*x)),
             marks: placer.marks,
             absences: placer.absences,
             nodes,
@@ -100,6 +124,7 @@ impl Layout {
     }
 }
 
+/// The message that an event is about, if any.
 pub(super) const fn transfer(event: &Event) -> Option<&Transfer> {
     match &event.kind {
         Kind::Merge(transfer) | Kind::InFlight(transfer) | Kind::Ignored(transfer) => {
@@ -109,34 +134,37 @@ pub(super) const fn transfer(event: &Event) -> Option<&Transfer> {
     }
 }
 
+/// Places events one after another, from left to right.
 #[derive(Debug, Default)]
 struct Placer {
     step: f64,
-    /// The center of what was placed last.
-    latest: f64,
-    /// Its lane, if a message can leave from there.
-    sender: Option<usize>,
-    /// Where each lane has room again.
-    free: Vec<f64>,
+    /// The centre of the item that was placed last.
+    last_x: f64,
+    /// The lane of that item, if an arrow can start at it.
+    last_sender_lane: Option<usize>,
+    /// The first free position in each lane.
+    free_from: Vec<f64>,
     marks: Vec<Mark>,
     absences: Vec<Absence>,
 }
 
 impl Placer {
+    /// Reserves `width` in `lane`, with its centre at least `distance` after the last item. Returns the centre.
     fn advance(&mut self, lane: usize, width: f64, distance: f64) -> Spot {
-        self.latest = (self.latest + distance).max(self.free[lane] + width / 2.0);
-        self.free[lane] = self.latest + width / 2.0 + GAP;
-        self.sender = Some(lane);
+        self.last_x = (self.last_x + distance).max(self.free_from[lane] + width / 2.0);
+        self.free_from[lane] = self.last_x + width / 2.0 + GAP;
+        self.last_sender_lane = Some(lane);
         Spot {
-            x: self.latest,
+            x: self.last_x,
             lane,
         }
     }
 
+    /// The start of an arrow that leaves `lane` now. It reuses the last item's position if that is in the same lane.
     fn depart(&mut self, lane: usize) -> Spot {
-        if self.sender == Some(lane) {
+        if self.last_sender_lane == Some(lane) {
             Spot {
-                x: self.latest,
+                x: self.last_x,
                 lane,
             }
         } else {
@@ -144,6 +172,7 @@ impl Placer {
         }
     }
 
+    /// Adds the mark for `event`. `origin` is the start of its arrow.
     fn place(&mut self, event: &Event, lane: usize, origin: Option<Spot>) {
         let text = match &event.kind {
             Kind::Add(edit) => format!("+{} {}", shortened(&edit.element), edit.adds),
@@ -154,22 +183,23 @@ impl Placer {
             }
             _ => String::new(),
         };
-        let boxed = LETTER * real(text.chars().count() as u64) + 1.0;
-        let is_with_last = self
+        let box_width = CHARACTER_WIDTH * real(text.chars().count() as u64) + 1.0;
+        // Equal events at the same time, such as a pruning on all nodes, line up vertically.
+        let repeats_last = self
             .marks
             .last()
-            .is_some_and(|it| (it.event.at, &it.event.kind) == (event.at, &event.kind));
+            .is_some_and(|last| (last.event.at, &last.event.kind) == (event.at, &event.kind));
         let (width, distance) = match event.kind {
-            Kind::Becomes(_) if is_with_last => (0.0, 0.0),
+            Kind::Becomes(_) if repeats_last => (0.0, 0.0),
             Kind::Becomes(_) => (0.0, self.step),
-            Kind::Prune if is_with_last => (boxed, 0.0),
-            _ if text.is_empty() => (DOT, self.step),
-            _ => (boxed, boxed / 2.0 + GAP),
+            Kind::Prune if repeats_last => (box_width, 0.0),
+            _ if text.is_empty() => (MERGE_WIDTH, self.step),
+            _ => (box_width, box_width / 2.0 + GAP),
         };
         let center = self.advance(lane, width, distance);
         if let Kind::Becomes(presence) = event.kind {
             self.set_presence(center, presence);
-            self.sender = None;
+            self.last_sender_lane = None;
         }
         self.marks.push(Mark {
             event: event.clone(),
@@ -180,11 +210,12 @@ impl Placer {
         });
     }
 
+    /// Ends the lane's current absence at `start`, and begins a new one unless the node is now online.
     fn set_presence(&mut self, start: Spot, presence: Presence) {
         if let Some(last) = self
             .absences
             .iter_mut()
-            .rfind(|it| it.start.lane == start.lane)
+            .rfind(|absence| absence.start.lane == start.lane)
         {
             last.end.get_or_insert(start.x);
         }
@@ -194,13 +225,14 @@ impl Placer {
                 end: None,
                 presence,
             });
-            self.free[start.lane] = start.x + ABSENCE_NAME;
+            self.free_from[start.lane] = start.x + ABSENCE_LABEL_WIDTH;
         }
     }
 }
 
+/// Truncates a long element name with an ellipsis.
 fn shortened(element: &str) -> String {
-    match element.char_indices().nth(LONGEST_NAME) {
+    match element.char_indices().nth(MAX_NAME_LENGTH) {
         Some((end, _)) => format!("{}…", &element[..end]),
         None => element.into(),
     }

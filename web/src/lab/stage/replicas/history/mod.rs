@@ -1,6 +1,6 @@
-//! The picture History: a lane for each card, with its edits, merges, prunings and offline periods.
+//! The History diagram: a lane for each replica card, with the replica's edits, merges, prunings and offline periods.
 //!
-//! The events are a list of buttons, which a screen reader reads in order. Only the arrows are drawn.
+//! The events are HTML buttons, which a screen reader reads in order. Only the arrows are SVG.
 
 mod layout;
 
@@ -19,28 +19,38 @@ use crate::shared::canvas::{ReducedMotion, real};
 use crate::shared::width;
 use layout::{Absence, Layout, Mark, Spot, transfer};
 
-/// Arrowheads, which stop short of the dot that they point at.
-const TIPS: &str = "\
+/// The SVG definitions of the arrowheads. They stop short of the dot that they point at.
+const ARROWHEADS: &str = "\
     <marker id=tip markerUnits=userSpaceOnUse markerWidth=8 markerHeight=8 refX=12 refY=4 orient=auto>\
     <path d='M0 0L8 4L0 8z'/></marker>\
     <marker id=latest-tip markerUnits=userSpaceOnUse markerWidth=11 markerHeight=11 refX=15 refY=5.5 orient=auto>\
     <path d='M0 0L11 5.5L0 11z'/></marker>";
 
-/// The number of an event, and for a message without one: when it is due, and where from and to.
-type Key = (Option<u64>, Micros, NodeId, Option<(NodeId, Micros)>);
-
-fn key(event: &Event) -> Key {
-    (
-        event.number,
-        event.at,
-        event.node,
-        transfer(event).map(|it| (it.from, it.sent)),
-    )
+/// Identifies an event across updates. A message in flight has no number, so the other fields tell those apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct EventKey {
+    number: Option<u64>,
+    at: Micros,
+    node: NodeId,
+    /// The sender of the event's message, and the time when it was sent.
+    departure: Option<(NodeId, Micros)>,
 }
 
+impl EventKey {
+    fn of(event: &Event) -> Self {
+        Self {
+            number: event.number,
+            at: event.at,
+            node: event.node,
+            departure: transfer(event).map(|message| (message.from, message.sent)),
+        }
+    }
+}
+
+/// The whole diagram, with its heading.
 pub(super) fn history(state: LabState) -> AnyView {
-    let frame = NodeRef::<Section>::new();
-    let width = width::observed(move || frame.get().map(Into::into));
+    let container = NodeRef::<Section>::new();
+    let width = width::observed(move || container.get().map(Into::into));
     let lanes = Memo::new(move |_| state.notes.read().stage.lanes.clone());
     let layout =
         Memo::new(move |_| Layout::new(&lanes.read(), (width.get() / 32.0).clamp(0.75, 2.0)));
@@ -52,13 +62,13 @@ pub(super) fn history(state: LabState) -> AnyView {
     let delivered = Memo::new(move |_| {
         arrows(&layout.read(), latest.get(), &|event| {
             matches!(event.kind, Kind::Merge(_)).then_some(1.0)
-        }) + TIPS
+        }) + ARROWHEADS
     });
-    let reduced = ReducedMotion::query();
+    let reduced_motion = ReducedMotion::query();
     let in_flight = Memo::new(move |_| {
         arrows(&layout.read(), latest.get(), &|event| match &event.kind {
             Kind::Ignored(_) => Some(1.0),
-            Kind::InFlight(_) if reduced.is_wanted() => Some(0.5),
+            Kind::InFlight(_) if reduced_motion.is_wanted() => Some(0.5),
             Kind::InFlight(message) => {
                 let elapsed = state.frame.read().now.since(message.sent);
                 Some((real(elapsed.0) / real(event.at.since(message.sent).0.max(1))).min(1.0))
@@ -71,31 +81,43 @@ pub(super) fn history(state: LabState) -> AnyView {
             .read()
             .marks
             .iter()
-            .rposition(|it| is_button(&it.event))
+            .rposition(|mark| is_button(&mark.event))
     });
-    // An event keeps its element while it moves to the left, so that it keeps the focus too.
-    let keys =
-        move || layout.with(|it| it.marks.iter().map(|it| key(&it.event)).collect::<Vec<_>>());
-    let keyed_mark = move |wanted: Key| {
+    // The marks are keyed by event, so a button keeps the keyboard focus while it moves to the left.
+    let keys = move || {
+        layout
+            .read()
+            .marks
+            .iter()
+            .map(|mark| EventKey::of(&mark.event))
+            .collect::<Vec<_>>()
+    };
+    let keyed_mark = move |key: EventKey| {
         let found = Memo::new(move |_| {
             let layout = layout.read();
             let index = layout
                 .marks
                 .iter()
-                .position(|it| key(&it.event) == wanted)?;
-            let is = |other: Memo<Option<usize>>| other.get() == Some(index);
-            Some((layout.marks[index].clone(), is(latest), is(tab_stop)))
+                .position(|mark| EventKey::of(&mark.event) == key)?;
+            let is_latest = latest.get() == Some(index);
+            let is_tab_stop = tab_stop.get() == Some(index);
+            Some((layout.marks[index].clone(), is_latest, is_tab_stop))
         });
         move || {
-            found
-                .get()
-                .map(|(it, is_latest, is_tab_stop)| mark(state, &it, is_latest, is_tab_stop))
+            let (mark, is_latest, is_tab_stop) = found.get()?;
+            Some(mark_view(state, &mark, is_latest, is_tab_stop))
         }
     };
-    let size =
-        move || layout.with(|it| format!("--lanes:{};--width:{:.2}em", it.nodes.len(), it.width));
+    let size = move || {
+        let layout = layout.read();
+        format!(
+            "--lanes:{};--width:{:.2}em",
+            layout.nodes.len(),
+            layout.width
+        )
+    };
     view! {
-        <section class="history" aria-label="History" node_ref=frame style=size>
+        <section class="history" aria-label="History" node_ref=container style=size>
             {heading(state)}
             <div class="lane-names" aria-hidden="true">{names}</div>
             <div class="lane-window">
@@ -103,7 +125,7 @@ pub(super) fn history(state: LabState) -> AnyView {
                     {move || layout.read().absences.iter().map(absence).collect_view()}
                     <svg aria-hidden="true" inner_html=delivered></svg>
                     <svg aria-hidden="true" inner_html=in_flight></svg>
-                    <For each=keys key=|it| *it children=keyed_mark />
+                    <For each=keys key=|key| *key children=keyed_mark />
                 </div>
             </div>
         </section>
@@ -111,6 +133,7 @@ pub(super) fn history(state: LabState) -> AnyView {
     .into_any()
 }
 
+/// The title, and the buttons that switch to the other branch and return to the latest time.
 fn heading(state: LabState) -> AnyView {
     let reached = move || state.with_history(History::end);
     let is_rewound = state.view(move |snapshot| snapshot.now < reached());
@@ -141,14 +164,18 @@ fn heading(state: LabState) -> AnyView {
     .into_any()
 }
 
-/// The mark whose arrow has a label: the last, unless a story is about the merge before those in flight.
+/// The index of the mark whose arrow is highlighted and labelled.
+///
+/// This is the last mark, or the last completed merge while a story discusses one. Returns `None` if it has no arrow.
 fn latest_arrow(layout: &Layout, is_about_merge: bool) -> Option<usize> {
-    let is_wanted = |it: &Mark| !is_about_merge || matches!(it.event.kind, Kind::Merge(_));
+    let is_wanted = |mark: &Mark| !is_about_merge || matches!(mark.event.kind, Kind::Merge(_));
     let index = layout.marks.iter().rposition(is_wanted)?;
     layout.marks[index].origin.map(|_| index)
 }
 
-/// The markup of the arrows for which `progress` says how far they have grown. It holds only numbers and constants.
+/// The SVG markup of the arrows. `progress` gives the share of an event's arrow to draw, or `None` to omit it.
+///
+/// The markup contains only numbers and constants, so it is safe for `inner_html`.
 fn arrows(
     layout: &Layout,
     latest: Option<usize>,
@@ -162,26 +189,23 @@ fn arrows(
             let (x2, y2) = (x1 + (to.x - x1) * share, y1 + (y(to) - y1) * share);
             format!("<line class={class} x1={x1:.2}em y1={y1:.1}% x2={x2:.2}em y2={y2:.1}% />")
         };
+        // An unfinished arrow also shows the route that lies ahead of it.
         let route = if done < 1.0 {
             line("route", 1.0)
         } else {
             String::new()
         };
-        Some(
-            route
-                + &line(
-                    if latest == Some(index) {
-                        "latest"
-                    } else {
-                        "earlier"
-                    },
-                    done,
-                ),
-        )
+        let class = if latest == Some(index) {
+            "latest"
+        } else {
+            "earlier"
+        };
+        Some(route + &line(class, done))
     };
     layout.marks.iter().enumerate().filter_map(arrow).collect()
 }
 
+/// The band for a period in which a node is offline or down.
 fn absence(absence: &Absence) -> AnyView {
     let Spot { x, lane } = absence.start;
     let end = absence
@@ -196,11 +220,13 @@ fn absence(absence: &Absence) -> AnyView {
     view! { <p class="absence" aria-hidden="true" style=style><span>{name}</span></p> }.into_any()
 }
 
+/// Whether the visitor can select an event to rewind to it.
 const fn is_button(event: &Event) -> bool {
     !matches!(event.kind, Kind::InFlight(_) | Kind::Becomes(_))
 }
 
-fn mark(state: LabState, mark: &Mark, is_latest: bool, is_tab_stop: bool) -> AnyView {
+/// The element for one event. A change of presence is text for screen readers only, because its band shows it.
+fn mark_view(state: LabState, mark: &Mark, is_latest: bool, is_tab_stop: bool) -> AnyView {
     let Mark {
         event,
         center,
@@ -219,7 +245,7 @@ fn mark(state: LabState, mark: &Mark, is_latest: bool, is_tab_stop: bool) -> Any
         Kind::Becomes(_) => return view! { <span class="sr">{describe(event)}</span> }.into_any(),
     };
     // The label goes on the side that the arrow does not come from.
-    let side = if origin.is_some_and(|it| it.lane < center.lane) {
+    let side = if origin.is_some_and(|origin| origin.lane < center.lane) {
         "below"
     } else {
         "above"
@@ -231,7 +257,7 @@ fn mark(state: LabState, mark: &Mark, is_latest: bool, is_tab_stop: bool) -> Any
     );
     let label = transfer(event)
         .filter(|_| is_latest)
-        .map(|it| it.label.clone());
+        .map(|message| message.label.clone());
     let (at, description) = (event.at, describe(event));
     if !is_button(event) {
         return view! {
@@ -258,14 +284,17 @@ fn mark(state: LabState, mark: &Mark, is_latest: bool, is_tab_stop: bool) -> Any
     .into_any()
 }
 
-/// An event as a sentence, which contains the text of its box.
+/// Describes an event in a sentence, for its tooltip and for screen readers.
 fn describe(Event { node, kind, .. }: &Event) -> String {
     match kind {
         Kind::Add(edit) => format!("{node} adds {} {}", edit.element, edit.adds),
         Kind::Remove(edit) => format!("{node} removes {} {}", edit.element, edit.adds),
-        Kind::Merge(it) => format!("{node} merges {} from {}", it.label, it.from),
-        Kind::InFlight(it) => format!("In flight from {} to {node}: {}", it.from, it.label),
-        Kind::Ignored(it) => format!("{node} has ignored a delta from {}", it.from),
+        Kind::Merge(message) => format!("{node} merges {} from {}", message.label, message.from),
+        Kind::InFlight(message) => format!(
+            "In flight from {} to {node}: {}",
+            message.from, message.label
+        ),
+        Kind::Ignored(message) => format!("{node} has ignored a delta from {}", message.from),
         Kind::Prune => format!("{node} has pruned tombstones"),
         Kind::Becomes(Presence::Online) => format!("{node} is back online."),
         Kind::Becomes(Presence::Offline) => format!("{node} goes offline."),

@@ -1,7 +1,7 @@
-//! The faults that are too many for buttons: a menu for a node, and one for a link.
+//! The "More…" menus, which offer the node and link faults that have no button of their own.
 //!
-//! Whatever a scenario can do to a cluster, a hand can do here. A menu does its choice at once and
-//! goes back to its first line, so that the same fault can be chosen twice.
+//! With these menus, the visitor can inject the same faults as a scenario. A menu applies its choice at once and then
+//! resets, so that the same fault can be chosen twice in a row.
 
 use leptos::prelude::*;
 use quorate_base::{Micros, NodeId};
@@ -10,34 +10,36 @@ use quorate_sim::{Action, DiskChange, LinkChange, NodeView, ProcessState};
 
 use crate::lab::state::LabState;
 
-/// A choice: what it is called, and what it does.
+/// A menu item: its label and its action.
 type Choice = (&'static str, Action);
 
-/// A slow disk syncs between these times.
-const SLOW_SYNC: (Micros, Micros) = (Micros::from_millis(80), Micros::from_millis(160));
-/// A slow link takes between these times.
-const SLOW_WAY: (Micros, Micros) = (Micros::from_millis(150), Micros::from_millis(300));
-/// A thin link carries so much.
-const THIN: u64 = 4_096;
-/// A clock that is clearly wrong: a fiftieth.
+/// The range of a slow disk's fsync time.
+const SLOW_SYNC_MIN: Micros = Micros::from_millis(80);
+const SLOW_SYNC_MAX: Micros = Micros::from_millis(160);
+/// The range of a slow link's latency.
+const HIGH_LATENCY_MIN: Micros = Micros::from_millis(150);
+const HIGH_LATENCY_MAX: Micros = Micros::from_millis(300);
+/// The bandwidth of a throttled link.
+const THROTTLED_BYTES_PER_SECOND: u64 = 4_096;
+/// The drift of a faulty clock: 2%.
 const DRIFT_PPM: i32 = 20_000;
-/// A clock that jumps does so by a second.
-const JUMP: i64 = 1_000_000;
+/// The size of a clock jump: one second.
+const JUMP_MICROS: i64 = 1_000_000;
 
-/// What can be done to a node beside what has a button.
+/// The items of a node's menu.
 pub(super) fn node_choices(view: &NodeView) -> Vec<Choice> {
     let node = view.id;
     let disk = DiskChange::of(node);
     let slow = DiskChange {
-        sync_min: Some(SLOW_SYNC.0),
-        sync_max: Some(SLOW_SYNC.1),
+        sync_min: Some(SLOW_SYNC_MIN),
+        sync_max: Some(SLOW_SYNC_MAX),
         ..disk
     };
     let torn = DiskChange {
         torn_permille: Some(1_000),
         ..disk
     };
-    let lying = DiskChange {
+    let skips_fsync = DiskChange {
         lying_permille: Some(1_000),
         ..disk
     };
@@ -49,14 +51,26 @@ pub(super) fn node_choices(view: &NodeView) -> Vec<Choice> {
     let machine = [
         ("Disk: slow", Action::Disk(slow)),
         ("Disk: tear writes on a crash", Action::Disk(torn)),
-        ("Disk: skip fsync", Action::Disk(lying)),
+        ("Disk: skip fsync", Action::Disk(skips_fsync)),
         ("Disk: back to normal", Action::MendDisk { node }),
         ("Disk: erase", Action::LoseDisk { node }),
         ("Clock: 2% fast", drift(node, DRIFT_PPM)),
         ("Clock: 2% slow", drift(node, -DRIFT_PPM)),
         ("Clock: no drift", drift(node, 0)),
-        ("Clock: jump ahead 1 s", Action::Jump { node, by: JUMP }),
-        ("Clock: jump back 1 s", Action::Jump { node, by: -JUMP }),
+        (
+            "Clock: jump ahead 1 s",
+            Action::Jump {
+                node,
+                by: JUMP_MICROS,
+            },
+        ),
+        (
+            "Clock: jump back 1 s",
+            Action::Jump {
+                node,
+                by: -JUMP_MICROS,
+            },
+        ),
     ];
     let role = view.raft.as_ref().map(|raft| raft.role);
     let transfer = (role == Some(Role::Follower)).then_some((
@@ -66,25 +80,24 @@ pub(super) fn node_choices(view: &NodeView) -> Vec<Choice> {
     process.into_iter().chain(transfer).chain(machine).collect()
 }
 
-/// What can be done to a link beside what has a button.
+/// The items of a link's menu: each fault once for each direction.
 pub(super) fn link_choices(a: NodeId, b: NodeId) -> Vec<(String, Action)> {
     let one_way = |from: NodeId, to: NodeId| {
-        let (from_all, to_all) = (vec![from], vec![to]);
         let cut = Action::CutOneWay {
-            from: from_all,
-            to: to_all,
+            from: vec![from],
+            to: vec![to],
         };
         let link = LinkChange::between(from, to);
         let slow = LinkChange {
-            latency_min: Some(SLOW_WAY.0),
-            latency_max: Some(SLOW_WAY.1),
+            latency_min: Some(HIGH_LATENCY_MIN),
+            latency_max: Some(HIGH_LATENCY_MAX),
             ..link
         };
-        let thin = LinkChange {
-            bytes_per_second: Some(THIN),
+        let throttled = LinkChange {
+            bytes_per_second: Some(THROTTLED_BYTES_PER_SECOND),
             ..link
         };
-        let doubling = LinkChange {
+        let duplicating = LinkChange {
             duplicate_permille: Some(500),
             ..link
         };
@@ -97,11 +110,11 @@ pub(super) fn link_choices(a: NodeId, b: NodeId) -> Vec<(String, Action)> {
             (format!("{from} to {to}: high latency"), Action::Link(slow)),
             (
                 format!("{from} to {to}: limit to 4 kB/s"),
-                Action::Link(thin),
+                Action::Link(throttled),
             ),
             (
                 format!("{from} to {to}: duplicate 50% of messages"),
-                Action::Link(doubling),
+                Action::Link(duplicating),
             ),
             (
                 format!("{from} to {to}: deliver in order"),
@@ -114,8 +127,8 @@ pub(super) fn link_choices(a: NodeId, b: NodeId) -> Vec<(String, Action)> {
 
 /// A menu of actions.
 #[component]
-pub(super) fn More(
-    /// What it is for, for those who cannot see where it stands.
+pub(super) fn FaultMenu(
+    /// The menu's name for screen readers.
     label: String,
     /// The choices, in order.
     #[prop(into)]
@@ -124,18 +137,19 @@ pub(super) fn More(
     let state = expect_context::<LabState>();
     let chosen = RwSignal::new(String::new());
     let choose = move |value: String| {
-        let place = value.parse::<usize>().ok();
-        let action = place.and_then(|place| choices.read_untracked().get(place).cloned());
+        let index = value.parse::<usize>().ok();
+        let action = index.and_then(|index| choices.read_untracked().get(index).cloned());
         if let Some((_, action)) = action {
             state.act(action);
         }
+        // Set the value and then clear it, so that the `<select>` returns to "More…".
         chosen.set(value);
         chosen.set(String::new());
     };
     let options = move || {
         let choices = choices.get().into_iter().enumerate();
-        let options = choices.map(|(place, (word, _))| {
-            view! { <option value=place.to_string()>{word}</option> }
+        let options = choices.map(|(index, (text, _))| {
+            view! { <option value=index.to_string()>{text}</option> }
         });
         options.collect_view()
     };

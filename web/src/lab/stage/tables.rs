@@ -1,11 +1,11 @@
-//! The Table view of the stage: nodes, links and messages.
+//! The Table view, which shows the nodes, links and messages of the stage as text.
 
 use leptos::prelude::*;
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{FlightView, NodeView, Snapshot};
 
 use super::facts;
-use super::figure::{safety_word, title};
+use super::figure::{safety_label, title};
 use super::hover::link_state;
 use super::motion::glyph;
 use crate::format::{count, moment, percent};
@@ -14,9 +14,9 @@ use crate::lab::state::LabState;
 use crate::lab::turns::{self, soon};
 use crate::subject::Subject;
 
-/// The tables.
+/// The three tables. Each is rendered in a task of its own, so that a large cluster does not block a frame.
 #[component]
-pub(super) fn Twin() -> impl IntoView {
+pub(super) fn Tables() -> impl IntoView {
     view! {
         <div class="stage-twin" role="region" aria-label="The stage as tables" tabindex="0">
             {soon(NodeTable)}
@@ -38,7 +38,7 @@ const RAFT_COLUMNS: &[&str] = &[
     "votes",
 ];
 
-/// The nodes under the current subject.
+/// The contents of the node table. The columns depend on the subject.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Nodes {
     columns: &'static [&'static str],
@@ -46,11 +46,11 @@ struct Nodes {
 }
 
 impl Nodes {
-    fn new(state: LabState, picture: &Snapshot, most: usize) -> Self {
+    fn new(state: LabState, snapshot: &Snapshot, max_rows: usize) -> Self {
         let subject = state.subject.get();
         let row = |node: &NodeView| match subject {
-            Subject::Elections => (node.id, cells(picture, node)),
-            _ => (node.id, facts::cells(picture, node, state)),
+            Subject::Elections => (node.id, cells(snapshot, node)),
+            _ => (node.id, facts::cells(snapshot, node, state)),
         };
         Self {
             columns: if subject == Subject::Elections {
@@ -58,7 +58,7 @@ impl Nodes {
             } else {
                 facts::columns(subject)
             },
-            rows: picture.nodes.iter().take(most).map(row).collect(),
+            rows: snapshot.nodes.iter().take(max_rows).map(row).collect(),
         }
     }
 }
@@ -67,10 +67,10 @@ impl Nodes {
 fn NodeTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let paged = Paged::new();
-    let nodes = turns::view(state, false.into(), move |picture| {
-        Nodes::new(state, picture, paged.most())
+    let nodes = turns::view(state, false.into(), move |snapshot| {
+        Nodes::new(state, snapshot, paged.most())
     });
-    let is_cut = state.view(move |picture| picture.nodes.len() > paged.most());
+    let has_more = state.view(move |snapshot| snapshot.nodes.len() > paged.most());
     let head = move || {
         let columns = nodes.read().columns.iter();
         columns
@@ -94,7 +94,7 @@ fn NodeTable() -> impl IntoView {
             </thead>
             <tbody>{rows}</tbody>
         </table>
-        {paged.button("More nodes", is_cut.into())}
+        {paged.button("More nodes", has_more.into())}
     }
 }
 
@@ -105,7 +105,7 @@ fn cells(snapshot: &Snapshot, node: &NodeView) -> Vec<String> {
         return vec![role];
     };
     let newest = raft.tail.last();
-    let newest = newest.map(|cell| format!("term {}, {}", cell.term, safety_word(cell.safety)));
+    let newest = newest.map(|cell| format!("term {}, {}", cell.term, safety_label(cell.safety)));
     vec![
         role,
         raft.term.to_string(),
@@ -120,7 +120,7 @@ fn cells(snapshot: &Snapshot, node: &NodeView) -> Vec<String> {
     ]
 }
 
-/// Empty and missing cells show a dash.
+/// One row of the node table. Empty and missing cells show a dash.
 fn node_row((node, mut cells): (NodeId, Vec<String>), columns: usize) -> impl IntoView {
     cells.resize(columns, String::new());
     let cell = |text: String| {
@@ -139,14 +139,17 @@ fn node_row((node, mut cells): (NodeId, Vec<String>), columns: usize) -> impl In
     }
 }
 
+/// The sides of the partition, and a table of the faulty links.
 #[component]
 fn LinkTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let links = Memo::new(move |_| {
-        let picture = state.reading.read();
-        let exists = |node| picture.nodes.iter().any(|view| view.id == node);
-        let links = picture.links.iter().copied();
-        links
+        let snapshot = state.reading.read();
+        let exists = |node| snapshot.nodes.iter().any(|view| view.id == node);
+        snapshot
+            .links
+            .iter()
+            .copied()
             .filter(|link| exists(link.a) && exists(link.b))
             .collect::<Vec<_>>()
     });
@@ -163,28 +166,28 @@ fn LinkTable() -> impl IntoView {
         });
         rows.collect_view()
     };
-    let is_cut = Signal::derive(move || links.read().len() > paged.most());
+    let has_more = Signal::derive(move || links.read().len() > paged.most());
     let sides = Memo::new(move |_| {
-        let picture = state.reading.read();
+        let snapshot = state.reading.read();
         let side = |side: &Vec<NodeId>| {
             side.iter()
                 .map(ToString::to_string)
                 .collect::<Vec<_>>()
                 .join(" ")
         };
-        picture
+        snapshot
             .sides
             .iter()
             .map(side)
             .collect::<Vec<_>>()
             .join(" | ")
     });
-    let sides_words = move || match sides.get() {
+    let partition_text = move || match sides.get() {
         sides if sides.is_empty() => "All running voters can reach each other.".to_owned(),
         sides => format!("The network is partitioned: {sides}."),
     };
     view! {
-        <p>{sides_words}</p>
+        <p>{partition_text}</p>
         <table class="table tight" hidden=move || links.read().is_empty()>
             <caption>"Faulty links"</caption>
             <thead>
@@ -195,21 +198,22 @@ fn LinkTable() -> impl IntoView {
             </thead>
             <tbody>{rows}</tbody>
         </table>
-        {paged.button("More links", is_cut)}
+        {paged.button("More links", has_more)}
     }
 }
 
+/// A table of the messages in flight.
 #[component]
 fn FlightTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let paged = Paged::new();
-    let flights = turns::view(state, false.into(), |picture| picture.flights.clone());
+    let flights = turns::view(state, false.into(), |snapshot| snapshot.flights.clone());
     let rows = move || {
         let end = state.run.read().end;
         let flights = flights.get().into_iter().take(paged.most());
         flights.map(|flight| flight_row(flight, end)).collect_view()
     };
-    let is_cut = Signal::derive(move || flights.read().len() > paged.most());
+    let has_more = Signal::derive(move || flights.read().len() > paged.most());
     let caption = move || {
         count(
             flights.read().len(),
@@ -233,7 +237,7 @@ fn FlightTable() -> impl IntoView {
             </thead>
             <tbody>{rows}</tbody>
         </table>
-        {paged.button("More messages", is_cut)}
+        {paged.button("More messages", has_more)}
     }
 }
 

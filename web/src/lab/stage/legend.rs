@@ -1,21 +1,22 @@
-//! The line under the stage while nothing is selected: the key of the ring, or the state of the other pictures.
+//! The line below the stage while nothing is selected: the ring's legend for Elections, and a summary for other
+//! subjects.
 
 use leptos::prelude::*;
 use quorate_raft::Role;
 use quorate_sim::{LinkView, Snapshot};
 
-use super::hover::link_words;
+use super::hover::describe_link;
 use super::{figure, motion};
 use crate::lab::state::LabState;
 use crate::shared::canvas::{Glyph, GlyphKind};
 use crate::subject::Subject;
 
-/// The most faulty links that are named.
-const MOST_LINKS: usize = 2;
+/// The maximum number of faulty links that the summary names.
+const MAX_LINKS: usize = 2;
 
-/// The line.
+/// The legend or the summary, depending on the subject.
 #[component]
-pub(super) fn Key() -> impl IntoView {
+pub(super) fn Legend() -> impl IntoView {
     let state = expect_context::<LabState>();
     move || match state.subject.get() {
         Subject::Elections => glyphs(state),
@@ -23,23 +24,24 @@ pub(super) fn Key() -> impl IntoView {
     }
 }
 
+/// The legend: each glyph that is on the ring, with its name.
 fn glyphs(state: LabState) -> AnyView {
-    let newest = state.view(|picture| {
-        let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
+    let newest_term = state.view(|snapshot| {
+        let rafts = snapshot.nodes.iter().filter_map(|node| node.raft.as_ref());
         rafts.map(|raft| raft.term).max().unwrap_or(0)
     });
     // During an election, the followers still have the colour of the old term.
-    let followed = state.view(|picture| {
-        let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
+    let follower_term = state.view(|snapshot| {
+        let rafts = snapshot.nodes.iter().filter_map(|node| node.raft.as_ref());
         let followers = rafts.filter(|raft| raft.role == Role::Follower);
         followers.map(|raft| raft.term).max().unwrap_or(0)
     });
-    let kinds = state.view(on_stage);
+    let kinds = state.view(visible_glyphs);
     let entry = move |kind: GlyphKind| {
         let term = match kind {
             GlyphKind::Worker => 0.into(),
-            GlyphKind::Follower => Signal::from(followed),
-            _ => Signal::from(newest),
+            GlyphKind::Follower => Signal::from(follower_term),
+            _ => Signal::from(newest_term),
         };
         view! { <span><Glyph kind term />{kind.name()}{(kind == GlyphKind::Worker).then_some(" (no vote)")}</span> }
     };
@@ -51,10 +53,10 @@ fn glyphs(state: LabState) -> AnyView {
     .into_any()
 }
 
-/// The shapes that the ring shows, with the short-lived ones last.
-fn on_stage(snapshot: &Snapshot) -> Vec<GlyphKind> {
+/// The distinct glyphs on the ring. Messages come last, because they appear and disappear most often.
+fn visible_glyphs(snapshot: &Snapshot) -> Vec<GlyphKind> {
     let nodes = snapshot.nodes.iter().map(figure::kind);
-    // A partition is drawn as a border, without its links.
+    // A partition is drawn as a border, and the links that it cuts are not drawn.
     let is_drawn = |link: &&LinkView| snapshot.sides.is_empty() || !link.state.is_cut();
     let links = snapshot.links.iter().filter(is_drawn).map(|link| {
         if link.state.is_cut() {
@@ -63,23 +65,23 @@ fn on_stage(snapshot: &Snapshot) -> Vec<GlyphKind> {
             GlyphKind::LossyLink
         }
     });
-    // These would otherwise blink with every heartbeat.
-    let regular = snapshot
+    // Always list heartbeats and replies while there is a leader. Otherwise their entries would flicker.
+    let heartbeats = snapshot
         .leader
         .iter()
         .flat_map(|_| [GlyphKind::Heartbeat, GlyphKind::Reply]);
-    let messages = snapshot.flights.iter().map(|it| {
-        if it.lost {
+    let messages = snapshot.flights.iter().map(|flight| {
+        if flight.lost {
             GlyphKind::Lost
         } else {
-            motion::glyph(it.kind)
+            motion::glyph(flight.kind)
         }
     });
     let mut kinds = Vec::new();
     for kind in nodes
         .chain([GlyphKind::Timer])
         .chain(links)
-        .chain(regular)
+        .chain(heartbeats)
         .chain(messages)
     {
         if !kinds.contains(&kind) {
@@ -89,6 +91,7 @@ fn on_stage(snapshot: &Snapshot) -> Vec<GlyphKind> {
     kinds
 }
 
+/// The summary: whether the replicas agree, followed by the faulty links or a hint.
 fn summary(state: LabState, subject: Subject) -> AnyView {
     let agreement = Memo::new(move |_| {
         let notes = &state.notes.read().stage;
@@ -119,9 +122,11 @@ fn summary(state: LabState, subject: Subject) -> AnyView {
     .into_any()
 }
 
-/// The faults of single links, which these pictures do not draw. A partition shows on the nodes.
+/// Describes the faults of individual links, which only the ring draws. Returns `None` if there are none.
+///
+/// The links that a partition cuts are omitted, because the nodes show the partition.
 fn link_faults(snapshot: &Snapshot) -> Option<String> {
-    // A node without a vote is on no side.
+    // `sides` lists only voters. An isolated worker is therefore recognized by the number of faulty links.
     let is_partitioned =
         snapshot.sides.len() > 1 || snapshot.links.len() >= snapshot.nodes.len().max(10) - 1;
     let faulty = snapshot
@@ -133,10 +138,10 @@ fn link_faults(snapshot: &Snapshot) -> Option<String> {
             "{}–{}: {}.",
             link.a,
             link.b,
-            link_words(snapshot, (link.a, link.b))
+            describe_link(snapshot, (link.a, link.b))
         )
     };
-    let mut named: Vec<_> = faulty.clone().take(MOST_LINKS).map(describe).collect();
+    let mut named: Vec<_> = faulty.clone().take(MAX_LINKS).map(describe).collect();
     let more = faulty.count() - named.len();
     named.extend((more > 0).then(|| format!("{more} more links are faulty.")));
     (!named.is_empty()).then(|| named.join(" "))

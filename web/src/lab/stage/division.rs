@@ -1,9 +1,8 @@
-//! The picture of a partition.
+//! Computes the shape that shows a network partition on the ring.
 //!
-//! If the sides are neighbours on the ring, one straight line cuts between them and says who can
-//! commit; the side without a quorum is hatched. If they are not, a line would lie, and on a
-//! crowded ring it would run through nodes; then each side without a quorum is wrapped in a hull
-//! of its own.
+//! If there are two sides and each is contiguous on the ring, a straight border separates them. The smaller side is
+//! hatched, and a caption says which side can commit. Otherwise no straight line separates the sides, and on a crowded
+//! ring a line would run through nodes. In those cases, each side without a quorum is wrapped in its own convex hull.
 
 use quorate_base::NodeId;
 
@@ -13,7 +12,7 @@ use crate::shared::canvas::{Extent, Point, Rect, real};
 /// How a partition is drawn.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) enum Division {
-    /// The network is whole.
+    /// There is no partition.
     #[default]
     None,
     /// A line between two sides.
@@ -25,33 +24,51 @@ pub(super) enum Division {
 /// A line between two sides.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Border {
-    /// A point on it.
+    /// A point on the line.
     pub(super) origin: Point,
-    /// Its direction, of length 1.
+    /// The unit vector along the line.
     pub(super) along: Point,
-    /// The direction away from it on the smaller side, of length 1.
+    /// The perpendicular unit vector that points to the smaller side.
     pub(super) beyond: Point,
-    /// How far from the origin it leaves the ring.
-    chord: f64,
-    /// What is written on the smaller side.
+    /// The distance from `origin` to the points where the line leaves the ring.
+    half_chord: f64,
+    /// The caption of the smaller side.
     pub(super) minority: String,
-    /// What is written on the larger side.
+    /// The caption of the larger side.
     pub(super) majority: String,
-    /// Where that is written: the middle of both lines, if there is room.
+    /// The centre of the two captions, or `None` if there is no room for them.
     pub(super) caption: Option<Point>,
 }
 
-/// Longer than any screen.
+/// A node's position, and its side of a two-way partition.
+#[derive(Clone, Copy, Debug)]
+struct SidedNode {
+    at: Point,
+    is_on_smaller_side: bool,
+}
+
+/// The numbers of voters in a two-way partition.
+#[derive(Clone, Copy, Debug)]
+struct VoterCounts {
+    /// The running voters on the larger side.
+    larger: usize,
+    /// The running voters on the smaller side.
+    smaller: usize,
+    /// All voters, including crashed ones.
+    total: usize,
+}
+
+/// A distance that is longer than any screen.
 const FAR: f64 = 4_000.0;
-/// How far the border lies from the larger side on its way to the smaller one.
+/// The border's position in the gap between the sides, as a fraction measured from the larger side.
 const BORDER_SHARE: f64 = 0.54;
-/// How far from the rim of a node the border keeps at least.
+/// The minimum distance between the border and the edge of a node.
 const BORDER_MARGIN: f64 = 6.0;
 /// How far a hull lies outside the nodes it wraps.
 const HULL_MARGIN: f64 = 18.0;
 
 impl Border {
-    /// The far ends.
+    /// The two ends of the line, far outside the screen.
     pub(super) fn ends(&self) -> (Point, Point) {
         (
             self.origin.moved(self.along, -FAR),
@@ -59,7 +76,7 @@ impl Border {
         )
     }
 
-    /// The half of the world beyond it, as a polygon.
+    /// A polygon that covers the whole screen on the smaller side of the line.
     pub(super) fn hatched(&self) -> [Point; 4] {
         let (from, to) = self.ends();
         [
@@ -70,7 +87,7 @@ impl Border {
         ]
     }
 
-    /// How far from `start` in `direction` it is crossed, if it is.
+    /// The distance at which a ray from `start` in `direction` crosses the line, if it does.
     pub(super) fn crossing(&self, start: Point, direction: Point) -> Option<f64> {
         let approach = direction.dot(self.beyond);
         if approach.abs() < 1e-6 {
@@ -83,8 +100,9 @@ impl Border {
 }
 
 impl Division {
-    /// The picture of `sides`, largest first, in a cluster of `voters`. `side_of` says to which
-    /// side a node belongs that is on none of them: a worker, or a voter that is down.
+    /// Chooses the shape for `sides`, which are ordered from the largest, in a cluster with `voters` voters.
+    ///
+    /// `side_of` gives the side of a node that `sides` does not list: a worker or a crashed voter.
     pub(super) fn new(
         ring: &Ring,
         sides: &[Vec<NodeId>],
@@ -96,14 +114,24 @@ impl Division {
             return Self::None;
         }
         if let [larger, smaller] = sides {
-            let standing = ring.places.iter().filter_map(|place| {
-                let listed = sides.iter().position(|side| side.contains(&place.node));
-                let side = listed.or_else(|| side_of(place.node))?;
-                Some((place.at, side == 1))
-            });
-            let standing: Vec<_> = standing.collect();
-            let counts = (larger.len(), smaller.len(), voters);
-            if let Some(border) = border(&standing, ring.radius, counts) {
+            let nodes: Vec<_> = ring
+                .places
+                .iter()
+                .filter_map(|place| {
+                    let listed = sides.iter().position(|side| side.contains(&place.node));
+                    let side = listed.or_else(|| side_of(place.node))?;
+                    Some(SidedNode {
+                        at: place.at,
+                        is_on_smaller_side: side == 1,
+                    })
+                })
+                .collect();
+            let counts = VoterCounts {
+                larger: larger.len(),
+                smaller: smaller.len(),
+                total: voters,
+            };
+            if let Some(border) = border(&nodes, ring.radius, counts) {
                 let caption = caption(&border, ring, extent);
                 return Self::Border(Border { caption, ..border });
             }
@@ -115,49 +143,52 @@ impl Division {
     }
 }
 
-/// The border between two sides, without its caption; `None` if they are no neighbours on the
-/// ring, or stand too close for a straight line. `sided` has the nodes in the order of the ring,
-/// each with whether it is on the smaller side; `counts` are the voters that run on the larger
-/// side and on the smaller side, and all there are.
+/// The border between two sides, without a position for its caption. `nodes` must be in ring order.
+///
+/// Returns `None` if the sides are not contiguous, or are too close together for a straight line.
 fn border(
-    sided: &[(Point, bool)],
+    nodes: &[SidedNode],
     radius: f64,
-    (larger, smaller, voters): (usize, usize, usize),
+    VoterCounts {
+        larger,
+        smaller,
+        total,
+    }: VoterCounts,
 ) -> Option<Border> {
-    let (a, b) = gates(sided)?;
-    let inner = sided.iter().find(|(_, is_smaller)| *is_smaller)?.0;
+    let (a, b) = ring_crossings(nodes)?;
+    let minority_node = nodes.iter().find(|node| node.is_on_smaller_side)?.at;
     let along = if a.distance(b) > 1.0 {
         a.direction(b)
     } else {
         // Only two nodes are left, and the border crosses their one link.
-        a.direction(inner).right()
+        a.direction(minority_node).right()
     };
     let right = along.right();
-    let inwards = Point::new(inner.x - a.x, inner.y - a.y);
+    let inwards = Point::new(minority_node.x - a.x, minority_node.y - a.y);
     let beyond = if right.dot(inwards) >= 0.0 {
         right
     } else {
         Point::new(-right.x, -right.y)
     };
-    // The direction is right; now the line is moved to where it keeps clear of both sides.
-    let ahead = |at: Point| Point::new(at.x - a.x, at.y - a.y).dot(beyond);
-    let of = |side: bool| {
-        sided
+    // The direction is now fixed. Shift the line sideways, into the gap between the two sides.
+    let offset = |at: Point| Point::new(at.x - a.x, at.y - a.y).dot(beyond);
+    let offsets = |is_smaller: bool| {
+        nodes
             .iter()
-            .filter(move |n| n.1 == side)
-            .map(|n| ahead(n.0))
+            .filter(move |node| node.is_on_smaller_side == is_smaller)
+            .map(|node| offset(node.at))
     };
-    let nearest_minor = of(true).fold(f64::INFINITY, f64::min);
-    let nearest_major = of(false).fold(f64::NEG_INFINITY, f64::max);
-    let gap = nearest_minor - nearest_major;
+    let smaller_edge = offsets(true).fold(f64::INFINITY, f64::min);
+    let larger_edge = offsets(false).fold(f64::NEG_INFINITY, f64::max);
+    let gap = smaller_edge - larger_edge;
     if gap * (1.0 - BORDER_SHARE) < radius + BORDER_MARGIN {
         return None;
     }
-    let words = |name: &str, count: usize| {
-        let verdict = if count > voters / 2 { "can" } else { "cannot" };
-        format!("{name}: {count} of {voters}, {verdict} commit")
+    let describe = |name: &str, count: usize| {
+        let verdict = if count > total / 2 { "can" } else { "cannot" };
+        format!("{name}: {count} of {total}, {verdict} commit")
     };
-    let larger_name = if larger > voters / 2 {
+    let larger_name = if larger > total / 2 {
         "majority"
     } else {
         "rest"
@@ -165,23 +196,25 @@ fn border(
     Some(Border {
         origin: a
             .towards(b, 0.5)
-            .moved(beyond, nearest_major + gap * BORDER_SHARE),
+            .moved(beyond, larger_edge + gap * BORDER_SHARE),
         along,
         beyond,
-        chord: a.distance(b) / 2.0,
-        minority: words("minority", smaller),
-        majority: words(larger_name, larger),
+        half_chord: a.distance(b) / 2.0,
+        minority: describe("minority", smaller),
+        majority: describe(larger_name, larger),
         caption: None,
     })
 }
 
-/// Where a border enters and leaves the ring: halfway between the nodes, given with whether they
-/// are on the smaller side, at which the side changes. `None` if it changes more than twice.
-fn gates(sided: &[(Point, bool)]) -> Option<(Point, Point)> {
-    let next = |i: usize| sided[(i + 1) % sided.len()];
-    let mut changes = (0..sided.len()).filter(|&i| sided[i].1 != next(i).1);
+/// The two points where a border crosses the ring. Each lies halfway between two neighbours on different sides.
+///
+/// Returns `None` unless the side changes exactly twice around the ring.
+fn ring_crossings(nodes: &[SidedNode]) -> Option<(Point, Point)> {
+    let next = |i: usize| nodes[(i + 1) % nodes.len()];
+    let mut changes =
+        (0..nodes.len()).filter(|&i| nodes[i].is_on_smaller_side != next(i).is_on_smaller_side);
     let (first, second) = (changes.next()?, changes.next()?);
-    let middle = |i: usize| sided[i].0.towards(next(i).0, 0.5);
+    let middle = |i: usize| nodes[i].at.towards(next(i).at, 0.5);
     changes
         .next()
         .is_none()
@@ -189,7 +222,7 @@ fn gates(sided: &[(Point, bool)]) -> Option<(Point, Point)> {
 }
 
 /// Half the length of a border's caption.
-const HALF_WIDTH: f64 = 84.0;
+const CAPTION_HALF_WIDTH: f64 = 84.0;
 
 /// Squares that cover the caption of a partition, if there is one.
 pub(super) fn caption_area(division: &Division) -> Vec<Rect> {
@@ -204,50 +237,51 @@ pub(super) fn caption_area(division: &Division) -> Vec<Rect> {
     (-4..=4)
         .map(|step| {
             Rect::around(
-                middle.moved(*along, HALF_WIDTH * f64::from(step) / 4.0),
+                middle.moved(*along, CAPTION_HALF_WIDTH * f64::from(step) / 4.0),
                 20.0,
             )
         })
         .collect()
 }
 
-/// Where along the border the caption meets the fewest nodes and labels.
+/// The point on the border where the caption is clearest of nodes and labels, or `None` if it fits nowhere.
 fn caption(border: &Border, ring: &Ring, extent: Extent) -> Option<Point> {
     let obstacles: Vec<Rect> = ring.obstacles().collect();
-    let room = |middle: Point| -> f64 {
-        let mut room = f64::INFINITY;
+    // The free space around a caption centred at `middle`, sampled on a grid of points. More than 14 is no better.
+    let free_space = |middle: Point| -> f64 {
+        let mut space = f64::INFINITY;
         for step in -4..=4_i32 {
             for away in [-16.0, 0.0, 16.0] {
                 let at = middle
-                    .moved(border.along, HALF_WIDTH * f64::from(step) / 4.0)
+                    .moved(border.along, CAPTION_HALF_WIDTH * f64::from(step) / 4.0)
                     .moved(border.beyond, away);
-                let edge =
+                let to_stage_edge =
                     at.x.min(extent.width - at.x)
                         .min(at.y)
                         .min(extent.height - 26.0 - at.y);
                 let nearest = obstacles
                     .iter()
                     .map(|rect| clearance(*rect, at))
-                    .fold(edge - 4.0, f64::min);
-                room = room.min(nearest);
+                    .fold(to_stage_edge - 4.0, f64::min);
+                space = space.min(nearest);
             }
         }
-        room.min(14.0)
+        space.min(14.0)
     };
     let candidates = (-60..=60_i32).filter_map(|step| {
         let middle = border.origin.moved(border.along, f64::from(step) * 10.0);
         let away = f64::from(step.abs()) * 10.0;
-        // Outside the ring no message runs through it; then the nearest place is best.
-        let is_outside = away > border.chord + HALF_WIDTH;
+        // Prefer positions outside the ring, where no message crosses the caption. Among those, prefer the nearest.
+        let is_outside = away > border.half_chord + CAPTION_HALF_WIDTH;
         let bonus = if is_outside { 12.0 } else { 0.0 };
-        let room = Some(room(middle)).filter(|room| *room > 0.0)?;
-        Some((room + bonus - away * 0.002, middle))
+        let space = free_space(middle);
+        (space > 0.0).then_some((space + bonus - away * 0.002, middle))
     });
-    let best = candidates.max_by(|a, b| a.0.total_cmp(&b.0));
+    let best = candidates.max_by(|(a, _), (b, _)| a.total_cmp(b));
     best.map(|(_, middle)| middle)
 }
 
-/// How far `at` lies outside of `rect`; negative inside.
+/// The distance from `at` to `rect`. It is negative inside the rectangle.
 fn clearance(rect: Rect, at: Point) -> f64 {
     let dx = (rect.x - at.x).max(at.x - rect.right());
     let dy = (rect.y - at.y).max(at.y - rect.bottom());
@@ -286,6 +320,7 @@ fn hull(ring: &Ring, side: &[NodeId]) -> Vec<Point> {
 fn chain(points: impl Iterator<Item = Point>) -> Vec<Point> {
     let mut chain: Vec<Point> = Vec::new();
     for point in points {
+        // Drop the points at which the chain would not be convex, according to the cross product.
         while let [.., a, b] = chain[..]
             && (b.x - a.x) * (point.y - a.y) - (b.y - a.y) * (point.x - a.x) <= 0.0
         {

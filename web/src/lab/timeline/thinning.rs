@@ -1,9 +1,8 @@
-//! How to draw more marks than there are pixels.
+//! Thins out the timeline's marks when there are more marks than pixels.
 //!
-//! A day of a cluster has a million commits. Drawing each of them would
-//! take seconds and paint one solid block. What can be seen is at most one mark per few columns
-//! of pixels, so only that is kept; what matters more (a violation, an election) pushes out what
-//! matters less, never the other way round.
+//! A simulated day has a million commits. Drawing them all would take seconds and produce a solid block. So at most one
+//! mark is drawn every few pixel columns. An important mark, such as a violation or an election, displaces less
+//! important ones.
 
 use quorate_base::Micros;
 use quorate_sim::{Mark, MarkKind};
@@ -11,8 +10,8 @@ use quorate_sim::{Mark, MarkKind};
 use super::scale::Scale;
 use crate::shared::canvas::column;
 
-/// How many columns a mark keeps free on both sides of itself, within its row.
-const fn elbow_room(kind: MarkKind) -> usize {
+/// The number of columns on each side of a mark that must be free of other marks in its row.
+const fn min_spacing(kind: MarkKind) -> usize {
     match kind {
         MarkKind::Violation | MarkKind::Election => 4,
         MarkKind::Commit => 3,
@@ -22,32 +21,37 @@ const fn elbow_room(kind: MarkKind) -> usize {
 
 /// A mark that is drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Kept {
-    /// What it marks.
+pub(super) struct VisibleMark {
+    /// The kind of the mark.
     pub(super) kind: MarkKind,
     /// Its column, counted from the left end of the axis.
     pub(super) column: usize,
 }
 
-/// Which kinds of marks fall into which column of an axis, kept from drawing to drawing.
+/// A cache of the kinds of marks that fall into each pixel column of the axis.
 ///
-/// Marks only ever come at the end, so each is looked at once; only another axis or another past
-/// starts over. What the history has forgotten meanwhile stays in its column.
+/// New marks are only appended to the history, so each mark is processed once. The cache is rebuilt only if the axis
+/// changes or the past is rewritten. Marks that the history has since discarded stay in their columns.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Columns {
+    /// For each column, a bit set with one bit per [`MarkKind`].
     kinds: Vec<u16>,
+    /// The end of the axis that the columns were computed for.
     end: Micros,
+    /// The event of the last mark that was processed.
     last_event: Option<u64>,
 }
 
 impl Columns {
-    /// Takes in the marks that are new since the last time.
+    /// Adds the marks that are new since the last call.
     pub(super) fn update(&mut self, marks: &[Mark], scale: &Scale) {
         let width = column(scale.width()) + 1;
-        let known = |last: u64| marks.partition_point(|mark| mark.event <= last);
-        let mut first_new = self.last_event.map_or(0, known);
+        let count_up_to = |last: u64| marks.partition_point(|mark| mark.event <= last);
+        let mut first_new = self.last_event.map_or(0, count_up_to);
         let last_known = first_new.checked_sub(1).map(|i| marks[i].event);
-        if self.kinds.len() != width || self.end != scale.to || last_known != self.last_event {
+        let has_axis_changed = self.kinds.len() != width || self.end != scale.to;
+        let is_past_rewritten = last_known != self.last_event;
+        if has_axis_changed || is_past_rewritten {
             *self = Self {
                 kinds: vec![0; width],
                 end: scale.to,
@@ -62,10 +66,13 @@ impl Columns {
         self.last_event = marks.last().map(|mark| mark.event);
     }
 
-    /// The marks to draw of `kinds`, which has the most important first. That comes last here, so that it lies on top.
-    pub(super) fn kept(&self, kinds: &[MarkKind]) -> Vec<Kept> {
-        let mut kept = Vec::new();
-        // Commits have a row of their own.
+    /// Selects the marks to draw. `kinds` lists the kinds to include, the most important first.
+    ///
+    /// The result is in drawing order: the most important marks come last, so that they lie on top.
+    pub(super) fn visible(&self, kinds: &[MarkKind]) -> Vec<VisibleMark> {
+        let mut visible = Vec::new();
+        // The occupied columns of each row. Commits are hairlines in a row of their own, so they never displace a
+        // shape.
         let mut shapes = vec![false; self.kinds.len()];
         let mut hairlines = vec![false; self.kinds.len()];
         for &kind in kinds {
@@ -74,23 +81,24 @@ impl Columns {
             } else {
                 &mut shapes
             };
-            let room = elbow_room(kind);
+            let spacing = min_spacing(kind);
             let mut free_from = 0;
             for at in 0..self.kinds.len() {
                 let is_wanted = self.kinds[at] & (1 << kind as u16) != 0 && at >= free_from;
                 if !is_wanted {
                     continue;
                 }
-                let nearby = at.saturating_sub(room)..(at + room).min(row.len());
+                let nearby = at.saturating_sub(spacing)..(at + spacing).min(row.len());
+                // A violation is always drawn.
                 if kind == MarkKind::Violation || !row[nearby].contains(&true) {
                     row[at] = true;
-                    free_from = at + room;
-                    kept.push(Kept { kind, column: at });
+                    free_from = at + spacing;
+                    visible.push(VisibleMark { kind, column: at });
                 }
             }
         }
-        kept.reverse();
-        kept
+        visible.reverse();
+        visible
     }
 }
 
@@ -121,10 +129,10 @@ mod tests {
         }
     }
 
-    fn kept(marks: &[Mark]) -> Vec<Kept> {
+    fn kept(marks: &[Mark]) -> Vec<VisibleMark> {
         let mut columns = Columns::default();
         columns.update(marks, &scale());
-        columns.kept(ALL)
+        columns.visible(ALL)
     }
 
     #[test]
@@ -172,14 +180,14 @@ mod tests {
         let mut columns = Columns::default();
         columns.update(&first[..4], &scale());
         columns.update(&first, &scale());
-        assert_eq!(columns.kept(ALL), kept(&first));
+        assert_eq!(columns.visible(ALL), kept(&first));
         // Three commits were taken back, and something else happened instead.
         let mut second = first[..7].to_vec();
         second.extend((7..12).map(|i| mark(i * 75_000 + 1, MarkKind::Election)));
         columns.update(&second, &scale());
-        assert_eq!(columns.kept(ALL), kept(&second));
+        assert_eq!(columns.visible(ALL), kept(&second));
         columns.update(&[], &scale());
-        assert_eq!(columns.kept(ALL), []);
+        assert_eq!(columns.visible(ALL), []);
     }
 
     #[test]
@@ -190,6 +198,6 @@ mod tests {
         let mut columns = Columns::default();
         columns.update(&marks, &scale());
         columns.update(&marks[4..], &scale());
-        assert_eq!(columns.kept(ALL), kept(&marks));
+        assert_eq!(columns.visible(ALL), kept(&marks));
     }
 }

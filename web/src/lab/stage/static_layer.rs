@@ -1,13 +1,13 @@
-//! Draws the still part of the stage: partition, links, nodes, words.
+//! Draws the static layer of the ring: the partition, the links, the nodes and their labels.
 
+use super::division::{Border, Division};
 use super::figure::{Figure, Remark, Tone};
 use super::ring::{Density, Place, Ring};
-use super::scene::{Link, Look, Scene};
-use super::side::{Border, Division};
+use super::scene::{Link, LinkStyle, Scene};
 use crate::shared::canvas::{Align, Dash, Font, GlyphKind, Mark, Pen, Point, Stroke};
 
-/// Draws `scene`. `on_links` draws what lies over the links and under the nodes and their labels.
-pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, on_links: &dyn Fn(&mut Pen<'_>)) {
+/// Draws `scene`. `over_links` is called to draw above the links, but below the nodes and their labels.
+pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, over_links: &dyn Fn(&mut Pen<'_>)) {
     let clear_labels = |pen: &mut Pen<'_>| {
         for place in &scene.ring.places {
             pen.fill_rect(scene.ring.label_box(place), pen.palette().page);
@@ -21,12 +21,13 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, on_links: &dyn Fn(&mut Pen<
         clear_labels(pen);
     }
     draw_links(pen, scene);
-    // These words lie within the ring: links pass behind them.
+    // At this density the labels lie inside the ring, so erase the links behind them.
     if scene.ring.density == Density::Narrow {
         clear_labels(pen);
     }
-    on_links(pen);
+    over_links(pen);
     draw_division(pen, scene);
+    // Erase the links around each node. During a partition, this would also erase the hatching.
     if scene.division == Division::None {
         let radius = scene.ring.radius;
         let halo = radius + if radius > 20.0 { 15.0 } else { 8.0 };
@@ -38,13 +39,14 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, on_links: &dyn Fn(&mut Pen<
         draw_node(pen, figure, place, &scene.ring);
     }
     for (figure, place) in scene.figures.iter().zip(&scene.ring.places) {
-        draw_words(pen, figure, place, scene.ring.density);
+        draw_label(pen, figure, place, scene.ring.density);
     }
     if let Division::Border(border) = &scene.division {
         draw_caption(pen, border);
     }
 }
 
+/// Hatches the smaller side of a border, or draws the hull around each side without a quorum.
 fn draw_division(pen: &mut Pen<'_>, scene: &Scene) {
     let bad = pen.palette().bad;
     let hatched = |pen: &mut Pen<'_>, corners: &[Point]| {
@@ -64,17 +66,18 @@ fn draw_division(pen: &mut Pen<'_>, scene: &Scene) {
     }
 }
 
+/// Writes the size of each side along the border, on that side of the line.
 fn draw_caption(pen: &mut Pen<'_>, border: &Border) {
     let Some(at) = border.caption else { return };
     let (bad, caption) = (pen.palette().bad, pen.palette().caption);
-    // Text reads from left to right, whichever way the border runs.
+    // Flip the direction if necessary, so that the text is never upside down.
     let along = if border.along.x < 0.0 {
         Point::new(-border.along.x, -border.along.y)
     } else {
         border.along
     };
     let minority_below = along.right().dot(border.beyond) > 0.0;
-    let (above, below) = if minority_below {
+    let (minority_y, majority_y) = if minority_below {
         (17.0, -8.0)
     } else {
         (-8.0, 17.0)
@@ -85,14 +88,14 @@ fn draw_caption(pen: &mut Pen<'_>, border: &Border) {
             Font::Small,
             middle,
             bad,
-            Point::new(0.0, above),
+            Point::new(0.0, minority_y),
             &border.minority,
         );
         pen.haloed(
             Font::Small,
             middle,
             caption,
-            Point::new(0.0, below),
+            Point::new(0.0, majority_y),
             &border.majority,
         );
     });
@@ -100,39 +103,39 @@ fn draw_caption(pen: &mut Pen<'_>, border: &Border) {
 
 fn draw_links(pen: &mut Pen<'_>, scene: &Scene) {
     let palette = pen.palette();
-    let crowd = scene.ring.places.len() > 5;
-    let whole = palette.structure.fade(if crowd { 0.6 } else { 1.0 });
-    let of = |look: Look| scene.links.iter().filter(move |link| link.look == look);
-    let mut draw = |stroke: Stroke, looks: &[Look]| {
+    let is_crowded = scene.ring.places.len() > 5;
+    let healthy_color = palette.structure.fade(if is_crowded { 0.6 } else { 1.0 });
+    let links_with = |style: LinkStyle| scene.links.iter().filter(move |link| link.style == style);
+    let mut draw = |stroke: Stroke, styles: &[LinkStyle]| {
         pen.lines(stroke, |lines| {
-            for link in looks.iter().flat_map(|look| of(*look)) {
+            for link in styles.iter().flat_map(|style| links_with(*style)) {
                 lines.add(link.a, link.b);
             }
         });
     };
-    draw(Stroke::solid(whole, 1.0), &[Look::Whole]);
+    draw(Stroke::solid(healthy_color, 1.0), &[LinkStyle::Healthy]);
     draw(
         Stroke::solid(palette.structure, 1.0).dashed(Dash::Cut),
-        &[Look::Severed, Look::Cut],
+        &[LinkStyle::Partitioned, LinkStyle::Cut],
     );
     draw(
         Stroke::solid(palette.warn, 1.25).dashed(Dash::Lossy),
-        &[Look::Lossy],
+        &[LinkStyle::Lossy],
     );
     pen.lines(Stroke::solid(palette.bad, 1.75), |lines| {
-        for link in of(Look::Cut) {
-            let (from, to) = gap(link);
-            lines.add(from.0, from.1);
-            lines.add(to.0, to.1);
+        for link in links_with(LinkStyle::Cut) {
+            for (from, to) in cut_bars(link) {
+                lines.add(from, to);
+            }
         }
     });
-    if let Some((a, b)) = scene.chosen {
+    if let Some((a, b)) = scene.selected_link {
         pen.line(Stroke::solid(palette.accent, 2.0), a, b);
     }
 }
 
-/// Two short bars across the middle of a cut link.
-fn gap(link: &Link) -> ((Point, Point), (Point, Point)) {
+/// The end points of the two short bars across the middle of a cut link.
+fn cut_bars(link: &Link) -> [(Point, Point); 2] {
     let direction = link.a.direction(link.b);
     let middle = link.a.towards(link.b, 0.5);
     let bar = |along: f64| {
@@ -142,10 +145,10 @@ fn gap(link: &Link) -> ((Point, Point), (Point, Point)) {
             at.moved(direction.right(), 6.0),
         )
     };
-    (bar(-2.5), bar(2.5))
+    [bar(-2.5), bar(2.5)]
 }
 
-/// How far outside its radius a node's election timer lies.
+/// The radius of the arc that shows a node's election timer. A diamond needs a wider arc than a circle.
 pub(super) fn timer_radius(ring: &Ring, kind: GlyphKind) -> f64 {
     let is_diamond = matches!(kind, GlyphKind::Candidate | GlyphKind::PreCandidate);
     match (ring.radius > 20.0, is_diamond) {
@@ -156,35 +159,25 @@ pub(super) fn timer_radius(ring: &Ring, kind: GlyphKind) -> f64 {
     }
 }
 
-/// How thick election timers are.
+/// The line width of election timers.
 pub(super) fn timer_width(ring: &Ring) -> f64 {
     if ring.radius > 14.0 { 3.0 } else { 2.0 }
 }
 
+/// Draws a node and the empty track of its election timer.
 fn draw_node(pen: &mut Pen<'_>, figure: &Figure, place: &Place, ring: &Ring) {
-    if figure.timed {
+    if figure.has_timer {
         let track = Stroke::solid(pen.palette().hairline, timer_width(ring));
         pen.arc(track, place.at, timer_radius(ring, figure.kind), 1.0);
     }
-    draw_body(
-        pen,
-        ring,
-        (place.at, ring.radius),
-        figure.kind,
-        figure.term,
-        &figure.name,
-    );
+    draw_body(pen, ring, place.at, figure);
 }
 
-/// Draws the shape of a node in the colours of `term`, with its name inside.
-pub(super) fn draw_body(
-    pen: &mut Pen<'_>,
-    ring: &Ring,
-    (at, radius): (Point, f64),
-    kind: GlyphKind,
-    term: u64,
-    name: &str,
-) {
+/// Draws a node's shape in the colours of its term, with its name inside.
+fn draw_body(pen: &mut Pen<'_>, ring: &Ring, at: Point, figure: &Figure) {
+    let Figure { kind, term, .. } = *figure;
+    let name = figure.name.as_str();
+    let radius = ring.radius;
     let palette = pen.palette();
     let body = Mark {
         weight: if radius > 20.0 { 1.3 } else { 1.0 },
@@ -200,7 +193,7 @@ pub(super) fn draw_body(
     } else {
         pen.glyph(kind, body);
     }
-    // Where there is no room for `n23`, there may be some for the number.
+    // A node that is too small for `n23` may still have room for `23`.
     let (name, font) = match radius {
         _ if ring.has_names() && radius > 16.0 => (name, Font::Name),
         _ if ring.has_names() => (name, Font::SmallName),
@@ -208,26 +201,31 @@ pub(super) fn draw_body(
         5.5.. if name.len() == 1 => (name, Font::Small),
         _ => return,
     };
-    let (color, drop) = match kind {
+    let (color, large_offset) = match kind {
         GlyphKind::Leader => (palette.term(term).text, 5.0),
         GlyphKind::Crashed => (palette.caption, 1.0),
         _ => (palette.text, 5.0),
     };
-    let drop = if radius > 16.0 { drop } else { drop - 1.0 };
+    let baseline_offset = if radius > 16.0 {
+        large_offset
+    } else {
+        large_offset - 1.0
+    };
     pen.text(
         font,
         Align::Middle,
         color,
-        Point::new(at.x, at.y + drop),
+        Point::new(at.x, at.y + baseline_offset),
         name,
     );
 }
 
-fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Density) {
+/// Draws the text beside a node.
+fn draw_label(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Density) {
     let palette = pen.palette();
     let (at, align) = (place.label, place.align);
-    let below = |lines: f64| Point::new(at.x, at.y + lines);
-    let [first, second] = &figure.numbers;
+    let below = |offset: f64| Point::new(at.x, at.y + offset);
+    let [first, second] = &figure.lines;
     match density {
         Density::Silent => {}
         Density::Stacked | Density::Full | Density::Brief => {
