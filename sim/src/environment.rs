@@ -185,7 +185,7 @@ impl Environment {
     }
 
     /// Records that an assumption of the fault model was broken at `node`.
-    pub(crate) fn note_breach(&mut self, assumption: Assumption, node: NodeId, loss: Loss) {
+    pub(crate) fn record_breach(&mut self, assumption: Assumption, node: NodeId, loss: Loss) {
         self.faults.broke(Breach {
             assumption,
             node,

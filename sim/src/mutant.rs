@@ -24,20 +24,20 @@ enum Injected {
     Consensus(RaftBug),
     Sets(SetBug),
     Scaling(ScalingBug),
-    Host(HostRule),
+    Host(HostBug),
     /// No bug is injected, but the replicas start without a session. It is the control for [`NEED_OWN_IDS`].
     OwnIds,
 }
 
-/// A rule of the host: the code of a node that connects the parts of the kernel.
+/// A bug in the host: the code of a node that connects the parts of the kernel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum HostRule {
-    /// A worker that was scaled in takes part in Raft again when a leader adds it.
-    ReturningWorkerRejoins,
-    /// A log on disk does not make a worker a member: outside the group it needs the leader's updates.
-    OldLogIsNotMembership,
-    /// A new leader finishes the removals that its predecessor ordered.
-    SuccessorFinishesRemovals,
+pub(crate) enum HostBug {
+    /// A worker that was scaled in stays out of Raft when a leader adds it again.
+    ReturningWorkerStaysOut,
+    /// A worker that has left the group takes its old log for membership, and so misses the leader's updates.
+    TakesOldLogForMembership,
+    /// A new leader does not finish the removals that its predecessor ordered.
+    SuccessorAbandonsRemovals,
 }
 
 // The tables below give each mutant its name, which is that of the rule that the bug breaks. Links, the command line
@@ -109,11 +109,14 @@ const OF_CLUSTERS: [(ScalingBug, &str); 5] = [
     ),
 ];
 
-const OF_HOSTS: [(HostRule, &str); 3] = [
-    (HostRule::ReturningWorkerRejoins, "returning_worker_rejoins"),
-    (HostRule::OldLogIsNotMembership, "old_log_is_not_membership"),
+const OF_HOSTS: [(HostBug, &str); 3] = [
+    (HostBug::ReturningWorkerStaysOut, "returning_worker_rejoins"),
     (
-        HostRule::SuccessorFinishesRemovals,
+        HostBug::TakesOldLogForMembership,
+        "old_log_is_not_membership",
+    ),
+    (
+        HostBug::SuccessorAbandonsRemovals,
         "successor_finishes_removals",
     ),
 ];
@@ -123,7 +126,7 @@ fn named() -> impl Iterator<Item = (Injected, &'static str)> {
     let consensus = OF_RAFT.map(|(bug, name)| (Injected::Consensus(bug), name));
     let sets = OF_SETS.map(|(bug, name)| (Injected::Sets(bug), name));
     let scaling = OF_CLUSTERS.map(|(bug, name)| (Injected::Scaling(bug), name));
-    let hosts = OF_HOSTS.map(|(rule, name)| (Injected::Host(rule), name));
+    let hosts = OF_HOSTS.map(|(bug, name)| (Injected::Host(bug), name));
     consensus
         .into_iter()
         .chain(sets)
@@ -187,9 +190,9 @@ impl Mutant {
         }
     }
 
-    /// Whether the nodes break this rule of the host.
-    pub(crate) fn breaks(self, rule: HostRule) -> bool {
-        cfg!(feature = "mutants") && self.0 == Some(Injected::Host(rule))
+    /// Whether this bug is injected into the nodes.
+    pub(crate) fn injects(self, bug: HostBug) -> bool {
+        cfg!(feature = "mutants") && self.0 == Some(Injected::Host(bug))
     }
 }
 
@@ -198,20 +201,20 @@ impl Mutant {
     /// Returns the state machine of a node, with the bug if it affects sessions.
     pub(crate) fn machine(self, scenario: &Scenario) -> StateMachine {
         match self.0 {
-            Some(Injected::Consensus(bug)) => StateMachine::breaking(scenario, bug),
+            Some(Injected::Consensus(bug)) => StateMachine::with_bug(scenario, bug),
             _ => StateMachine::new(scenario),
         }
     }
 
     /// Injects the bug into a voter's configuration, if it is a bug of Raft.
-    pub(crate) fn break_raft(self, config: &mut quorate_raft::Config) {
+    pub(crate) fn inject_into_raft(self, config: &mut quorate_raft::Config) {
         if let Some(Injected::Consensus(bug)) = self.0 {
             config.injected_bug = Some(bug);
         }
     }
 
     /// Injects the bug into a replica's configuration, if it is a bug of the sets.
-    pub(crate) fn break_replica(self, config: &mut ReplicaConfig) {
+    pub(crate) fn inject_into_replica(self, config: &mut ReplicaConfig) {
         if let Some(Injected::Sets(bug)) = self.0 {
             config.injected_bug = Some(bug);
         }
@@ -247,10 +250,10 @@ impl Mutant {
     }
 
     /// Leaves the configuration of a voter as it is.
-    pub(crate) const fn break_raft(self, _: &mut quorate_raft::Config) {}
+    pub(crate) const fn inject_into_raft(self, _: &mut quorate_raft::Config) {}
 
     /// Leaves the configuration of a replica as it is.
-    pub(crate) const fn break_replica(self, _: &mut ReplicaConfig) {}
+    pub(crate) const fn inject_into_replica(self, _: &mut ReplicaConfig) {}
 
     /// What is on a replica's disk.
     pub(crate) fn store(self, store: Store) -> Store {

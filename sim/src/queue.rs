@@ -22,7 +22,7 @@ pub(crate) enum Event {
     /// A random fault begins.
     RandomFault(RandomFault),
     /// The random partition with the number `count` ends, unless a later one has replaced it.
-    Reunite { count: u32 },
+    EndRandomPartition { count: u32 },
     /// The service processes one second of load.
     Serve,
     /// Nodes report their metrics.
@@ -76,7 +76,7 @@ pub(crate) enum NodeEvent {
 
 impl NodeEvent {
     /// Returns whether the event is deferred while the process is paused.
-    pub(crate) fn can_wait(self) -> bool {
+    pub(crate) fn is_deferred_by_pause(self) -> bool {
         matches!(
             self,
             Self::RaftTimer | Self::ReplicaTimer | Self::RaftSynced | Self::ReplicaSynced

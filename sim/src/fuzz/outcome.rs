@@ -184,7 +184,7 @@ fn run_to_end(world: &mut World, mutant: Mutant) -> Option<Finding> {
         }
     }
     let history_error = check_linearizability(world);
-    world.check_judged(Invariant::Linearizability, history_error);
+    world.record_check(Invariant::Linearizability, history_error);
     if let Some(recovery) = recovery {
         recovery.end(world);
     }

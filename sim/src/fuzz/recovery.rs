@@ -131,8 +131,8 @@ impl RecoveryPhase {
             return;
         };
         let liveness_failure = self.liveness_failure(world, baseline);
-        world.check_judged(Invariant::Liveness, liveness_failure);
-        world.check_judged(Invariant::Convergence, convergence_failure(world, baseline));
+        world.record_check(Invariant::Liveness, liveness_failure);
+        world.record_check(Invariant::Convergence, convergence_failure(world, baseline));
         if matches!(self.settling, Settling::Awaited(_)) && !self.is_catching_up(world) {
             world.check_settled();
         }

@@ -327,7 +327,7 @@ impl Lab {
     ///
     /// Fails like `act`, and if no node has the role.
     pub fn act_on(&mut self, action: Action<action::Target>) -> Result<(), ActionError> {
-        let at = self.world.moment_for(&action)?;
+        let at = self.world.time_for_action(&action)?;
         let (now, events) = (self.world.now(), self.world.events());
         self.forget_after(now, events);
         self.world.set_recording(Recording::On);
@@ -410,7 +410,7 @@ impl Lab {
             self.history.record(notice);
         }
         self.history.record_trends(&self.world);
-        self.world.forget_notices();
+        self.world.clear_notices();
         self.history.reached(self.world.now(), self.world.events());
     }
 }

@@ -120,11 +120,11 @@ impl StateMachine {
         }
     }
 
-    /// Creates a state machine with an injected bug. Only the rules about sessions have an effect here.
+    /// Creates a state machine with an injected bug. Only the bugs in sessions have an effect here.
     #[cfg(feature = "mutants")]
-    pub(crate) fn breaking(scenario: &Scenario, rule: quorate_raft::Bug) -> Self {
+    pub(crate) fn with_bug(scenario: &Scenario, bug: quorate_raft::Bug) -> Self {
         Self {
-            sessions: Sessions::with_bug(SESSIONS, rule),
+            sessions: Sessions::with_bug(SESSIONS, bug),
             ..Self::new(scenario)
         }
     }

@@ -121,7 +121,7 @@ fn run(world: &mut World, intervention: Intervention, until: Option<Invariant>) 
         if intervention == Intervention::ProbeFromOldestEntry && world.next_action() != next_action
         {
             next_action = world.next_action();
-            world.compare_from_afar();
+            world.probe_from_log_start();
         }
         let is_storm = world.events() > EVENTS_PER_SECOND * (10 + world.now().as_secs());
         if is_storm {

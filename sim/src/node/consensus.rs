@@ -174,7 +174,7 @@ impl Node {
     /// their logs. The kernel's leaders find the point where two logs diverge at once, so their own appends never end
     /// before that point.
     #[cfg(feature = "mutants")]
-    pub(crate) fn compare_from_afar(&self, env: &mut Environment) {
+    pub(crate) fn probe_from_log_start(&self, env: &mut Environment) {
         let Some(raft) = self.raft() else { return };
         let (start, term, commit_index) = (raft.log().boundary(), raft.term(), raft.commit_index());
         let from = self.id;

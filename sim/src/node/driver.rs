@@ -48,7 +48,7 @@ impl Node {
         let seed = scenario.seed ^ (u64::from(self.life) << 32) ^ self.id.0;
         let mut options = Options::new(self.id, seed);
         options.raft = scenario.raft_config(self.id, seed);
-        self.mutant.break_raft(&mut options.raft);
+        self.mutant.inject_into_raft(&mut options.raft);
         options.laboratory = Some(Laboratory {
             snapshot_after: scenario.raft.snapshot_after.into(),
             keep_entries: scenario.raft.keep_entries.into(),

@@ -10,7 +10,7 @@ use quorate_raft::{MemberChange, Standing};
 use super::Node;
 use crate::environment::Environment;
 use crate::machine::{SavedController, Scaling, WorkerState};
-use crate::mutant::HostRule;
+use crate::mutant::HostBug;
 use crate::network::Parcel;
 use crate::reports::Duty;
 use crate::scenario::Scenario;
@@ -144,7 +144,7 @@ impl Node {
         let table = self.machine.table();
         let workers = self.machine.fleet().workers();
         let finishes = |order: OrderId| {
-            order.term == self.last.term || !self.mutant.breaks(HostRule::SuccessorFinishesRemovals)
+            order.term == self.last.term || !self.mutant.injects(HostBug::SuccessorAbandonsRemovals)
         };
         workers
             .filter(

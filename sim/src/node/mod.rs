@@ -24,7 +24,7 @@ use crate::clock::Clock;
 use crate::disk::{RaftDisk, ReplicaDisk, VoterImage};
 use crate::environment::Environment;
 use crate::machine::StateMachine;
-use crate::mutant::{HostRule, Mutant};
+use crate::mutant::{HostBug, Mutant};
 use crate::pause::Pause;
 use crate::queue::{Event, NodeEvent};
 use crate::reports::Reports;
@@ -242,7 +242,8 @@ impl Node {
     /// Whether it belongs to the Raft group, as far as its disk says. A worker that was scaled in still has its
     /// old log, but is an outsider until a leader adds it again.
     pub(crate) fn has_joined_group(&self) -> bool {
-        let has_left = self.has_left_group && !self.mutant.breaks(HostRule::OldLogIsNotMembership);
+        let has_left =
+            self.has_left_group && !self.mutant.injects(HostBug::TakesOldLogForMembership);
         !has_left && !self.raft_disk.durable().is_blank()
     }
 

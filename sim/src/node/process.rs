@@ -47,7 +47,7 @@ impl Node {
             seed: scenario.seed ^ u64::from(self.life),
             ..ReplicaConfig::default()
         };
-        self.mutant.break_replica(&mut config);
+        self.mutant.inject_into_replica(&mut config);
         let durable = self.replica_disk.durable().clone();
         self.entered = durable.retired().unwrap_or_else(|| durable.epoch());
         let now = self.clock.local(env.now);
@@ -156,7 +156,7 @@ impl Node {
         self.observe_crash(env, &log);
         for (writes, loss) in [(log.lost, Loss::Log), (sets.lost, Loss::Replica)] {
             if writes > 0 {
-                env.note_breach(Assumption::SyncedIsDurable, self.id, loss);
+                env.record_breach(Assumption::SyncedIsDurable, self.id, loss);
             }
         }
     }
@@ -200,7 +200,7 @@ impl Node {
         self.replica_disk.replace(sets);
         let voters = env.scenario.voters;
         if self.id.0 <= u64::from(voters) && env.faults.lost_disk(self.id, voters) {
-            env.note_breach(Assumption::QuorumKeepsItsDisks, self.id, Loss::Log);
+            env.record_breach(Assumption::QuorumKeepsItsDisks, self.id, Loss::Log);
         }
     }
 
@@ -214,7 +214,7 @@ impl Node {
         }
         for (is_lost, loss) in [(is_log_lost, Loss::Log), (is_replica_lost, Loss::Replica)] {
             if is_lost {
-                env.note_breach(Assumption::IdentityKeepsItsDisk, self.id, loss);
+                env.record_breach(Assumption::IdentityKeepsItsDisk, self.id, loss);
             }
         }
     }
@@ -242,7 +242,7 @@ impl Node {
     /// Records a breach of the fault model if the clock drifts by more than the scenario's bound.
     pub(crate) fn note_drift(&self, env: &mut Environment) {
         if self.clock.drift_ppm().unsigned_abs() > env.scenario.clocks.bound_ppm {
-            env.note_breach(Assumption::DriftIsBounded, self.id, Loss::Time);
+            env.record_breach(Assumption::DriftIsBounded, self.id, Loss::Time);
         }
     }
 
@@ -250,7 +250,7 @@ impl Node {
     pub(crate) fn jump(&mut self, env: &mut Environment, by: i64) {
         self.clock.jump(env.now, by);
         if by != 0 {
-            env.note_breach(Assumption::DriftIsBounded, self.id, Loss::Time);
+            env.record_breach(Assumption::DriftIsBounded, self.id, Loss::Time);
         }
         self.rearm_timers(env);
     }

@@ -49,7 +49,7 @@ impl World {
                 NodeEvent::Resume => format!("{node} resumes after a random pause"),
             },
             Event::RandomFault(fault) => format!("random fault: {fault:?}").to_lowercase(),
-            Event::Reunite { .. } => "a random partition ends".into(),
+            Event::EndRandomPartition { .. } => "a random partition ends".into(),
             Event::Serve => "nodes serve one second of load".into(),
             Event::Report => "nodes report metrics".into(),
             Event::Evaluate => "leaders evaluate scaling".into(),

@@ -93,7 +93,7 @@ impl World {
                 let node = &self.nodes[node];
                 node.life != life || node.is_stale(self.env.now, what)
             }
-            Event::Reunite { count } => self.random_faults.is_replaced(count),
+            Event::EndRandomPartition { count } => self.random_faults.is_replaced(count),
             Event::ClientTimer(attempt) => !self.clients.is_awaited(attempt),
             _ => false,
         }
@@ -105,7 +105,7 @@ impl World {
         match event {
             Event::Deliver { slot } => return self.deliver(slot),
             Event::Node { node, what, .. } => {
-                if what.can_wait() && self.nodes[node].pause.holds_back() {
+                if what.is_deferred_by_pause() && self.nodes[node].pause.holds_back() {
                     self.nodes[node].pause.hold(Waiting::Event(what));
                 } else {
                     self.handle_node_event(node, what);
@@ -114,7 +114,7 @@ impl World {
             }
             Event::Action => return self.do_next_action(),
             Event::RandomFault(kind) => return self.do_random_fault(kind),
-            Event::Reunite { .. } => {
+            Event::EndRandomPartition { .. } => {
                 return self.apply_action(Action::Partition { groups: Vec::new() });
             }
             Event::Serve => self.serve(),
@@ -260,7 +260,7 @@ fn tag(event: Event) -> u64 {
         Event::SetOperation => 12,
         Event::Action => 13,
         Event::RandomFault(_) => 15,
-        Event::Reunite { .. } => 18,
+        Event::EndRandomPartition { .. } => 18,
         Event::ClientTimer(_) => 19,
     }
 }

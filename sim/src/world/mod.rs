@@ -278,14 +278,14 @@ impl World {
 
     /// Like [`act`](Self::act), for an action that may name a node by its role.
     pub(crate) fn act_on(&mut self, action: Action<Target>) -> Result<(), ActionError> {
-        let at = self.moment_for(&action)?;
+        let at = self.time_for_action(&action)?;
         self.actions.insert(at, action);
         self.step();
         Ok(())
     }
 
     /// Checks that an action is possible now, and returns its time: the first moment after the latest event.
-    pub(crate) fn moment_for(&self, action: &Action<Target>) -> Result<Micros, ActionError> {
+    pub(crate) fn time_for_action(&self, action: &Action<Target>) -> Result<Micros, ActionError> {
         self.check_action(&self.actions.resolve(action.clone(), self.leader())?)?;
         let at = self.env.now.max(self.last_event + Micros(1));
         if at > self.env.scenario.until {
@@ -319,11 +319,11 @@ impl World {
         self.actions.done
     }
 
-    /// Makes the leader probe every member's log from the start of its own. See [`Node::compare_from_afar`].
+    /// Makes the leader probe every member's log from the start of its own. See [`Node::probe_from_log_start`].
     #[cfg(feature = "mutants")]
-    pub(crate) fn compare_from_afar(&mut self) {
+    pub(crate) fn probe_from_log_start(&mut self) {
         if let Some(leader) = self.leader() {
-            self.nodes[leader].compare_from_afar(&mut self.env);
+            self.nodes[leader].probe_from_log_start(&mut self.env);
         }
     }
 

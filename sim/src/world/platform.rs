@@ -17,7 +17,7 @@ use crate::environment::Environment;
 use crate::machine::Sizing;
 use crate::node::{DECISIONS, Process};
 use crate::notice::NoticeKind;
-use crate::observer::OrderName;
+use crate::observer::ObservedOrderId;
 use crate::orders::{AbandonedOrder, Orders, Stage};
 use crate::queue::NodeEvent;
 use crate::situation::Situation;
@@ -297,8 +297,8 @@ fn is_holding(view: &DecisionView) -> bool {
 }
 
 /// Converts an order's ID to the observer's type.
-pub(super) fn order_name(order: OrderId) -> OrderName {
-    OrderName {
+pub(super) fn order_name(order: OrderId) -> ObservedOrderId {
+    ObservedOrderId {
         term: order.term,
         number: order.number,
     }

@@ -89,7 +89,7 @@ impl RandomFaults {
             _ => {
                 self.partitions += 1;
                 let count = self.partitions;
-                (faults.partition_time, Event::Reunite { count })
+                (faults.partition_time, Event::EndRandomPartition { count })
             }
         };
         let until = faults.until;

@@ -49,13 +49,13 @@ impl World {
         })
     }
 
-    /// Returns the entries of the event log since it was last [cleared](Self::forget_notices).
+    /// Returns the entries of the event log since it was last [cleared](Self::clear_notices).
     pub(crate) fn notices(&self) -> &[Notice] {
         &self.env.notices
     }
 
     /// Clears the event log.
-    pub(crate) fn forget_notices(&mut self) {
+    pub(crate) fn clear_notices(&mut self) {
         self.env.notices.clear();
     }
 
@@ -109,7 +109,7 @@ impl World {
 
     /// Records the result of an invariant check that the caller made itself, so that it counts among this simulation's
     /// checks and violations. `broken` describes the violation, if there is one.
-    pub(crate) fn check_judged(&mut self, invariant: Invariant, broken: Option<String>) {
+    pub(crate) fn record_check(&mut self, invariant: Invariant, broken: Option<String>) {
         self.env.observer.judged(invariant, broken);
         self.env.report_violations();
     }

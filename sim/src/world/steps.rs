@@ -14,7 +14,7 @@ use quorate_raft::{Input, Message, SnapshotOutcome};
 use super::World;
 use crate::clients::is_client;
 use crate::machine::{Applied, Command};
-use crate::mutant::HostRule;
+use crate::mutant::HostBug;
 use crate::network::Parcel;
 use crate::node::AppliedEntry;
 use crate::notice::NoticeKind;
@@ -91,7 +91,7 @@ impl World {
                 // The leader sends these only to nodes outside the group. Such a node may still run Raft, because a
                 // deposed leader has contacted it, but it will never find these entries in its log.
                 let node = &self.nodes[to];
-                if node.host.is_none() || !node.mutant.breaks(HostRule::OldLogIsNotMembership) {
+                if node.host.is_none() || !node.mutant.injects(HostBug::TakesOldLogForMembership) {
                     self.enter(to, &entries);
                 }
             }
@@ -124,7 +124,7 @@ impl World {
     #[cold]
     fn join_group(&mut self, id: NodeId) -> bool {
         let node = &self.nodes[id];
-        if node.has_left_group && node.mutant.breaks(HostRule::ReturningWorkerRejoins) {
+        if node.has_left_group && node.mutant.injects(HostBug::ReturningWorkerStaysOut) {
             return false;
         }
         if let Err(error) = self.nodes[id].join_group(&mut self.env) {
@@ -275,7 +275,7 @@ impl World {
                 returns,
                 reopens,
             } => {
-                if !nodes[id].mutant.breaks(HostRule::OldLogIsNotMembership) {
+                if !nodes[id].mutant.injects(HostBug::TakesOldLogForMembership) {
                     nodes[id].reports.expect_from(env.now, node);
                 }
                 if returns {

@@ -26,7 +26,7 @@ use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 
-pub use scaling::{DecisionMark, DecisionWords};
+pub use scaling::{DecisionMark, DecisionText};
 
 /// A request from the page to the engine.
 #[derive(Clone, Debug, PartialEq)]
@@ -62,9 +62,9 @@ pub enum Request {
     /// Redo the last undone action.
     Redo,
     /// Switch to the other branch of the run. An action in the past creates a branch.
-    SwapFutures,
+    SwapBranches,
     /// Report where the two branches diverge, and how they differ now.
-    CompareFutures,
+    CompareBranches,
     /// Go to a moment.
     Seek(Micros),
     /// Pause, and go to a moment.
@@ -281,7 +281,7 @@ pub struct Run {
     /// Its recorded load for a link, if it has one that is small enough.
     pub linked_load: Option<String>,
     /// The other branch, if an action in the past has created one.
-    pub other: Option<OtherFuture>,
+    pub other: Option<OtherBranch>,
     /// A description of the action that Undo would revert.
     pub undo: Option<String>,
     /// A description of the action that Redo would repeat.
@@ -290,7 +290,7 @@ pub struct Run {
 
 /// A summary of the branch of the run that is not shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct OtherFuture {
+pub struct OtherBranch {
     /// The time at which the branches diverge.
     pub from: Micros,
     /// The time up to which this branch has been simulated.
@@ -315,7 +315,7 @@ pub struct Picture {
     /// The last checks of the autoscaler, and its last decisions to resize the fleet, oldest first.
     pub decisions: Vec<DecisionMark>,
     /// The selected scaling decision, as text.
-    pub decision: Option<DecisionWords>,
+    pub decision: Option<DecisionText>,
     /// If an invariant failed because the scenario broke one of its assumptions: that assumption.
     pub excuse: Option<String>,
     /// In a run from the list of bugs: what a user sees with and without the bug.
@@ -353,8 +353,8 @@ wire_enum!(Request {
     15 Write,
     65 Build(submission),
     16 RemoveBug,
-    17 SwapFutures,
-    18 CompareFutures,
+    17 SwapBranches,
+    18 CompareBranches,
     19 SetSubject(subject),
     20 PauseOn(kinds),
     40 GoToMerge(direction),
@@ -446,7 +446,7 @@ wire_struct!(Run {
     undo,
     redo,
 });
-wire_struct!(OtherFuture { from, to, leaders });
+wire_struct!(OtherBranch { from, to, leaders });
 wire_struct!(Picture {
     story,
     snapshot,

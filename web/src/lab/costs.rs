@@ -60,7 +60,7 @@ const QUANTITIES: [Quantity; 2] = [
 #[component]
 pub(crate) fn Charts() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let removals = of_report(state, |report| match report.removals {
+    let removals = tombstone_report_memo(state, |report| match report.removals {
         1 => String::from("1 removal so far"),
         removals => format!("{} removals so far", format::thousands(removals)),
     });
@@ -95,7 +95,7 @@ pub(crate) fn with_and_without_pruning(state: LabState) -> AnyView {
 }
 
 /// Returns a memo derived from the engine's tombstone report. It updates at the pace of [`turns::view`].
-pub(crate) fn of_report<T>(
+pub(crate) fn tombstone_report_memo<T>(
     state: LabState,
     derive: impl Fn(&Report) -> T + Send + Sync + 'static,
 ) -> Memo<T>
@@ -111,11 +111,11 @@ where
 
 /// Draws both charts and their legend.
 fn figure(state: LabState, all_series: &'static [Series]) -> AnyView {
-    let charts = of_report(state, |report| {
+    let charts = tombstone_report_memo(state, |report| {
         let chart = |quantity| chart(quantity, all_series, &report.samples);
         QUANTITIES.iter().map(chart).collect::<String>()
     });
-    let legend = of_report(state, |report| legend(report, all_series));
+    let legend = tombstone_report_memo(state, |report| legend(report, all_series));
     view! {
         <div class="plots" inner_html=charts></div>
         <table class="table tight" aria-label="Current cost" data-part="cost.figures" inner_html=legend></table>

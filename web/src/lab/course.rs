@@ -10,7 +10,7 @@ use crate::shared::url;
 impl LabState {
     /// Returns the chapter before or after that of `story`. Returns `None` in an embedded page, which shows only one
     /// chapter.
-    pub fn chapter_beside(self, story: &StoryView, direction: Direction) -> Option<Listing> {
+    pub fn adjacent_chapter(self, story: &StoryView, direction: Direction) -> Option<Listing> {
         let chapters = &self.run.read().chapters;
         let index = chapters
             .iter()
@@ -63,7 +63,7 @@ impl LabState {
             (Direction::Back, Phase::Playing) => self.open_chapter(chapter, done),
             (Direction::Back, _) if done > 0 => self.open_chapter(chapter, done - 1),
             _ => {
-                if let Some(beside) = untrack(|| self.chapter_beside(&story, direction)) {
+                if let Some(beside) = untrack(|| self.adjacent_chapter(&story, direction)) {
                     // The previous chapter opens at its end, and the next one at its start.
                     let done = match direction {
                         Direction::Back => usize::MAX,

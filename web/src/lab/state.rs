@@ -22,7 +22,7 @@ use crate::protocol::merges::MergeView;
 use crate::protocol::stage::{Gesture, StageNotes};
 use crate::protocol::stories::{Phase, StoryView};
 use crate::protocol::{
-    Cadence, DecisionMark, DecisionWords, Direction, Message, Picture, Reply, Request, Run,
+    Cadence, DecisionMark, DecisionText, Direction, Message, Picture, Reply, Request, Run,
     RunSource,
 };
 use crate::shared::connection::Connection;
@@ -98,7 +98,7 @@ pub struct Shared {
     /// The reader's answer to the open chapter's question, which is stored in the URL.
     pub guess: RwSignal<Option<usize>>,
     /// Whether the cluster builder is open.
-    pub is_building: RwSignal<bool>,
+    pub is_builder_open: RwSignal<bool>,
     /// The cluster builder's form, as the engine last sent it.
     pub form: ReadSignal<Form>,
     /// Changes when another run was opened.
@@ -134,7 +134,7 @@ pub struct Notes {
     /// The last decisions about the size of the fleet.
     pub decisions: Vec<DecisionMark>,
     /// The decision that is shown.
-    pub decision: Option<DecisionWords>,
+    pub decision: Option<DecisionText>,
     /// The reason why a violated invariant is an expected loss, if it is one.
     pub excuse: Option<String>,
     /// In a run from the list of bugs: what a user sees with and without the bug.
@@ -199,7 +199,7 @@ impl LabState {
             pause_on: RwSignal::new(Vec::new()),
             caption: RwSignal::new(String::new()),
             guess: RwSignal::new(None),
-            is_building: RwSignal::new(false),
+            is_builder_open: RwSignal::new(false),
             form: published.form.read_only(),
             run_epoch: published.run_epoch.read_only(),
             published,
@@ -261,11 +261,11 @@ impl LabState {
     }
 
     /// Whether an explanation could give away the answer to the story's question.
-    pub fn keeps_secret(self) -> bool {
+    pub fn hides_answer(self) -> bool {
         self.story
             .read()
             .as_ref()
-            .is_some_and(StoryView::keeps_secret)
+            .is_some_and(StoryView::hides_answer)
     }
 
     /// Sends a request to the engine.

@@ -60,7 +60,7 @@ pub enum IconName {
     /// A filter.
     Search,
     /// Heal the network.
-    Mend,
+    Heal,
     /// An election.
     Vote,
     /// A lossy link.
@@ -110,7 +110,7 @@ impl IconName {
             Self::Next => "M3 8h9.8M8.8 4l4 4-4 4",
             Self::File => "M4 2h5.4l3.1 3.1V14H4zM9.4 2v3.1h3.1",
             Self::Search => "M7 2.8a4.2 4.2 0 1 1 0 8.4 4.2 4.2 0 0 1 0-8.4zM10.2 10.2l3.2 3.2",
-            Self::Mend => "M2 8h3.5l1.4-2.4 2.2 4.8L10.5 8H14",
+            Self::Heal => "M2 8h3.5l1.4-2.4 2.2 4.8L10.5 8H14",
             Self::Vote => "M2.6 8.4h10.8v4.8H2.6zM5.2 8.4 6.4 2.8h3.2l1.2 5.6",
             Self::Undo => "M5.6 3 2.6 6l3 3M2.9 6h6.3a3.5 3.5 0 0 1 0 7H6",
             Self::Redo => "M10.4 3l3 3-3 3M13.1 6H6.8a3.5 3.5 0 0 0 0 7H10",

@@ -16,7 +16,7 @@ use super::{Finding, Invariant, Ledger};
 
 /// The identifier of a scaling order: the leader's term and a sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct OrderName {
+pub(crate) struct ObservedOrderId {
     /// The term of the leader that decided.
     pub(crate) term: u64,
     /// The number of the order in that term.
@@ -31,11 +31,11 @@ pub(crate) struct Scaling {
     cooldown: Micros,
     budgets: Vec<ChangeWindow>,
     /// The order that is open, and the node that gave it.
-    open: Option<(OrderName, NodeId)>,
+    open: Option<(ObservedOrderId, NodeId)>,
     /// The highest term in which a leader was elected or issued an order.
     newest_term: u64,
     /// The orders of the newest term that were carried out.
-    done: BTreeSet<OrderName>,
+    done: BTreeSet<ObservedOrderId>,
     last_change: Option<Micros>,
     /// The size changes within the longest budget window, oldest first.
     changes: VecDeque<SizeChange>,
@@ -92,7 +92,7 @@ impl Scaling {
 
     /// Checks the autoscaler's invariants against a scaling order that a leader issued. While an order is open, the
     /// leader may repeat it but may not issue another.
-    pub(crate) fn ordered(&mut self, ledger: &mut Ledger, id: NodeId, order: OrderName) {
+    pub(crate) fn ordered(&mut self, ledger: &mut Ledger, id: NodeId, order: ObservedOrderId) {
         if order.term < self.newest_term {
             // The leader is deposed but does not know it yet, and its order will be ignored.
             return;
@@ -114,7 +114,7 @@ impl Scaling {
 
     /// Tells the autoscaler's invariant checker that a scaling order was completed or abandoned, so that the next order
     /// may be issued.
-    pub(crate) fn closed(&mut self, order: OrderName) {
+    pub(crate) fn closed(&mut self, order: ObservedOrderId) {
         if self.open.is_some_and(|(open, _)| open == order) {
             self.open = None;
         }
@@ -135,7 +135,7 @@ impl Scaling {
         &mut self,
         ledger: &mut Ledger,
         id: NodeId,
-        order: OrderName,
+        order: ObservedOrderId,
         applied_in: u64,
         (from, to): (u32, u32),
     ) {
@@ -159,7 +159,7 @@ impl Scaling {
         });
         ledger.check(Invariant::ScaleFencing, again);
         // Orders of older terms count as stale anyway, so only those of the newest term are kept.
-        let first = OrderName {
+        let first = ObservedOrderId {
             term: newest.max(order.term),
             number: 0,
         };
@@ -281,8 +281,8 @@ mod tests {
         (Scaling::new(&policy), Ledger::default())
     }
 
-    fn name(term: u64, number: u64) -> OrderName {
-        OrderName { term, number }
+    fn name(term: u64, number: u64) -> ObservedOrderId {
+        ObservedOrderId { term, number }
     }
 
     /// Runs one scaling through all its stages, at the given second.

@@ -36,7 +36,7 @@ pub struct DecisionMark {
 
 /// A decision as text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DecisionWords {
+pub struct DecisionText {
     /// Its time and sizes.
     pub mark: DecisionMark,
     /// The one measurement that caused it, with its time, as a sentence.
@@ -46,7 +46,7 @@ pub struct DecisionWords {
     /// The details of that status: the log entry, the times, or the reason for a failure.
     pub outcome: String,
     /// The steps from the samples to the target.
-    pub steps: Vec<StepWords>,
+    pub steps: Vec<StepText>,
     /// The smallest change that would have led to another target, as a sentence.
     pub what_would_change_it: String,
     /// The summary from the measurement to the order, in four columns.
@@ -104,7 +104,7 @@ pub enum Status {
 
 /// One step of a decision.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StepWords {
+pub struct StepText {
     /// Its name.
     pub name: String,
     /// What it found.
@@ -126,7 +126,7 @@ wire_struct!(DecisionMark {
     target,
     is_dropped
 });
-wire_struct!(DecisionWords {
+wire_struct!(DecisionText {
     mark,
     cause,
     status,
@@ -143,7 +143,7 @@ wire_enum!(Status {
     3 Completed,
     4 NotCarriedOut,
 });
-wire_struct!(StepWords {
+wire_struct!(StepText {
     name,
     detail,
     value,

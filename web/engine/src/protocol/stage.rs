@@ -9,7 +9,7 @@ use super::logs::LogNote;
 use super::scaling::Tuning;
 
 /// The most tombstones and version vector entries that a replica's card lists.
-pub const MOST_CHIPS: usize = 3;
+pub const MAX_CHIPS: usize = 3;
 
 /// The policies that run side by side: the kind of each strategy, its name, and what it does.
 pub const POLICIES: [(&str, &str, &str); 4] = [

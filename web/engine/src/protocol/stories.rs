@@ -87,7 +87,7 @@ impl StoryView {
     }
 
     /// Whether the page must leave out the explanations that would give away the answer.
-    pub fn keeps_secret(&self) -> bool {
+    pub fn hides_answer(&self) -> bool {
         match self.phase {
             Phase::Waiting => self.done <= self.asked_after,
             Phase::Playing => self.done < self.asked_after,

@@ -71,7 +71,7 @@ impl Engine {
         if let Some(text) = tuning::headline(&stage.fleet) {
             snapshot.status = text;
         }
-        let story = self.tell_story(&mut snapshot.status);
+        let story = self.describe_story(&mut snapshot.status);
         if self.driver.hold == Hold::Waiting {
             let headline = snapshot.status.lines().next().unwrap_or_default();
             snapshot.status =

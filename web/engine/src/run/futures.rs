@@ -8,7 +8,7 @@ use quorate_sim::{Difference, Divergence, Lab, LeaderTerm, NextEvent, Progress};
 use super::Engine;
 use crate::format;
 use crate::notice::Notice;
-use crate::protocol::OtherFuture;
+use crate::protocol::OtherBranch;
 
 /// The branch that is not shown.
 #[derive(Debug)]
@@ -20,10 +20,10 @@ pub(super) struct Other {
 
 impl Other {
     /// Summarizes the branch for the page.
-    pub(super) fn outline(&self) -> OtherFuture {
+    pub(super) fn outline(&self) -> OtherBranch {
         let history = self.lab.history();
         let is_later = |leader: &&LeaderTerm| leader.to.is_none_or(|to| to > self.from);
-        OtherFuture {
+        OtherBranch {
             from: self.from,
             to: history.end(),
             leaders: history.leaders().iter().filter(is_later).cloned().collect(),
@@ -161,7 +161,7 @@ mod tests {
         // Beyond the end of the other branch, that end counts.
         for (now, compared) in [(5, "At 0:05.000 "), (20, "At 0:09.000 ")] {
             go_to(&mut engine, Micros::from_secs(now));
-            let reply = engine.answer(Request::CompareFutures, &|| 0.0);
+            let reply = engine.answer(Request::CompareBranches, &|| 0.0);
             let notice = reply.notice.unwrap();
             assert!(notice.detail.contains(compared), "{}", notice.detail);
             let row = notice.table.iter().find(|row| row[0] == "n2").unwrap();

@@ -189,8 +189,8 @@ impl Engine {
             }
             Request::Undo => self.undo_or_redo(Direction::Back),
             Request::Redo => self.undo_or_redo(Direction::Forward),
-            Request::SwapFutures => self.swap_futures(),
-            Request::CompareFutures => self.compare_futures(),
+            Request::SwapBranches => self.swap_futures(),
+            Request::CompareBranches => self.compare_futures(),
             Request::Seek(to) => self.driver.seek(to),
             Request::Visit(at) => {
                 self.driver.set_mode(Mode::Paused);
@@ -243,7 +243,7 @@ impl Engine {
         let started_ms = clock();
         if self.tuner.is_busy() {
             self.continue_tuning(&|| clock() - started_ms < cadence.budget_ms(true));
-        } else if !self.waits_for_rivals() && self.lead_story(wall_ms) {
+        } else if !self.waits_for_rivals() && self.advance_story(wall_ms) {
             let stop = self.driver.turn(cadence, wall_ms, clock);
             self.report(stop);
             if stop == Some(Stop::Breakpoint) {
@@ -304,7 +304,7 @@ impl Engine {
     /// story advances to it. A story that was guiding the run then pauses.
     fn act(&mut self, action: &Action) -> bool {
         let was_guided = !matches!(self.story_phase(), Phase::Turn | Phase::Aside);
-        self.keep_up_with(action);
+        self.skip_to_step_of(action);
         let is_done = self.apply(action);
         if is_done && was_guided {
             self.pacing = Pacing::Stepwise;

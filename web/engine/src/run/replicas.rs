@@ -13,7 +13,7 @@ use quorate_sim::{Lab, NodeView, ProcessState, Snapshot};
 
 use super::agreement::{Agreement, holdings};
 use super::offline;
-use crate::protocol::stage::{MOST_CHIPS, ReplicaNote, StageNotes};
+use crate::protocol::stage::{MAX_CHIPS, ReplicaNote, StageNotes};
 
 /// The notes of the subjects Merges and Tombstones.
 pub(super) fn notes(lab: &Lab, snapshot: &Snapshot) -> StageNotes {
@@ -59,7 +59,7 @@ fn replica_note(lab: &Lab, snapshot: &Snapshot, node: &NodeView, is_offline: boo
         node: node.id,
         is_offline,
         group: None,
-        tombstones: tombstones.iter().take(MOST_CHIPS).map(chip).collect(),
+        tombstones: tombstones.iter().take(MAX_CHIPS).map(chip).collect(),
         tombstone_count: tombstones.len(),
         stored,
     }

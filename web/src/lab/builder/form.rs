@@ -30,7 +30,7 @@ pub(super) fn content() -> AnyView {
     // While the dialog is open, the engine validates every edit.
     Effect::new(move |_| {
         entries.track();
-        if state.is_building.get() {
+        if state.is_builder_open.get() {
             submit(Intent::Review);
         }
     });
@@ -40,7 +40,7 @@ pub(super) fn content() -> AnyView {
         match (form.intent, &form.error) {
             (Intent::Review, _) => {}
             (_, Some(_)) => request_animation_frame(focus_first_error),
-            (Intent::Run, None) => state.is_building.set(false),
+            (Intent::Run, None) => state.is_builder_open.set(false),
         }
     });
 

@@ -13,7 +13,7 @@ use crate::shared::icon::{Icon, IconName};
 
 /// The dialog. Its content loads when it first opens, and then stays, so closing it loses nothing.
 pub fn dialog() -> AnyView {
-    let is_open = expect_context::<LabState>().is_building;
+    let is_open = expect_context::<LabState>().is_builder_open;
     let was_opened = Memo::new(move |before| is_open.get() || before == Some(&true));
     let node = NodeRef::<Dialog>::new();
     Effect::new(move |_| match (is_open.get(), node.get()) {

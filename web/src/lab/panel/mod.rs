@@ -59,9 +59,9 @@ pub fn Side() -> impl IntoView {
     });
     // Close the subject's panel while it could reveal the answer to the story's question. Links from earlier releases
     // open it at that point.
-    let keeps_secret = Memo::new(move |_| state.keeps_secret());
+    let hides_answer = Memo::new(move |_| state.hides_answer());
     Effect::new(move |_| {
-        if keeps_secret.get() && state.tab.get_untracked().and_then(Subject::of).is_some() {
+        if hides_answer.get() && state.tab.get_untracked().and_then(Subject::of).is_some() {
             state.tab.set(None);
         }
     });

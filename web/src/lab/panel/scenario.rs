@@ -120,9 +120,9 @@ fn Seed() -> impl IntoView {
 /// Opens the cluster builder.
 #[component]
 fn BuildButton() -> impl IntoView {
-    let is_building = expect_context::<LabState>().is_building;
+    let is_builder_open = expect_context::<LabState>().is_builder_open;
     view! {
-        <button class="btn" type="button" aria-label="Build your own cluster" on:click=move |_| is_building.set(true)>
+        <button class="btn" type="button" aria-label="Build your own cluster" on:click=move |_| is_builder_open.set(true)>
             "Build…"
         </button>
     }

@@ -51,7 +51,7 @@ fn compare_button(state: LabState) -> impl IntoView {
             class="btn small"
             type="button"
             title="Show where the two branches diverge and how they differ now"
-            on:click=move |_| state.ask(&Request::CompareFutures)
+            on:click=move |_| state.ask(&Request::CompareBranches)
         >
             "Compare"
         </button>

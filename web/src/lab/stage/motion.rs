@@ -189,7 +189,7 @@ fn draw_caption(
         return;
     }
     occupied.push(bounds);
-    pen.haloed(Font::Mono, align, pen.palette().second, at, &flight.label);
+    pen.text_with_halo(Font::Mono, align, pen.palette().second, at, &flight.label);
 }
 
 /// Chooses the messages to label when simulated time advances by `pace` per frame.

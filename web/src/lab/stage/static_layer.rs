@@ -84,14 +84,14 @@ fn draw_caption(pen: &mut Pen<'_>, border: &Border) {
     };
     pen.turned(at, along.angle(), |pen| {
         let middle = Align::Middle;
-        pen.haloed(
+        pen.text_with_halo(
             Font::Small,
             middle,
             bad,
             Point::new(0.0, minority_y),
             &border.minority,
         );
-        pen.haloed(
+        pen.text_with_halo(
             Font::Small,
             middle,
             caption,
@@ -229,12 +229,12 @@ fn draw_label(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
     match density {
         Density::Silent => {}
         Density::Stacked | Density::Full | Density::Brief => {
-            pen.haloed(Font::Role, align, palette.text, at, figure.title);
-            pen.haloed(Font::Meta, align, palette.second, below(16.0), first);
+            pen.text_with_halo(Font::Role, align, palette.text, at, figure.title);
+            pen.text_with_halo(Font::Meta, align, palette.second, below(16.0), first);
         }
         Density::Narrow | Density::Terse | Density::Bare => {
-            pen.haloed(Font::Small, align, palette.text, at, first);
-            pen.haloed(Font::Small, align, palette.caption, below(13.0), second);
+            pen.text_with_halo(Font::Small, align, palette.text, at, first);
+            pen.text_with_halo(Font::Small, align, palette.caption, below(13.0), second);
         }
     }
     if let Some(Remark { text, tone }) = &figure.remark {
@@ -243,6 +243,6 @@ fn draw_label(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
         } else {
             palette.caption
         };
-        pen.haloed(Font::Small, align, color, below(32.0), text);
+        pen.text_with_halo(Font::Small, align, color, below(32.0), text);
     }
 }

@@ -195,7 +195,7 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
                 disabled=move || fault.get().is_none()
                 on:click=move |_| state.act(Action::Mend { a, b })
             >
-                <Icon name=IconName::Mend />
+                <Icon name=IconName::Heal />
                 "Restore"
             </button>
             <button

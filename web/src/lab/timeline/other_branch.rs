@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use quorate_base::Micros;
 
 use super::{View, track};
-use crate::protocol::{OtherFuture, Request};
+use crate::protocol::{OtherBranch, Request};
 use crate::shared::canvas::{Sheet, use_extent, use_palette};
 
 /// Shows the lane while another branch exists.
@@ -19,7 +19,7 @@ pub(super) fn OtherBranchLane(view: View) -> impl IntoView {
 }
 
 /// The lane itself: a button that contains a canvas on the same axis as the track.
-fn lane(view: View, other: Memo<Option<OtherFuture>>) -> impl IntoView {
+fn lane(view: View, other: Memo<Option<OtherBranch>>) -> impl IntoView {
     let state = view.state;
     let node = NodeRef::<Button>::new();
     let sheet = Sheet::new();
@@ -42,7 +42,7 @@ fn lane(view: View, other: Memo<Option<OtherFuture>>) -> impl IntoView {
             type="button"
             aria-label="Other branch"
             title="Switch to the branch that your action replaced. The current branch is kept."
-            on:click=move |_| state.ask(&Request::SwapFutures)
+            on:click=move |_| state.ask(&Request::SwapBranches)
         >
             <canvas class="layer" node_ref=sheet.node() aria-hidden="true"></canvas>
         </button>

@@ -12,7 +12,7 @@ use super::emphasis;
 use super::scale::Scale;
 use super::thinning::{Columns, VisibleMark};
 use crate::format;
-use crate::protocol::OtherFuture;
+use crate::protocol::OtherBranch;
 use crate::protocol::ballots::LeaderlessTerm;
 use crate::shared::canvas::{
     Align, Color, Extent, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real,
@@ -210,7 +210,7 @@ fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros) {
 /// Draws the lane of a branch that is not shown, on the axis of the track.
 pub(super) fn draw_other_branch(
     pen: &mut Pen<'_>,
-    other: &OtherFuture,
+    other: &OtherBranch,
     scale: &Scale,
     subject: Subject,
 ) {
@@ -238,7 +238,7 @@ pub(super) fn draw_other_branch(
         (scale.right - 4.0, Align::End)
     };
     let at = Point::new(x, 12.0);
-    pen.haloed(Font::Small, align, palette.caption, at, "other branch");
+    pen.text_with_halo(Font::Small, align, palette.caption, at, "other branch");
 }
 
 /// Draws a labelled band for each leader's term, in the row whose top is at `y`.

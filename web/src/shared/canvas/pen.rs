@@ -210,7 +210,14 @@ impl<'a> Pen<'a> {
     }
 
     /// Draws text with a halo in the background colour, which keeps it readable over lines.
-    pub fn haloed(&mut self, font: Font, align: Align, color: Color, at: Point, text: &str) {
+    pub fn text_with_halo(
+        &mut self,
+        font: Font,
+        align: Align,
+        color: Color,
+        at: Point,
+        text: &str,
+    ) {
         self.context.text(Text {
             halo: Some(Stroke::solid(self.paper, 4.0)),
             ..Text::plain(font, align, color, at, text)

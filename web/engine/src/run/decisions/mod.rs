@@ -9,7 +9,7 @@ use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision};
 
 use self::reading::Reading;
 use crate::format;
-use crate::protocol::scaling::{DecisionMark, DecisionWords, Status, StepWords};
+use crate::protocol::scaling::{DecisionMark, DecisionText, Status, StepText};
 
 /// Returns the chart's marks and the description of one decision.
 ///
@@ -19,7 +19,7 @@ pub(super) fn describe(
     lab: &Lab,
     evaluations: &[DecisionView],
     chosen: Option<Micros>,
-) -> (Vec<DecisionMark>, Option<DecisionWords>) {
+) -> (Vec<DecisionMark>, Option<DecisionText>) {
     let changes = || lab.world().orders().decisions();
     let views = || changes().map(|change| &*change.view);
     let shown = views()
@@ -35,7 +35,7 @@ pub(super) fn describe(
                 text: format!("Evaluated by {}.", author(view)),
             },
         };
-        DecisionWords {
+        DecisionText {
             mark: mark(view, status),
             cause: cause(view, lab.end()),
             status,
@@ -114,10 +114,10 @@ fn mark(view: &DecisionView, status: Status) -> DecisionMark {
     }
 }
 
-fn steps(view: &DecisionView) -> Vec<StepWords> {
+fn steps(view: &DecisionView) -> Vec<StepText> {
     let steps = view.decision.steps().into_iter();
     steps
-        .map(|step| StepWords {
+        .map(|step| StepText {
             name: step.name.to_string(),
             detail: step.detail,
             value: step.value,
@@ -186,7 +186,7 @@ mod tests {
         lab
     }
 
-    fn shown(lab: &Lab, chosen: Option<u64>) -> DecisionWords {
+    fn shown(lab: &Lab, chosen: Option<u64>) -> DecisionText {
         let evaluations = lab.snapshot(&Focus::default()).scaling.decisions;
         let (_, words) = describe(lab, &evaluations, chosen.map(Micros::from_secs));
         words.unwrap()

@@ -9,7 +9,7 @@ use quorate_sim::{Action, DecisionView, Lab, MarkKind, ProcessState, ScalingView
 
 use super::{describe_fault, elections, past_marks};
 use crate::format::{self, count};
-use crate::protocol::scaling::{DecisionMark, DecisionWords, Status};
+use crate::protocol::scaling::{DecisionMark, DecisionText, Status};
 use crate::protocol::stage::policy_name;
 use crate::run::{decisions, waits};
 
@@ -20,7 +20,7 @@ const READING_TIME: Micros = Micros::from_secs(20);
 #[derive(Clone, Copy, Debug)]
 pub(in crate::run) struct Autoscaler<'a> {
     /// The latest decision to resize the fleet.
-    pub(in crate::run) decision: Option<&'a DecisionWords>,
+    pub(in crate::run) decision: Option<&'a DecisionText>,
     /// The latest evaluation, whether or not it changed the size.
     pub(in crate::run) evaluation: Option<&'a DecisionView>,
     pub(in crate::run) cooldown_until: Option<Micros>,
@@ -101,7 +101,7 @@ fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
 }
 
 /// Describes an order that is being carried out, or has just failed.
-fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionWords) -> Option<String> {
+fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionText) -> Option<String> {
     let DecisionMark {
         at,
         current,

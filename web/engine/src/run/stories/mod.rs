@@ -219,7 +219,7 @@ impl Engine {
     }
 
     /// Describes the reader's place, and replaces the headline where the story has its own.
-    pub(super) fn tell_story(&self, headline: &mut String) -> Option<StoryView> {
+    pub(super) fn describe_story(&self, headline: &mut String) -> Option<StoryView> {
         let Place {
             chapter,
             done,
@@ -276,7 +276,7 @@ impl Engine {
             _ if self.driver.chosen_ballot().is_some() => {}
             Phase::Waiting | Phase::Ended => pause.headline.clone_into(headline),
             // The usual headline could give away the answer to the chapter's question.
-            Phase::Playing if view.keeps_secret() => *headline = format!("{}…", view.steps[done]),
+            Phase::Playing if view.hides_answer() => *headline = format!("{}…", view.steps[done]),
             Phase::Playing | Phase::Turn | Phase::Aside => {}
         }
         Some(view)

@@ -32,7 +32,7 @@ impl Engine {
     /// Starts the next step of a running story, and sets a breakpoint at the pause that ends it.
     ///
     /// Returns whether simulated time may advance now.
-    pub(in crate::run) fn lead_story(&mut self, wall_ms: f64) -> bool {
+    pub(in crate::run) fn advance_story(&mut self, wall_ms: f64) -> bool {
         let Some(Place {
             chapter,
             done,
@@ -89,7 +89,7 @@ impl Engine {
     }
 
     /// Skips the rest of the current step if it is nearly over and `action` is the action of the next step.
-    pub(in crate::run) fn keep_up_with(&mut self, action: &Action) {
+    pub(in crate::run) fn skip_to_step_of(&mut self, action: &Action) {
         if let Some(Place { chapter, done, .. }) = self.place_during(&[Phase::Playing])
             && let Some(next_step) = chapter.steps.get(done + 1)
             && next_step.task.action().as_ref() == Some(action)

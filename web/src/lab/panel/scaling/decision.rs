@@ -5,8 +5,8 @@ use quorate_base::Micros;
 
 use crate::lab::first_pause::DECISIONS;
 use crate::lab::state::LabState;
-use crate::protocol::scaling::{Status, StepWords};
-use crate::protocol::{DecisionMark, DecisionWords, Request};
+use crate::protocol::scaling::{Status, StepText};
+use crate::protocol::{DecisionMark, DecisionText, Request};
 use crate::shared::icon::{Icon, IconName};
 
 /// The controls that step through the decisions.
@@ -32,7 +32,7 @@ pub(super) fn controls(state: LabState) -> AnyView {
 }
 
 /// Draws the decision's status as a badge, followed by its outcome.
-fn outcome(decision: &DecisionWords) -> impl IntoView + use<> {
+fn outcome(decision: &DecisionText) -> impl IntoView + use<> {
     let (class, icon, status) = match decision.status {
         Status::NoChange => ("badge", IconName::Minus, "No change"),
         Status::Proposed => ("badge accent", IconName::Clock, "Proposed"),
@@ -101,7 +101,7 @@ pub(super) fn Chain() -> impl IntoView {
             .map(|decision| decision.steps.clone());
         steps.unwrap_or_default()
     });
-    let row = |step: StepWords| {
+    let row = |step: StepText| {
         view! {
             <li class:binding=step.binding>
                 <b>{step.name}</b>

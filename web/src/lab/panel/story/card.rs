@@ -112,7 +112,7 @@ pub fn Story() -> impl IntoView {
 fn ends_course(state: LabState, story: &StoryView) -> bool {
     story.phase == Phase::Ended
         && !url::is_embedded()
-        && state.chapter_beside(story, Direction::Forward).is_none()
+        && state.adjacent_chapter(story, Direction::Forward).is_none()
 }
 
 fn closing_note() -> impl IntoView {
@@ -228,7 +228,7 @@ fn actions(state: LabState, reader: Memo<ReaderState>) -> AnyView {
     let is_at_start = move || {
         let story = &reader.read().story;
         (story.done, story.phase) == (0, Phase::Waiting)
-            && state.chapter_beside(story, Direction::Back).is_none()
+            && state.adjacent_chapter(story, Direction::Back).is_none()
     };
     let label = move || {
         let story = &reader.read().story;

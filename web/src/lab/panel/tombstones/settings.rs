@@ -4,7 +4,7 @@ use leptos::html::Input;
 use leptos::prelude::*;
 use quorate_base::Micros;
 
-use crate::lab::costs::of_report;
+use crate::lab::costs::tombstone_report_memo;
 use crate::lab::state::LabState;
 use crate::protocol::RunSource;
 use crate::protocol::tombstones::{Experiment, Settings};
@@ -43,7 +43,7 @@ const FIELDS: [Field; 3] = [
 #[component]
 pub(super) fn SettingsForm() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let settings = of_report(state, |report| report.settings);
+    let settings = tombstone_report_memo(state, |report| report.settings);
     let inputs = [(); 3].map(|()| NodeRef::<Input>::new());
     let apply = move |event: web_sys::SubmitEvent| {
         event.prevent_default();

@@ -49,7 +49,7 @@ pub(super) fn card(state: LabState) -> AnyView {
         Some(notes.decision.as_ref()?.what_would_change_it.clone())
     });
     // The title names the selected policy, which is the answer to the story's question about the race.
-    let would_reveal_answer = move || state.is_about("race") && state.keeps_secret();
+    let would_reveal_answer = move || state.is_about("race") && state.hides_answer();
     let is_chosen = Memo::new(move |_| state.chosen_decision().is_some());
     view! {
         <section class="decision" aria-label="Decision" data-part="decision" hidden=would_reveal_answer>

@@ -50,7 +50,7 @@ fn row(state: LabState, plot: Memo<Option<Plot>>, Policy { kind, about }: Policy
     let width = width::observed(move || container.get().map(Into::into));
     let is_selected = Memo::new(move |_| state.notes.read().stage.fleet.policy == kind);
     // Do not highlight the selected policy while it is the answer to the story's open question.
-    let is_highlighted = move || is_selected.get() && !state.keeps_secret();
+    let is_highlighted = move || is_selected.get() && !state.hides_answer();
     // Turns a drawing function into a reactive view of this policy's score.
     let render = move |draw: fn(&Plot, &Score) -> AnyView| {
         move || {

@@ -12,7 +12,7 @@ use crate::format;
 use crate::lab::stage::facts::{self, node_button};
 use crate::lab::state::LabState;
 use crate::notice::Notice;
-use crate::protocol::stage::{Gesture, MOST_CHIPS, ReplicaNote};
+use crate::protocol::stage::{Gesture, MAX_CHIPS, ReplicaNote};
 use crate::shared::icon::{Icon, IconName};
 
 /// The maximum number of elements that a card lists.
@@ -109,8 +109,8 @@ pub(super) fn total(count: usize) -> Option<String> {
 pub(super) fn more(count: usize) -> String {
     match count {
         0 => "none".into(),
-        1..=MOST_CHIPS => String::new(),
-        _ => format!("+{}", count - MOST_CHIPS),
+        1..=MAX_CHIPS => String::new(),
+        _ => format!("+{}", count - MAX_CHIPS),
     }
 }
 
@@ -281,7 +281,7 @@ fn metadata(state: LabState, node: NodeId, details: Memo<Option<ReplicaNote>>) -
         <dl class="seen" data-part=format!("seen {node}.seen")>
             <dt title="The version vector: the edits of each node that this replica has seen">"Has seen"</dt>
             <dd>
-                {move || seen.get().into_iter().take(MOST_CHIPS).map(entry).collect_view()}
+                {move || seen.get().into_iter().take(MAX_CHIPS).map(entry).collect_view()}
                 {move || more(seen.read().len())}
             </dd>
         </dl>

@@ -7,7 +7,7 @@ use super::card::{MAX_ELEMENTS, more, total};
 use super::{colour, use_note};
 use crate::format;
 use crate::lab::state::LabState;
-use crate::protocol::stage::{Gesture, MOST_CHIPS};
+use crate::protocol::stage::{Gesture, MAX_CHIPS};
 
 /// The heading above Quorate's cards, with the button that forces pruning.
 pub(super) fn heading() -> AnyView {
@@ -132,7 +132,7 @@ fn replica(state: LabState, node: NodeId) -> AnyView {
         let omitted = elements.len().saturating_sub(MAX_ELEMENTS);
         let chips = tombstones
             .iter()
-            .take(MOST_CHIPS)
+            .take(MAX_CHIPS)
             .map(|name| view! { <s class="tomb">{name.clone()}</s> });
         view! {
             <header>
@@ -148,7 +148,7 @@ fn replica(state: LabState, node: NodeId) -> AnyView {
                 <dt>"Tombstones"</dt>
                 <dd>{chips.collect_view()}{more(tombstones.len())}</dd>
             </dl>
-            <dl class="seen" hidden=move || state.keeps_secret()><dt>"Has seen"</dt><dd>"no record"</dd></dl>
+            <dl class="seen" hidden=move || state.hides_answer()><dt>"Has seen"</dt><dd>"no record"</dd></dl>
         }
     };
     view! { <div class="replica-card" class:offline=is_offline class:stopped=is_down>{card}</div> }

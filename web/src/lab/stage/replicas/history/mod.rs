@@ -146,7 +146,7 @@ fn heading(state: LabState) -> AnyView {
                 type="button"
                 title="Switch to the branch that your action replaced. The current branch is kept."
                 hidden=state.of_run(|run| run.other.is_none())
-                on:click=move |_| state.ask(&Request::SwapFutures)
+                on:click=move |_| state.ask(&Request::SwapBranches)
             >
                 "Other branch"
             </button>
