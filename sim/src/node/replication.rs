@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::vec::Drain;
 
-use quorate_base::{Micros, NodeId};
-use quorate_crdt::{Dot, Entry, Epoch, Event as SetEvent, Path};
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, Entry, Epoch, Event as SetEvent, MergeReport, Path};
 use quorate_replica::{Effects, Envelope, Input, Replica};
 
 use super::{FRESH, Node};
@@ -32,6 +32,7 @@ impl Node {
         };
         let now = self.clock.local(env.now);
         let replica = self.replica.as_mut().filter(|_| !self.pause.is_paused())?;
+        // The page's recorders compare the store before and after the step. A run without them copies nothing.
         let activity = env.set_activity.as_ref();
         let is_watched =
             activity.is_some_and(|activity| activity.wants_merge(env.now, replica.store()));
@@ -98,9 +99,9 @@ impl Node {
             return true;
         }
         let table = self.machine.table();
-        let reports = self.replica.as_ref().map(Replica::acks);
-        let entered = reports.into_iter().flat_map(|acks| acks.entered(table));
-        table.check(entry, entered).is_ok()
+        let acks = self.replica.as_ref().map(Replica::acks);
+        let in_this_epoch = acks.into_iter().flat_map(|acks| acks.entered(table));
+        table.check(entry, in_this_epoch).is_ok()
     }
 
     /// Returns `false` for a request to readmit a replica that does not belong in the fleet. A leaving worker keeps
@@ -115,9 +116,10 @@ impl Node {
 
     /// Returns the input that passes a membership entry to the replica. Returns `None` if the replica already has the
     /// entry, for example from the member that admitted it.
-    pub(crate) fn enter(&mut self, index: Epoch, entry: &Arc<Entry>) -> Option<Input> {
+    pub(crate) fn membership_input(&mut self, index: Epoch, entry: &Arc<Entry>) -> Option<Input> {
         let store = self.replica.as_ref()?.store();
         let known = match store.retired() {
+            // A retired replica waits for its readmission, so its own epoch does not count.
             Some(_) => self.entered,
             None => self.entered.max(store.epoch()),
         };
@@ -175,25 +177,14 @@ impl Node {
 
     /// Writes a step's changes to the event log, and remembers newly merged elements for display.
     fn log_set_changes(&mut self, env: &mut Environment, from: Option<NodeId>, effects: &Effects) {
-        let now: Micros = env.now;
         if let Some(event) = effects.event.as_ref().filter(|_| env.is_recorded()) {
             let text = describe(event);
             env.notice(Some(self.id), NoticeKind::SetChanged { text });
         }
-        for (report, from) in effects.merged.iter().zip(from.into_iter().cycle()) {
-            let last = &mut self.last;
-            last.merge = Some(now);
-            let stale = last.fresh.partition_point(|&(at, _)| now.since(at) > FRESH);
-            last.fresh.drain(..stale);
-            let added = report.added.iter().map(|path| (now, path.clone()));
-            last.fresh.extend(added);
-            let kind = NoticeKind::Merged {
-                from,
-                added: report.added.len(),
-                removed: report.removed.len(),
-                events: report.new_events,
-            };
-            env.notice(Some(self.id), kind);
+        if let Some(from) = from {
+            for report in &effects.merged {
+                self.log_merge(env, from, report);
+            }
         }
         let pruned = effects.pruned.as_ref();
         if let Some(report) = pruned.filter(|report| report.tags_removed > 0) {
@@ -204,6 +195,23 @@ impl Node {
             };
             env.notice(Some(self.id), kind);
         }
+    }
+
+    fn log_merge(&mut self, env: &mut Environment, from: NodeId, report: &MergeReport) {
+        let now = env.now;
+        let last = &mut self.last;
+        last.merge = Some(now);
+        let stale = last.fresh.partition_point(|&(at, _)| now.since(at) > FRESH);
+        last.fresh.drain(..stale);
+        let added = report.added.iter().map(|path| (now, path.clone()));
+        last.fresh.extend(added);
+        let kind = NoticeKind::Merged {
+            from,
+            added: report.added.len(),
+            removed: report.removed.len(),
+            events: report.new_events,
+        };
+        env.notice(Some(self.id), kind);
     }
 }
 

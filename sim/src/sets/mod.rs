@@ -93,7 +93,8 @@ pub fn removals(store: &Store) -> Vec<&Tombstone> {
         .tombstones()
         .filter(|tombstone| tombstone.path.is_under(&set))
         .collect();
-    // An add that supersedes another has a tombstone too. Unlike a removal, it is live, or was superseded in turn.
+    // An add that supersedes another has a tombstone too. Such an add is still live, or was superseded in turn.
+    // Neither is true of a removal.
     let superseded: BTreeSet<_> = tombstones
         .iter()
         .flat_map(|tombstone| tombstone.removes.iter().copied())
@@ -172,7 +173,11 @@ impl SetActivity {
         if !self.featured_merge.as_ref().is_some_and(outranks_new) {
             self.featured_merge = Some(Arc::clone(&merge));
         }
-        if !matches!(self.by_node.get(&merge.node), Some(Latest::Merge(own)) if outranks_new(own)) {
+        let keeps_own_merge = match self.by_node.get(&merge.node) {
+            Some(Latest::Merge(own)) => outranks_new(own),
+            _ => false,
+        };
+        if !keeps_own_merge {
             self.by_node
                 .insert(merge.node, Latest::Merge(Arc::clone(&merge)));
         }

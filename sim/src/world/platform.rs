@@ -54,6 +54,19 @@ pub(crate) struct Platform {
     last_order: u64,
 }
 
+/// A scaling entry of the Raft log, as a node has applied it.
+pub(super) struct ScalingEntry<'a> {
+    pub(super) applied_by: NodeId,
+    pub(super) index: u64,
+    pub(super) term: u64,
+    /// The controller's orders.
+    pub(super) effects: &'a [Effect],
+    /// The size of the fleet before and after each order.
+    pub(super) sizes: &'a [Sizing],
+    /// The workers to start.
+    pub(super) boot: &'a [NodeId],
+}
+
 impl Platform {
     /// Creates a platform that has received no orders.
     pub(super) fn new(load: LoadCurve) -> Self {
@@ -138,15 +151,21 @@ impl Platform {
         self.decisions.push_back(view);
     }
 
-    /// Carries out the orders in the log entry at `index`, written in `term`, which node `by` has applied. Does nothing
-    /// if another node applied the entry first.
+    /// Carries out the orders of a log entry. Does nothing if another node applied the entry first.
     pub(super) fn scale(
         &mut self,
         env: &mut Environment,
         nodes: &mut Nodes,
-        (by, index, term): (NodeId, u64, u64),
-        (effects, sizes, boot): (&[Effect], &[Sizing], &[NodeId]),
+        entry: &ScalingEntry<'_>,
     ) {
+        let ScalingEntry {
+            applied_by: by,
+            index,
+            term,
+            effects,
+            sizes,
+            boot,
+        } = *entry;
         if index <= self.last_order {
             return;
         }

@@ -12,6 +12,7 @@ use quorate_host::Report;
 use quorate_raft::{Input, Message, SnapshotOutcome};
 
 use super::World;
+use super::platform::ScalingEntry;
 use crate::clients::is_client;
 use crate::machine::{Applied, Command};
 use crate::mutant::HostBug;
@@ -91,9 +92,10 @@ impl World {
                 // The leader sends these only to nodes outside the group. Such a node may still run Raft, because a
                 // deposed leader has contacted it, but it will never find these entries in its log.
                 let node = &self.nodes[to];
-                if node.host.is_none() || !node.mutant.injects(HostBug::TakesOldLogForMembership) {
-                    self.enter(to, &entries);
+                if node.mutant.injects(HostBug::TakesOldLogForMembership) && node.host.is_some() {
+                    return;
                 }
+                self.pass_membership_entries(to, &entries);
             }
             Parcel::Admission(entry) => self.propose_entry(to, *entry),
             Parcel::Request(request) => {
@@ -291,9 +293,15 @@ impl World {
                 sizes,
                 boot,
             } => {
-                let by = (id, index, term);
-                self.platform
-                    .scale(env, nodes, by, (&scaling.orders, &sizes, &boot));
+                let entry = ScalingEntry {
+                    applied_by: id,
+                    index,
+                    term,
+                    effects: &scaling.orders,
+                    sizes: &sizes,
+                    boot: &boot,
+                };
+                self.platform.scale(env, nodes, &entry);
                 self.on_scaling_applied(id, &scaling);
             }
             Applied::Stop { worker } => {
@@ -338,14 +346,15 @@ impl World {
     pub(super) fn feed_replica(&mut self, id: NodeId) {
         let node = &self.nodes[id];
         let entries = node.machine.admissions_above(node.entered).to_vec();
-        self.enter(id, &entries);
+        self.pass_membership_entries(id, &entries);
     }
 
     /// Passes membership entries to a node's replica, in order.
-    fn enter(&mut self, id: NodeId, entries: &[(Epoch, Arc<Entry>)]) {
+    fn pass_membership_entries(&mut self, id: NodeId, entries: &[(Epoch, Arc<Entry>)]) {
         for (index, entry) in entries {
-            if let Some(input) = self.nodes[id].enter(*index, entry) {
+            if let Some(input) = self.nodes[id].membership_input(*index, entry) {
                 self.step_replica(id, input);
+                // The entry changes only the membership table, so no path is touched and no event removed.
                 self.nodes[id].observe_change(&mut self.env, Vec::new(), &[]);
             }
         }

@@ -279,9 +279,12 @@ mod tests {
     }
 
     /// Index 1 sets the key to 10, index 3 sets it to 30; client 1 was told of index 3.
+    /// The operation that [`story`] invokes before its writes.
+    const EARLY: u64 = 7;
+
     fn story() -> (Registers, Ledger) {
         let (mut registers, mut ledger) = (Registers::default(), Ledger::default());
-        registers.invoked(id(7));
+        registers.invoked(id(EARLY));
         registers.applied(1, Some((1, Some(10))));
         registers.applied(2, None);
         registers.applied(3, Some((1, Some(30))));
@@ -291,9 +294,9 @@ mod tests {
         (registers, ledger)
     }
 
-    fn verdict(operation: u64, answer: Answer) -> bool {
+    fn is_accepted(operation: u64, answer: Answer) -> bool {
         let (mut registers, mut ledger) = story();
-        if operation != 7 {
+        if operation != EARLY {
             registers.invoked(id(operation));
         }
         registers.returned(&mut ledger, N, id(operation), answer);
@@ -302,27 +305,39 @@ mod tests {
 
     #[test]
     fn a_read_after_an_answer_sees_it_and_one_called_before_need_not() {
-        assert!(verdict(2, read(Some(30), 3)));
-        assert!(!verdict(2, read(Some(10), 2)), "stale");
-        assert!(verdict(7, read(Some(10), 2)), "concurrent");
-        assert!(verdict(7, read(None, 0)), "concurrent with the first write");
+        assert!(is_accepted(2, read(Some(30), 3)));
+        assert!(!is_accepted(2, read(Some(10), 2)), "stale");
+        assert!(is_accepted(EARLY, read(Some(10), 2)), "concurrent");
+        assert!(
+            is_accepted(EARLY, read(None, 0)),
+            "concurrent with the first write"
+        );
     }
 
     #[test]
     fn values_that_are_not_those_of_the_log_are_seen() {
-        assert!(!verdict(2, read(Some(99), 3)), "a phantom");
-        assert!(!verdict(2, read(None, 3)), "absent though written");
-        assert!(!verdict(7, written(31, 3)), "another wrote that index");
-        assert!(verdict(7, written(10, 1)), "an old write, told late");
-        assert!(!verdict(2, written(10, 1)), "a write before its call");
-        assert!(!verdict(7, written(40, 4)), "applied by nobody");
+        assert!(!is_accepted(2, read(Some(99), 3)), "a phantom");
+        assert!(!is_accepted(2, read(None, 3)), "absent though written");
+        assert!(
+            !is_accepted(EARLY, written(31, 3)),
+            "another wrote that index"
+        );
+        assert!(
+            is_accepted(EARLY, written(10, 1)),
+            "an old write, told late"
+        );
+        assert!(!is_accepted(2, written(10, 1)), "a write before its call");
+        assert!(!is_accepted(EARLY, written(40, 4)), "applied by nobody");
         let mismatched = |expected| Answer::Mismatched {
             key: 1,
             expected,
             index: 2,
         };
-        assert!(verdict(7, mismatched(Some(5))));
-        assert!(!verdict(7, mismatched(Some(10))), "it had that value");
+        assert!(is_accepted(EARLY, mismatched(Some(5))));
+        assert!(
+            !is_accepted(EARLY, mismatched(Some(10))),
+            "it had that value"
+        );
     }
 
     #[test]

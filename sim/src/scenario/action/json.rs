@@ -8,6 +8,8 @@ use serde_json::Value;
 
 use super::{Action, TimedAction};
 
+// `Action` derives serde with `remote`, which generates inherent `serialize` and `deserialize` functions.
+// The two methods here call those. The trait implementations below wrap them, so this is no recursion.
 impl<N: Serialize + DeserializeOwned> Tagged for Action<N> {
     const TAG: &'static str = "do";
     const WITHOUT_FIELDS: &'static [&'static str] = &["heal", "prune_all"];

@@ -40,6 +40,8 @@ pub(super) fn sequential<'a, T>(
     let slot = slot_width(items.len(), max_bands, scale);
     let limit = scale.x(reached).min(scale.right);
     let mut bands = Vec::new();
+    let is_thinned = slot > 0.0;
+    // No band starts left of this. When bands are thinned, it skips the items that end within the previous slot.
     let mut free_from = scale.left;
     for item in items {
         let (from, to) = times(item);
@@ -49,7 +51,9 @@ pub(super) fn sequential<'a, T>(
             let right = end.max(left + slot).min(limit);
             bands.push(Band { item, left, right });
             // Exact bands may overlap, because a partitioned leader stays in office after a new one is elected.
-            free_from = if slot > 0.0 { left + slot } else { scale.left };
+            if is_thinned {
+                free_from = left + slot;
+            }
         }
     }
     bands
