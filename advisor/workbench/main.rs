@@ -1,7 +1,7 @@
 //! The Scaling workbench: replays a user's traffic under their autoscaler and others, and advises on its settings.
 //!
-//! One WebAssembly module runs twice. The [`page`] owns the [`settings`] and draws. The [`worker`] owns the
-//! recording and computes. They exchange the messages of [`protocol`].
+//! One WebAssembly module runs twice. The [`page`] owns the [`settings`] and draws. The [`worker`] holds the
+//! files, and computes what the settings name. They exchange the messages of [`protocol`].
 
 #![allow(
     unreachable_pub,
@@ -18,12 +18,14 @@
     reason = "`State` is a set of signal handles, which every closure of a view must own"
 )]
 
+mod intake;
 mod link;
 mod page;
 mod parameters;
 mod protocol;
 mod samples;
 mod settings;
+mod source;
 mod text;
 mod worker;
 

@@ -1,26 +1,31 @@
-//! The messages between the page and the worker. They travel as JSON. Files travel as an array of `File`.
+//! The messages between the page and the worker. They travel as JSON.
+//!
+//! A drop travels as an array: the settings as JSON, and then each `File`.
 
 use quorate_advisor::MetricMapping;
 use quorate_advisor::comparison::{OracleRow, ScoreRow};
 use quorate_advisor::study::{Basis, Inputs, Outcome};
 use quorate_base::Micros;
+use quorate_engine::format::sentence;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
-use crate::samples::Sample;
+use crate::intake::Dropped;
 use crate::settings::Entry;
+use crate::source::Source;
 
 /// The width and the height of a chart, in the units of its coordinates.
 pub const EXTENT: f64 = 10_000.0;
 
+pub const CANNOT_REPLAY: &str = "These settings cannot be replayed.";
+
 /// From the page to the worker. A `String` is the name of a policy.
 #[derive(Serialize, Deserialize)]
 pub enum Request {
-    OpenSample(Sample),
     OpenSampleManifest,
-    /// Does what the [`Offer`] with this ID says.
-    Accept(usize),
+    /// Saves the sample or the combination that is open.
+    SaveRecording,
     Compare(Box<Job>),
     /// Tunes the policies of the latest job. The replies repeat the ID.
     Tune(u32),
@@ -47,8 +52,10 @@ pub enum Request {
     StopSweep,
     /// If the flag is set, any advice for the policy is applied first.
     Export(String, Format, bool),
-    /// Writes the report, under this headline.
-    Report(Vec<String>),
+    Report {
+        headline: Vec<String>,
+        price: f64,
+    },
 }
 
 /// From the worker to the page.
@@ -56,11 +63,13 @@ pub enum Request {
 pub enum Reply {
     /// The activity, and its progress from 0 to 1.
     Progress(String, f64),
-    Recording(Reading),
-    Policies(Vec<Entry>),
+    Dropped(Dropped),
+    SampleManifest(Box<Entry>),
+    /// The ID of a job, and the state of its recording.
+    Opened(u32, Opening),
     Problem(Problem),
     /// The ID of a job, and its result.
-    Compared(u32, Result<Box<Scores>, String>),
+    Compared(u32, Result<Box<Scores>, Failure>),
     /// The ID of a tuning, and its progress from 0 to 1.
     Tuning(u32, f64),
     Tuned(u32, Tuned),
@@ -79,9 +88,11 @@ pub enum Reply {
     Save(String, String),
 }
 
-#[derive(Serialize, Deserialize)]
+/// All that the figures depend on.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Job {
     pub id: u32,
+    pub recording: Source,
     pub inputs: Inputs,
     /// The first is the user's autoscaler.
     pub policies: Vec<Entry>,
@@ -89,11 +100,50 @@ pub struct Job {
     pub first_version: Option<Entry>,
 }
 
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub enum Opening {
+    #[default]
+    Pending,
+    /// The names of the files to drop. It is empty if the settings name no recording.
+    LacksFiles(Vec<String>),
+    Asks(Vec<Problem>),
+    Read(Box<Reading>),
+}
+
+/// Why the settings cannot be replayed.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Failure {
+    pub sentences: Vec<String>,
+    pub field: Field,
+}
+
+/// The place of the field that can correct a [`Failure`].
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub enum Field {
+    /// Among the details of the recording.
+    Details,
+    /// There, or under "Advanced".
+    Anywhere,
+    /// Among the settings of this policy.
+    Policy(String),
+}
+
+impl Failure {
+    pub fn new(error: &dyn std::fmt::Display, field: Field) -> Self {
+        let cause = sentence(&error.to_string()) + ".";
+        Self {
+            sentences: vec![CANNOT_REPLAY.into(), cause],
+            field,
+        }
+    }
+}
+
 /// How a recording was read.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Reading {
     pub name: String,
-    pub sample: Option<Sample>,
+    /// Whether it is a sample or a combination, and so not on the user's disk.
+    pub is_generated: bool,
     /// The text after a value of the load.
     pub unit: String,
     pub is_cpu: bool,
@@ -104,22 +154,46 @@ pub struct Reading {
     pub columns: Vec<String>,
     pub facts: Vec<(String, String)>,
     pub notes: Vec<String>,
-    /// Groups of offers, each after its caption.
-    pub offers: Vec<(String, Vec<Offer>)>,
+    pub offers: Vec<OfferRow>,
 }
 
-/// Something that the worker can do with the files, such as reading one in another way.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct OfferRow {
+    pub caption: String,
+    pub offers: Vec<Offer>,
+}
+
+impl OfferRow {
+    pub fn new(caption: &str, offers: Vec<Offer>) -> Self {
+        Self {
+            caption: caption.into(),
+            offers,
+        }
+    }
+}
+
+/// Another way to read the files.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Offer {
-    pub id: usize,
     pub label: String,
+    pub source: Source,
 }
 
-/// An error, or a question about a file.
-#[derive(Clone, Serialize, Deserialize)]
+impl Offer {
+    pub fn new(label: &str, source: Source) -> Self {
+        Self {
+            label: label.into(),
+            source,
+        }
+    }
+}
+
+/// An error, a notice or a question about a file.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Problem {
     pub title: String,
     pub detail: String,
+    pub is_error: bool,
     pub offers: Vec<Offer>,
 }
 
@@ -128,8 +202,23 @@ impl Problem {
         Self {
             title: title.into(),
             detail: detail.into(),
+            is_error: true,
             offers: Vec::new(),
         }
+    }
+
+    pub fn notice(title: impl Into<String>, detail: impl Into<String>) -> Self {
+        Self {
+            is_error: false,
+            ..Self::new(title, detail)
+        }
+    }
+
+    pub fn refusal(file: &str, error: &dyn std::error::Error) -> Self {
+        Self::new(
+            format!("{file} was not loaded."),
+            sentence(&error.to_string()),
+        )
     }
 }
 
@@ -300,6 +389,8 @@ pub struct Overview {
     /// Today's result, and then the proposal's.
     pub spots: Vec<Spot>,
     pub doubt: Option<Doubt>,
+    /// A link to the peak in the laboratory, if that can simulate it.
+    pub laboratory: Option<String>,
 }
 
 /// The reason why replayed figures are not shown.
@@ -391,8 +482,9 @@ impl From<ScoreRow> for Spot {
     }
 }
 
-#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub enum Format {
+    #[default]
     Hpa,
     Ec2,
     Azure,

@@ -5,7 +5,11 @@ use std::fmt::Write as _;
 
 use quorate_advisor::study::Capacity;
 use quorate_base::Random;
+use quorate_base::codec::hash;
 use serde::{Deserialize, Serialize};
+
+use crate::settings::Entry;
+use crate::source::FileId;
 
 /// What a replica of the samples' service can serve. With an assumed capacity, no advice could change a minimum.
 pub const CAPACITY: Option<Capacity> = Some(Capacity::RateMilli(110_000));
@@ -30,6 +34,15 @@ spec:
         type: Utilization
         averageUtilization: 60
 ";
+
+pub fn manifest_id() -> FileId {
+    FileId::new("shop.yaml", hash(MANIFEST.as_bytes()))
+}
+
+/// Whether a policy comes from a file other than the sample manifest.
+pub fn is_foreign(entry: &Entry) -> bool {
+    (entry.file.as_ref()).is_some_and(|file| !file.has_contents_of(&manifest_id()))
+}
 
 /// Monday, 2 June 2025, in seconds since 1970.
 const START: u32 = 1_748_822_400;

@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use crate::parameters::MIN_NODES;
 use crate::samples::{self, Sample};
+use crate::source::{FileId, Source};
 
 /// The strategy of each built-in policy, its name, its description, and whether a first visit shows it.
 const BUILT_IN: [(&str, &str, &str, bool); 7] = [
@@ -32,13 +33,12 @@ pub struct Settings {
     pub own: String,
     /// The policy that is inspected, swept and exported.
     pub selected: String,
-}
-
-/// A link names its recording, and contains none of its data.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Source {
-    Sample(Sample),
-    File(String),
+    /// Whether the user wants advice although the capacity of a replica is assumed.
+    #[serde(default)]
+    pub accepts_guess: bool,
+    /// The files with a workload that were dropped before their autoscaler.
+    #[serde(default)]
+    pub spare_workloads: Vec<FileId>,
 }
 
 /// A policy in the list.
@@ -65,6 +65,12 @@ pub struct Entry {
     pub title: Option<String>,
     #[serde(default)]
     pub pod: Pod,
+    /// Present if the origin is a file.
+    #[serde(default)]
+    pub file: Option<FileId>,
+    /// The file that describes the pod, if that is another one.
+    #[serde(default)]
+    pub workload: Option<FileId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -96,6 +102,8 @@ impl Entry {
             notes: Vec::new(),
             title: None,
             pod: Pod::default(),
+            file: None,
+            workload: None,
         }
     }
 
@@ -108,6 +116,23 @@ impl Entry {
             pod: self.pod,
             ..Self::new(&name, description, Origin::Sweep, policy)
         }
+    }
+
+    /// Whether both were read from the same place in the same text, under whatever name of the file.
+    pub fn is_same_autoscaler(&self, other: &Self) -> bool {
+        let files = self.file.as_ref().zip(other.file.as_ref());
+        files.is_some_and(|(own, other)| own.has_contents_of(other))
+            && self.selector() == other.selector()
+    }
+
+    /// The name that selects the autoscaler in a file with several.
+    pub fn selector(&self) -> Option<&str> {
+        let Origin::File(argument) = &self.origin else {
+            return None;
+        };
+        argument
+            .strip_prefix(&self.file.as_ref()?.name)?
+            .strip_prefix('#')
     }
 
     pub fn is_edited(&self) -> bool {
@@ -161,6 +186,8 @@ impl Default for Settings {
             policies: policies.into(),
             own: "HPA".into(),
             selected: "HPA".into(),
+            accepts_guess: false,
+            spare_workloads: Vec::new(),
         }
     }
 }
@@ -188,29 +215,60 @@ impl Settings {
         name
     }
 
-    /// Adds the policies of some files, and takes the first for the user's autoscaler.
-    pub fn import(&mut self, entries: Vec<Entry>) {
-        let names: Vec<_> = entries.into_iter().map(|entry| self.add(entry)).collect();
-        if let Some(first) = names.first() {
-            self.set_own(first);
-        }
+    /// Every file that the settings name. A file can occur repeatedly.
+    pub fn files(&self) -> Vec<FileId> {
+        let manifests = self
+            .policies
+            .iter()
+            .flat_map(|entry| entry.file.iter().chain(&entry.workload));
+        self.recording
+            .files()
+            .chain(manifests)
+            .chain(&self.spare_workloads)
+            .cloned()
+            .collect()
     }
 
-    pub fn set_recording(&mut self, source: Source, is_cpu: bool) {
-        let is_of_sample = matches!(self.recording, Source::Sample(_))
-            && self.inputs.capacity == samples::CAPACITY;
-        match source {
-            _ if source == self.recording => {}
-            Source::Sample(_) => self.inputs.capacity = samples::CAPACITY,
-            // Requests per second would be read as cores, and a sample says nothing about the user's service.
-            Source::File(_) if is_cpu || is_of_sample => self.inputs.capacity = None,
-            Source::File(_) => {}
-        }
-        self.recording = source;
-    }
-
+    /// Chooses the user's autoscaler. Values that were typed for another service or another pod are cleared.
     pub fn set_own(&mut self, name: &str) {
+        let earlier = self.service().cloned();
         (self.own, self.selected) = (name.into(), name.into());
+        self.leave(earlier.as_ref());
+    }
+
+    /// Clears the typed values that do not apply now that `earlier` no longer describes the service.
+    pub fn leave(&mut self, earlier: Option<&Entry>) {
+        let Some(service) = self.service() else {
+            return;
+        };
+        if earlier.is_some_and(|earlier| earlier.title != service.title) {
+            self.clear_service();
+        } else if service.pod.cpu_request_milli.is_some()
+            && earlier.is_none_or(|earlier| earlier.pod != service.pod)
+        {
+            self.clear_cpu();
+        }
+    }
+
+    /// The autoscaler whose manifest describes the service.
+    pub fn service(&self) -> Option<&Entry> {
+        self.enabled()
+            .filter(|entry| entry.is_from_manifest())
+            .min_by_key(|entry| entry.name != self.own)
+    }
+
+    /// Clears the values that describe one service. The others, such as the price, apply to any service.
+    pub fn clear_service(&mut self) {
+        let inputs = &mut self.inputs;
+        inputs.capacity = samples::CAPACITY.filter(|_| self.recording.is_sample());
+        (inputs.request_duration, inputs.min_nodes, inputs.max_nodes) = (None, None, None);
+        inputs.mappings.clear();
+        self.accepts_guess = false;
+        self.clear_cpu();
+    }
+
+    pub const fn clear_cpu(&mut self) {
+        (self.inputs.cpu_request_milli, self.inputs.cpu_limit_milli) = (None, None);
     }
 
     /// Replaces a choice of a policy that has been disabled or removed.
@@ -238,11 +296,12 @@ impl Settings {
     /// The first version of the user's manifest, without edits. The size of a replica is derived from it, so that
     /// changing a setting does not change the service.
     pub fn first_version(&self) -> Option<Entry> {
-        let files = || self.policies.iter().filter(|it| it.is_from_manifest());
-        let own = files()
-            .filter(|it| it.is_enabled)
-            .min_by_key(|it| it.name != self.own)?;
-        let mut first = files().find(|it| it.stem == own.stem)?.clone();
+        let own = self.service()?;
+        // Autoscalers in two namespaces can share a name, but they scale different services.
+        let is_version = |entry: &&Entry| {
+            entry.is_from_manifest() && entry.stem == own.stem && entry.title == own.title
+        };
+        let mut first = self.policies.iter().find(is_version)?.clone();
         first.reset();
         Some(first)
     }

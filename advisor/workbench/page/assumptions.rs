@@ -5,12 +5,11 @@ use quorate_advisor::Timing;
 use quorate_advisor::study::{Capacity, Inputs};
 use quorate_base::Micros;
 
-use super::controls::{fact, live, marked, number, select, slider, text_button};
+use super::controls::{fact, live, marked, number, select, slider, text_button, with_code};
 use super::state::State;
 use crate::parameters::{NODES, PER_MILLE, SECONDS};
 use crate::protocol::{Fact, Scores, Sizes};
 use crate::samples::CAPACITY;
-use crate::settings::Source;
 
 /// The largest fleet that a replay supports.
 const FLEET_LIMIT: u32 = 10_000;
@@ -60,7 +59,7 @@ pub fn sizes(state: State) -> AnyView {
             .is_some_and(|it| it.request_duration.is_some())
     };
     view! {
-        <div class="sizes">
+        <div class="sizes" hidden=move || state.reading.read().is_none()>
             <div hidden=is_cpu>{number("Capacity of a replica", "requests/s", capacity, set_capacity)}</div>
             {origin(state, |it| Some(&it.capacity), |it| it.capacity.take().is_some())}
             <div hidden=move || !is_cpu()>
@@ -161,7 +160,7 @@ pub fn settings(state: State) -> impl IntoView {
         state.edit(|it| {
             let mappings = std::mem::take(&mut it.inputs).mappings;
             it.inputs.mappings = mappings;
-            it.inputs.capacity = CAPACITY.filter(|_| matches!(it.recording, Source::Sample(_)));
+            it.inputs.capacity = CAPACITY.filter(|_| it.recording.is_sample());
         });
     };
     view! {
@@ -206,7 +205,7 @@ fn budget(state: State) -> AnyView {
         let budget = Micros::from_secs((minutes.min(1_440.0) * 60.0).round() as u64);
         state.edit(|it| it.inputs.overload_budget = Some(budget));
     };
-    number("Added overload", "min/day", minutes, Callback::new(set))
+    number("Added overload a day", "min", minutes, Callback::new(set))
 }
 
 fn timing(state: State) -> AnyView {
@@ -231,10 +230,16 @@ fn timing(state: State) -> AnyView {
 
 pub fn model(state: State) -> impl IntoView {
     let interval = move || state.scores.read().as_ref().map(|it| it.interval.clone());
-    let exports = move || {
+    let promise = move || {
         let names = state.scores.read().as_ref()?.exported.join(", ");
-        (!names.is_empty())
-            .then(|| format!(" First export these as JSON, without advice: {names}."))
+        Some(with_code(&if names.is_empty() {
+            "This command gives the same advice. With `--json`, it also prints the scores."
+                .to_owned()
+        } else {
+            format!(
+                "With `--json`, this command prints the same scores. First export these as JSON, without advice: {names}."
+            )
+        }))
     };
     let command = move || state.scores.read().as_ref().map(|it| it.command.clone());
     view! {
@@ -255,11 +260,8 @@ pub fn model(state: State) -> impl IntoView {
                     "The oracle knows the future, and pays the least that avoids overload."
                 </li>
             </ul>
-            <p class="sub">
-                "This command gives the same advice. With "<code>"--json"</code>", it also prints the scores."
-                {exports}
-            </p>
-            <code class="command">{command}</code>
+            <p class="sub">{promise}</p>
+            <code class="command" hidden=move || state.scores.read().is_none()>{command}</code>
         </section>
     }
 }

@@ -23,6 +23,7 @@ pub fn overview(state: State) -> impl IntoView {
             chart,
             spots,
             doubt,
+            laboratory,
         } = &*state.overview.read();
         let (today, proposal) = (spots.first()?, spots.get(1));
         let is_unknown = *doubt == Some(Doubt::UnknownDemand);
@@ -65,6 +66,11 @@ pub fn overview(state: State) -> impl IntoView {
                 <span><i class="key demand"></i>"Needed to stay within "{state.sizes().overload_percent}"% CPU"</span>
                 <span hidden=chart.lines.iter().all(|line| line.band.is_none())><i class="key band"></i>"Band"</span>
                 <span hidden=is_unknown><i class="key overload"></i>"Overload"</span>
+                {laboratory.clone().map(|link| view! {
+                    <a class="end" href=link target="_blank" title="Simulates today's settings at the peak of the load">
+                        "Run this on the cluster"
+                    </a>
+                })}
             </p>
         };
         Some(view.into_any())

@@ -9,7 +9,7 @@ use web_sys::{Event, HtmlInputElement};
 use super::state::State;
 use crate::parameters::Scale;
 use crate::protocol::Fact;
-use crate::settings::Settings;
+use crate::settings::{Entry, Settings};
 
 /// The largest number that a field accepts.
 const MAX_INPUT: f64 = 1e12;
@@ -129,11 +129,16 @@ pub fn policy_menu(
     get: fn(&Settings) -> &String,
     set: fn(&mut Settings, &str),
 ) -> AnyView {
-    let names = state.setting(|it| {
-        it.enabled()
-            .map(|it| (it.name.clone(), it.name.clone()))
-            .collect()
-    });
+    let option = |entry: &Entry| {
+        // Two namespaces can have autoscalers of the same name.
+        let namespace = entry.title.as_ref().and_then(|title| title.split_once('/'));
+        let text = namespace.map_or_else(
+            || entry.name.clone(),
+            |(namespace, _)| format!("{} ({namespace})", entry.name),
+        );
+        (entry.name.clone(), text)
+    };
+    let names = state.setting(move |settings| settings.enabled().map(option).collect());
     let value = state.setting(move |it| get(it).clone());
     select(
         label,

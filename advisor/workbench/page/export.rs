@@ -17,18 +17,19 @@ const FORMATS: [(Format, &str); 4] = [
 
 pub fn card(state: State) -> impl IntoView {
     let (selected, format) = (
-        state.setting(|it| it.selected.clone()),
-        RwSignal::new(Format::Hpa),
+        state.setting(|settings| settings.selected.clone()),
+        state.format,
     );
-    let is_advised = RwSignal::new(true);
+    let is_advised = move || !state.exports_without_advice.get();
+    let set_advised = move |event| {
+        state
+            .exports_without_advice
+            .set(!event_target_checked(&event));
+    };
     Effect::new(move || {
         state.scores.track();
         state.tuned.track();
-        send(&Request::Export(
-            selected.get(),
-            format.get(),
-            is_advised.get(),
-        ));
+        send(&Request::Export(selected.get(), format.get(), is_advised()));
     });
     let choice = move |(own, label): (Format, &'static str)| {
         let is_chosen = move || (format.get() == own).to_string();
@@ -59,7 +60,7 @@ pub fn card(state: State) -> impl IntoView {
                 <h2>"Export"</h2>
                 {selection_menu(state, "Policy")}
                 <label class="field" hidden=move || selected.get() != state.settings.read().own>
-                    <input type="checkbox" checked on:change:target=move |it| is_advised.set(it.target().checked()) />
+                    <input type="checkbox" prop:checked=is_advised on:change=set_advised />
                     "Apply any advice"
                 </label>
                 <div class="group end" role="group" aria-label="Format">{FORMATS.map(choice).collect_view()}</div>
@@ -72,6 +73,9 @@ pub fn card(state: State) -> impl IntoView {
             <div class="row">
                 {button(IconName::Down, "Download", save)}
                 {button(IconName::File, "Copy", move || state.copy(state.export.get_untracked().text, "Copied."))}
+                <span class="sub">
+                    {move || state.export.read().file.clone()}" has only the autoscaler. Do not replace your file with it."
+                </span>
             </div>
         </section>
     }

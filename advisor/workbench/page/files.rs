@@ -12,7 +12,7 @@ use super::controls::{icon_button, notes, policy_menu, text_button, with_code};
 use super::state::{State, send};
 use super::tuning::Phase;
 use super::{assumptions, metrics};
-use crate::protocol::{Offer, Problem, Request};
+use crate::protocol::{Field, Offer, OfferRow, Opening, Problem, Request};
 use crate::samples::Sample;
 use crate::settings::Settings;
 
@@ -20,10 +20,16 @@ use crate::settings::Settings;
 pub fn card(state: State, starts_open: bool) -> AnyView {
     let needs_attention = Memo::new(move |_| {
         let (reading, scores) = (state.reading.read(), state.scores.read());
-        state.phase.get() == Phase::Asking
+        is_asking(state)
             || reading.as_ref().is_some_and(|it| !it.notes.is_empty())
             || scores.as_ref().is_some_and(|it| !it.unscored.is_empty())
     });
+    let lacks_files = move || {
+        matches!(
+            *state.opening.read(),
+            Opening::LacksFiles(_) | Opening::Asks(_)
+        )
+    };
     let details = NodeRef::<leptos::html::Details>::new();
     Effect::new(move || {
         if let (Some(details), true) = (details.get(), needs_attention.get()) {
@@ -31,7 +37,7 @@ pub fn card(state: State, starts_open: bool) -> AnyView {
         }
     });
     view! {
-        <div class="card files" class:asking=move || state.phase.get() == Phase::Asking>
+        <div class="card files" class:asking=move || is_asking(state) || lacks_files()>
             <section aria-label="Recording">
                 <details node_ref=details open=starts_open>
                     <summary>{move || summary(state)}</summary>
@@ -51,11 +57,34 @@ pub fn card(state: State, starts_open: bool) -> AnyView {
     .into_any()
 }
 
+/// Whether the headline asks for one of the fields in this card.
+fn is_asking(state: State) -> bool {
+    let error = state.error.read();
+    state.phase.get() == Phase::Asking
+        || error
+            .as_ref()
+            .is_some_and(|error| !matches!(error.field, Field::Policy(_)))
+}
+
 fn summary(state: State) -> AnyView {
-    let (settings, Some(reading)) = (state.settings.read(), state.reading.get()) else {
-        return "No recording yet".into_any();
+    let settings = state.settings.read();
+    let own = settings.entry(&settings.own);
+    let manifests = own
+        .iter()
+        .flat_map(|entry| entry.file.iter().chain(&entry.workload));
+    let manifests = manifests
+        .map(|file| file.name.as_str())
+        .collect::<Vec<_>>()
+        .join(", ");
+    let autoscaler = view! { <span><b>{settings.own.clone()}</b>" "{manifests}</span> };
+    let Some(reading) = state.reading.get() else {
+        return view! { <span>"No recording yet"</span>{autoscaler} }.into_any();
     };
-    let kind = reading.sample.map_or("", |_| "synthetic, ");
+    let kind = if settings.recording.is_sample() {
+        "synthetic, "
+    } else {
+        ""
+    };
     // A saved manifest can record the start-up time.
     let start_up = match (settings.inputs.start_up, &*state.scores.read()) {
         (None, Some(scores)) => scores.sizes.start_up_seconds,
@@ -64,7 +93,7 @@ fn summary(state: State) -> AnyView {
     let price = crate::text::decimal(settings.price, if settings.price < 0.1 { 3 } else { 2 });
     view! {
         <span><b>{reading.name}</b>" "{kind}{duration_text(reading.duration)}</span>
-        <b>{settings.own.clone()}</b>
+        {autoscaler}
         <span><span class="badge warn">"assumed"</span>" "{start_up}" s to start, $"{price}" an hour"</span>
     }
     .into_any()
@@ -95,8 +124,8 @@ fn drop_zone(state: State) -> impl IntoView {
     view! {
         <section class="drop row" class:hovering=move || is_hovering.get() aria-label="Files">
             <span class="sub">"Try"</span>
-            {text_button("Flash sale", || send(&Request::OpenSample(Sample::FlashSale)))}
-            {text_button("Work week", || send(&Request::OpenSample(Sample::WorkWeek)))}
+            {text_button("Flash sale", move || open_sample(state, Sample::FlashSale))}
+            {text_button("Work week", move || open_sample(state, Sample::WorkWeek))}
             {text_button("An HPA", || send(&Request::OpenSampleManifest))}
             <label class="btn small" title="A recording of CPU usage or requests (CSV, JSON or log), and any manifests">
                 <Icon name=IconName::Up />"Drop or choose your files"
@@ -114,6 +143,22 @@ fn drop_zone(state: State) -> impl IntoView {
     }
 }
 
+fn open_sample(state: State, sample: Sample) {
+    state.change_files(|settings| {
+        settings.open_sample(sample);
+        Vec::new()
+    });
+}
+
+fn offer_button(state: State, Offer { label, source }: Offer) -> AnyView {
+    text_button(&label, move || {
+        state.change_files(|settings| {
+            settings.reread(source.clone());
+            Vec::new()
+        });
+    })
+}
+
 /// How the recording was read.
 fn reading(state: State) -> impl IntoView {
     move || {
@@ -122,53 +167,76 @@ fn reading(state: State) -> impl IntoView {
             .facts
             .into_iter()
             .map(|(term, value)| view! { <dt>{term}</dt><dd>{with_code(&value)}</dd> });
-        let offers = reading
+        let rows = reading
             .offers
             .into_iter()
-            .filter(|(_, offers)| !offers.is_empty());
-        let offers = offers.map(|(caption, offers)| {
-            let buttons = offers
-                .into_iter()
-                .map(|Offer { id, label }| text_button(&label, move || send(&Request::Accept(id))));
+            .filter(|row| !row.offers.is_empty());
+        let rows = rows.map(|OfferRow { caption, offers }| {
+            let buttons = offers.into_iter().map(|offer| offer_button(state, offer));
             view! { <div class="row"><span class="sub">{caption}</span>{buttons.collect_view()}</div> }
         });
+        let save = reading
+            .is_generated
+            .then(|| text_button("Save as CSV", || send(&Request::SaveRecording)));
         Some(view! {
-            <div class="reading"><dl>{facts.collect_view()}</dl>{notes(&reading.notes)}{offers.collect_view()}</div>
+            <div class="reading">
+                <dl>{facts.collect_view()}</dl>
+                {notes(&reading.notes)}
+                {rows.collect_view()}
+                {save.map(|button| view! { <div class="row">{button}</div> })}
+            </div>
         })
     }
 }
 
+/// The notices of the last drop, which can be dismissed, and the questions that the recording needs answered.
 pub fn problems(state: State) -> impl IntoView {
-    let callout = move |(index, problem): (usize, Problem)| {
-        let dismiss = move || drop(state.problems.write().remove(index));
-        let class = if problem.offers.is_empty() {
-            "callout bad"
-        } else {
-            "callout warn"
-        };
-        let offers = problem.offers.into_iter().map(|Offer { id, label }| {
-            text_button(&label, move || {
-                send(&Request::Accept(id));
-                dismiss();
-            })
-        });
-        view! {
-            <div class=class role="alert">
-                <Icon name=IconName::Warn />
-                <p><b>{problem.title}</b>" "{with_code(&problem.detail)}</p>
-                {offers.collect_view()}
-                {icon_button(IconName::Cross, "Dismiss", dismiss)}
-            </div>
-        }
-    };
     let callouts = move || {
-        state
+        let notices = state
             .problems
             .get()
             .into_iter()
             .enumerate()
-            .map(callout)
+            .map(|(index, problem)| {
+                let dismiss = move || drop(state.problems.write().remove(index));
+                callout(
+                    state,
+                    problem,
+                    Some(icon_button(IconName::Cross, "Dismiss", dismiss)),
+                )
+            });
+        let questions = match state.opening.get() {
+            Opening::Asks(questions) => questions,
+            _ => Vec::new(),
+        };
+        notices
+            .chain(
+                questions
+                    .into_iter()
+                    .map(|question| callout(state, question, None)),
+            )
             .collect_view()
     };
     view! { <div class="problems">{callouts}</div> }
+}
+
+fn callout(state: State, problem: Problem, dismiss: Option<AnyView>) -> AnyView {
+    let class = if problem.is_error {
+        "callout bad"
+    } else {
+        "callout warn"
+    };
+    let offers = problem
+        .offers
+        .into_iter()
+        .map(|offer| offer_button(state, offer));
+    view! {
+        <div class=class role="alert">
+            <Icon name=IconName::Warn />
+            <p><b>{problem.title}</b>" "{with_code(&problem.detail)}</p>
+            {offers.collect_view()}
+            {dismiss}
+        </div>
+    }
+    .into_any()
 }

@@ -21,11 +21,18 @@ const PER_MINUTE_MILLI: u64 = 60_000;
 
 pub fn card(state: State) -> impl IntoView {
     let names = Memo::new(move |_| {
-        let scores = state.scores.read();
-        scores
-            .iter()
-            .flat_map(|it| &it.metrics)
-            .map(|it| it.name.clone())
+        if let Some(scores) = &*state.scores.read() {
+            return scores
+                .metrics
+                .iter()
+                .map(|metric| metric.name.clone())
+                .collect();
+        }
+        // The user's choice of a source can be the cause of an error.
+        let (settings, has_error) = (state.settings.read(), state.error.read().is_some());
+        let mappings = settings.inputs.mappings.iter().filter(|_| has_error);
+        mappings
+            .map(|mapping| mapping.metric.clone())
             .collect::<Vec<_>>()
     });
     let options = Memo::new(move |_| {

@@ -1,5 +1,6 @@
 //! The workbench's page: the advice, its chart and its diff, and every other tool under "Advanced".
 
+mod address;
 mod advice;
 mod assumptions;
 mod chart;
@@ -25,6 +26,8 @@ use quorate_web::shared::url;
 use controls::button;
 use state::State;
 
+use crate::protocol::Field;
+
 /// The key in local storage, which the laboratory shares.
 const ADVANCED: &str = "quorate.advanced";
 
@@ -37,6 +40,17 @@ fn page(state: State) -> impl IntoView {
     let storage = || window().local_storage().ok().flatten();
     let stored = storage().and_then(|it| it.get_item(ADVANCED).ok()?);
     let is_advanced = RwSignal::new(stored.as_deref() == Some("on"));
+    // The field that can correct an error has to be visible.
+    Effect::new(move || {
+        let is_needed = state
+            .error
+            .read()
+            .as_ref()
+            .is_some_and(|error| error.field != Field::Details);
+        if is_needed && !is_advanced.get_untracked() {
+            is_advanced.set(true);
+        }
+    });
     let toggle = move |_| {
         is_advanced.update(|it| *it = !*it);
         // Without storage, the choice lasts until the page closes.
@@ -48,7 +62,7 @@ fn page(state: State) -> impl IntoView {
     };
     view! {
         {masthead(masthead::Page::Workbench)}
-        <main class="workbench page" class:stale=move || state.error.read().is_some()>
+        <main class="workbench page">
             <h1 class="sr">"Scaling workbench"</h1>
             <p class="intro">
                 "Replay your traffic under your autoscaler, and see which settings to change. "
@@ -79,10 +93,10 @@ fn advanced(state: State) -> AnyView {
     });
     let has_result = Memo::new(move |_| state.scores.read().is_some());
     let share = move || {
-        state.write_link();
+        address::write(state, url::Entry::Same);
         state.copy(
             url::link(),
-            "Link copied. It contains your settings and policies, but not your files.",
+            "Link copied. It contains your settings and policies, and only the names and hashes of your files.",
         );
     };
     view! {

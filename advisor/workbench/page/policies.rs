@@ -7,6 +7,7 @@ use quorate_web::shared::icon::IconName;
 use super::controls::{button, notes, policy_name, slider};
 use super::state::State;
 use crate::parameters::{MAX_NODES, Parameter};
+use crate::protocol::Field;
 use crate::settings::{Entry, Origin};
 
 pub fn list(state: State) -> impl IntoView {
@@ -21,9 +22,14 @@ pub fn list(state: State) -> impl IntoView {
     view! {
         <section class="card policies" aria-label="Policies">
             <header><h2>"Policies"</h2></header>
-            <For each=entries key=|it| (it.name.clone(), it.original.to_string()) children=move |it| item(state, it) />
+            <For each=entries key=key children=move |entry| item(state, entry) />
         </section>
     }
+}
+
+/// All that [`item`] reads only once.
+fn key(entry: &Entry) -> String {
+    format!("{} {} {}", entry.name, entry.original, entry.notes.concat())
 }
 
 fn item(state: State, entry: Entry) -> impl IntoView {
@@ -34,6 +40,18 @@ fn item(state: State, entry: Entry) -> impl IntoView {
     let (is_enabled, is_edited) = (holds(|it| it.is_enabled), holds(Entry::is_edited));
     let toggle = move |_| state.edit_policy(&name.get_value(), |it| it.is_enabled = !it.is_enabled);
     let is_open = RwSignal::new(false);
+    Effect::new(move || {
+        let field = Field::Policy(name.get_value());
+        if state
+            .error
+            .read()
+            .as_ref()
+            .is_some_and(|error| error.field == field)
+            && !is_open.get_untracked()
+        {
+            is_open.set(true);
+        }
+    });
     // The notes on unmodelled settings are among the warnings.
     let mut remarks = entry.notes.clone();
     remarks.retain(|it| !Note::from_text(it).is_some_and(|note| note.is_unmodelled()));
@@ -98,7 +116,9 @@ fn editor(state: State, entry: &Entry) -> AnyView {
             slider(&parameter.label, parameter.scale, value, Callback::new(set))
         });
     let reset = move || state.edit_policy(&name.get_value(), Entry::reset);
-    let remove = move || state.edit(|it| it.policies.retain(|it| it.name != *name.read_value()));
+    let remove = move || {
+        state.edit_list(|policies| policies.retain(|entry| entry.name != *name.read_value()));
+    };
     view! {
         <div class="editor">
             {sliders.collect_view()}

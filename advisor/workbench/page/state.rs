@@ -1,4 +1,9 @@
 //! The page's state. Effects turn its changes into requests, and the worker's replies update it.
+//!
+//! [`State::saved`] is the value that the user has set. The rest is computed from it.
+
+use std::cell::RefCell;
+use std::collections::VecDeque;
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
@@ -6,13 +11,15 @@ use quorate_web::shared::{download, url};
 use wasm_bindgen::prelude::*;
 use web_sys::{File, MessageEvent, Worker};
 
+use super::address;
 use super::tuning::{self, Phase};
-use crate::link;
+use crate::intake::Dropped;
+use crate::link::{Saved, View};
 use crate::protocol::{
-    self, Chart, Export, Job, Moment, Overview, Point, Problem, Range, Reading, Reply, Request,
-    Scores, Sizes, Tuned,
+    self, Chart, Export, Failure, Format, Job, Moment, Opening, Overview, Point, Problem, Range,
+    Reading, Reply, Request, Scores, Sizes, Tuned,
 };
-use crate::settings::{Entry, Settings, Source};
+use crate::settings::{Entry, Settings};
 
 /// The chart shows at least this many ticks.
 const MIN_TICKS: u64 = 20;
@@ -28,15 +35,23 @@ extern "C" {
     static HANDED_OVER: js_sys::Array;
 }
 
+thread_local! {
+    /// The drops that the worker has not answered. It gets one at a time, because each depends on the one before.
+    static DROPS: RefCell<VecDeque<Vec<File>>> = RefCell::default();
+}
+
 #[derive(Clone, Copy, Default)]
 pub struct State {
     pub settings: RwSignal<Settings>,
+    pub opening: RwSignal<Opening>,
+    /// Present if the recording is open.
     pub reading: RwSignal<Option<Reading>>,
+    /// The refusals and notices of the last drop.
     pub problems: RwSignal<Vec<Problem>>,
     pub progress: RwSignal<Option<(String, f64)>>,
     pub scores: RwSignal<Option<Scores>>,
     /// Why the current settings cannot be replayed.
-    pub error: RwSignal<Option<String>>,
+    pub error: RwSignal<Option<Failure>>,
     /// Whether the scores are for earlier settings.
     pub is_busy: RwSignal<bool>,
     pub phase: RwSignal<Phase>,
@@ -45,8 +60,6 @@ pub struct State {
     pub last_tuning: StoredValue<u32>,
     /// Whether to save the report once the tuning ends.
     pub wants_report: StoredValue<bool>,
-    /// Whether the user wants advice although the capacity of a replica is assumed.
-    pub accepts_guess: StoredValue<bool>,
     pub overview: RwSignal<Overview>,
     pub range: RwSignal<Range>,
     pub chart: RwSignal<Chart>,
@@ -56,10 +69,14 @@ pub struct State {
     pub moment: RwSignal<Option<Moment>>,
     pub sweep: RwSignal<Sweep>,
     pub export: RwSignal<Export>,
+    pub format: RwSignal<Format>,
+    pub exports_without_advice: RwSignal<bool>,
     pub toast: RwSignal<String>,
     last_job: StoredValue<u32>,
-    /// Counts dropped manifests. A file can be new to the worker although a link brought its policy.
-    imports: RwSignal<u32>,
+    /// The replies to earlier jobs are about other files, and are ignored.
+    first_job: StoredValue<u32>,
+    /// Counts drops. A file can be new to the worker although the settings name it already.
+    drops: RwSignal<u32>,
 }
 
 #[derive(Default)]
@@ -81,25 +98,28 @@ impl State {
             }
         });
         WORKER.with(|worker| worker.set_onmessage(Some(listener.into_js_value().unchecked_ref())));
-        state.read_link();
-        window_event_listener(leptos::ev::hashchange, move |_| state.read_link());
-        HANDED_OVER.with(|files| post(files));
+        let files: Vec<File> =
+            HANDED_OVER.with(|files| files.iter().map(JsCast::unchecked_into).collect());
+        // Whoever drops files on another page cannot see the files that this page had.
+        address::follow(state, files.is_empty());
+        state.open(files.into_iter());
 
-        let replayed = state.setting(|it| (it.inputs.clone(), it.replayed(), it.first_version()));
-        Effect::new(move || {
-            let (inputs, policies, first_version) = replayed.get();
-            state.imports.track();
-            state.phase.set(Phase::Waiting);
-            if state.reading.read().is_some() {
-                state.last_job.update_value(|id| *id += 1);
-                state.is_busy.set(true);
-                send(&Request::Compare(Box::new(Job {
-                    id: state.last_job.get_value(),
-                    inputs,
-                    policies,
-                    first_version,
-                })));
-            }
+        let job = state.setting(|settings| Job {
+            id: 0,
+            recording: settings.recording.clone(),
+            inputs: settings.inputs.clone(),
+            policies: settings.replayed(),
+            first_version: settings.first_version(),
+        });
+        Effect::new(move |earlier: Option<Job>| {
+            state.drops.track();
+            state.last_job.update_value(|id| *id += 1);
+            let job = Job {
+                id: state.last_job.get_value(),
+                ..job.get()
+            };
+            state.begin(&job, earlier.as_ref());
+            job
         });
         tuning::start_when_settled(state);
         let service = state.setting(move |it| (it.inputs.clone(), state.sizes()));
@@ -108,15 +128,50 @@ impl State {
             state.clear_sweep();
         });
         // Dropping the previous timer cancels it.
-        Effect::new(move |_: Option<Timeout>| {
-            state.settings.track();
-            Timeout::new(300, move || state.write_link())
-        });
         Effect::new(move |_: Option<Option<Timeout>>| {
             (!state.toast.read().is_empty())
                 .then(|| Timeout::new(6_000, move || state.toast.set(String::new())))
         });
         state
+    }
+
+    pub fn saved(self) -> Saved {
+        let (range, duration) = (
+            self.range.get(),
+            self.reading
+                .read()
+                .as_ref()
+                .map(|reading| reading.duration.0),
+        );
+        let view = View {
+            range: if Some(range.length) == duration {
+                Range::default()
+            } else {
+                range
+            },
+            tick: self.tick.get(),
+            draws_all: self.draws_all.get(),
+            format: self.format.get(),
+            exports_without_advice: self.exports_without_advice.get(),
+        };
+        Saved {
+            settings: self.settings.get(),
+            view,
+        }
+    }
+
+    pub fn restore(self, Saved { settings, view }: Saved) {
+        let has_same_recording = self.settings.read_untracked().recording == settings.recording;
+        self.settings.set(settings);
+        self.problems.write().clear();
+        self.range.set(view.range);
+        self.tick.set(view.tick);
+        self.draws_all.set(view.draws_all);
+        self.format.set(view.format);
+        self.exports_without_advice.set(view.exports_without_advice);
+        if has_same_recording {
+            self.fit_view();
+        }
     }
 
     /// A value that is derived from the settings.
@@ -173,9 +228,36 @@ impl State {
         settings.repair();
     }
 
-    pub fn edit_policy(self, name: &str, change: impl FnOnce(&mut Entry)) {
+    /// Changes the list of policies, which can make another manifest describe the service.
+    pub fn edit_list(self, change: impl FnOnce(&mut Vec<Entry>)) {
         self.edit(|settings| {
-            if let Some(entry) = settings.policies.iter_mut().find(|it| it.name == name) {
+            let earlier = settings.service().cloned();
+            change(&mut settings.policies);
+            settings.repair();
+            settings.leave(earlier.as_ref());
+        });
+    }
+
+    /// Makes a change that concerns the files. It gets its own entry in the browser's history, so Back undoes it.
+    pub fn change_files(self, change: impl FnOnce(&mut Settings) -> Vec<Problem>) {
+        let mut settings = self.settings.get_untracked();
+        self.problems.set(change(&mut settings));
+        settings.repair();
+        if settings == *self.settings.read_untracked() {
+            return;
+        }
+        address::write(self, url::Entry::Same);
+        if settings.recording != self.settings.read_untracked().recording {
+            self.range.set(Range::default());
+            self.tick.set(None);
+        }
+        self.settings.set(settings);
+        address::write(self, url::Entry::New);
+    }
+
+    pub fn edit_policy(self, name: &str, change: impl FnOnce(&mut Entry)) {
+        self.edit_list(|policies| {
+            if let Some(entry) = policies.iter_mut().find(|entry| entry.name == name) {
                 change(entry);
             }
         });
@@ -198,8 +280,22 @@ impl State {
     }
 
     pub fn open(self, files: impl Iterator<Item = File>) {
-        self.problems.write().clear();
-        post(&files.collect::<js_sys::Array>());
+        let files: Vec<_> = files.collect();
+        if files.is_empty() {
+            return;
+        }
+        DROPS.with_borrow_mut(|drops| drops.push_back(files));
+        if DROPS.with_borrow(VecDeque::len) == 1 {
+            self.post_drop();
+        }
+    }
+
+    fn post_drop(self) {
+        if let Some(files) = DROPS.with_borrow(|drops| drops.front().cloned()) {
+            let message: js_sys::Array = files.into_iter().collect();
+            message.unshift(&protocol::encode(&*self.settings.read_untracked()));
+            post(&message);
+        }
     }
 
     /// Shows a range of the recording, limited to the recording's ends.
@@ -237,86 +333,114 @@ impl State {
         });
     }
 
-    pub fn write_link(self) {
-        let settings = self.settings.read_untracked();
-        if url::fragment().is_some() || *settings != Settings::default() {
-            url::write(&link::write(&settings), url::Entry::Same);
+    /// Sends a job. The figures of the `earlier` one stay until the answer, unless they are about other files.
+    fn begin(self, job: &Job, earlier: Option<&Job>) {
+        let own_file = |job: &Job| job.policies.first().and_then(|own| own.file.clone());
+        let has_same_recording = earlier.is_some_and(|earlier| earlier.recording == job.recording);
+        if !has_same_recording {
+            self.opening.set(Opening::Pending);
+            self.reading.set(None);
         }
+        if !has_same_recording || earlier.map(own_file) != Some(own_file(job)) {
+            self.first_job.set_value(job.id);
+            self.clear_figures(None);
+        }
+        self.phase.set(Phase::Waiting);
+        self.is_busy.set(true);
+        send(&Request::Compare(Box::new(job.clone())));
     }
 
-    fn read_link(self) {
-        match url::fragment().map(|it| link::read(&it)) {
-            Some(Some(settings)) => self.settings.set(settings),
-            Some(None) => self.problems.write().push(Problem::new(
-                "This link cannot be opened.",
-                "It is incomplete, or from a newer version. Ask for the whole link. Its settings were not applied.",
-            )),
-            None => {}
-        }
-        match &self.settings.read_untracked().recording {
-            Source::Sample(sample) => send(&Request::OpenSample(*sample)),
-            Source::File(name)
-                if self
-                    .reading
-                    .read_untracked()
-                    .as_ref()
-                    .is_some_and(|it| it.name == *name) => {}
-            Source::File(_) => self.set_reading(None),
-        }
-    }
-
-    fn set_reading(self, reading: Option<Reading>) {
-        self.reading.set(reading);
+    fn clear_figures(self, error: Option<Failure>) {
+        self.error.set(error);
         self.scores.set(None);
-        self.accepts_guess.set_value(false);
+        self.tuned.set(Tuned::default());
         self.overview.set(Overview::default());
         self.chart.set(Chart::default());
-        self.tick.set(None);
         self.moment.set(None);
-        self.show(0.0, f64::MAX);
+        self.export.set(Export::default());
+        self.wants_report.set_value(false);
     }
 
-    fn import(self, entries: Vec<Entry>) {
-        let count = entries.len();
-        self.edit(|it| it.import(entries));
-        *self.imports.write() += 1;
-        if count > 1 {
-            let own = self.settings.read_untracked().own.clone();
+    fn set_opening(self, id: u32, opening: Opening) {
+        let reading = match &opening {
+            Opening::Read(reading) => Some(Reading::clone(reading)),
+            _ => None,
+        };
+        if reading.is_none() {
+            self.is_busy.set(id != self.last_job.get_value());
+        }
+        if opening != *self.opening.read_untracked() {
+            self.opening.set(opening);
+            self.reading.set(reading);
+            self.fit_view();
+        }
+    }
+
+    /// Limits the range and the selected moment to the recording. An empty range becomes the whole recording.
+    fn fit_view(self) {
+        let Range { from, length } = self.range.get_untracked();
+        self.show(
+            from as f64,
+            if length == 0 { f64::MAX } else { length as f64 },
+        );
+        if let Some(reading) = &*self.reading.read_untracked() {
+            self.tick
+                .update(|tick| *tick = tick.filter(|&tick| tick < reading.rows));
+        }
+    }
+
+    fn take(self, dropped: &Dropped) {
+        let earlier = self.settings.read_untracked().own.clone();
+        self.change_files(|settings| settings.take(dropped));
+        *self.drops.write() += 1;
+        let (count, own) = (
+            dropped.autoscalers.len(),
+            self.settings.read_untracked().own.clone(),
+        );
+        if count > 1 && own != earlier {
             self.toast.set(format!(
                 "{count} autoscalers were added. “Your autoscaler” is now {own}."
             ));
         }
+        DROPS.with_borrow_mut(VecDeque::pop_front);
+        self.post_drop();
     }
 
     fn receive(self, reply: Reply) {
         if matches!(
             reply,
-            Reply::Recording(_) | Reply::Problem(_) | Reply::Compared(..) | Reply::Save(..)
+            Reply::Dropped(_)
+                | Reply::Opened(..)
+                | Reply::Problem(_)
+                | Reply::Compared(..)
+                | Reply::Save(..)
         ) {
             self.progress.set(None);
         }
         match reply {
             Reply::Progress(activity, share) => self.progress.set(Some((activity, share))),
-            Reply::Recording(reading) => {
-                let source = reading
-                    .sample
-                    .map_or_else(|| Source::File(reading.name.clone()), Source::Sample);
-                self.edit(|it| it.set_recording(source, reading.is_cpu));
-                self.set_reading(Some(reading));
-            }
-            Reply::Policies(entries) => self.import(entries),
-            Reply::Problem(problem) => {
-                // A question that is asked again has new answers.
-                let mut problems = self.problems.write();
-                problems.retain(|it| it.offers.is_empty() || it.title != problem.title);
-                problems.push(problem);
-            }
+            Reply::Opened(id, _) | Reply::Compared(id, _) if id < self.first_job.get_value() => {}
+            // Without scores, these are late answers about figures that have been cleared.
+            Reply::Chart(_) | Reply::Overview(_) | Reply::Moment(_) | Reply::Export(_)
+                if self.scores.read_untracked().is_none() => {}
+            Reply::Dropped(dropped) => self.take(&dropped),
+            Reply::SampleManifest(entry) => self.change_files(|settings| {
+                settings.open_sample_manifest(*entry);
+                Vec::new()
+            }),
+            Reply::Opened(id, opening) => self.set_opening(id, opening),
+            Reply::Problem(problem) => self.problems.write().push(problem),
             Reply::Tuning(id, share) => tuning::advance(self, id, share),
             Reply::Tuned(id, tuned) => tuning::finish(self, id, tuned),
             Reply::Compared(id, result) => {
                 self.is_busy.set(id != self.last_job.get_value());
-                self.error
-                    .set(result.map(|scores| self.scores.set(Some(*scores))).err());
+                match result {
+                    Ok(scores) => {
+                        self.error.set(None);
+                        self.scores.set(Some(*scores));
+                    }
+                    Err(failure) => self.clear_figures(Some(failure)),
+                }
             }
             Reply::Chart(chart) => self.chart.set(chart),
             Reply::Overview(overview) => self.overview.set(overview),

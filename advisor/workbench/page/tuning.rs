@@ -5,8 +5,7 @@ use leptos::prelude::*;
 use quorate_advisor::study::Basis;
 
 use super::state::{State, send};
-use crate::protocol::{Request, Tuned};
-use crate::settings::Source;
+use crate::protocol::{Opening, Request, Tuned};
 
 /// Tuning starts when the scores have been current for this long.
 const SETTLE_MS: u32 = 400;
@@ -34,6 +33,13 @@ impl Phase {
 }
 
 pub fn start_when_settled(state: State) {
+    let accepts_guess = state.setting(|settings| settings.accepts_guess);
+    // A link or the history can change this answer and nothing else.
+    Effect::new(move || {
+        if accepts_guess.get() == (state.phase.get_untracked() == Phase::Asking) {
+            state.phase.set(Phase::Waiting);
+        }
+    });
     // Dropping the previous timer cancels it.
     Effect::new(move |_: Option<Option<Timeout>>| {
         let has_scores = state.scores.read().is_some() && state.error.read().is_none();
@@ -44,7 +50,7 @@ pub fn start_when_settled(state: State) {
             .read()
             .as_ref()
             .is_some_and(|it| it.capacity.basis == Basis::Assumed);
-        let next = if is_guess && !state.accepts_guess.get_value() {
+        let next = if is_guess && !accepts_guess.get() {
             |state| end(state, Phase::Asking, Tuned::default())
         } else if rows > MAX_AUTOMATIC_ROWS {
             stop
@@ -57,7 +63,7 @@ pub fn start_when_settled(state: State) {
 
 pub fn start(state: State) {
     if state.phase.get_untracked() == Phase::Asking {
-        state.accepts_guess.set_value(true);
+        state.edit(|settings| settings.accepts_guess = true);
     }
     // The worker would tune the policies of an earlier job.
     if state.is_busy.get_untracked() {
@@ -100,20 +106,34 @@ pub fn save_report(state: State) {
             .toast
             .set("The report will be saved when the tuning ends.".into());
     } else {
-        send(&Request::Report(untrack(|| headline(state))));
+        send(&Request::Report {
+            headline: untrack(|| headline(state)),
+            price: state.settings.read_untracked().price,
+        });
     }
 }
 
 /// The sentences at the top of the page. They make no claim about a policy before it is tuned.
 pub fn headline(state: State) -> Vec<String> {
     let (settings, scores) = (state.settings.read(), state.scores.read());
-    if let (None, Source::File(name)) = (&*state.reading.read(), &settings.recording) {
-        return vec![format!(
-            "Drop {name} to see the result. A link does not contain the recording."
-        )];
+    match &*state.opening.read() {
+        Opening::LacksFiles(names) if names.is_empty() => {
+            return vec![
+                format!("Drop a recording of the load of {}.", settings.own),
+                "The advice needs its CPU usage or its requests over time, for example as a CSV file.".into(),
+            ];
+        }
+        Opening::LacksFiles(names) => {
+            return vec![
+                format!("Drop {} to see the result.", names.join(" and ")),
+                "A link names files, but does not contain them.".into(),
+            ];
+        }
+        Opening::Asks(_) => return vec!["Choose above how to read your recording.".into()],
+        Opening::Pending | Opening::Read(_) => {}
     }
     if let Some(error) = state.error.get() {
-        return vec![format!("These settings cannot be replayed. {error}.")];
+        return error.sentences;
     }
     let Some(scores) = scores.as_ref().filter(|_| !state.is_busy.get()) else {
         return vec!["Replaying…".into()];

@@ -111,6 +111,7 @@ pub fn overview(results: &Results, own: Option<&Rc<Run>>, spots: Vec<Spot>) -> O
         chart,
         spots,
         doubt: None,
+        laboratory: own.and_then(|run| results.laboratory(run, results.peak()).ok()),
     }
 }
 

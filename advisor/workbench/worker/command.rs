@@ -1,12 +1,19 @@
 //! The command line that gives the page's numbers.
 
-use quorate_advisor::study::Capacity;
+use quorate_advisor::study::{Capacity, Inputs};
 use quorate_advisor::{Timing, decimal};
 use quorate_autoscale::Strategy;
+use quorate_base::Micros;
+use quorate_manifests::Pod;
 use quorate_traces::shell_word;
 
+use super::export::PREFIX;
 use super::results::Results;
-use super::setup::Member;
+use super::setup::{Member, Setup};
+use crate::settings::Entry;
+
+/// The start of the name of the file that [`joining`] writes.
+const JOINED: &str = "joined-";
 
 /// Names only the inputs that were given, so that the command derives the others as the page did.
 pub fn of(results: &Results) -> String {
@@ -16,10 +23,12 @@ pub fn of(results: &Results) -> String {
     } else {
         "scale"
     };
-    let mut parts = vec![format!(
+    let mut parts: Vec<_> = setup.members.iter().filter_map(joining).collect();
+    parts.push(format!(
         "quorate {verb} {}",
         shell_word(recording.trace().name())
-    )];
+    ));
+    let pod = exported_pod(setup);
     parts.extend(recording.attempt.flags());
     let mut option = |name: &str, value: Option<String>| {
         parts.extend(value.map(|value| format!("--{name} {}", shell_word(&value))));
@@ -57,7 +66,11 @@ pub fn of(results: &Results) -> String {
     );
     option(
         "start-up",
-        inputs.start_up.map(|it| format!("{}s", it.as_secs())),
+        inputs
+            .start_up
+            .map(Micros::as_secs)
+            .or(pod.start_up_seconds)
+            .map(|seconds| format!("{seconds}s")),
     );
     option(
         "slo",
@@ -65,11 +78,17 @@ pub fn of(results: &Results) -> String {
     );
     option(
         "cpu-request",
-        inputs.cpu_request_milli.map(|it| format!("{it}m")),
+        inputs
+            .cpu_request_milli
+            .or(pod.cpu_request_milli)
+            .map(|milli| format!("{milli}m")),
     );
     option(
         "cpu-limit",
-        inputs.cpu_limit_milli.map(|it| format!("{it}m")),
+        inputs
+            .cpu_limit_milli
+            .or(limit(pod, inputs))
+            .map(|milli| format!("{milli}m")),
     );
     option(
         "overload-budget",
@@ -87,21 +106,68 @@ pub fn of(results: &Results) -> String {
     parts.join(" ")
 }
 
-fn argument(
-    Member {
-        entry, argument, ..
-    }: &Member,
-) -> String {
-    let is_strategy = |file: &str| {
-        file.rsplit_once('.')
-            .is_some_and(|(stem, _)| Strategy::of_kind(stem).is_some())
-    };
-    match argument {
-        // The command would call the policy of `hpa.yaml` "hpa", like the built-in one, and refuse the duplicate.
-        Some(file) if entry.is_from_manifest() && is_strategy(file) && !file.contains('#') => {
-            format!("{file}#{}", entry.stem)
-        }
-        Some(argument) => argument.clone(),
-        None => format!("{}.json", entry.name),
+/// The pod that the options have to describe, because an export lacks the workload.
+fn exported_pod(setup: &Setup) -> Pod {
+    let mut members = setup.members.iter();
+    if members.any(|member| member.subject.manifest.is_some()) {
+        return Pod::default();
     }
+    setup.members[0].entry.pod
+}
+
+/// The limit that gives a replica the CPU of `pod`. No option says that there is none, but the model treats 1,000 times the
+/// request as none.
+fn limit(pod: Pod, inputs: &Inputs) -> Option<u64> {
+    let request = inputs.cpu_request_milli.or(pod.cpu_request_milli);
+    pod.cpu_limit_milli.or(request
+        .filter(|_| pod.is_unlimited)
+        .map(|request| request.saturating_mul(1_000)))
+}
+
+/// The command that puts an autoscaler and its workload into one file, which is how `quorate` reads them.
+fn joining(member: &Member) -> Option<String> {
+    let entry = &member.entry;
+    let (file, workload) = (entry.file.as_ref()?, entry.workload.as_ref()?);
+    member.argument.as_ref()?;
+    Some(format!(
+        "awk 'FNR == 1 {{ print \"---\" }} 1' {} {} > {} &&",
+        shell_word(&file.name),
+        shell_word(&workload.name),
+        shell_word(&format!("{JOINED}{}", file.name))
+    ))
+}
+
+fn argument(member: &Member) -> String {
+    let path = member.argument.as_ref();
+    path.map_or_else(
+        || format!("{PREFIX}{}.json", member.entry.name),
+        |path| spelled(&member.entry, path),
+    )
+}
+
+/// The name that the command gives to the policy of `path`. It refuses two policies of one name.
+pub fn policy_name(entry: &Entry, path: &str) -> String {
+    let argument = spelled(entry, path);
+    match argument.rsplit_once('#') {
+        Some((_, selector)) => selector.rsplit('/').next().unwrap_or(selector).into(),
+        None => stem(&argument).into(),
+    }
+}
+
+fn spelled(entry: &Entry, path: &str) -> String {
+    if entry.workload.is_some() {
+        format!("{JOINED}{path}")
+    } else if entry.is_from_manifest()
+        && entry.selector().is_none()
+        && Strategy::of_kind(stem(path)).is_some()
+    {
+        // The command would call the policy of `hpa.yaml` "hpa", like the built-in one.
+        format!("{path}#{}", entry.stem)
+    } else {
+        path.into()
+    }
+}
+
+fn stem(path: &str) -> &str {
+    path.rsplit_once('.').map_or(path, |(stem, _)| stem)
 }

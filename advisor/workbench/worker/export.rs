@@ -16,6 +16,9 @@ use super::{Slices, command};
 use crate::parameters::{MAX_NODES, MIN_NODES};
 use crate::protocol::{Export, Format, Problem, Reply};
 
+/// An export lacks the rest of the user's file, so it must not get the name of that file.
+pub const PREFIX: &str = "exported-";
+
 /// Exports a policy as it was replayed or, if `is_advised` and there is advice for it, as the advice has it.
 pub fn policy(results: &Results, name: &str, format: Format, is_advised: bool) -> Option<Export> {
     let (member, tuned) = (results.setup.member(name)?, results.tuned.borrow());
@@ -28,7 +31,11 @@ pub fn policy(results: &Results, name: &str, format: Format, is_advised: bool) -
         (None, Some(run)) => &run.contender.policy,
         (None, None) => &member.subject.policy,
     };
-    Some(write(&results.setup, member, policy, format))
+    let export = write(&results.setup, member, policy, format);
+    Some(Export {
+        file: format!("{PREFIX}{}", export.file),
+        ..export
+    })
 }
 
 /// A policy for another system. It scales the target of its own manifest, or else that of the user's only manifest.
@@ -98,8 +105,8 @@ fn deployed(mut policy: Value, inputs: &Inputs) -> Option<Policy> {
 }
 
 /// The report of `quorate advise --html`.
-pub fn report(results: &Results, headline: Vec<String>) -> Reply {
-    match html(results, headline) {
+pub fn report(results: &Results, headline: Vec<String>, price: f64) -> Reply {
+    match html(results, headline, price) {
         Ok(html) => Reply::Save("scaling-report.html".into(), html),
         Err(error) => Reply::Problem(Problem::new(
             "The report was not written.",
@@ -108,7 +115,7 @@ pub fn report(results: &Results, headline: Vec<String>) -> Reply {
     }
 }
 
-fn html(results: &Results, headline: Vec<String>) -> Result<String, Box<dyn Error>> {
+fn html(results: &Results, headline: Vec<String>, price: f64) -> Result<String, Box<dyn Error>> {
     let (setup, study) = (&results.setup, &results.setup.study);
     let (recording, contenders) = (
         study.recording(results.recording.trace())?,
@@ -136,5 +143,5 @@ fn html(results: &Results, headline: Vec<String>) -> Result<String, Box<dyn Erro
         sweep: None,
         command: &command::of(results),
     };
-    Ok(report.to_html(Some(&findings)))
+    Ok(report.to_html_with_costs(Some(&findings), price))
 }

@@ -1,19 +1,24 @@
-//! The worker: it holds the recording and the latest results, and answers the page's requests.
+//! The worker: it holds the files and the latest results, and answers the page's requests.
+//!
+//! A job names all that its figures depend on. Whatever the worker keeps from earlier jobs only saves time.
 //!
 //! Replays run as tasks that pause regularly. The other requests are answered in those pauses, from the latest
 //! complete results.
 
+mod answers;
 mod chart;
 mod combine;
 mod command;
 mod export;
-mod files;
-mod kept;
 mod laboratory;
 mod manifests;
+mod opening;
+mod reader;
 mod recording;
 mod results;
 mod setup;
+mod sorting;
+mod store;
 mod sweep;
 mod tuning;
 
@@ -28,10 +33,15 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use crate::protocol::{self, Job, Reply, Request};
-use files::Files;
+use crate::protocol::{self, Failure, Field, Job, Opening, Reply, Request};
+use crate::samples;
+use manifests::{Manifests, Text};
+use opening::Open;
+use reader::Reader;
+use recording::Recording;
 use results::Results;
 use setup::Setup;
+use store::Store;
 
 /// The time between two pauses of a task, and between two progress reports.
 const SLICE_MS: f64 = 60.0;
@@ -41,7 +51,10 @@ const GRACE_MS: f64 = 1_000.0;
 
 #[derive(Default)]
 struct Worker {
-    files: RefCell<Files>,
+    store: Store,
+    reader: RefCell<Reader>,
+    manifests: Manifests,
+    open: RefCell<Option<Open>>,
     results: RefCell<Option<Rc<Results>>>,
     next_job: RefCell<Option<Job>>,
     is_comparing: Cell<bool>,
@@ -58,16 +71,7 @@ pub fn start() {
         Closure::<dyn Fn(MessageEvent)>::new(|event: MessageEvent| {
             match protocol::decode(&event.data()) {
                 Some(request) => worker.handle(request),
-                None if !Array::is_array(&event.data()) => {
-                    worker
-                        .files
-                        .borrow_mut()
-                        .restore(kept::Kept::read(&event.data().unchecked_into()));
-                }
-                None => worker
-                    .files
-                    .borrow_mut()
-                    .open(&event.data().unchecked_into()),
+                None => spawn_local(worker.sort(event.data().unchecked_into())),
             }
         });
     scope().set_onmessage(Some(listener.into_js_value().unchecked_ref()));
@@ -75,16 +79,25 @@ pub fn start() {
 
 impl Worker {
     fn handle(&'static self, request: Request) {
-        let mut files = self.files.borrow_mut();
-        let results = self
-            .results
-            .borrow()
-            .clone()
-            .filter(|it| files.is_current(&it.recording));
+        let results = self.results.borrow().clone();
         match (request, results) {
-            (Request::OpenSample(sample), _) => files.open_sample(sample),
-            (Request::OpenSampleManifest, _) => files.open_sample_manifest(),
-            (Request::Accept(offer), _) => files.accept(offer),
+            (Request::OpenSampleManifest, _) => {
+                let id = samples::manifest_id();
+                let text = self.store.get(&id).and_then(|file| Text::read(&id, &file));
+                for entry in text.iter().flat_map(|text| text.entries(&[])) {
+                    send(&Reply::SampleManifest(Box::new(entry)));
+                }
+            }
+            (Request::SaveRecording, _) => {
+                if let Some(Open {
+                    reading,
+                    csv: Some(csv),
+                    ..
+                }) = &*self.open.borrow()
+                {
+                    send(&Reply::Save(reading.name.clone(), csv.clone()));
+                }
+            }
             (Request::Compare(job), _) => {
                 self.tuning.set(None);
                 self.next_job.replace(Some(*job));
@@ -129,27 +142,77 @@ impl Worker {
                     send(&Reply::Export(export));
                 }
             }
-            (Request::Report(headline), Some(results)) => send(&export::report(&results, headline)),
+            (Request::Report { headline, price }, Some(results)) => {
+                send(&export::report(&results, headline, price));
+            }
+        }
+    }
+
+    async fn sort(&self, message: Array) {
+        let settings = protocol::decode(&message.shift()).expect("a drop starts with the settings");
+        let files = message.iter().map(JsCast::unchecked_into).collect();
+        send(&Reply::Dropped(sorting::sort(self, &settings, files).await));
+    }
+
+    /// Opens the recording of a job, and tells the page how that went.
+    async fn open(&self, job: &Job) -> Option<Rc<Recording>> {
+        let manifests = job.policies.iter().filter_map(|entry| entry.file.as_ref());
+        let missing = self
+            .store
+            .load(job.recording.files().chain(manifests).cloned().collect())
+            .await;
+        let current = self.open.take().filter(|open| open.source == job.recording);
+        if current.is_none() {
+            self.results.take();
+        }
+        let opened = current.map_or_else(
+            || opening::open(&job.recording, &self.store, &mut self.reader.borrow_mut()),
+            Ok,
+        );
+        match opened {
+            Ok(open) => {
+                send(&Reply::Opened(
+                    job.id,
+                    Opening::Read(Box::new(open.reading.clone())),
+                ));
+                let recording = Rc::clone(&open.recording);
+                self.open.replace(Some(open));
+                Some(recording)
+            }
+            Err(mut opening) => {
+                let own = job.policies.first().and_then(|entry| entry.file.as_ref());
+                if let Opening::LacksFiles(names) = &mut opening
+                    && !names.is_empty()
+                {
+                    names.extend(
+                        own.filter(|file| missing.contains(file))
+                            .map(|file| file.name.clone()),
+                    );
+                }
+                send(&Reply::Opened(job.id, opening));
+                None
+            }
         }
     }
 
     /// Runs the newest job until none is waiting.
     async fn compare(&self) {
         while let Some(job) = self.next_job.take() {
-            let Some(recording) = self.files.borrow().recording() else {
-                break;
+            let Some(recording) = self.open(&job).await else {
+                continue;
             };
             let previous = self.results.borrow().clone();
             let (id, started) = (job.id, Date::now());
-            let is_obsolete = || {
-                !self.files.borrow().is_current(&recording)
-                    || self.next_job.borrow().is_some() && Date::now() - started > GRACE_MS
-            };
-            let setup = Setup::new(&recording, job, &self.files.borrow().manifests);
+            let is_obsolete =
+                || self.next_job.borrow().is_some() && Date::now() - started > GRACE_MS;
+            self.manifests.retain(&job.policies);
+            let setup = Setup::new(&recording, job, &|entry| {
+                self.manifests.of(entry, &self.store)
+            });
             let results = match setup {
-                Ok(setup) => {
-                    Results::compute(&recording, setup, previous.as_deref(), is_obsolete).await
-                }
+                Ok(setup) => Results::compute(&recording, setup, previous.as_deref(), is_obsolete)
+                    .await
+                    .map_err(|error| Failure::new(&error, Field::Anywhere)),
                 Err(error) => Err(error),
             };
             match results {
@@ -161,7 +224,10 @@ impl Worker {
                     self.results.replace(Some(Rc::new(results)));
                 }
                 Ok(None) => {}
-                Err(error) => send(&Reply::Compared(id, Err(error.to_string()))),
+                Err(failure) => {
+                    self.results.take();
+                    send(&Reply::Compared(id, Err(failure)));
+                }
             }
             pause().await;
         }

@@ -76,7 +76,7 @@ impl Recording {
         ];
         Reading {
             name: trace.name().into(),
-            sample: None,
+            is_generated: false,
             unit: self.unit().label().into(),
             is_cpu: self.unit() != LoadUnit::Requests,
             rows: trace.rows().len(),
@@ -107,6 +107,8 @@ impl Recording {
 /// One way to read a file.
 #[derive(Clone)]
 pub struct Attempt {
+    /// The name in the settings. The stored file can have another.
+    pub name: String,
     pub file: File,
     pub choices: Vec<Choice>,
     pub bad_rows: BadRows,
@@ -114,8 +116,9 @@ pub struct Attempt {
 }
 
 impl Attempt {
-    pub const fn new(file: File) -> Self {
+    pub fn new(name: &str, file: File) -> Self {
         Self {
+            name: name.into(),
             file,
             choices: Vec::new(),
             bad_rows: BadRows::Refuse,
@@ -123,22 +126,11 @@ impl Attempt {
         }
     }
 
-    pub fn with(&self, choice: Choice) -> Self {
-        let mut attempt = self.clone();
-        if !matches!(choice, Choice::Series { .. }) {
-            attempt
-                .choices
-                .retain(|it| std::mem::discriminant(it) != std::mem::discriminant(&choice));
-        }
-        attempt.choices.push(choice);
-        attempt
-    }
-
     pub fn read(&self) -> Result<Recording, OpenError> {
-        let (name, mut source) = (self.file.name(), text_file(self.file.clone().into())?);
+        let (name, mut source) = (&self.name, text_file(self.file.clone().into())?);
         let (activity, length, mut slices) =
             (format!("Reading {name}"), source.length(), Slices::new());
-        let opened = Trace::open(&name, &mut source, &self.choices(), &mut |done| {
+        let opened = Trace::open(name, &mut source, &self.choices(), &mut |done| {
             slices.report(&activity, done, length);
         })?;
         Ok(Recording {

@@ -164,27 +164,41 @@ impl Results {
                 would_change: sentence(&decision.what_would_change_it()),
             }
         });
-        let link = |run: &Rc<Run>| {
-            let cluster = laboratory::Cluster {
-                contender: &run.contender,
-                timeline: &run.timeline,
-                model: self.setup.study.model(),
-                capacity: self.capacity(),
-            };
-            cluster
-                .link(&self.recording, tick)
-                .map_err(|error| error.to_string())
-        };
         Moment {
             at: row.offset + Micros(trace.step().0 / 2),
             time: self.recording.time(tick),
             rate: self.recording.rate(row.count_milli),
             needed: self.needed(tick),
             decisions: decisions.collect(),
-            laboratory: self
-                .run(policy)
-                .map_or_else(|| Err(format!("{policy} lacks a metric")), link),
+            laboratory: self.run(policy).map_or_else(
+                || Err(format!("{policy} lacks a metric")),
+                |run| self.laboratory(run, tick),
+            ),
         }
+    }
+
+    /// A link to a tick in the laboratory, or the reason why there is none.
+    pub fn laboratory(&self, run: &Run, tick: usize) -> Result<String, String> {
+        let cluster = laboratory::Cluster {
+            contender: &run.contender,
+            timeline: &run.timeline,
+            model: self.setup.study.model(),
+            capacity: self.capacity(),
+        };
+        cluster
+            .link(&self.recording, tick)
+            .map_err(|error| error.to_string())
+    }
+
+    /// The first row with the highest load.
+    pub fn peak(&self) -> usize {
+        let trace = self.recording.trace();
+        let peak = trace.peak_milli();
+        trace
+            .rows()
+            .iter()
+            .position(|row| row.count_milli == peak)
+            .unwrap_or(0)
     }
 
     /// The first tick of a policy's next period of overload. The search wraps around.

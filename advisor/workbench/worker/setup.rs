@@ -1,6 +1,5 @@
 //! Turns the page's settings into a study, in the way that the command line would.
 
-use std::error::Error;
 use std::rc::Rc;
 
 use quorate_advisor::study::{
@@ -12,10 +11,15 @@ use quorate_json as json;
 use quorate_manifests::Note;
 use quorate_traces::Refinement;
 
-use super::manifests::{Imported, Manifests};
+use super::command::policy_name;
+use super::manifests::Imported;
 use super::recording::Recording;
-use crate::protocol::{Fact, Job, Metric, Sizes, Warning};
+use crate::protocol::{CANNOT_REPLAY, Fact, Failure, Field, Job, Metric, Sizes, Warning};
+use crate::samples;
 use crate::settings::{Entry, Origin};
+
+/// Finds the autoscaler that a policy was read from.
+type Lookup<'a> = dyn Fn(&Entry) -> Option<Rc<Imported>> + 'a;
 
 pub struct Setup {
     /// At least one. The first is the user's autoscaler.
@@ -27,6 +31,7 @@ pub struct Setup {
     pub study: Study,
     /// The study's assumptions, with the true origin of the sizes that were taken from an earlier manifest.
     pub assumptions: Vec<Assumption>,
+    is_sample: bool,
 }
 
 /// An enabled policy.
@@ -39,21 +44,35 @@ pub struct Member {
 }
 
 impl Member {
-    fn new(entry: Entry, manifests: &Manifests, earlier: &[Self]) -> Result<Self, String> {
-        let (name, file) = (&entry.name, manifests.of(&entry));
-        let policy =
-            json::policy(entry.policy.clone()).map_err(|error| format!("{name}: {error}"))?;
+    fn new(entry: Entry, manifests: &Lookup<'_>, earlier: &[Self]) -> Result<Self, Failure> {
+        let (name, file) = (&entry.name, manifests(&entry));
+        let policy = json::policy(entry.policy.clone()).map_err(|error| Failure {
+            sentences: vec![CANNOT_REPLAY.into(), format!("{name}: {error}.")],
+            field: Field::Policy(name.clone()),
+        })?;
         let argument = match &entry.origin {
             Origin::BuiltIn => Some(policy.strategy().kind().to_owned()),
             Origin::File(argument) => Some(argument.clone()),
             Origin::Sweep => None,
         };
-        // Of two versions of a file, only one can be on the disk.
-        let argument = argument.filter(|it| {
+        // The first manifest of a study describes the service. If the user's is edited, and so no longer counts as
+        // one, the manifest of another service must not take its place.
+        let is_foreign = |own: &Self| {
+            own.entry.is_from_manifest() && own.argument.is_none() && own.entry.title != entry.title
+        };
+        let would_displace = entry.is_from_manifest() && earlier.first().is_some_and(is_foreign);
+        // Of two files with one name, only one can be on the disk. Two policies cannot share a name either.
+        let clashes = |path: &str, other: &Self| {
+            let is_namesake = (entry.file.as_ref().zip(other.entry.file.as_ref()))
+                .is_some_and(|(own, other)| own.name == other.name && own.hash != other.hash);
+            other.argument.as_ref().is_some_and(|other_path| {
+                is_namesake || policy_name(&entry, path) == policy_name(&other.entry, other_path)
+            })
+        };
+        let argument = argument.filter(|path| {
             !entry.is_edited()
-                && earlier
-                    .iter()
-                    .all(|other| other.argument.as_ref() != Some(it))
+                && !would_displace
+                && !earlier.iter().any(|other| clashes(path, other))
         });
         let mut subject = Subject::new(name, policy);
         subject.title.clone_from(&entry.title);
@@ -78,17 +97,13 @@ impl Member {
 }
 
 impl Setup {
-    pub fn new(
-        recording: &Recording,
-        job: Job,
-        manifests: &Manifests,
-    ) -> Result<Self, Box<dyn Error>> {
+    pub fn new(recording: &Recording, job: Job, manifests: &Lookup<'_>) -> Result<Self, Failure> {
         let mut members = Vec::new();
         for entry in job.policies {
             members.push(Member::new(entry, manifests, &members)?);
         }
         if members.is_empty() {
-            return Err("Select at least one policy".into());
+            return Err(Failure::new(&"Select at least one policy", Field::Anywhere));
         }
         let subjects: Vec<_> = members.iter().map(|it| it.subject.clone()).collect();
         let mut inputs = job.inputs.clone();
@@ -116,6 +131,7 @@ impl Setup {
             inputs,
             study,
             assumptions,
+            is_sample: recording.attempt.is_sample,
         })
     }
 
@@ -132,6 +148,8 @@ impl Setup {
                 it.study.request_duration(),
                 it.fact(Topic::CpuLimit),
                 it.fact(Topic::Interval),
+                it.members[0].entry.pod,
+                it.study.findings().fit.is_some(),
             )
         };
         service(self) == service(other) && self.inputs.mappings == other.inputs.mappings
@@ -154,10 +172,19 @@ impl Setup {
     }
 
     pub fn fact(&self, topic: Topic) -> Option<Fact> {
-        self.assumptions
-            .iter()
-            .find(|it| it.topic == topic)
-            .map(fact)
+        let mut fact = fact(
+            self.assumptions
+                .iter()
+                .find(|assumption| assumption.topic == topic)?,
+        );
+        // The sentence on the CPU limit also states the request.
+        if topic == Topic::CpuLimit
+            && fact.basis == study::Basis::Derived
+            && self.given.cpu_request_milli.is_some()
+        {
+            fact.basis = study::Basis::Given;
+        }
+        Some(fact)
     }
 
     /// Each metric once, in the order of the names. It counts as missing if any policy lacks it.
@@ -196,7 +223,25 @@ impl Setup {
                 text: it.text.clone(),
                 remedy: self.remedy(it),
             })
+            .chain(
+                self.link_warning()
+                    .map(|text| Warning { text, remedy: None }),
+            )
             .collect()
+    }
+
+    /// The reason why the advice that a link leads to cannot be applied as it is.
+    fn link_warning(&self) -> Option<String> {
+        let own = &self.members[0];
+        let name = &own.entry.file.as_ref()?.name;
+        if self.is_sample && samples::is_foreign(&own.entry) {
+            return Some(format!(
+                "This link replays {name} on synthetic traffic. Drop a recording of your own service."
+            ));
+        }
+        (own.file.is_none() && own.subject.manifest.is_some()).then(|| {
+            format!("A link does not contain {name}. Drop it to get a diff. Until then, the advice can differ from the sender's.")
+        })
     }
 
     fn remedy(&self, warning: &study::Warning) -> Option<(String, Inputs)> {
@@ -254,7 +299,7 @@ fn prepare(
     recording: &Recording,
     subjects: &[Subject],
     inputs: &mut Inputs,
-) -> Result<Study, StudyError> {
+) -> Result<Study, Failure> {
     let (trace, columns) = (recording.trace(), recording.opened.columns());
     inputs.mappings.retain(|it| match &it.source {
         Source::Column(name) => columns.contains(name),
@@ -270,8 +315,22 @@ fn prepare(
             Err(StudyError::UnknownMetric { name, .. }) => {
                 inputs.mappings.retain(|it| it.metric != name);
             }
-            result => return result,
+            result => return result.map_err(|error| failure(&error)),
         }
+    }
+}
+
+fn failure(error: &StudyError) -> Failure {
+    match error {
+        StudyError::NoCpuRequest => Failure {
+            sentences: vec![
+                "How much CPU does one replica request?".into(),
+                "Enter it below, or drop a Deployment or StatefulSet that has a request for every container.".into(),
+            ],
+            field: Field::Details,
+        },
+        StudyError::NoUnit | StudyError::Capacity { .. } | StudyError::Column { .. } => Failure::new(error, Field::Details),
+        _ => Failure::new(error, Field::Anywhere),
     }
 }
 

@@ -76,8 +76,6 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
         };
         if own.entry.is_from_manifest() && own.entry.is_edited() {
             method.push_str(" You have edited the policy, so this file has only its settings. Copy them into your manifest.");
-        } else if own.entry.is_from_manifest() && own.file.is_none() {
-            method.push_str(" A link does not contain the manifest. Drop it to get a diff.");
         }
         let busiest = results
             .setup

@@ -1,6 +1,7 @@
 // The Scaling workbench as a test sees it: by roles and names.
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
+import { inflateSync } from "node:zlib";
 import { expect } from "@playwright/test";
 
 /** The path of a file in the data sets beside the checkout, which may be absent. */
@@ -16,6 +17,12 @@ export function drop(page, files) {
     document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
   }, Object.entries(files));
 }
+
+/**
+ * All that a link holds.
+ * @param {string} link
+ */
+export const jsonOf = (link) => inflateSync(Buffer.from(link.split("#w3.")[1], "base64url")).toString();
 
 export class Workbench {
   constructor(page) {
@@ -61,6 +68,35 @@ export class Workbench {
     const text = (await this.card("Fleet and demand").textContent()).replaceAll(",", "");
     const [, minutes, seconds = 0] = new RegExp(`${name}(\\d+) min(?: (\\d+) s)?`).exec(text) ?? [];
     return Number(minutes) + seconds / 60;
+  }
+
+  /** Waits until the page has nothing more to compute. It may end with a result, a question or an error. */
+  async idle() {
+    await expect(this.card("Result")).toHaveAttribute("aria-busy", "false");
+    await expect(this.button("Cancel tuning")).toBeHidden();
+  }
+
+  /** The address, once it has caught up with the page. "Advanced" must be open. */
+  async link() {
+    await this.button("Copy link").click();
+    return this.page.url();
+  }
+
+  /**
+   * Opens an address in a browser profile that has none of the files.
+   * @param {string} address
+   */
+  async elsewhere(address) {
+    const context = await this.page.context().browser().newContext({ viewport: this.page.viewportSize() });
+    const other = new Workbench(await context.newPage());
+    await other.advance();
+    await other.page.goto(address);
+    return other;
+  }
+
+  /** The printed command. */
+  command() {
+    return this.card("How the replay works").getByRole("code").last().textContent();
   }
 
   card(name) {

@@ -101,7 +101,7 @@ spec: {template: {spec: {containers: [{name: app, resources: {requests: {cpu: 50
   await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("checkout-2");
   await expect.poll(() => bench.scores()).toContainEqual(expect.objectContaining({ name: "checkout-2", cost }));
   await expect(bench.card("How the replay works")).toContainText("--capacity 100");
-  await bench.set("Added overload", 2);
+  await bench.set("Added overload a day", 2);
   await expect(bench.card("How the replay works")).toContainText("--overload-budget 120s");
 });
 
@@ -134,7 +134,7 @@ test("an operator cancels the tuning, inspects an overload and runs it on the cl
   const decisions = bench.card("Decisions");
   await expect(decisions.getByRole("heading")).toHaveText("Decisions at 2025-06-02 10:01");
   await expect(decisions.getByRole("listitem").first()).toContainText(/checkout4 ready, 6 short.*What would change it/);
-  const link = page.getByRole("link", { name: "Run this on the cluster" });
+  const link = decisions.getByRole("link", { name: "Run this on the cluster" });
   const [popup] = await Promise.all([page.context().waitForEvent("page"), link.click()]);
   await expect(popup.getByText(/^Quorate at 2025-06-02 10:01/)).toBeVisible();
   const lab = new Lab(popup, { isAdvanced: false });
@@ -199,23 +199,23 @@ test("the headline does not say to keep settings that are often overloaded", asy
 test("a new result keeps typed digits, and a reload keeps the files", async ({ bench, page }) => {
   const capacity = page.getByRole("spinbutton", { name: "Capacity of a replica" });
   // In a private window, WebKit refuses to store a File.
-  await page.evaluate(() => {
+  await page.workers()[0].evaluate(() => {
     const { put } = IDBObjectStore.prototype;
-    IDBObjectStore.prototype.put = function (files, key) {
-      return put.call(this, files.get("recording") instanceof File ? Symbol() : files, key);
+    IDBObjectStore.prototype.put = function (value, key) {
+      return put.call(this, value instanceof File ? Symbol() : value, key);
     };
   });
-  await bench.button("An HPA").click();
-  await capacity.fill("100");
   await drop(page, { "week.csv": traffic() });
   await bench.settled("week.csv");
+  await capacity.fill("100");
+  await drop(page, { "hpa.yaml": MANIFEST.replace("minReplicas: 2", "minReplicas: 9 # Raised for the last sale.") });
+  await bench.settled("hpa.yaml");
   expect(await capacity.inputValue()).toBe("100");
   await capacity.press("Enter");
-  await bench.button("Copy link").click();
   await page.reload();
   await bench.settled("week.csv");
   await bench.tuned();
-  await expect(bench.card("Advice")).toContainText("-  minReplicas: 20 # Raised for the last sale.");
+  await expect(bench.card("Advice")).toContainText("-  minReplicas: 9 # Raised for the last sale.");
 });
 
 test("the scores equal those of the command that the page shows", BOTH, async ({ bench }) => {
@@ -229,7 +229,7 @@ test("the scores equal those of the command that the page shows", BOTH, async ({
     await bench.set("Start-up time", startUp);
     await bench.input.setInputFiles(files.toReversed());
     await bench.settled(basename(files[0]));
-    const command = await bench.card("How the replay works").getByRole("code").last().textContent();
+    const command = await bench.command();
     if (process.env.QUORATE_RECORD_WITH) {
       expected[command] = scoresOf(process.env.QUORATE_RECORD_WITH, command, files);
       writeFileSync(SCORES, `${JSON.stringify(expected, null, 2)}\n`);
@@ -266,7 +266,7 @@ function scoresOf(program, command, files) {
 test("the laboratory opens with the whole fleet ready", async ({ bench, page }) => {
   await bench.chart.press("PageUp");
   const ready = await bench.card("Decisions").getByText(/^\d+ ready$/).first().textContent();
-  await page.goto(await page.getByRole("link", { name: "Run this on the cluster" }).getAttribute("href"));
+  await page.goto(await bench.card("Decisions").getByRole("link").getAttribute("href"));
   const lab = new Lab(page);
   await expect(lab.time).toContainText("2:45.000");
   await expect(lab.nodes).toHaveCount(parseInt(ready));
@@ -299,7 +299,7 @@ test("of several recordings, none is ignored without a word", async ({ bench, pa
   const [recording, alerts] = [bench.card("Recording"), page.getByRole("alert")];
   await drop(page, { "shop.csv": steady(6_000, 120), "empty.csv": "", "search.csv": steady(3_000, 24, { from: 60, step: 5 }) });
   await expect(alerts).toContainText([/empty\.csv was not loaded/, /Which recording.*shop\.csv.*search\.csv/]);
-  await expect(recording).toContainText("flash-sale.csv");
+  await expect(recording).toContainText("No recording yet");
   await bench.button("Add them up").click();
   await expect(recording).toContainText(/12, one every 5 min.*110 requests\/s.*Rows of shop\.csv left out.*: 60\./);
   await bench.button("Use only search.csv").click();
@@ -324,7 +324,7 @@ test("doubtful and invalid files are not used until the user decides", async ({ 
   const rows = Array.from({ length: 12 }, (_, hour) => `05/06/2025 ${hour + 8}:00;${hour * 90};${hour * 70}`);
   await drop(page, { "shops.csv": ["Time;north;south", ...rows].join("\n") });
   await bench.button("south").click();
-  await expect(bench.card("Recording")).toContainText("flash-sale.csv");
+  await expect(bench.card("Recording")).toContainText("No recording yet");
   await page.getByRole("button", { name: "5 June 2025" }).click();
   await expect(bench.card("Recording")).toContainText(/south.*2025-06-05 08:00/);
 
@@ -355,24 +355,21 @@ test("the result follows the settings, and a link restores them", async ({ bench
   await expect.poll(async () => (await bench.scores())[0].minutes).toBeGreaterThan(before[0].minutes);
   await page.mouse.up();
   await bench.button("Settings", page.getByRole("group", { name: "Threshold" })).click();
-  await bench.set("Scale in below", 95);
-  await expect(bench.verdict).toContainText("cannot be replayed. Threshold:");
+  await page.getByRole("spinbutton", { name: "Scale in below" }).fill("95");
+  await page.keyboard.press("Enter");
+  await expect(bench.verdict).toContainText(/cannot be replayed.Threshold:/);
   await bench.set("Scale in below", 45);
   await bench.set("Price per replica-hour", 2);
   await drop(page, { "week.csv": traffic() });
   await bench.settled("week.csv");
   const edited = await bench.scores();
 
-  await bench.button("Copy link").click();
-  // Unlike a reload, a new visit has no files.
-  const link = page.url();
-  await page.goto("about:blank");
-  await page.goto(link);
-  await expect(bench.verdict).toContainText("Drop week.csv");
-  await expect(page.getByRole("spinbutton", { name: "Fleet maximum" })).toHaveValue("");
-  await drop(page, { "week.csv": traffic() });
-  await bench.settled("week.csv");
-  expect(await bench.scores()).toEqual(edited);
+  const other = await bench.elsewhere(await bench.link());
+  await expect(other.verdict).toContainText("Drop week.csv");
+  await expect(other.page.getByRole("spinbutton", { name: "Fleet maximum" })).toHaveValue("");
+  await drop(other.page, { "week.csv": traffic() });
+  await other.settled("week.csv");
+  expect(await other.scores()).toEqual(edited);
   await page.goto(page.url().slice(0, -20));
   await expect(page.getByRole("alert")).toContainText("This link cannot be opened.");
 });

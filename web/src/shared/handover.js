@@ -1,9 +1,10 @@
 // Passes dropped files to the page that can open them. They stay in IndexedDB until that page has loaded.
+// The workbench keeps its files there too, by the hash of their contents.
 
 const DOCUMENTS = "documents.html";
 const WORKBENCH = "workbench.html";
-const KEPT = "quorate-workbench-files";
 const KEPT_MS = 24 * 3_600_000;
+const MAX_COPIED_BYTES = 32 << 20;
 
 /** Passes on files that were dropped on the laboratory, except for a scenario and for a trace that it has asked for. */
 export async function routeDrop(files, awaitsTrace) {
@@ -69,30 +70,60 @@ async function handOver(files, page) {
 }
 
 /**
- * Stores the workbench's files for a reload of this tab.
+ * Stores a file of the workbench for reloads and other tabs.
  *
- * @param {Map<string, unknown>} files
+ * @param {string} hash
+ * @param {File} file
+ * @returns {Promise<File>} A copy that later changes on the disk do not affect, unless the file is too large for one.
  */
-export async function keep(files) {
+export async function keepFile(hash, file) {
+  // In a private window, WebKit can store bytes but not a `File`.
+  const bytes = file.size <= MAX_COPIED_BYTES ? await file.arrayBuffer().catch(() => undefined) : undefined;
+  const stored = transact((store) => {
+    store.put(bytes ?? file, `file ${hash}`);
+    return store.put(Date.now(), `used ${hash}`);
+  }).then(deleteExpired).catch(() => {
+    // Without storage, the page asks for the file again after a reload.
+  });
+  // The page must not wait while the browser copies a large file.
+  if (!bytes) return file;
+  await stored;
+  return new File([bytes], file.name);
+}
+
+/**
+ * @param {string} hash
+ * @returns {Promise<File | undefined>} The file that `keepFile` stored, unless it has expired.
+ */
+export async function keptFile(hash) {
   try {
-    // Keys sort by time, so that those of closed tabs can expire.
-    const key = `${Date.now()} ${Math.random()}`;
-    await transact((store) => {
-      const previous = sessionStorage.getItem(KEPT);
-      if (previous) store.delete(previous);
-      store.delete(IDBKeyRange.bound("", String(Date.now() - KEPT_MS)));
-      sessionStorage.setItem(KEPT, key);
-      return store.put(files, key);
-    });
+    await deleteExpired();
+    const contents = await transact((store) => store.get(`file ${hash}`));
+    if (!contents) return undefined;
+    await transact((store) => store.put(Date.now(), `used ${hash}`));
+    return new File([contents], hash);
   } catch {
-    // Without storage, the page asks for the files again after a reload.
+    return undefined;
   }
 }
 
-/** @returns {Promise<Map<string, unknown> | undefined>} What `keep` stored, unless the page was opened afresh. */
-export async function takeKept() {
-  if (performance.getEntriesByType("navigation")[0]?.type === "navigate") return undefined;
-  return transact((store) => store.get(sessionStorage.getItem(KEPT) ?? "")).catch(() => undefined);
+/** Deletes the workbench's files that no tab has opened for a day. */
+function deleteExpired() {
+  const limit = Date.now() - KEPT_MS;
+  return transact((store) => {
+    // The keys of releases up to 0.7.0 start with the time at which they were stored.
+    store.delete(IDBKeyRange.bound("", String(limit)));
+    const request = store.openCursor(IDBKeyRange.bound("used ", "used ~"));
+    request.onsuccess = () => {
+      const cursor = request.result;
+      if (cursor?.value < limit) {
+        store.delete(String(cursor.key).replace("used", "file"));
+        cursor.delete();
+      }
+      cursor?.continue();
+    };
+    return request;
+  });
 }
 
 /** Replaces the stored files, and returns the previous ones. */
@@ -115,6 +146,8 @@ async function transact(work) {
   });
   const transaction = database.transaction("files", "readwrite");
   const request = work(transaction.objectStore("files"));
+  // The connection closes when the transaction has ended.
+  database.close();
   return new Promise((resolve, reject) => {
     transaction.oncomplete = () => resolve(request.result);
     transaction.onabort = () => reject(transaction.error);

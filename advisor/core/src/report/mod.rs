@@ -8,6 +8,8 @@
 
 mod axis;
 mod calendar;
+#[doc(hidden)]
+pub mod figures;
 mod findings;
 mod key;
 mod line;
@@ -42,7 +44,12 @@ impl Report<'_> {
     /// Renders the report as one HTML file. With `findings`, it begins with the headline, assumptions, warnings and
     /// advice of that study.
     pub fn to_html(&self, findings: Option<&Findings>) -> String {
-        page::html(self, findings)
+        page::html(self, findings, None)
+    }
+
+    /// Renders the report like [`Report::to_html`], and adds the costs at `price` dollars for a replica-hour.
+    pub fn to_html_with_costs(&self, findings: Option<&Findings>, price: f64) -> String {
+        page::html(self, findings, Some(price))
     }
 
     /// Renders the charts and the scores as one SVG file, 1,200 units wide.

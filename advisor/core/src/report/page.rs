@@ -13,15 +13,15 @@ use super::text::{Escaped, Markup};
 const STYLE: &str = include_str!("page.css");
 
 /// The whole page.
-pub(super) fn html(report: &Report<'_>, findings: Option<&Findings>) -> String {
+pub(super) fn html(report: &Report<'_>, findings: Option<&Findings>, price: Option<f64>) -> String {
     let keys = keys(report.comparison);
     let mut out = Markup::default();
     head(report, &mut out);
     if let Some(findings) = findings {
-        super::findings::summary(findings, &mut out);
-        super::findings::frontiers(findings, report.comparison, &keys, &mut out);
+        super::findings::summary(findings, price, &mut out);
+        super::findings::frontiers(findings, report.comparison, &keys, price, &mut out);
     }
-    sections::scores(report.comparison, &keys, &mut out);
+    sections::scores(report.comparison, &keys, price, &mut out);
     sections::panels(report.comparison, &keys, &mut out);
     if let Some(sweep) = report.sweep {
         sections::search(sweep, &mut out);
@@ -83,20 +83,20 @@ fn facts(comparison: &Comparison) -> [(&'static str, String); 8] {
         ),
         (
             "peak needs",
-            format!("{} fully used nodes", model.peak_nodes),
+            format!("{} fully used replicas", model.peak_nodes),
         ),
         (
-            "service level",
+            "overload",
             format!(
-                "at most {} % utilization",
+                "CPU above {}%",
                 Milli(u64::from(model.slo_utilization) * 100)
             ),
         ),
-        ("a node starts in", Span(model.start_up).to_string()),
+        ("a replica starts in", Span(model.start_up).to_string()),
         (
             "fleet",
             format!(
-                "{} to {} nodes",
+                "{} to {} replicas",
                 model.bounds.min_nodes(),
                 model.bounds.max_nodes()
             ),

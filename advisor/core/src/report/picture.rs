@@ -138,7 +138,7 @@ fn head(comparison: &Comparison, height: u64, out: &mut Markup) {
     out.put(format_args!(
         "<text class=\"label head\" x=\"{MARGIN}\" y=\"40\">{}</text>\
          <text class=\"tick\" x=\"{MARGIN}\" y=\"62\">{} from {} · largest tick {} requests = {} \
-         nodes at full use · service level at {} % use · a node starts in {}</text>\n",
+         replicas at full use · overload above {}% CPU · a replica starts in {}</text>\n",
         Escaped(&shortened(&trace.name, 90)),
         Span(comparison.duration()),
         Escaped(&Calendar::beginning(&trace.start).beginning_in_full()),
@@ -170,7 +170,7 @@ const fn inner(frame: Frame, height: u64) -> Frame {
 
 fn axes(comparison: &Comparison, keys: &[Key], frame: Frame, out: &mut Markup) {
     frame.card(out);
-    title(frame, "Shortage and cost (ring and number: flips)", out);
+    title(frame, "Overload and cost (ring and number: flips)", out);
     inner(frame, frame.height - 120).open(out);
     scatter::policies(comparison, keys, out);
     out.put(format_args!("</svg>\n"));
@@ -178,8 +178,8 @@ fn axes(comparison: &Comparison, keys: &[Key], frame: Frame, out: &mut Markup) {
 
 /// Right edges of the columns, seen from the left edge of the card.
 const COLUMNS: [(&str, u64); 5] = [
-    ("min short", 276),
-    ("node-hours", 356),
+    ("overload", 276),
+    ("replica-h", 356),
     ("flips", 412),
     ("vs oracle", 480),
     ("beaten by", 552),
@@ -187,9 +187,9 @@ const COLUMNS: [(&str, u64); 5] = [
 
 /// What the columns mean.
 const NOTES: [&str; 3] = [
-    "Short: fewer nodes ready than needed. Flip: a quick reversal of the previous change.",
-    "Vs oracle: extra cost over the cheapest fleet that is never short. Beaten by: policies that",
-    "are at least as good on all three scores and better on one.",
+    "Overload: minutes with too few ready replicas. Flip: a quick reversal of a change.",
+    "Vs oracle: extra cost over the cheapest fleet that is never overloaded. Beaten by: policies",
+    "that are at least as good on all three scores and better on one.",
 ];
 
 fn table(comparison: &Comparison, keys: &[Key], frame: Frame, out: &mut Markup) {
@@ -290,7 +290,7 @@ fn one_panel(panel: &Panel<'_>, frame: Frame, marks: &[DateMark], out: &mut Mark
         Escaped(&shortened(&run.name, 30))
     ));
     out.put(format_args!(
-        "<text class=\"tick\" x=\"{}\" y=\"{}\" text-anchor=\"end\">{} min short · {} node-hours · \
+        "<text class=\"tick\" x=\"{}\" y=\"{}\" text-anchor=\"end\">{} min overload · {} replica-h · \
          {} flips</text>",
         frame.x + frame.width - 16,
         frame.y + 27,

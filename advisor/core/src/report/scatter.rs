@@ -90,9 +90,9 @@ impl Scales {
             ));
         }
         out.put(format_args!(
-            "<text class=\"tick\" x=\"0\" y=\"0\" dy=\"-.8em\">minutes short</text>\
+            "<text class=\"tick\" x=\"0\" y=\"0\" dy=\"-.8em\">minutes of overload</text>\
              <text class=\"tick\" x=\"100%\" y=\"100%\" dy=\"2.9em\" text-anchor=\"end\">\
-             node-hours</text>\
+             replica-hours</text>\
              <text class=\"hint\" x=\"100%\" y=\"0\" dy=\"-.8em\" text-anchor=\"end\">\
              better: down and left</text>"
         ));

@@ -5,39 +5,40 @@ use super::super::comparison::{Comparison, PolicyRun};
 use super::super::sweep::{Search, Sweep};
 use super::Report;
 use super::calendar::Calendar;
+use super::figures::{in_hours, in_minutes};
 use super::key::Key;
-use super::number::{Count, Grouped, Minutes, Percent, Span};
+use super::number::{Count, Grouped, Percent, Span};
 use super::panel::{Lane, Panel, dates, node_axis};
 use super::scatter;
 use super::table;
 use super::text::{Escaped, Markup};
 
 /// The score table and the three axes.
-pub(super) fn scores(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
+pub(super) fn scores(comparison: &Comparison, keys: &[Key], price: Option<f64>, out: &mut Markup) {
     out.put(format_args!(
         "<div class=\"scores\">\n<section class=\"pane\" aria-labelledby=\"axes\">\
-         <h2 id=\"axes\">Shortage, cost and flips</h2><p>Each mark is a policy. \
+         <h2 id=\"axes\">Overload, cost and flips</h2><p>Each mark is a policy. \
          The area of its ring and the number beside its name show its flips. The oracle knows \
-         the load in advance: it is the cheapest fleet that is never short. Both scales are \
+         the load in advance: it is the cheapest fleet that is never overloaded. Both scales are \
          stretched near the oracle.</p><div class=\"box\">\
-         <svg class=\"chart scatter\" role=\"img\" aria-label=\"Minutes short against node-hours; \
+         <svg class=\"chart scatter\" role=\"img\" aria-label=\"Minutes of overload against replica-hours; \
          the numbers are in the table of scores\">"
     ));
     scatter::policies(comparison, keys, out);
     out.put(format_args!(
         "</svg></div></section>\n<section class=\"pane\" aria-labelledby=\"scores\">\
          <h2 id=\"scores\">Scores</h2><p>Lower is better in every column; the best main scores are \
-         marked. A policy is beaten if another is at least as good in minutes short, node-hours \
+         marked. A policy is beaten if another is at least as good in minutes of overload, ready replica-hours \
          and flips, and better in one. Unbeaten policies are different trade-offs.</p>"
     ));
-    table::scores(comparison, keys, out);
+    table::scores(comparison, keys, price, out);
     out.put(format_args!(
-        "<ul class=\"notes\"><li>Minutes short: time with too few ready nodes to serve the \
+        "<ul class=\"notes\"><li>Minutes of overload: time with too few ready replicas to serve the \
          arriving load within the service level.</li><li>Flip: a change that reverses the previous \
-         one within {}.</li><li>θ: missing (U) or surplus (O) nodes per needed node, averaged \
-         over time. τ: share of the time with missing or surplus nodes. υ: share of the time in \
+         one within {}.</li><li>θ: missing (U) or surplus (O) replicas per needed replica, averaged \
+         over time. τ: share of the time with missing or surplus replicas. υ: share of the time in \
          which supply and demand changed in different directions.</li><li>Vs oracle: extra billed \
-         node time compared with the oracle. Both pay for starting nodes.</li></ul></section>\n\
+         replica time compared with the oracle. Both pay for starting replicas.</li></ul></section>\n\
          </div>\n",
         Span(comparison.model.flip_window)
     ));
@@ -58,7 +59,7 @@ pub(super) fn panels(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
          <li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
          <path class=\"starting\" d=\"M0 2H28V10H0Z\"/></svg>starting</li>\
          <li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
-         <path class=\"short\" d=\"M6 1H9V11H6ZM17 1H18V11H17Z\"/></svg>nodes missing</li>\
+         <path class=\"short\" d=\"M6 1H9V11H6ZM17 1H18V11H17Z\"/></svg>replicas missing</li>\
          <li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
          <path class=\"flip\" d=\"M6 1H7V11H6ZM17 1H18V11H17Z\"/></svg>flips</li>\
          <li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
@@ -96,7 +97,7 @@ impl std::fmt::Display for Bucket<'_> {
         ));
         write!(
             f,
-            "Each step covers {span} and shows the peak of needed nodes and the range of ready nodes."
+            "Each step covers {span} and shows the peak of needed replicas and the range of ready replicas."
         )
     }
 }
@@ -106,18 +107,15 @@ fn panel_section(panel: &Panel<'_>, out: &mut Markup) {
     let letter = panel.key.letter;
     out.put(format_args!(
         "<section class=\"pane\" aria-labelledby=\"policy-{letter}\"><h3 id=\"policy-{letter}\">{}\
-         </h3><p class=\"verdict\"><span><b>{}</b> min short</span>\
-         <span><b>{}</b> node-hours</span><span><b>{}</b> {}</span><span>{}</span>\
+         </h3><p class=\"verdict\"><span><b>{}</b> min of overload</span>\
+         <span><b>{}</b> billed replica-hours</span><span><b>{}</b> {}</span><span>{}</span>\
          <span>{}</span></p><div class=\"box\">",
         table::Who {
             run,
             key: panel.key
         },
-        Minutes {
-            time: run.score.under_provisioned,
-            interval: comparison.interval
-        },
-        Grouped(run.score.node_hours),
+        in_minutes(run.score.under_provisioned),
+        in_hours(run.score.billed_node_seconds),
         Grouped(run.score.flips),
         if run.score.flips == 1 {
             "flip"
@@ -125,10 +123,10 @@ fn panel_section(panel: &Panel<'_>, out: &mut Markup) {
             "flips"
         },
         Count(run.score.actions, "change"),
-        Count(run.moments.breach_count, "shortage")
+        Count(run.moments.breach_count, "overload")
     ));
     out.put(format_args!(
-        "<svg class=\"chart plot\" role=\"img\" aria-label=\"{}: needed and ready nodes over time; \
+        "<svg class=\"chart plot\" role=\"img\" aria-label=\"{}: needed and ready replicas over time; \
          the numbers are in the table below\">",
         Escaped(&run.name)
     ));
@@ -162,7 +160,7 @@ fn moments(comparison: &Comparison, run: &PolicyRun, out: &mut Markup) {
             Kept {
                 shown: moments.breaches.len() as u64,
                 of: moments.breach_count,
-                what: "shortage",
+                what: "overload",
                 worst: "worst"
             }
         ));
@@ -239,14 +237,14 @@ pub(super) fn search(sweep: &Sweep, out: &mut Markup) {
         "<ul class=\"legend\"><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
          aria-hidden=\"true\"><path class=\"front\" d=\"M0 2H14V10H28\"/>\
          <circle class=\"on-front\" cx=\"14\" cy=\"6\" r=\"4.5\"/></svg>Pareto front of \
-         minutes short and node-hours</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
+         minutes of overload and replica-hours</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
          aria-hidden=\"true\"><circle class=\"on-flips\" cx=\"14\" cy=\"6\" r=\"3.5\"/></svg>\
          on the front if flips also count</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" \
          aria-hidden=\"true\"><circle class=\"point\" cx=\"14\" cy=\"6\" r=\"2.5\"/></svg>\
          beaten</li><li><svg class=\"swatch-box\" viewBox=\"0 0 28 12\" aria-hidden=\"true\">\
          <path class=\"as-is\" d=\"M14-1L21 6L14 13L7 6Z\"/></svg>original</li></ul>\
-         <div class=\"box\"><svg class=\"chart scatter\" role=\"img\" aria-label=\"Minutes short \
-         against node-hours of all points; the front is in the table below\">"
+         <div class=\"box\"><svg class=\"chart scatter\" role=\"img\" aria-label=\"Minutes of overload \
+         against replica-hours of all points; the front is in the table below\">"
     ));
     super::scatter::search(sweep, out);
     out.put(format_args!("</svg></div>\n<h3>Pareto front</h3>"));
@@ -337,10 +335,10 @@ pub(super) fn method(report: &Report<'_>, keys: &[Key], out: &mut Markup) {
     };
     out.put(format_args!(
         "<ul class=\"notes\"><li>File: {} rows every {}, content hash <code>{}</code>.{}</li>\
-         <li>A decision takes effect at {timing}. A new node is ready {} later. \
-         Surplus nodes are removed at once, starting nodes first.</li>\
+         <li>A decision takes effect at {timing}. A new replica is ready {} later. \
+         Surplus replicas are removed at once, starting replicas first.</li>\
          <li>Each policy is evaluated once per tick. It sees the metrics of its own \
-         fleet, not the recording.</li><li>Unfinished work waits for the next tick. Shortages count only newly \
+         fleet, not the recording.</li><li>Unfinished work waits for the next tick. Overload counts only newly \
          arriving work.</li><li>The replay is deterministic: the same file, policies and options produce \
          an identical report.</li></ul>",
         Grouped(trace.rows),

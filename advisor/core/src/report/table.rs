@@ -5,8 +5,9 @@ use quorate_base::Micros;
 use super::super::comparison::{Breach, Comparison, Explanation, Moment, PolicyRun};
 use super::super::sweep::{Axes, Sweep, plain};
 use super::calendar::Calendar;
+use super::figures::{cost_cell, hours, in_hours, in_minutes};
 use super::key::Key;
-use super::number::{Difference, Grouped, Milli, Minutes, Percent, Range, Span};
+use super::number::{Difference, Grouped, Milli, Percent, Range, Span};
 use super::text::{Escaped, Markup};
 
 /// A chart has more buckets than are easy to read.
@@ -51,16 +52,17 @@ pub(super) fn beaten_by(comparison: &Comparison, keys: &[Key], run: &PolicyRun) 
 }
 
 /// One row per policy, and the oracle.
-pub(super) fn scores(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
-    let headings = [
+pub(super) fn scores(comparison: &Comparison, keys: &[Key], price: Option<f64>, out: &mut Markup) {
+    let mut headings = vec![
         "policy",
-        "minutes short",
-        "node-hours",
+        "minutes of overload",
+        "ready replica-hours",
         "flips",
         "beaten by",
         "actions",
-        "peak nodes",
-        "billed node-h",
+        "most replicas",
+        "billed replica-hours",
+        "cost",
         "vs oracle %",
         "θ<sub>U</sub> %",
         "θ<sub>O</sub> %",
@@ -68,19 +70,21 @@ pub(super) fn scores(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
         "τ<sub>O</sub> %",
         "υ %",
     ];
+    headings.retain(|&heading| heading != "cost" || price.is_some());
     begin(out, "Scores, scrolls sideways", &headings);
     for (run, key) in comparison.policies.iter().zip(keys) {
-        score(comparison, keys, run, *key, out);
+        score(comparison, keys, run, *key, price, out);
     }
     let oracle = &comparison.oracle;
     out.put(format_args!(
         "<tr class=\"floor\"><th scope=\"row\"><span class=\"who\"><svg class=\"swatch-box\" \
          viewBox=\"0 0 28 12\" aria-hidden=\"true\"><path class=\"oracle\" d=\"M8 6H20M14 0V12\"/>\
          </svg><b>Oracle</b></span></th><td>0</td><td>{}</td><td>\u{2013}</td><td>\u{2013}</td>\
-         <td>\u{2013}</td><td>{}</td><td>{}</td><td>0</td>",
-        Grouped(oracle.node_hours),
+         <td>\u{2013}</td><td>{}</td><td>{}</td>{}<td>0</td>",
+        in_hours(oracle.node_seconds),
         Grouped(u64::from(oracle.largest_fleet)),
-        hours(oracle.billed_node_seconds)
+        in_hours(oracle.billed_node_seconds),
+        cost_cell(hours(oracle.billed_node_seconds), price)
     ));
     for _ in 0..5 {
         out.put(format_args!("<td>\u{2013}</td>"));
@@ -89,7 +93,14 @@ pub(super) fn scores(comparison: &Comparison, keys: &[Key], out: &mut Markup) {
     end(out);
 }
 
-fn score(comparison: &Comparison, keys: &[Key], run: &PolicyRun, key: Key, out: &mut Markup) {
+fn score(
+    comparison: &Comparison,
+    keys: &[Key],
+    run: &PolicyRun,
+    key: Key,
+    price: Option<f64>,
+    out: &mut Markup,
+) {
     let score = &run.score;
     let runs = &comparison.policies;
     let least = |axis: fn(&PolicyRun) -> u64| {
@@ -104,21 +115,19 @@ fn score(comparison: &Comparison, keys: &[Key], run: &PolicyRun, key: Key, out: 
         "<tr><th scope=\"row\">{}</th><td{}>{}</td><td{}>{}</td><td{}>{}</td><td>{}</td>",
         Who { run, key },
         least(|run| run.score.under_provisioned.0),
-        Minutes {
-            time: score.under_provisioned,
-            interval: comparison.interval
-        },
+        in_minutes(score.under_provisioned),
         least(|run| run.score.node_seconds),
-        Grouped(score.node_hours),
+        in_hours(score.node_seconds),
         least(|run| run.score.flips),
         Grouped(score.flips),
         beaten_by(comparison, keys, run)
     ));
     out.put(format_args!(
-        "<td>{}</td><td>{}</td><td>{}</td><td>{}</td>",
+        "<td>{}</td><td>{}</td><td>{}</td>{}<td>{}</td>",
         Grouped(score.actions),
         score.largest_fleet,
-        hours(score.billed_node_seconds),
+        in_hours(score.billed_node_seconds),
+        cost_cell(hours(score.billed_node_seconds), price),
         Difference(score.regret)
     ));
     let shares = [
@@ -132,11 +141,6 @@ fn score(comparison: &Comparison, keys: &[Key], run: &PolicyRun, key: Key, out: 
         out.put(format_args!("<td>{}</td>", Percent(share)));
     }
     out.put(format_args!("</tr>"));
-}
-
-/// Node-seconds in node-hours, to the nearest.
-fn hours(node_seconds: u64) -> Grouped {
-    Grouped(node_seconds.saturating_add(1_800) / 3_600)
 }
 
 /// A policy with its letter and its line.
@@ -168,9 +172,9 @@ pub(super) fn series(comparison: &Comparison, run: &PolicyRun, out: &mut Markup)
         "peak requests",
         "needed",
         "ready",
-        "peak requested nodes",
-        "minutes short",
-        "peak missing nodes",
+        "peak requested replicas",
+        "minutes of overload",
+        "peak missing replicas",
         "flips",
         "peak queue",
     ];
@@ -212,10 +216,7 @@ pub(super) fn series(comparison: &Comparison, run: &PolicyRun, out: &mut Markup)
                 most(&series.ready_max).unwrap_or(0)
             ),
             most(&series.ordered_max).unwrap_or(0),
-            Minutes {
-                time: short,
-                interval: comparison.interval
-            },
+            in_minutes(short),
             most(&series.missing_max).unwrap_or(0),
             sum(&series.flips),
             Milli(largest(&series.queue_max_milli).unwrap_or(0))
@@ -229,11 +230,11 @@ pub(super) fn breaches(comparison: &Comparison, breaches: &[Breach], out: &mut M
     let calendar = Calendar::beginning(&comparison.trace.start);
     begin(
         out,
-        "Shortages, scrolls sideways",
+        "Overloads, scrolls sideways",
         &[
             "from",
             "lasted",
-            "peak missing nodes",
+            "peak missing replicas",
             "decision at its start",
         ],
     );
@@ -257,7 +258,7 @@ pub(super) fn moments<'a>(
     out: &mut Markup,
 ) {
     let calendar = Calendar::beginning(&comparison.trace.start);
-    begin(out, label, &["at", "nodes", "ready", "needed", "why"]);
+    begin(out, label, &["at", "replicas", "ready", "needed", "why"]);
     for moment in moments {
         out.put(format_args!(
             "<tr><th scope=\"row\">{}</th><td>{} \u{2192} {}</td><td>{}</td><td>{}</td>\
@@ -292,7 +293,7 @@ pub(super) fn points(
     places: impl Iterator<Item = usize>,
     out: &mut Markup,
 ) {
-    let axes = ["minutes short", "node-hours", "flips"];
+    let axes = ["minutes of overload", "replica-hours", "flips"];
     let mut headings: Vec<String> = vec![String::from("point"), String::from("front")];
     headings.extend(
         sweep
@@ -325,25 +326,22 @@ pub(super) fn points(
         for value in &point.values {
             out.put(format_args!("<td>{}</td>", Escaped(&plain(value))));
         }
-        put_axes(sweep, Some(&point.axes), out);
+        put_axes(Some(&point.axes), out);
         if sweep.split.is_some() {
-            put_axes(sweep, point.test.as_ref(), out);
+            put_axes(point.test.as_ref(), out);
         }
         out.put(format_args!("</tr>"));
     }
     end(out);
 }
 
-fn put_axes(sweep: &Sweep, axes: Option<&Axes>, out: &mut Markup) {
+fn put_axes(axes: Option<&Axes>, out: &mut Markup) {
     match axes {
         None => out.put(format_args!("<td></td><td></td><td></td>")),
         Some(axes) => out.put(format_args!(
             "<td>{}</td><td>{}</td><td>{}</td>",
-            Minutes {
-                time: axes.under_provisioned,
-                interval: sweep.interval
-            },
-            Grouped(axes.node_hours),
+            in_minutes(axes.under_provisioned),
+            in_hours(axes.node_seconds),
             Grouped(axes.flips)
         )),
     }

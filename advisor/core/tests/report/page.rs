@@ -1,7 +1,7 @@
 //! Reports: whole, escaped, without scripts, and the same to the byte.
 
 use quorate_advisor::comparison::{Comparison, ComparisonOptions, Recording, compare};
-use quorate_advisor::report::Report;
+use quorate_advisor::report::{Report, figures};
 use quorate_advisor::sweep::{Setting, Split, Sweep, SweepOptions, sweep};
 use quorate_traces::{Refinement, Trace};
 
@@ -126,13 +126,33 @@ fn what_is_in_the_charts_is_in_the_tables() {
     let [html, svg] = both(&comparison, None, "");
     for run in &comparison.policies {
         let hours = run.score.node_hours.to_string();
-        assert!(html.contains(&format!(">{hours}</td>")), "{hours}");
+        assert!(html.contains(&cell(run.score.node_seconds)), "{hours}");
         assert!(svg.contains(&format!(">{hours}</text>")), "{hours}");
         assert!(html.contains(&format!("{} over time, scrolls sideways", run.name)));
     }
     assert_eq!(html.matches("class=\"chart plot\"").count(), 3);
     assert_eq!(html.matches("<summary>Table</summary>").count(), 3);
-    assert!(html.contains(&format!(">{}</td>", comparison.oracle.node_hours)));
+    assert!(html.contains(&cell(comparison.oracle.node_seconds)));
+}
+
+fn cell(seconds: u64) -> String {
+    format!(">{}</td>", figures::decimal(figures::hours(seconds), 1))
+}
+
+#[test]
+fn a_price_adds_a_cost_to_every_row_of_the_scores() {
+    let comparison = compared(&flash_day("flash_day.csv"), ComparisonOptions::default());
+    let report = Report {
+        comparison: &comparison,
+        sweep: None,
+        command: "",
+    };
+    assert!(!report.to_html(None).contains("<td>$"));
+    let html = report.to_html_with_costs(None, 2.0);
+    assert!(is_balanced(&html));
+    assert_eq!(html.matches("<td>$").count(), comparison.policies.len() + 1);
+    let hours = figures::hours(comparison.oracle.billed_node_seconds);
+    assert!(html.contains(&format!("<td>${}</td>", figures::decimal(2.0 * hours, 2))));
 }
 
 #[test]
