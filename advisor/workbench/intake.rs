@@ -284,7 +284,7 @@ impl Intake<'_> {
             spare.push(file.clone());
             self.notices.push(Problem::notice(
                 format!("{} is not used yet.", file.name),
-                "It has a workload, but no autoscaler here needs it. Drop the autoscaler whose `scaleTargetRef` names it.",
+                "No autoscaler here needs its workload. Drop the one whose `scaleTargetRef` names it.",
             ));
         }
     }

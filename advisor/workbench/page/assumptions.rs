@@ -237,7 +237,8 @@ pub fn model(state: State) -> impl IntoView {
                 .to_owned()
         } else {
             format!(
-                "With `--json`, this command prints the same scores. First export these as JSON, without advice: {names}."
+                "With `--json`, this command prints the same scores. \
+                 First export these as JSON, without advice: {names}."
             )
         }))
     };

@@ -74,7 +74,8 @@ pub fn card(state: State) -> impl IntoView {
                 {button(IconName::Down, "Download", save)}
                 {button(IconName::File, "Copy", move || state.copy(state.export.get_untracked().text, "Copied."))}
                 <span class="sub">
-                    {move || state.export.read().file.clone()}" has only the autoscaler. Do not replace your file with it."
+                    {move || state.export.read().file.clone()}
+                    " has only the autoscaler. Do not replace your file with it."
                 </span>
             </div>
         </section>

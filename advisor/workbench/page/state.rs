@@ -75,8 +75,7 @@ pub struct State {
     last_job: StoredValue<u32>,
     /// The replies to earlier jobs are about other files, and are ignored.
     first_job: StoredValue<u32>,
-    /// Counts drops. A file can be new to the worker although the settings name it already.
-    drops: RwSignal<u32>,
+    repetitions: RwSignal<u32>,
 }
 
 #[derive(Default)]
@@ -112,7 +111,7 @@ impl State {
             first_version: settings.first_version(),
         });
         Effect::new(move |earlier: Option<Job>| {
-            state.drops.track();
+            state.repetitions.track();
             state.last_job.update_value(|id| *id += 1);
             let job = Job {
                 id: state.last_job.get_value(),
@@ -333,6 +332,11 @@ impl State {
         });
     }
 
+    /// Sends the job again although it has not changed.
+    pub fn repeat_job(self) {
+        *self.repetitions.write() += 1;
+    }
+
     /// Sends a job. The figures of the `earlier` one stay until the answer, unless they are about other files.
     fn begin(self, job: &Job, earlier: Option<&Job>) {
         let own_file = |job: &Job| job.policies.first().and_then(|own| own.file.clone());
@@ -392,7 +396,8 @@ impl State {
     fn take(self, dropped: &Dropped) {
         let earlier = self.settings.read_untracked().own.clone();
         self.change_files(|settings| settings.take(dropped));
-        *self.drops.write() += 1;
+        // A file can be new to the worker although the settings name it already.
+        self.repeat_job();
         let (count, own) = (
             dropped.autoscalers.len(),
             self.settings.read_untracked().own.clone(),

@@ -34,11 +34,14 @@ impl Phase {
 
 pub fn start_when_settled(state: State) {
     let accepts_guess = state.setting(|settings| settings.accepts_guess);
-    // A link or the history can change this answer and nothing else.
-    Effect::new(move || {
-        if accepts_guess.get() == (state.phase.get_untracked() == Phase::Asking) {
-            state.phase.set(Phase::Waiting);
+    // A link can change this answer and nothing else. Advice must then appear or disappear with it.
+    Effect::new(move |accepted: Option<bool>| {
+        let is_asking = state.phase.get_untracked() == Phase::Asking;
+        let accepts = accepts_guess.get();
+        if accepts && is_asking || !accepts && accepted == Some(true) {
+            state.repeat_job();
         }
+        accepts
     });
     // Dropping the previous timer cancels it.
     Effect::new(move |_: Option<Option<Timeout>>| {

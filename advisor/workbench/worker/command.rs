@@ -115,8 +115,8 @@ fn exported_pod(setup: &Setup) -> Pod {
     setup.members[0].entry.pod
 }
 
-/// The limit that gives a replica the CPU of `pod`. No option says that there is none, but the model treats 1,000 times the
-/// request as none.
+/// The limit that gives a replica the CPU of `pod`. No option says that there is none, but the model treats
+/// 1,000 times the request as none.
 fn limit(pod: Pod, inputs: &Inputs) -> Option<u64> {
     let request = inputs.cpu_request_milli.or(pod.cpu_request_milli);
     pod.cpu_limit_milli.or(request

@@ -240,7 +240,10 @@ impl Setup {
             ));
         }
         (own.file.is_none() && own.subject.manifest.is_some()).then(|| {
-            format!("A link does not contain {name}. Drop it to get a diff. Until then, the advice can differ from the sender's.")
+            format!(
+                "A link does not contain {name}. Drop it to get a diff. \
+                 Until then, the advice can differ from the sender's."
+            )
         })
     }
 
@@ -329,7 +332,9 @@ fn failure(error: &StudyError) -> Failure {
             ],
             field: Field::Details,
         },
-        StudyError::NoUnit | StudyError::Capacity { .. } | StudyError::Column { .. } => Failure::new(error, Field::Details),
+        StudyError::NoUnit | StudyError::Capacity { .. } | StudyError::Column { .. } => {
+Failure::new(error, Field::Details)
+}
         _ => Failure::new(error, Field::Anywhere),
     }
 }

@@ -17,11 +17,12 @@ const RECORDED = JSON.parse(readFileSync(SCORES, "utf8"));
 const PROGRAM = process.env.QUORATE_RECORD_WITH;
 const SEEDS = Number(process.env.QUORATE_SEEDS ?? Object.keys(RECORDED).length);
 const STEPS = 12;
+const ROUNDING = { maximumFractionDigits: 1, roundingMode: "halfEven", useGrouping: false };
 
 const FILES = {
-  "cpu.csv": cpu(12),
-  "load.csv": recording("requests", (wave) => Math.round(wave * 300), 12),
-  "shops.csv": recording("north,south", (wave) => [Math.round(wave * 9_000), Math.round(wave * 700)], 12),
+  "cpu.csv": cpu(),
+  "load.csv": recording("requests", (wave) => Math.round(wave * 300)),
+  "shops.csv": recording("north,south", (wave) => [Math.round(wave * 9_000), Math.round(wave * 700)]),
   "web.yaml": hpa(),
   "deploy.yaml": deployment(500),
   "api.yaml": joined(hpa({ name: "api", target: 60 }), deployment(250, "api")),
@@ -97,7 +98,10 @@ function actions(bench, pick) {
   };
   const choose = async () => own.selectOption({ label: pick(await own.getByRole("option").allTextContents()) });
   const inspect = async () => (await bench.chart.isVisible()) && bench.chart.press(pick(["+", "PageUp"]));
-  const back = async () => page.url().includes("#") && (await page.evaluate(() => navigation.canGoBack)) && page.goBack();
+  const back = () => page.evaluate(() => navigation.canGoBack && new Promise((resolve) => {
+    addEventListener("hashchange", () => resolve());
+    history.back();
+  }));
   const sample = () => bench.button("Flash sale").click();
   return [dropFiles, dropFiles, dropFiles, dropFiles, answer, answer, answer, type, type, type, choose, inspect]
     .concat([back, () => page.reload(), pick([sample, choose])]);
@@ -138,7 +142,7 @@ async function runCommand(bench, folder) {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const env = { ...process.env, PATH: `${dirname(PROGRAM)}:${process.env.PATH}` };
   const { policies } = JSON.parse(execSync(`${command} --json`, { cwd: folder, env, stdio: "pipe" }));
-  const format = new Intl.NumberFormat("en", { maximumFractionDigits: 1, roundingMode: "halfEven", useGrouping: false });
+  const format = new Intl.NumberFormat("en", ROUNDING);
   return policies.map(({ under_provisioned_min: minutes, node_hours: hours, flips, largest_fleet: largest }) =>
     [format.format(minutes), Math.round(hours * 10) / 10, flips, largest].join(" "));
 }
@@ -152,16 +156,15 @@ for (let seed = 1; seed <= SEEDS; seed += 1) {
     const choices = actions(bench, pick);
     for (let step = 0; step < STEPS; step += 1) {
       await pick(choices)();
-      await bench.idle();
+      await bench.replayed();
     }
     const link = await bench.link();
 
     // A fresh profile has seen none of the earlier files, so it shows whether one of them left a trace.
     const other = await bench.elsewhere(link);
-    await other.idle();
     const named = Object.keys(FILES).filter((name) => jsonOf(link).includes(`"name":"${name}"`));
     for (const name of named) await give(other, [name]);
-    await other.idle();
+    for (const each of [bench, other]) await expect(each.button("Cancel tuning")).toBeHidden();
     await expect(async () => expect(await shown(other)).toEqual(await shown(bench))).toPass({ timeout: 60_000 });
     const expected = await shown(other);
     await other.page.context().close();

@@ -38,9 +38,9 @@ export const joined = (...documents) => documents.join("---\n");
  * A daily wave in rows of five minutes.
  * @param {string} heading The names of the columns after the time.
  * @param {(wave: number) => number | number[]} load Maps the wave, which runs from 2 to 7, to a row's values.
- * @param {number} [hours]
+ * @param {number} [hours] The default is just enough for advice, which keeps the tuning short.
  */
-export function recording(heading, load, hours = 48) {
+export function recording(heading, load, hours = 13) {
   const row = (_, index) => `${1_740_960_000 + 300 * index},${load(4.5 - 2.5 * Math.cos((300 * index) / 13_751))}`;
   return [`time,${heading}`, ...Array.from({ length: 12 * hours }, row)].join("\n");
 }

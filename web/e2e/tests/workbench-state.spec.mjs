@@ -74,7 +74,7 @@ test("a link keeps the chosen autoscaler and its edits, and notices other files"
   await expect(same.page.getByRole("alert")).toHaveCount(0);
 
   const other = await bench.elsewhere(link);
-  await drop(other.page, { "cpu.csv": cpu(24), "all.yaml": `# Mine.\n${manifest}` });
+  await drop(other.page, { "cpu.csv": cpu(14), "all.yaml": `# Mine.\n${manifest}` });
   await expect(other.page.getByRole("alert")).toContainText([/^cpu\.csv differs/, /^all\.yaml differs/]);
   await expect(own(other)).toHaveValue("api");
 });
@@ -151,21 +151,21 @@ test("the sample's HPA is not replayed on the user's recording", async ({ bench,
 test("a CPU recording asks for the request, which does not reach the next service", CI, async ({ bench, page }) => {
   await page.getByRole("button", { name: "Advanced" }).click();
   await bench.card("Recording").locator("summary").click();
-  await drop(page, { "cpu.csv": cpu(), "web.yaml": hpa() });
+  await drop(page, { "cpu.csv": cpu(48), "web.yaml": hpa() });
   await expect(bench.verdict).toContainText("How much CPU does one replica request?");
   await expectNoFigures(bench);
   await expect(page.getByRole("spinbutton", { name: "CPU request" })).toBeInViewport();
   await bench.set("CPU request", 500);
-  await expect(figures(bench)).toContainText("Cost$99.99");
+  await expect(figures(bench)).toContainText("Cost$95.15");
 
   const api = { "api.yaml": joined(hpa({ name: "api" }), deployment(250, "api")) };
-  for (const files of [api, { ...api, "api.csv": `${cpu()}\n` }]) {
+  for (const files of [api, { ...api, "api.csv": `${cpu(48)}\n` }]) {
     await drop(page, files);
     await bench.settled(Object.keys(files).at(-1));
-    await expect(figures(bench)).toContainText("Cost$99.98");
+    await expect(figures(bench)).toContainText("Cost$158.38");
     await expect(bench.card("Recording")).toContainText("derived A replica requests 250m");
     await page.goBack();
-    await expect(figures(bench)).toContainText("Cost$99.99");
+    await expect(figures(bench)).toContainText("Cost$95.15");
   }
 });
 

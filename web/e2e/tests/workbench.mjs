@@ -70,10 +70,10 @@ export class Workbench {
     return Number(minutes) + seconds / 60;
   }
 
-  /** Waits until the page has nothing more to compute. It may end with a result, a question or an error. */
-  async idle() {
+  /** Waits until the page has scores, a question or an error. It may still be tuning. */
+  async replayed() {
     await expect(this.card("Result")).toHaveAttribute("aria-busy", "false");
-    await expect(this.button("Cancel tuning")).toBeHidden();
+    await expect(this.card("Result").filter({ hasNotText: "Tuning: " }).getByText("Cancel tuning")).toBeHidden();
   }
 
   /** The address, once it has caught up with the page. "Advanced" must be open. */
@@ -91,6 +91,7 @@ export class Workbench {
     const other = new Workbench(await context.newPage());
     await other.advance();
     await other.page.goto(address);
+    await other.replayed();
     return other;
   }
 
