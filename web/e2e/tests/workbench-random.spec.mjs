@@ -148,7 +148,7 @@ async function runCommand(bench, folder) {
 }
 
 for (let seed = 1; seed <= SEEDS; seed += 1) {
-  test(`random actions can be restored, shared and run as a command: seed ${seed}`, seed === 1 ? CI : {}, async ({
+  test(`random actions can be restored, shared and run as a command: seed ${seed}`, seed === 3 ? CI : {}, async ({
     page,
   }, info) => {
     const [{ complaints }, bench, pick] = [new Lab(page), new Workbench(page), picker(seed)];
