@@ -111,7 +111,7 @@ test("it asks the engine for nothing while it is paused or out of view", BOTH, a
   expect(await requestsInThirtyFrames(page)).toBe(0);
   await dashboard.button("Play").click();
   await expect.poll(() => requestsInThirtyFrames(page)).toBeGreaterThan(0);
-  await page.getByRole("heading", { name: "The same merge in code" }).scrollIntoViewIfNeeded();
+  await page.getByRole("link", { name: "Open the three devices" }).scrollIntoViewIfNeeded();
   await expect.poll(() => requestsInThirtyFrames(page)).toBe(0);
   await dashboard.sentence.scrollIntoViewIfNeeded();
   await expect.poll(() => requestsInThirtyFrames(page)).toBeGreaterThan(0);
@@ -136,11 +136,74 @@ test("Install scrolls to its box, and a link to the devices scrolls to them", as
   await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("/");
   await page.getByRole("link", { name: "Install", exact: true }).click();
-  await expect(page.getByRole("button", { name: "Copy" })).toBeInViewport();
+  await expect(page.getByRole("button", { name: "Copy" }).first()).toBeInViewport();
   await expect(page).toHaveURL(/\/$/);
   await page.goto("about:blank");
   await page.goto("/#d1.AA");
   await expect(page.getByLabel("Text on Laptop")).toBeInViewport();
+});
+
+test("a double click cuts off, raises the load and removes once", async ({ page }) => {
+  const dashboard = new Dashboard(page);
+  await dashboard.open("/#c1.&t=30000000&paused");
+  // The delay lets the first click change the button.
+  for (const name of ["Cut off n3", "Raise the load", "Remove pear on n2", /Cut off n4$/, "Pause"]) {
+    await dashboard.button(name).dblclick({ delay: 120 });
+  }
+  await expect(dashboard.button("Play")).toBeVisible();
+  await expect(page).toHaveURL(/#c1\.\d+\.cut\.3,\d+\.load\.520,\d+\.remove\.2\.pear,\d+\.cut\.4&t=/);
+});
+
+test("each Copy button copies only the code of the chosen language", async ({ page, context }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  const copied = async (listing) => {
+    await listing.getByRole("button", { name: /^Cop/ }).click();
+    await expect(listing.getByRole("button", { name: "Copied" })).toBeVisible();
+    return page.evaluate(() => navigator.clipboard.readText());
+  };
+  const expectCopies = async (command, program) => {
+    await expect.poll(() => copied(page.locator(".command"))).toMatch(command);
+    await expect(page.getByRole("article")).toHaveCount(3);
+    for (const sample of await page.getByRole("article").all()) await expect.poll(() => copied(sample)).toMatch(program);
+  };
+  await page.goto("/");
+  await expectCopies(/^npm install/, /^import .*\);$/s);
+  await page.locator("label", { hasText: "Rust" }).click();
+  await page.reload();
+  await expectCopies(/^cargo add/, /^use std.*Box<dyn Error>.*\}$/s);
+});
+
+test.describe(() => {
+  test.use({ hasTouch: true, isMobile: true });
+
+  for (const height of [720, 664]) {
+    test(`a phone of 390×${height} opens with a hint and the buttons, and its nodes take taps`, async ({ page }) => {
+      const dashboard = new Dashboard(page);
+      await page.setViewportSize({ width: 390, height });
+      await dashboard.open("/#c1.&t=30000000&paused");
+      await expect(page.getByText("Press a button to take over.")).toBeInViewport({ ratio: 1 });
+      await expect(dashboard.button("Crash the leader")).toBeInViewport({ ratio: 1 });
+      await dashboard.button(/Cut off n2$/).tap();
+      await expect(page.getByText("Tap an element or a name.")).toBeVisible();
+      // A finger may miss the icon.
+      const { x, y } = await dashboard.button("Remove apple on n1").boundingBox();
+      await page.touchscreen.tap(x - 4, y - 4);
+      await expect(page).toHaveURL(/\.cut\.2,\d+\.remove\.1\.apple&/);
+    });
+  }
+});
+
+test("the page's memory is flat over 20 tours", async ({ page }) => {
+  const dashboard = new Dashboard(page);
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await dashboard.open();
+  const bytesAfter = async (tours) => {
+    for (let step = 0; step < 6 * tours; step += 1) await dashboard.advance(15);
+    return page.evaluate(async () => (await (await import("/quorate-web.js")).default()).memory.buffer.byteLength);
+  };
+  const early = await bytesAfter(2);
+  // Memory grows in pages of 64 KiB, and the first tours may have ended just below the next.
+  expect((await bytesAfter(20)) - early).toBeLessThanOrEqual(65_536);
 });
 
 for (const [colorScheme, width] of [["light", 1440], ["dark", 1440], ["light", 360]]) {

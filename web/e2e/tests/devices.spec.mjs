@@ -70,6 +70,13 @@ test("offline edits and an undo merge, by keyboard, and the link reproduces them
   }).toPass();
 });
 
+test("the Copy button copies the code without its output", async ({ page, context }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.goto("/documents.html");
+  await page.locator(".listing").getByRole("button", { name: "Copy" }).click();
+  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^import .*toString\(\)\);$/s);
+});
+
 test("typed text survives a reload at any moment, and a visit to the dashboard", CI, async ({ page }) => {
   await openUntouched(page);
   await typeAt(page, "Phone", 0, "Two sentences. Typed without a pause. ");

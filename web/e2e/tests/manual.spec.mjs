@@ -18,6 +18,21 @@ test("a search by keyboard loads the index, forgives a typo and opens the sectio
   await expect(page).toHaveURL(/manual\/guides\/workbench\.html#limits$/);
 });
 
+test("a question finds other forms of its words, and a short word matches only itself", async ({ page }) => {
+  await page.goto("/manual/index.html");
+  await page.keyboard.press("/");
+  const dialog = page.getByRole("dialog");
+  for (const query of ["how to prune a set from JavaScript", "prune set javascript", "pruned sets in Rust"]) {
+    await dialog.getByRole("searchbox").fill("");
+    await expect(dialog.getByRole("link")).toHaveCount(0);
+    await dialog.getByRole("searchbox").fill(query);
+    await expect(dialog.getByRole("link").first(), query).toContainText("Pruning a set");
+  }
+  await dialog.getByRole("searchbox").fill("a");
+  await expect(dialog.locator("mark").first()).toHaveText(/^a$/i);
+  await expect(dialog.locator("mark").filter({ hasNotText: /^a$/i })).toHaveCount(0);
+});
+
 test("on a phone, the tree, a copy button and the theme switch work and are accessible", BOTH, async ({ page }) => {
   const violations = async () => (await new AxeBuilder({ page }).analyze()).violations;
   await page.setViewportSize({ width: 360, height: 740 });

@@ -3,19 +3,21 @@
 use leptos::prelude::*;
 use quorate_sim::EventRow;
 
-use super::parts::{fruit, redrawn, text};
+use super::parts::{fruit, on_single_click, redrawn, text};
 use super::session::Session;
-use crate::protocol::dashboard::{Request, Sentence};
+use crate::protocol::dashboard::{Progress, Sentence};
 use crate::shared::icon::{Icon, IconName};
 
 /// Draws the sentence that describes the latest event, and the buttons that control the tour.
 pub(super) fn sentence(session: Session) -> AnyView {
     let is_taken_over = Memo::new(move |_| session.with(|view| view.is_taken_over));
+    let progress = move || session.with(|view| view.progress);
     let hint = text(move || {
-        let hint = if is_taken_over.get() {
-            "Click an element or a name."
-        } else {
-            "This is a tour. Press a button to take over."
+        let hint = match (is_taken_over.get(), session.is_touch.get()) {
+            _ if progress() != Progress::Live => "",
+            (false, _) => "This is a tour. Press a button to take over.",
+            (true, false) => "Click an element or a name.",
+            (true, true) => "Tap an element or a name.",
         };
         hint.into()
     });
@@ -39,7 +41,12 @@ pub(super) fn sentence(session: Session) -> AnyView {
         // The replay button is about to be hidden, so move the focus to the pause button. If that fails, the page gets
         // the focus.
         let _ = pause.get_untracked().map(|button| button.focus());
-        session.play(Request::Replay);
+        session.replay();
+    };
+    let toggle = move || {
+        if progress() != Progress::Ended {
+            session.toggle_playing();
+        }
     };
     view! {
         <p class="say" aria-atomic="true" aria-live=move || session.is_engaged().then_some("polite")>
@@ -50,7 +57,13 @@ pub(super) fn sentence(session: Session) -> AnyView {
             <button class="btn small" type="button" hidden=move || !is_taken_over.get() on:click=replay>
                 "Replay the tour"
             </button>
-            <button class="btn small pause" type="button" node_ref=pause on:click=move |_| session.toggle_playing()>
+            <button
+                class="btn small pause"
+                type="button"
+                aria-disabled=move || (progress() == Progress::Ended).then_some("true")
+                node_ref=pause
+                on:click=on_single_click(toggle)
+            >
                 <Icon name=icon />
                 {label}
             </button>

@@ -1,4 +1,4 @@
-// Starts the dashboard, and fills its placeholder until it runs. Trunk inlines it.
+// Starts the dashboard, fills its placeholder until it runs, and keeps its value. Trunk inlines it.
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -6,10 +6,56 @@ const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 /** Each part that the module fills, with a copy of its placeholder. */
 const placeholders = [...document.querySelectorAll("#dashboard .slot")].map((it) => [it, it.cloneNode(true)]);
 let hasFailed = false;
+/** The latest value, and whether the address may show it. The tour leaves the address empty. */
+let latest = { value: "", isTakenOver: false };
+/** What the address shows. */
+let fragment = location.hash.slice(1);
 
+window.quorateDashboard = { attach, keep, leave };
 window.quorateFailed = (_title, detail) => fail(detail);
 
 if (!window.quorateOtherPage()) begin();
+
+/** @param {(value: string) => void} open */
+function attach(open) {
+  open(window.quorateAddress.read());
+  addEventListener("hashchange", () => {
+    fragment = location.hash.slice(1);
+    if (!window.quorateOtherPage()) open(fragment);
+  });
+  // The visitor may be about to copy the address.
+  addEventListener("blur", updateAddress);
+}
+
+/**
+ * Stores every value for this tab. The address follows only notable ones, because browsers list each in their history.
+ *
+ * @param {string} value
+ * @param {boolean} isTakenOver
+ * @param {boolean} isNotable
+ */
+function keep(value, isTakenOver, isNotable) {
+  // A change of the address could cancel the redirection to another page.
+  if (window.quorateOtherPage()) return;
+  latest = { value, isTakenOver };
+  if (!isTakenOver) fragment = "";
+  else if (isNotable || withoutTime(value) !== withoutTime(fragment)) fragment = value;
+  window.quorateAddress.write(value, fragment);
+}
+
+/** @param {string} value */
+function withoutTime(value) {
+  return value.replace(/&t=\d+/, "");
+}
+
+function updateAddress() {
+  if (latest.isTakenOver) keep(latest.value, true, true);
+}
+
+function leave() {
+  updateAddress();
+  window.quorateAddress.leave();
+}
 
 function begin() {
   if (!navigator.connection?.saveData) return load();

@@ -1,5 +1,7 @@
 // The home page around the dashboard: dropped files and the install box. Trunk inlines it.
 
+const LANGUAGE = "quorate.language";
+
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
@@ -18,14 +20,11 @@ byId("to-install").addEventListener("click", (event) => {
   byId("install").focus({ preventScroll: true });
 });
 
-byId("copy").addEventListener("click", async () => {
-  const command = [...document.querySelectorAll(".command code")].find((code) => code.getClientRects().length > 0);
-  if (!command) return;
-  try {
-    await navigator.clipboard.writeText(command.textContent);
-    byId("copy").textContent = "Copied";
-    setTimeout(() => (byId("copy").textContent = "Copy"), 2_000);
-  } catch {
-    getSelection()?.selectAllChildren(command);
-  }
-});
+// The samples keep their language after a reload, and after a visit to a guide.
+try {
+  const rust = /** @type {HTMLInputElement} */ (byId("rust"));
+  if (sessionStorage.getItem(LANGUAGE) === "rust") rust.checked = true;
+  byId("install").addEventListener("change", () => sessionStorage.setItem(LANGUAGE, rust.checked ? "rust" : ""));
+} catch {
+  // Without storage, the page opens with JavaScript.
+}

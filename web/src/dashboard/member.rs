@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use quorate_base::NodeId;
 
 use super::cursor::Stop;
-use super::parts::{icon, redrawn, text};
+use super::parts::{icon, on_single_click, redrawn, text};
 use super::session::Session;
 use crate::format;
 use crate::protocol::dashboard::{Condition, Control, Element, Item, Node, Rank, View};
@@ -12,7 +12,7 @@ use crate::protocol::dashboard::{Condition, Control, Element, Item, Node, Rank, 
 /// The CPU usage at which the gauge turns red, in thousandths.
 const HOT_CPU_PERMILLE: u32 = 800;
 
-/// Looks up a node. A stopped node leaves the view a moment before its DOM elements are removed, so it can be missing.
+/// Looks up a node. A stopped node is missing, although the ring keeps its DOM elements.
 fn find_node(view: &View, id: NodeId) -> Option<&Node> {
     view.nodes.iter().find(|node| node.id == id)
 }
@@ -128,11 +128,10 @@ fn gauge((cpu, queue): (u32, u64)) -> AnyView {
 fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
     let Stop { node: id, element } = stop;
     let control = move || {
-        let control = session.with(|view| match element {
+        session.with(|view| match element {
             Some(element) => find_item(view, id, element).and_then(|(_, control)| control),
             None => find_node(view, id)?.control,
-        });
-        control.filter(|_| !session.is_narrow.get())
+        })
     };
     let label = text(move || session.with(|view| label(view, stop, control()).unwrap_or_default()));
     let tooltip = text(move || control().map(describe).unwrap_or_default());
@@ -146,9 +145,8 @@ fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
             aria-label=label
             aria-disabled=move || tooltip.read().is_empty().then_some("true")
             hidden=move || label.read().is_empty()
-            disabled=move || session.is_narrow.get()
             on:focus=move |_| session.cursor.set(stop)
-            on:click=move |_| session.act(control())
+            on:click=on_single_click(move || session.act(control()))
         >
             {content}
         </button>

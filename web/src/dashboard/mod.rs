@@ -3,6 +3,7 @@
 //! The engine produces all text and data, and these views only draw it. `index.html` has the static parts, and a
 //! placeholder in each slot that a view fills.
 
+mod address;
 mod caption;
 mod chart;
 mod cursor;
@@ -18,7 +19,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 
-use crate::protocol::dashboard::{Frame, Purpose, Request};
+use crate::protocol::dashboard::{Frame, Purpose};
 use crate::shared::connection::Connection;
 use crate::subject::Subject;
 use session::Session;
@@ -39,7 +40,7 @@ pub(crate) fn start(engine: &Connection, root: &Element) {
         }
     });
     session.pause_while_hidden(root);
-    engine.send(&Request::Look);
+    address::attach(move |value| session.open(value));
 }
 
 fn mount(session: Session) {

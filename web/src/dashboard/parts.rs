@@ -1,5 +1,6 @@
 //! Small views and reactive helpers that several parts of the dashboard use.
 
+use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
 use super::session::Session;
@@ -32,14 +33,18 @@ pub(super) fn dynamic(draw: Box<dyn FnMut() -> AnyView + Send>) -> AnyView {
     draw.into_any()
 }
 
-/// Draws a list. An item keeps its DOM elements, and therefore the focus, while its key is in the list.
-pub(super) fn keyed(
-    keys: Box<dyn Fn() -> Vec<u64> + Send + Sync>,
-    draw: std::sync::Arc<dyn Fn(u64) -> AnyView + Send + Sync>,
-) -> AnyView {
-    let keys = Memo::new(move |_| keys());
-    view! { <For each=move || keys.get() key=|key| *key children=move |key| draw(key) /> }
-        .into_any()
+/// Returns a click handler that ignores the second click of a double click, which would undo the first.
+pub(super) fn on_single_click(handle: impl Fn() + 'static) -> impl Fn(MouseEvent) + 'static {
+    move |event| {
+        if !is_repeated(&event) {
+            handle();
+        }
+    }
+}
+
+/// Whether a click is a later part of a double click. A key press has a count of zero.
+fn is_repeated(event: &MouseEvent) -> bool {
+    event.detail() > 1
 }
 
 /// Draws the icon of an element or of its tombstone. `index.html` defines the SVG symbols.
@@ -73,12 +78,19 @@ pub(super) fn buttons(session: Session, purposes: &[Purpose]) -> AnyView {
     let button = |&purpose: &Purpose| {
         let control = move || session.with(|view| view.buttons[purpose as usize].control);
         let label = text(move || session.with(|view| view.buttons[purpose as usize].label.clone()));
+        // Quick clicks on the other buttons add up, as when they add several elements.
+        let is_toggle = matches!(purpose, Purpose::Connection | Purpose::Load);
+        let on_click = move |event: MouseEvent| {
+            if !(is_toggle && is_repeated(&event)) {
+                session.act(control());
+            }
+        };
         view! {
             <button
                 class="btn"
                 type="button"
                 aria-disabled=move || control().is_none().then_some("true")
-                on:click=move |_| session.act(control())
+                on:click=on_click
             >
                 {label}
             </button>

@@ -1,13 +1,12 @@
 //! Draws the nodes on a ring, with the links and the messages in flight between them.
 
 use std::f64::consts::TAU;
-use std::sync::Arc;
 
 use leptos::prelude::*;
 use quorate_base::{Micros, NodeId};
 
 use super::member;
-use super::parts::{dynamic, icon, keyed, text};
+use super::parts::{dynamic, icon, text};
 use super::session::Session;
 use crate::protocol::dashboard::{Cargo, Flight, View};
 use crate::shared::canvas::{Point, real};
@@ -101,10 +100,14 @@ pub(super) fn view(session: Session) -> AnyView {
         let load = session.with(|view| view.scaling.samples.last().map(|sample| sample.load));
         load.unwrap_or_default().to_string()
     });
-    let members = keyed(
-        Box::new(move || session.with(|view| view.nodes.iter().map(|node| node.id.0).collect())),
-        Arc::new(move |id| positioned_member(session, layout, NodeId(id))),
-    );
+    // A stopped node is hidden instead of dropped, because Leptos never takes a dropped memo or effect off the list
+    // of its signal's subscribers. Later nodes reuse the IDs, so the list stays short.
+    let highest_id = Memo::new(move |earlier: Option<&u64>| {
+        let present = session.with(|view| view.nodes.last().map_or(0, |node| node.id.0));
+        present.max(earlier.copied().unwrap_or_default())
+    });
+    let member = move |id| positioned_member(session, layout, NodeId(id));
+    let members = view! { <For each=move || 1..=highest_id.get() key=|id| *id children=member /> };
     // Not keyed: Leptos keeps a little memory for every key that a list has ever had, and messages never stop.
     let flights = dynamic(Box::new(move || {
         let (layout, now) = (layout.read(), session.now());
@@ -133,12 +136,13 @@ fn positioned_member(session: Session, layout: Memo<Layout>, id: NodeId) -> AnyV
         format!("left: {:.1}%; top: {:.1}%", at.x, at.y)
     });
     let class = text(move || {
-        let arriving = if layout.read().arriving.contains(&id) {
-            " arriving"
-        } else {
-            ""
+        let layout = layout.read();
+        let presence = match layout.position(id) {
+            None => " absent",
+            Some(_) if layout.arriving.contains(&id) => " arriving",
+            Some(_) => "",
         };
-        format!("member {}{arriving}", member::class(session, id))
+        format!("member {}{presence}", member::class(session, id))
     });
     view! { <li class=class style=style>{member::view(session, id)}</li> }.into_any()
 }

@@ -7,8 +7,11 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, MediaQueryList};
 
+use super::address;
 use super::cursor::Cursor;
-use crate::protocol::dashboard::{Address, Control, Flight, Frame, Request, View};
+use crate::protocol::dashboard::{
+    Address, Control, Flight, Frame, PAUSED, Progress, Request, View,
+};
 use crate::shared::connection::Connection;
 
 /// The most that one animation frame advances the run. After a longer gap, as when the tab was hidden, the run
@@ -27,8 +30,8 @@ pub(super) struct Session {
     /// readers.
     is_engaged: RwSignal<bool>,
     pub(super) is_motion_reduced: ReadSignal<bool>,
-    /// Whether the nodes are too small to be controls.
-    pub(super) is_narrow: ReadSignal<bool>,
+    /// Whether the visitor taps instead of clicking.
+    pub(super) is_touch: ReadSignal<bool>,
     pub(super) cursor: Cursor,
     clock: StoredValue<Clock, LocalStorage>,
 }
@@ -54,7 +57,7 @@ impl Session {
             is_playing: RwSignal::new(!is_motion_reduced.get_untracked()),
             is_engaged: RwSignal::default(),
             is_motion_reduced,
-            is_narrow: watch_media_query("(width < 720px)"),
+            is_touch: watch_media_query("(pointer: coarse)"),
             cursor: Cursor::new(),
             clock: StoredValue::new_local(Clock {
                 engine,
@@ -98,6 +101,10 @@ impl Session {
     pub(super) fn apply_frame(self, frame: Frame) {
         if let Some(view) = frame.view {
             self.cursor.stay_within(&view.nodes);
+            self.keep(&view);
+            if view.progress == Progress::Restoring {
+                self.send(&Request::Look);
+            }
             self.view.set(view);
         }
         if let Some(address) = frame.address {
@@ -110,10 +117,32 @@ impl Session {
         self.request_frame();
     }
 
+    /// Stores the value of a new view.
+    fn keep(self, view: &View) {
+        let is_playing = self.is_playing.get_untracked();
+        let suffix = if is_playing { "" } else { PAUSED };
+        let is_notable = !is_playing || view.sentence != self.view.read_untracked().sentence;
+        let value = format!("{}{suffix}", view.value);
+        address::keep(&value, view.is_taken_over, is_notable);
+    }
+
+    /// Restores what a stored value describes.
+    pub(super) fn open(self, value: String) {
+        let is_paused = value.ends_with(PAUSED) || self.is_motion_reduced.get_untracked();
+        self.is_playing.set(!is_paused);
+        self.send(&Request::Open(value));
+    }
+
+    /// Starts the tour again.
+    pub(super) fn replay(self) {
+        address::leave();
+        self.play(&Request::Open(String::new()));
+    }
+
     /// Acts on the cluster. `None` stands for a control that is disabled.
     pub(super) fn act(self, control: Option<Control>) {
         if let Some(control) = control {
-            self.play(Request::Act(control));
+            self.play(&Request::Act(control));
         }
     }
 
@@ -121,14 +150,14 @@ impl Session {
         if self.is_playing.get_untracked() {
             self.is_playing.set(false);
             // The last view can be a tenth of a second old, and "Look closer" opens the moment of the view.
-            self.send(Request::Look);
+            self.send(&Request::Look);
         } else {
-            self.play(Request::Look);
+            self.play(&Request::Look);
         }
     }
 
     /// Sends `request` and starts playing.
-    pub(super) fn play(self, request: Request) {
+    fn play(self, request: &Request) {
         self.is_engaged.set(true);
         self.is_playing.set(true);
         self.send(request);
@@ -145,14 +174,15 @@ impl Session {
         observer.expect("the callback is a function").observe(root);
     }
 
-    fn send(self, request: Request) {
-        self.clock.read_value().engine.send(&request);
+    fn send(self, request: &Request) {
+        self.clock.read_value().engine.send(request);
     }
 
     /// Requests an animation frame, unless the clock is stopped or one is already requested.
     fn request_frame(self) {
         let mut clock = self.clock.write_value();
-        if !clock.is_in_view || !self.is_playing.get_untracked() {
+        let is_live = self.view.read_untracked().progress == Progress::Live;
+        if !is_live || !clock.is_in_view || !self.is_playing.get_untracked() {
             clock.last_frame_ms = None;
         } else if !std::mem::replace(&mut clock.is_frame_requested, true) {
             let on_frame = Closure::once_into_js(move |time_ms: f64| self.advance(time_ms));

@@ -41,8 +41,10 @@ fn content(session: Session, subject: Subject) -> Content {
                 |view| view.tombstones.element,
                 |element| element.map(tombstone).into_any(),
             );
+            let state = read(|view| &view.tombstones.text);
+            let freed = read(|view| &view.tombstones.freed);
             Content {
-                summary: (featured, read(|view| &view.tombstones.text)).into_any(),
+                summary: view! { {featured}{state}" "<small>{freed}</small> }.into_any(),
                 figure: redrawn(
                     session,
                     |view| view.tombstones.chips.clone(),

@@ -1,11 +1,11 @@
 //! Renders one Markdown file as a page of the site.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::path::Path;
 
 use html_escape::encode_text;
-use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd, html};
+use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, TagEnd, html};
 
 use crate::paths::{is_markdown, relative, resolve, served_at};
 
@@ -26,6 +26,8 @@ pub(crate) struct Page {
 
 pub(crate) struct Link {
     pub(crate) target: String,
+    /// Empty for an image.
+    pub(crate) text: String,
     /// The first cell of the link's table row, or else the heading above it. Empty before the second heading.
     pub(crate) group: String,
 }
@@ -36,6 +38,8 @@ pub(crate) struct Section {
     pub(crate) heading: String,
     pub(crate) anchor: String,
     pub(crate) text: String,
+    /// The languages of its code samples, which readers search for although the text need not name them.
+    pub(crate) languages: BTreeSet<&'static str>,
 }
 
 impl Page {
@@ -118,17 +122,20 @@ impl Writer<'_> {
                 *id = Some(self.add_heading(*level, text).into());
             }
             Event::Start(Tag::Image { dest_url, .. }) if is_relative(dest_url) => {
-                *dest_url = self.serve(resolve(self.source, dest_url)).into();
+                *dest_url = self
+                    .serve(resolve(self.source, dest_url), String::new())
+                    .into();
             }
             Event::Start(Tag::Link { dest_url, .. }) if is_relative(dest_url) => {
                 let (path, anchor) =
                     dest_url.split_at(dest_url.find('#').unwrap_or(dest_url.len()));
                 let target = resolve(self.source, path);
+                let text = text_until(events, TagEnd::Link);
                 let Some(file) = self.served_file(&target) else {
-                    self.link_end = Some(location(&target, &text_until(events, TagEnd::Link)));
+                    self.link_end = Some(location(&target, &text));
                     return Event::InlineHtml("".into());
                 };
-                *dest_url = (self.serve(file) + anchor).into();
+                *dest_url = (self.serve(file, text) + anchor).into();
             }
             Event::Html(html) => {
                 if let Some(frame) = embedded_run(self.source, html) {
@@ -149,6 +156,9 @@ impl Writer<'_> {
         let Some(section) = self.page.sections.last_mut() else {
             return;
         };
+        if let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event {
+            section.languages.extend(language(info));
+        }
         match event {
             Event::Text(text) | Event::Code(text) => section.text.push_str(text),
             // The text so far is the heading's own.
@@ -178,6 +188,7 @@ impl Writer<'_> {
             heading: text,
             anchor: anchor.clone(),
             text: String::new(),
+            languages: BTreeSet::new(),
         });
         anchor
     }
@@ -191,13 +202,24 @@ impl Writer<'_> {
     }
 
     /// Records that `file` must be served, and returns the link to it.
-    fn serve(&mut self, file: String) -> String {
+    fn serve(&mut self, file: String, text: String) -> String {
         let link = relative(&served_at(self.source), &served_at(&file));
         self.page.links.push(Link {
             target: file,
+            text,
             group: self.group.clone(),
         });
         link
+    }
+}
+
+/// The programming language of a code block with this info string.
+fn language(info: &str) -> Option<&'static str> {
+    match info.split(' ').next()? {
+        "js" | "jsx" => Some("JavaScript"),
+        "ts" => Some("TypeScript"),
+        "rust" => Some("Rust"),
+        _ => None,
     }
 }
 

@@ -2,7 +2,7 @@
 import MiniSearch from "minisearch";
 
 /**
- * @typedef {{ id: string, page: string, heading: string, text: string }} Section
+ * @typedef {{ id: string, page: string, heading: string, text: string, languages: string }} Section
  * @typedef {(query: string) => { items: HTMLElement[], total: number }} Search
  */
 
@@ -11,6 +11,12 @@ const MOST_RESULTS = 20;
 const EXCERPT = 170;
 const LEAD_IN = 40;
 const WORD = /[\p{L}\p{N}]+/gu;
+/** The words of a question that say nothing about its subject. */
+const FILLERS = new Set(
+  "a an and are can do does for from how i in is it my of on the to what when why with you".split(" "),
+);
+/** A shorter word of a query must match a whole word, because it starts too many others. */
+const SHORTEST_PREFIX = 3;
 
 /** @type {Promise<Search> | undefined} */
 let loading;
@@ -25,10 +31,18 @@ async function build() {
   const response = await fetch(new URL("search.json", import.meta.url));
   /** @type {MiniSearch<Section>} */
   const index = new MiniSearch({
-    fields: ["page", "heading", "text"],
+    fields: ["page", "heading", "text", "languages"],
     storeFields: ["page", "heading", "text"],
     tokenize: (text) => text.match(WORD) ?? [],
-    searchOptions: { boost: { heading: 3, page: 2 }, combineWith: "AND", prefix: true },
+    // The whole word lets a half-typed query match, and marks the excerpt.
+    processTerm: (word) => [...new Set([word.toLowerCase(), stem(word)])],
+    searchOptions: {
+      boost: { heading: 3, page: 2 },
+      combineWith: "AND",
+      prefix: (term) => term.length >= SHORTEST_PREFIX,
+      processTerm: stem,
+      tokenize: keywords,
+    },
   });
   await index.addAllAsync(await response.json(), { chunkSize: 100 });
   return (query) => {
@@ -36,6 +50,18 @@ async function build() {
     const found = exact.length > 0 ? exact : index.search(query, { fuzzy: 0.25 });
     return { items: found.slice(0, MOST_RESULTS).map(item), total: found.length };
   };
+}
+
+/** The words of a query without its fillers, unless it has no other. @param {string} query */
+function keywords(query) {
+  const words = query.match(WORD) ?? [];
+  const telling = words.filter((word) => !FILLERS.has(word.toLowerCase()));
+  return telling.length > 0 ? telling : words;
+}
+
+/** Drops an English ending, so that "prune", "pruned" and "pruning" are one term. @param {string} word */
+function stem(word) {
+  return word.toLowerCase().replace(/(?<=.{4})(ing|ed|es|e)$|(?<=.{2}[^s])s$/, "");
 }
 
 /** @param {import("minisearch").SearchResult} result */

@@ -15,11 +15,12 @@ pub(crate) fn sections(pages: &BTreeMap<String, Page>) -> String {
         let address = relative(SECTIONS, &served_at(source));
         for section in &page.sections {
             objects.push(format!(
-                r#"{{"id":{},"page":{},"heading":{},"text":{}}}"#,
+                r#"{{"id":{},"page":{},"heading":{},"text":{},"languages":{}}}"#,
                 string(&format!("{address}#{}", section.anchor)),
                 string(&page.title),
                 string(&section.heading),
                 string(&section.text),
+                string(&Vec::from_iter(section.languages.clone()).join(" ")),
             ));
         }
     }

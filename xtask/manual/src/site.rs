@@ -5,10 +5,10 @@ use std::collections::btree_map::Entry;
 use std::path::Path;
 use std::{fs, io};
 
-use crate::page::{self, STYLESHEET};
+use crate::page::{self, Page, STYLESHEET};
 use crate::paths::{is_markdown, served_at};
 use crate::search;
-use crate::tree::Tree;
+use crate::tree::{HOME, Tree};
 
 const STYLES: [&str; 4] = [
     "web/src/shared/styles/tokens.css",
@@ -58,6 +58,7 @@ pub(crate) fn build(
             entry.insert(page);
         }
     }
+    retitle_packages(&mut pages);
     let tree = Tree::of(&pages);
     for (source, page) in &pages {
         files.insert(
@@ -76,6 +77,20 @@ pub(crate) fn build(
     let list = format!("[\n{}\n]\n", names.join(",\n"));
     files.insert("manual/files.json".to_owned(), list.into_bytes());
     Ok(files)
+}
+
+/// Gives a package's README the title under which the manual's index lists it. Its own is only the package's name.
+fn retitle_packages(pages: &mut BTreeMap<String, Page>) {
+    let links = pages.get(HOME).map_or(&[][..], |home| &home.links);
+    let titles: BTreeMap<String, String> = (links.iter().rev())
+        .map(|link| (link.target.clone(), link.text.clone()))
+        .collect();
+    for (source, page) in pages {
+        let is_package_name = (page.title.chars()).all(|c| c.is_ascii_lowercase() || c == '-');
+        if let Some(title) = titles.get(source).filter(|_| is_package_name) {
+            page.title.clone_from(title);
+        }
+    }
 }
 
 /// The third-party scripts with their licences, at the paths that the import map in `page.html` expects.

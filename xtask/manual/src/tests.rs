@@ -7,7 +7,7 @@ use std::process::Command;
 use pulldown_cmark::{Event, Parser, Tag};
 
 use crate::paths::{is_markdown, relative, resolve};
-use crate::{checkout, page, site};
+use crate::{checkout, page, search, site};
 
 /// The addresses outside the manual that its pages link to or embed. The empty one is the site's root.
 const OTHER_PAGES: [&str; 4] = ["", "lab.html", "lab.html?embed", "workbench.html"];
@@ -145,8 +145,22 @@ fn the_tree_lists_every_page_once_and_marks_the_current_one() {
     let pages = files.iter().filter(|it| it.1.starts_with("<!doctype"));
     assert!(listed.iter().eq(pages.map(|it| it.0)), "{listed:?}");
     assert!(tree.contains("<details open><summary>Documents<"));
-    assert!(!tree.contains("<summary>quorate<"), "{tree}");
+    assert!(!tree.contains(">quorate<"), "{tree}");
+    assert!(tree.contains(">The Rust crate</a>"), "{tree}");
     assert!(tree.contains("undo.html\" aria-current"), "{tree}");
+}
+
+#[test]
+fn a_section_is_indexed_with_the_languages_of_its_samples() {
+    let markdown = "# A\n```rust\n```\n```js continued\n```\n```js\n```\n## B\n```json\n```";
+    let source = "docs/guides/raft.md";
+    let page = page::render(&checkout(), source, markdown);
+    let index = search::sections(&BTreeMap::from([(source.to_owned(), page)]));
+    let languages = index.split("\"languages\":").skip(1);
+    let languages: Vec<_> = languages
+        .filter_map(|rest| rest.split('"').nth(1))
+        .collect();
+    assert_eq!(languages, ["JavaScript Rust", ""]);
 }
 
 #[test]

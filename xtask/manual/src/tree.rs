@@ -8,7 +8,7 @@ use html_escape::encode_text;
 use crate::page::Page;
 use crate::paths::{relative, served_at};
 
-const HOME: &str = "docs/README.md";
+pub(crate) const HOME: &str = "docs/README.md";
 
 /// The group of the pages that no index lists, such as the changelog.
 const OTHERS: &str = "Examples and project";

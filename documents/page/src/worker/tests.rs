@@ -518,7 +518,8 @@ fn the_code_on_the_page_is_the_code_that_the_manual_runs() {
     let (_, sample) = page
         .rsplit_once("<pre tabindex=\"0\"><code>")
         .expect("a sample");
-    let (code, rest) = sample.split_once("</code>\n<samp>").expect("its end");
+    let (code, rest) = sample.split_once("</code></pre>").expect("its end");
+    let (_, rest) = rest.split_once("<samp>").expect("an output");
     let (output, _) = rest.split_once("</samp>").expect("its output");
     let code = code
         .split(['<', '>'])

@@ -55,7 +55,7 @@ const readmeSamples = Array.from(readme.matchAll(/^```[jt]s\n(.*?)^```/gms), ([,
 const page = await readFile(join(process.env.QUORATE_ROOT, "index.html"), "utf8");
 const textOf = (html) => html.replaceAll(/<[^>]*>/g, "").replaceAll("&gt;", ">");
 const pageSamples = Array.from(
-  page.matchAll(/<article class="sample".*?<code>(.*?)<\/code>.*?<samp>(.*?)<\/samp>/gs),
+  page.matchAll(/<div class="for-javascript">.*?<code>(.*?)<\/code>.*?<samp>(.*?)<\/samp>/gs),
   ([, code, output]) => ({ code: textOf(code), output: textOf(output) }),
 );
 

@@ -11,8 +11,11 @@ pub const WORKER: &str = "dashboard";
 /// How far back the chart reaches.
 pub const CHART_SPAN: Micros = Micros::from_secs(25);
 
+/// Follows [`View::value`] in the address while the page is paused.
+pub const PAUSED: &str = "&paused";
+
 /// What the dashboard asks for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Request {
     /// Lets this much time pass.
     Advance(Micros),
@@ -20,8 +23,8 @@ pub enum Request {
     Look,
     /// Takes over the run, and acts on it. A control that has become impossible since it was offered has no effect.
     Act(Control),
-    /// Starts the tour again.
-    Replay,
+    /// Restores what a [`View::value`] describes. An empty or a damaged value starts the tour again.
+    Open(String),
 }
 
 /// Something that a visitor can do to the cluster.
@@ -143,6 +146,10 @@ pub enum Cargo {
 pub struct View {
     /// The simulated time.
     pub at: Micros,
+    /// The text from which [`Request::Open`] restores this view.
+    pub value: String,
+    /// Whether the run can go on.
+    pub progress: Progress,
     /// Whether the visitor has taken over from the tour.
     pub is_taken_over: bool,
     /// The latest event.
@@ -167,6 +174,18 @@ pub struct View {
     pub scaling: Scaling,
     /// The six buttons, in the order of [`Purpose::ALL`].
     pub buttons: Vec<Button>,
+}
+
+/// Whether a run can go on. Only a live run offers controls.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Progress {
+    /// It follows the page's clock.
+    #[default]
+    Live,
+    /// A saved run is being replayed. Each request replays another slice of it.
+    Restoring,
+    /// It has reached its limit.
+    Ended,
 }
 
 /// A headline and its explanation.
@@ -256,6 +275,8 @@ pub struct Version {
 pub struct Tombstones {
     /// The summary.
     pub text: String,
+    /// The memory that the latest pruning freed.
+    pub freed: String,
     /// The element of the featured tombstone.
     pub element: Option<Element>,
     /// Each node, and whether it has that removal and holds back no tombstone.
@@ -339,7 +360,7 @@ wire_enum!(Request {
     0 Advance(span),
     1 Look,
     2 Act(control),
-    3 Replay,
+    3 Open(value),
 });
 wire_enum!(Control {
     0 Add { node, element },
@@ -382,8 +403,15 @@ wire_enum!(Cargo {
     3 Answer(is_granted),
     4 Update(items),
 });
+wire_enum!(Progress {
+    0 Live,
+    1 Restoring,
+    2 Ended,
+});
 wire_struct!(View {
     at,
+    value,
+    progress,
     is_taken_over,
     sentence,
     nodes,
@@ -431,6 +459,7 @@ wire_struct!(Merges { text, versions });
 wire_struct!(Version { elements, nodes });
 wire_struct!(Tombstones {
     text,
+    freed,
     element,
     chips
 });

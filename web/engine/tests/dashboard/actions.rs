@@ -3,6 +3,7 @@
 use quorate_base::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{Condition, Control, Element, Purpose, Request, View};
 
+use crate::oracle;
 use crate::visit::{Visit, headline};
 
 const N3: NodeId = NodeId(3);
@@ -46,7 +47,7 @@ fn the_first_action_ends_the_script_and_keeps_the_load() {
     );
     assert_eq!(visit.node(3).condition, Condition::CutOffServing);
 
-    visit.send(Request::Replay);
+    visit.send(Request::Open(String::new()));
     let tour = Visit::open();
     assert_eq!((visit.view, visit.address), (tour.view, tour.address));
 }
@@ -62,16 +63,6 @@ fn a_control_that_has_become_impossible_does_nothing() {
         element: Element::Lemon,
     });
     assert_eq!((visit.view, visit.address), (tour.view, tour.address));
-}
-
-#[test]
-fn the_tour_starts_again_after_an_hour() {
-    let mut visit = Visit::open();
-    visit.press("Cut off n3");
-    visit.send(Request::Advance(seconds(3_569)));
-    assert!(visit.view.is_taken_over);
-    visit.send(Request::Advance(seconds(1)));
-    assert_eq!(visit.view, Visit::open().view);
 }
 
 #[test]
@@ -165,7 +156,7 @@ fn the_fleet_stays_within_its_bounds_and_waits_for_a_silent_node() {
     let mut visit = Visit::open();
     assert_eq!(
         visit.view.scaling.reason,
-        "CPU was 28%, below the 30% limit, but 5 is the minimum"
+        "CPU averaged 28%, below 30%, but 5 is the minimum"
     );
     visit.press("Raise the load");
     assert_eq!(
@@ -177,7 +168,7 @@ fn the_fleet_stays_within_its_bounds_and_waits_for_a_silent_node() {
         visit.view.sentence.detail,
         "They boot once the order is committed to the Raft log."
     );
-    visit.wait_for(says("3 workers join"));
+    visit.wait_for(says("3 workers have merged the set"));
     visit.wait(seconds(10));
     visit.press("Cut off n3");
     visit.wait(seconds(5));
@@ -190,10 +181,36 @@ fn the_fleet_stays_within_its_bounds_and_waits_for_a_silent_node() {
     assert_eq!(visit.view.nodes.len(), 8);
     assert_eq!(
         visit.view.scaling.reason,
-        "CPU was 17.5%, below the 30% limit, but n3 did not report"
+        "CPU averaged 17.5%, below 30%, but n3 did not report"
     );
     visit.press("Reconnect n3");
     visit.wait_for(says("n8 has stopped."));
+}
+
+#[test]
+fn a_node_that_has_just_left_does_not_promise_to_stop_a_drain() {
+    for delay in (0..4_000).step_by(500).map(Micros::from_millis) {
+        let mut visit = Visit::at(78_000);
+        visit.act(Control::CutOff(NodeId(7)));
+        visit.wait(delay);
+        visit.press("Lower the load");
+        visit.wait(seconds(20));
+        oracle::check(&visit.address, &visit.views);
+    }
+}
+
+#[test]
+fn scaling_resumes_after_a_leader_crashes_during_a_scale_in() {
+    for delay in [0, 300, 1_600] {
+        let mut visit = Visit::at(79_000);
+        visit.press("Lower the load");
+        visit.wait_for(|view| view.scaling.text.contains("ordered 1 node fewer"));
+        visit.wait(Micros::from_millis(delay));
+        visit.press("Crash the leader");
+        visit.wait(seconds(3));
+        visit.press("Restart n4");
+        visit.wait_for(|view| view.nodes.len() == 5);
+    }
 }
 
 #[test]

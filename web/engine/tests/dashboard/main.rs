@@ -6,6 +6,7 @@ extern crate quorate_testing;
 
 mod actions;
 mod oracle;
+mod saving;
 mod tour;
 mod visit;
 mod visitors;

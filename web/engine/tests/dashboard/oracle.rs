@@ -19,6 +19,8 @@ pub(crate) fn check(address: &Address, views: &[View]) {
     let mut pruning_since = None;
     let mut awaited: Vec<NodeId> = Vec::new();
     let mut course = (0, 0);
+    // The number of actions at the time of the latest promise that no node is removed.
+    let mut promised_at = None;
     for (number, view) in views.iter().enumerate() {
         lab.advance(view.at, u64::MAX);
         assert!(!lab.world().is_violated(), "{:?}", lab.world().verdict());
@@ -33,6 +35,7 @@ pub(crate) fn check(address: &Address, views: &[View]) {
             "false headline",
         );
         require(truth.supports_detail(view), "false second line");
+        require(matches_ring(view), "the ring contradicts the headline");
         require(truth.supports_merges(view), "false merges");
         require(truth.supports_elections(view), "false elections");
         require(truth.supports_scaling(view), "false scaling");
@@ -47,6 +50,7 @@ pub(crate) fn check(address: &Address, views: &[View]) {
             "too long",
         );
         require(view.scaling.reason.len() <= TILE_WIDTHS[1], "too long");
+        require(view.tombstones.freed.len() <= TILE_WIDTHS[1], "too long");
 
         // What the tile Tombstones says is a prediction, which holds until somebody acts or a node stops.
         let done = lab
@@ -55,6 +59,11 @@ pub(crate) fn check(address: &Address, views: &[View]) {
             .iter()
             .filter(|it| it.at <= view.at)
             .count();
+        let draining = truth.count(|id| truth.is(id, ProcessState::Draining));
+        if view.sentence.detail.starts_with("No node is removed") {
+            promised_at = Some(done);
+        }
+        require(promised_at != Some(done) || draining == 0, "a node drains");
         if std::mem::replace(&mut course, (done, view.nodes.len())) != course {
             (pruning_since, awaited) = (None, Vec::new());
         }
@@ -85,6 +94,19 @@ pub(crate) fn check(address: &Address, views: &[View]) {
             "it is not pruned",
         );
     }
+}
+
+/// Whether the nodes draw what the headline says of them.
+fn matches_ring(view: &View) -> bool {
+    let text = headline(&view.sentence);
+    let mut items = view.nodes.iter().flat_map(|node| &node.items);
+    if text.ends_with("is pruned.") {
+        return !items.any(|(item, _)| item.is_tombstone && text.contains(item.element.name()));
+    }
+    // Nobody can empty the set in the tour.
+    let has_no_empty_worker =
+        (view.nodes.iter()).all(|node| node.rank != Rank::Worker || !node.items.is_empty());
+    view.is_taken_over || !text.contains("merged the set") || has_no_empty_worker
 }
 
 fn open(address: &Address) -> Lab {

@@ -113,7 +113,7 @@ fn the_tiles_explain_the_election_and_the_late_scale_out() {
             "7 running replicas hold 3 versions",
             "1 tombstone waits for 4 nodes to confirm",
             "n4 leads term 2, elected with 3 of 5 votes",
-            "n4 ordered 3 more nodes (5 to 8), 6 s ago / CPU was 100%, above the 80% limit",
+            "n4 ordered 3 more nodes (5 to 8), 6 s ago / CPU averaged 100%, above the 80% limit",
         ]
     );
     assert_eq!(
@@ -122,9 +122,16 @@ fn the_tiles_explain_the_election_and_the_late_scale_out() {
             "All 8 running replicas agree",
             "No tombstones",
             "n4 leads term 2, elected with 3 of 5 votes",
-            "n4 kept 8 nodes at its last check / CPU was 65%, between the limits of 30% and 80%",
+            "n4 kept 8 nodes at its last check / CPU averaged 65%, between the limits of 30% and 80%",
         ]
     );
+}
+
+#[test]
+fn the_tombstones_tile_has_the_bytes_of_the_last_pruning() {
+    let freed = |millis| Visit::at(millis).view.tombstones.freed;
+    assert_eq!(freed(73_000), "Nothing has been pruned yet");
+    assert_eq!(freed(118_000), "The last pruning freed 0 bytes on 5 nodes");
 }
 
 #[test]

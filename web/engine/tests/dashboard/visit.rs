@@ -2,7 +2,7 @@
 
 use quorate_base::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{
-    Address, Control, Flight, Node, Purpose, Request, Sentence, View,
+    Address, Control, Flight, Node, Progress, Purpose, Request, Sentence, View,
 };
 use quorate_engine::run::dashboard::Dashboard;
 
@@ -34,6 +34,21 @@ impl Visit {
         };
         visit.send(Request::Look);
         visit
+    }
+
+    /// A new page that has opened a value.
+    pub(crate) fn restored(value: &str) -> Self {
+        let mut visit = Self::open();
+        visit.restore(value);
+        visit
+    }
+
+    /// Opens a value, and asks for views until it is restored, as the page does.
+    pub(crate) fn restore(&mut self, value: &str) {
+        self.send(Request::Open(value.into()));
+        while self.view.progress == Progress::Restoring {
+            self.send(Request::Look);
+        }
     }
 
     /// The tour at this millisecond.

@@ -38,20 +38,7 @@ fn meddle(random: &mut Random) -> Visit {
     // A hasty visitor acts within an election or a boot. A patient one lets the fleet grow and shrink.
     let patience = [300_000, 3_000_000, 12_000_000][choose(random, 3)];
     for step in 0..30 {
-        let buttons = visit.view.buttons.iter().filter_map(|it| it.control);
-        let nodes = visit.view.nodes.iter();
-        let controls: Vec<_> = match random.below(4) {
-            0 => nodes.filter_map(|it| it.control).collect(),
-            1 => nodes
-                .flat_map(|it| &it.items)
-                .filter_map(|it| it.1)
-                .collect(),
-            _ => buttons.collect(),
-        };
-        let control = controls.get(choose(random, controls.len().max(1))).copied();
-        let control = control
-            .or(visit.control(Purpose::Load))
-            .expect("the load can always change");
+        let control = any_control(&visit, random);
         let address = visit.address.clone();
         visit.act(control);
         assert_ne!(
@@ -65,7 +52,25 @@ fn meddle(random: &mut Random) -> Visit {
     visit
 }
 
-fn choose(random: &mut Random, count: usize) -> usize {
+/// Chooses a button, a name or an element that the view offers.
+pub(crate) fn any_control(visit: &Visit, random: &mut Random) -> Control {
+    let buttons = visit.view.buttons.iter().map(|button| button.control);
+    let nodes = visit.view.nodes.iter();
+    let controls: Vec<_> = match random.below(4) {
+        0 => nodes.filter_map(|node| node.control).collect(),
+        1 => nodes
+            .flat_map(|node| &node.items)
+            .filter_map(|(_, control)| *control)
+            .collect(),
+        _ => buttons.flatten().collect(),
+    };
+    let control = controls.get(choose(random, controls.len().max(1))).copied();
+    control
+        .or(visit.control(Purpose::Load))
+        .expect("the load can always change")
+}
+
+pub(crate) fn choose(random: &mut Random, count: usize) -> usize {
     usize::try_from(random.below(count as u64)).expect("it is below the count")
 }
 

@@ -5,12 +5,12 @@ use quorate_sim::Action;
 
 use super::facts::Facts;
 use super::node::Node;
-use crate::protocol::dashboard::{Button, Control, Element, Item, Purpose};
+use crate::protocol::dashboard::{Button, Control, Element, Item, Purpose, View};
 use crate::run::gestures::isolating;
 
 /// The two rates between which the load button switches, in requests per second. The tour uses the same rates.
-const LOW_LOAD: u32 = 140;
-const HIGH_LOAD: u32 = 520;
+pub(super) const LOW_LOAD: u32 = 140;
+pub(super) const HIGH_LOAD: u32 = 520;
 /// Above this load, the button lowers it.
 const MIDDLE_LOAD: u32 = 300;
 
@@ -134,6 +134,19 @@ pub(super) fn button(facts: &Facts, purpose: Purpose) -> Button {
         (Purpose::Restart, _) => "Restart a node".into(),
     };
     Button { label, control }
+}
+
+/// Takes every control out of a view.
+pub(super) fn disable(view: &mut View) {
+    for button in &mut view.buttons {
+        button.control = None;
+    }
+    for node in &mut view.nodes {
+        node.control = None;
+        for (_, control) in &mut node.items {
+            *control = None;
+        }
+    }
 }
 
 /// The connected nodes around the ring, starting at `first`.

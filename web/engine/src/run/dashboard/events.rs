@@ -65,19 +65,14 @@ fn became(before: &Facts, after: &Facts, condition: fn(&Node) -> bool) -> Vec<No
 }
 
 fn push_set_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
-    // A node that has seen a removal lacks its tombstone only after some node has pruned it.
-    let is_pruned = |facts: &Facts, dot| {
-        let tombstone = facts
-            .tombstones
-            .iter()
-            .find(|tombstone| tombstone.dot == dot);
-        let holders = tombstone.map_or(&[][..], |tombstone| &tombstone.holders);
-        let mut nodes = facts.nodes.iter().filter(|node| node.epoch.is_some());
-        nodes.any(|node| node.seen.contains(dot) && !holders.contains(&node.id))
-    };
-    for tombstone in &before.tombstones {
-        if is_pruned(after, tombstone.dot) && !is_pruned(before, tombstone.dot) {
-            events.push(Event::Pruned(tombstone.element));
+    // The replicas prune at different times, so the event is the pruning of the last copy. A tombstone also vanishes
+    // when its last holder crashes, but then no replica reports a pruning.
+    if after.latest_prune != before.latest_prune {
+        for tombstone in &before.tombstones {
+            let mut remaining = after.tombstones.iter();
+            if remaining.all(|other| other.dot != tombstone.dot) {
+                events.push(Event::Pruned(tombstone.element));
+            }
         }
     }
     if after.conflict != before.conflict {

@@ -2,7 +2,8 @@
 
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::Dot;
-use quorate_sim::sets::{Edit, Rule};
+use quorate_sim::sets::{Edit, Prune, Rule};
+use quorate_sim::watch::Cluster;
 use quorate_sim::{DecisionView, Focus, Lab, LoadPoint, NodeView, ScalingDecision, Snapshot};
 
 use super::node::Node;
@@ -19,10 +20,14 @@ pub(super) struct Facts {
     /// The tombstones of the running, admitted replicas, oldest first.
     pub(super) tombstones: Vec<Tombstone>,
     pub(super) latest_edit: Option<Edit>,
+    /// What the replicas reported for the latest instant at which any of them pruned.
+    pub(super) latest_prune: Option<Prune>,
     /// The add that won against a concurrent removal in the latest burst of merges, if any.
     pub(super) conflict: Option<Conflict>,
     /// The leader of the highest term.
     pub(super) leader: Option<Leader>,
+    /// The nodes of which the leader has no fresh report. It keeps using a report for a while after its sender has left.
+    pub(super) silent: Vec<NodeId>,
     /// The ballot that the leader won, or else the open ones of all connected nodes, ordered by candidate.
     pub(super) ballots: Vec<Tally>,
     /// The nodes that have yielded to the candidate of one of those ballots, with that candidate.
@@ -77,6 +82,13 @@ impl Facts {
         let read_node = |view: &NodeView| Node::read(lab, view, cut_off.contains(&view.id));
         let nodes: Vec<_> = snapshot.nodes.iter().map(read_node).collect();
         let leader = leader(&snapshot);
+        let is_silent = |node: &&Node| {
+            let has_report =
+                |leader: Leader| Cluster(lab.world()).has_fresh_report(leader.node, node.id);
+            !leader.is_some_and(has_report)
+        };
+        let silent = nodes.iter().filter(is_silent).map(|node| node.id).collect();
+        let activity = lab.world().set_activity();
         let mut ballots: Vec<_> = match leader {
             Some(Leader { term, .. }) => ballots::won_in(lab, term).into_iter().collect(),
             None => ballots::open(lab).collect(),
@@ -112,12 +124,11 @@ impl Facts {
             now: snapshot.now,
             tombstones: tombstones::read(lab, &nodes),
             nodes,
-            latest_edit: lab
-                .world()
-                .set_activity()
-                .and_then(|activity| activity.edit.clone()),
+            latest_edit: activity.and_then(|activity| activity.edit.clone()),
+            latest_prune: activity.and_then(|activity| activity.prune),
             conflict: conflict(lab),
             leader,
+            silent,
             ballots,
             yields,
             split_term: ballots::split_term(lab),

@@ -32,6 +32,14 @@ struct Summary {
     reason: String,
 }
 
+/// How a measurement names its limits.
+#[derive(Clone, Copy)]
+enum Wording {
+    Full,
+    /// Leaves room for an obstacle in the same line.
+    Short,
+}
+
 impl Checks {
     /// Captures the details of a new check or sample. Both fall on whole seconds, so each coincides with a reading.
     pub(super) fn follow(&mut self, lab: &Lab, facts: &Facts) {
@@ -84,7 +92,7 @@ impl Checks {
         {
             return Summary {
                 text: describe_order(&order.view, facts.now),
-                reason: measurement(&order.view.decision),
+                reason: measurement(&order.view.decision, Wording::Full),
             };
         }
         let Some(check) = facts
@@ -104,8 +112,8 @@ impl Checks {
             decision.chain.fleet.size()
         );
         let reason = match self.obstacle(decision, facts.settings.min_nodes) {
-            Some(obstacle) => format!("{}, but {obstacle}", measurement(decision)),
-            None => measurement(decision),
+            Some(obstacle) => format!("{}, but {obstacle}", measurement(decision, Wording::Short)),
+            None => measurement(decision, Wording::Full),
         };
         Summary { text, reason }
     }
@@ -163,7 +171,7 @@ fn wants_a_change(decision: &Decision) -> bool {
 }
 
 /// Describes the deciding measurement: the first that is high, or else the first that is not low, or else the first.
-fn measurement(decision: &Decision) -> String {
+fn measurement(decision: &Decision, wording: Wording) -> String {
     let proposals = &threshold(&decision.chain.strategy).proposals;
     let first = |verdict| {
         proposals
@@ -171,11 +179,11 @@ fn measurement(decision: &Decision) -> String {
             .find(|proposal| proposal.verdict == verdict)
     };
     let decisive = first(Verdict::High).or_else(|| first(Verdict::Between));
-    against_limits(decisive.unwrap_or(&proposals[0]))
+    against_limits(decisive.unwrap_or(&proposals[0]), wording)
 }
 
-/// Describes a measurement relative to its limits, such as `CPU was 90%, above the 80% limit`.
-fn against_limits(proposal: &Proposal) -> String {
+/// Describes a measurement relative to its limits, such as `CPU averaged 90%, above the 80% limit`.
+fn against_limits(proposal: &Proposal, wording: Wording) -> String {
     let Some(level) = proposal.level.value() else {
         return "It had no metrics".into();
     };
@@ -184,18 +192,23 @@ fn against_limits(proposal: &Proposal) -> String {
         (_, 0) => format!("{}%", value / 10),
         (_, tenths) => format!("{}.{tenths}%", value / 10),
     };
-    let (up, down) = (amount(proposal.up), amount(proposal.down));
-    let position = match level {
-        _ if level > proposal.up => format!("above the {up} limit"),
-        _ if level == proposal.up => format!("at the {up} limit"),
-        _ if level > proposal.down => format!("between the limits of {down} and {up}"),
-        _ if level == proposal.down => format!("at the {down} limit"),
-        _ => format!("below the {down} limit"),
+    let limit = |value| match wording {
+        Wording::Full => format!("the {} limit", amount(value)),
+        Wording::Short => amount(value),
+    };
+    let (up, down) = (proposal.up, proposal.down);
+    let position = match wording {
+        _ if level > up => format!("above {}", limit(up)),
+        _ if level == up => format!("at {}", limit(up)),
+        _ if level == down => format!("at {}", limit(down)),
+        _ if level < down => format!("below {}", limit(down)),
+        Wording::Full => format!("between the limits of {} and {}", amount(down), amount(up)),
+        Wording::Short => "within the limits".into(),
     };
     let name = match proposal.resource {
         Resource::Cpu => "CPU",
         Resource::Memory => "Memory",
-        _ => "Queue",
+        _ => "Queues",
     };
-    format!("{name} was {}, {position}", amount(level))
+    format!("{name} averaged {}, {position}", amount(level))
 }

@@ -2,7 +2,7 @@
 
 use quorate_base::{Micros, NodeId};
 use quorate_raft::Role;
-use quorate_sim::ProcessState;
+use quorate_sim::{DecisionOutcome, ProcessState};
 
 use super::events::Event;
 use super::facts::{Conflict, Facts, Leader};
@@ -34,6 +34,24 @@ pub(super) fn overview(facts: &Facts) -> Sentence {
     }
 }
 
+/// The sentence while a saved run is replayed.
+pub(super) fn restoring(percent: u64) -> Sentence {
+    let detail = format!("The simulator has replayed {percent}% of the run.");
+    say("Restoring your cluster…", &detail)
+}
+
+/// The sentence of a run that has reached `limit`.
+pub(super) fn ended(limit: &str) -> Sentence {
+    let detail = format!("It has reached its limit of {limit}. Replay the tour to start again.");
+    say("Your run has ended.", &detail)
+}
+
+/// The sentence with which the tour opens in the place of a damaged link.
+pub(super) fn damaged_link() -> Sentence {
+    let detail = "The tour plays instead. Ask its sender for the whole link.";
+    say("This link is damaged.", detail)
+}
+
 /// The sentence that names an event, or `None` if later events have made it untrue.
 pub(super) fn of(event: &Event, facts: &Facts) -> Option<Sentence> {
     let (subject, sentence) = match *event {
@@ -42,7 +60,7 @@ pub(super) fn of(event: &Event, facts: &Facts) -> Option<Sentence> {
         Event::Reconnected(node) => (Subject::Merges, reconnected(facts, node)?),
         Event::AddWon(conflict) => (Subject::Merges, add_won(facts, conflict)?),
         Event::Removed(node, element) => (Subject::Tombstones, removed(facts, node, element)?),
-        Event::Pruned(element) => (Subject::Tombstones, pruned(facts, element)),
+        Event::Pruned(element) => (Subject::Tombstones, pruned(facts, element)?),
         Event::Crashed { node, was_leader } => {
             (Subject::Elections, crashed(facts, node, was_leader))
         }
@@ -166,14 +184,16 @@ fn removed(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
     ))
 }
 
-fn pruned(facts: &Facts, element: Element) -> Sentence {
+fn pruned(facts: &Facts, element: Element) -> Option<Sentence> {
+    let is_kept = |node: &Node| node.is_up() && node.tombstones.contains(&element);
+    let is_gone = !facts.nodes.iter().any(is_kept);
     let mut replicas = facts.nodes.iter().filter(|node| node.is_connected());
     let detail = if replicas.all(|node| node.holds(element)) {
         "Every node has confirmed that removal. Another add keeps the element."
     } else {
         "Every node has confirmed the removal, so it is no longer needed."
     };
-    say_with_element("The tombstone of ", element, " is pruned.", detail)
+    is_gone.then(|| say_with_element("The tombstone of ", element, " is pruned.", detail))
 }
 
 fn crashed(facts: &Facts, id: NodeId, was_leader: bool) -> Sentence {
@@ -262,15 +282,23 @@ fn load_rose(facts: &Facts) -> Sentence {
 }
 
 fn load_fell(facts: &Facts) -> Sentence {
-    let (settings, away) = (facts.settings, facts.ids(Node::is_away));
+    let settings = facts.settings;
+    let silent = facts.ids(|node| node.is_away() && facts.silent.contains(&node.id));
+    // An order that was given before a node fell silent still drains its node.
+    let is_shrinking = facts.order.as_ref().is_some_and(|order| {
+        let decision = &order.view.decision;
+        decision.target < decision.current && order.outcome != DecisionOutcome::Completed
+    });
     let detail = if facts.nodes.len() <= settings.min_nodes {
         format!("The fleet is at its minimum of {}.", settings.min_nodes)
-    } else if away.is_empty() {
+    } else if facts.leader.is_none() {
+        "Only a leader can remove nodes.".into()
+    } else if silent.is_empty() || is_shrinking {
         let limit = percent(settings.cpu_down);
         format!("Below {limit} CPU, the leader removes one node at a time.")
     } else {
-        let silent = with_verb(&away, "does", "do");
-        format!("No node is removed while {silent} not report.")
+        let who = with_verb(&silent, "does", "do");
+        format!("No node is removed while {who} not report.")
     };
     say("The load falls.", &detail)
 }
@@ -293,12 +321,13 @@ fn ordered(facts: &Facts, decided_at: Micros) -> Option<Sentence> {
 }
 
 fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
-    let workers: Vec<&Node> = nodes
-        .iter()
-        .map(|id| facts.node(*id))
-        .collect::<Option<_>>()?;
-    let is_stranded = |worker: &&Node| worker.epoch.is_none() && facts.peers_of(worker).is_empty();
-    if workers.iter().any(is_stranded) {
+    let workers = facts.ids(|node| nodes.contains(&node.id) && node.is_serving());
+    if workers != nodes {
+        return None;
+    }
+    // A replica receives the set with its admission.
+    let waiting = facts.ids(|node| nodes.contains(&node.id) && node.epoch.is_none());
+    if !waiting.is_empty() {
         let headline = count(nodes.len(), "worker has booted.", "workers have booted.");
         return Some(say(
             &headline,
@@ -307,8 +336,8 @@ fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
     }
     let headline = count(
         nodes.len(),
-        "worker joins, and merges the set.",
-        "workers join, and merge the set.",
+        "worker has merged the set.",
+        "workers have merged the set.",
     );
     let has_queues = facts.nodes.iter().any(|node| node.queue > 0);
     let detail = if has_queues && facts.demand < capacity(facts) {

@@ -3,7 +3,7 @@
 use super::facts::{Facts, Leader};
 use super::node::Node;
 use super::tombstones::Tombstone;
-use crate::format::count;
+use crate::format::{count, thousands};
 use crate::protocol::dashboard::{Elections, Merges, Tombstones, Version};
 use crate::run::ballots::Tally;
 use crate::tombstone::names;
@@ -69,6 +69,7 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
         };
         return Tombstones {
             text,
+            freed: freed(facts),
             ..Tombstones::default()
         };
     };
@@ -98,9 +99,22 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
     let nodes = facts.nodes.iter().filter(|node| !node.is_booting());
     Tombstones {
         text,
+        freed: freed(facts),
         element: Some(featured.element),
         chips: nodes.map(|node| (node.id, has_removal(node))).collect(),
     }
+}
+
+/// Says how much memory the latest pruning freed, by the replicas' own reports.
+fn freed(facts: &Facts) -> String {
+    let Some(prune) = facts.latest_prune else {
+        return "Nothing has been pruned yet".into();
+    };
+    format!(
+        "The last pruning freed {} bytes on {}",
+        thousands(prune.bytes as u64),
+        count(prune.replicas, "node", "nodes")
+    )
 }
 
 /// Describes the stage of tombstones that no longer wait for any confirmation.
