@@ -45,6 +45,18 @@ test("a reload right after a click keeps the click, and the run plays on", async
   for (const name of ["Reconnect n3", "Lower the load", "Pause"]) await expect(dashboard.button(name)).toBeVisible();
 });
 
+test("a reload keeps a step that the page took after the reload had begun", async ({ page }) => {
+  const dashboard = new Dashboard(page);
+  const link = "#c1.31000000.cut.3&t=40000000&paused";
+  await dashboard.open(`/${link}`);
+  await dashboard.press("Raise the load");
+  await expect(page).toHaveURL(/load\.520.*&paused$/);
+  // The reload still has the address from before that step.
+  await page.evaluate((address) => history.replaceState(null, "", address), link);
+  await page.reload();
+  await expect(dashboard.button("Lower the load")).toBeVisible();
+});
+
 test("the tour keeps its moment, and leaves the address empty", async ({ page }) => {
   const dashboard = new Dashboard(page);
   await dashboard.open(OPENING);

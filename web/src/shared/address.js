@@ -5,12 +5,15 @@
 
 window.quorateAddress = (() => {
   const INTERVAL_MS = 400;
+  const KEPT_ADDRESSES = 16;
   const KEY = `quorate.page.${location.pathname.replace(/index\.html$/, "")}`;
 
   /** The latest value, and the fragment that the address should have for it. */
   let latest = { value: "", fragment: "" };
   /** Runs while the address must not change again. @type {number | undefined} */
   let pause;
+  /** The fragments that this entry of the history had before, oldest first. @type {string[]} */
+  let earlier = [];
 
   const shown = () => location.hash.slice(1);
   /** @param {string} fragment */
@@ -18,7 +21,7 @@ window.quorateAddress = (() => {
 
   function store() {
     try {
-      sessionStorage.setItem(KEY, JSON.stringify({ value: latest.value, address: shown() }));
+      sessionStorage.setItem(KEY, JSON.stringify({ value: latest.value, address: shown(), earlier }));
     } catch {
       // Without storage, a reload opens what the address has.
     }
@@ -27,20 +30,27 @@ window.quorateAddress = (() => {
   function writeAddress() {
     pause = undefined;
     if (latest.fragment === shown()) return;
+    earlier = [...earlier, shown()].slice(-KEPT_ADDRESSES);
     history.replaceState(null, "", addressOf(latest.fragment));
     store();
     pause = setTimeout(writeAddress, INTERVAL_MS);
   }
 
   // The visitor has gone to another address, which the previous value must not overwrite.
-  addEventListener("hashchange", () => (latest = { value: shown(), fragment: shown() }));
+  addEventListener("hashchange", () => {
+    latest = { value: shown(), fragment: shown() };
+    earlier = [];
+  });
 
   return {
     /** Returns the value with which the page starts. A link to another value wins over the stored one. */
     read() {
       try {
-        const { value, address } = JSON.parse(sessionStorage.getItem(KEY) ?? "");
-        if (shown() === "" || shown() === address) return String(value);
+        const stored = JSON.parse(sessionStorage.getItem(KEY) ?? "");
+        if (shown() === "" || shown() === stored.address) return String(stored.value);
+        // A reload asks for the address of the moment when it began, and the old page may have changed that since.
+        const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+        if (navigation?.type === "reload" && stored.earlier.includes(shown())) return String(stored.value);
       } catch {
         // Nothing is stored.
       }
@@ -63,6 +73,7 @@ window.quorateAddress = (() => {
       writeAddress();
       if (shown() !== "") history.pushState(null, "", addressOf(""));
       latest = { value: "", fragment: "" };
+      earlier = [];
       store();
     },
   };

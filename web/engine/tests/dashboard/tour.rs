@@ -131,7 +131,7 @@ fn the_tiles_explain_the_election_and_the_late_scale_out() {
 fn the_tombstones_tile_has_the_bytes_of_the_last_pruning() {
     let freed = |millis| Visit::at(millis).view.tombstones.freed;
     assert_eq!(freed(73_000), "Nothing has been pruned yet");
-    assert_eq!(freed(118_000), "The last pruning freed 0 bytes on 5 nodes");
+    assert_eq!(freed(118_000), "The last pruning freed 360 bytes on 5 nodes");
 }
 
 #[test]
