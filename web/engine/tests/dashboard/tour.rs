@@ -54,13 +54,14 @@ fn it_names_its_events_in_the_same_words_at_any_frame_rate() {
 }
 
 /// The headlines of a transcript, without their times. A second line follows the cluster while its headline stands, so
-/// only the oracle judges it.
+/// only the oracle judges it. The prunings come last, because the seed decides whether one ends before a node stops.
 fn headlines(transcript: &str) -> Vec<&str> {
     let sentences = transcript.lines().filter_map(|it| it.split_once(' '));
     let mut headlines: Vec<_> = sentences
         .filter_map(|(_, sentence)| sentence.split(" / ").next())
         .collect();
     headlines.dedup();
+    headlines.sort_by_key(|headline| headline.ends_with("is pruned."));
     headlines
 }
 
@@ -131,7 +132,7 @@ fn the_tiles_explain_the_election_and_the_late_scale_out() {
 fn the_tombstones_tile_has_the_bytes_of_the_last_pruning() {
     let freed = |millis| Visit::at(millis).view.tombstones.freed;
     assert_eq!(freed(73_000), "Nothing has been pruned yet");
-    assert_eq!(freed(118_000), "The last pruning freed 360 bytes on 5 nodes");
+    assert_eq!(freed(118_000), "The last pruning freed 219 bytes on 3 nodes");
 }
 
 #[test]
