@@ -66,7 +66,7 @@ await dashboard.pause();
 for (let loop = 1; loop <= LOOPS; loop += 1) {
   // Each step has its own view and its own messages, and is drawn.
   for (let step = 0; step < 2 * TOUR_SECONDS; step += 1) await dashboard.advance(0.5);
-  if ([1, LOOPS / 2, LOOPS].includes(loop)) console.log(`After loop ${loop}: ${await memory()}`);
+  if ([1, 2, LOOPS / 2, LOOPS].includes(loop)) console.log(`After loop ${loop}: ${await memory()}`);
 }
 
 await dashboard.button("Play").click();

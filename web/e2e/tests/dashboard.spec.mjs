@@ -164,7 +164,9 @@ test("each Copy button copies only the code of the chosen language", async ({ pa
   const expectCopies = async (command, program) => {
     await expect.poll(() => copied(page.locator(".command"))).toMatch(command);
     await expect(page.getByRole("article")).toHaveCount(3);
-    for (const sample of await page.getByRole("article").all()) await expect.poll(() => copied(sample)).toMatch(program);
+    for (const sample of await page.getByRole("article").all()) {
+      await expect.poll(() => copied(sample)).toMatch(program);
+    }
   };
   await page.goto("/");
   await expectCopies(/^npm install/, /^import .*\);$/s);

@@ -26,7 +26,7 @@ pub(super) struct Facts {
     pub(super) conflict: Option<Conflict>,
     /// The leader of the highest term.
     pub(super) leader: Option<Leader>,
-    /// The nodes of which the leader has no fresh report. It keeps using a report for a while after its sender has left.
+    /// The nodes of which the leader has no fresh report. A report stays fresh for a while after its sender has left.
     pub(super) silent: Vec<NodeId>,
     /// The ballot that the leader won, or else the open ones of all connected nodes, ordered by candidate.
     pub(super) ballots: Vec<Tally>,

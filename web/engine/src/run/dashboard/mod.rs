@@ -1,7 +1,7 @@
 //! Runs the dashboard's simulation: one cluster that shows all four subjects in real time.
 //!
-//! The `run` plays `tour.json` in a loop until a visitor acts on it. The visitor's steps and the time determine all that
-//! it shows: `saved` writes them as text, and `restoration` replays them.
+//! The `run` plays `tour.json` in a loop until a visitor acts on it. The visitor's steps and the time determine all
+//! that it shows: `saved` writes them as text, and `restoration` replays them.
 //!
 //! Ten times per simulated second, the module `facts` takes a *reading* of the cluster. The other modules turn readings
 //! into a view:
