@@ -132,7 +132,10 @@ fn the_tiles_explain_the_election_and_the_late_scale_out() {
 fn the_tombstones_tile_has_the_bytes_of_the_last_pruning() {
     let freed = |millis| Visit::at(millis).view.tombstones.freed;
     assert_eq!(freed(73_000), "Nothing has been pruned yet");
-    assert_eq!(freed(118_000), "The last pruning freed 219 bytes on 3 nodes");
+    assert_eq!(
+        freed(118_000),
+        "The last pruning freed 219 bytes on 3 nodes"
+    );
 }
 
 #[test]
