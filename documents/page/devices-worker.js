@@ -1,4 +1,5 @@
-// Starts the worker of the three devices. The first message is the compiled module, and the first reply says that it runs.
+// Starts the worker of the three devices. The first message is the compiled module, and the first reply says that it
+// runs.
 import init from "./quorate-devices.js";
 
 /** @param {MessageEvent<WebAssembly.Module>} event */
