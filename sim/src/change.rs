@@ -72,7 +72,10 @@ impl Change<'_> {
     /// local write to the set.
     pub fn element(&self) -> Option<String> {
         let path = &self.effects.event.as_ref()?.path;
-        let name = path.last().filter(|_| path.is_under(&set_path()))?;
+        if !path.is_under(&set_path()) {
+            return None;
+        }
+        let name = path.last()?;
         Some(String::from_utf8_lossy(&name).into_owned())
     }
 }

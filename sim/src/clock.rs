@@ -33,6 +33,7 @@ impl Clock {
     /// Returns the local time at the world time `now`, which must not be before the last change.
     pub(crate) fn local(&self, now: Micros) -> Micros {
         let elapsed = now.since(self.changed_at);
+        // A clock without drift skips the slow 128-bit arithmetic.
         if self.drift_ppm == 0 {
             return self.local_at_change + elapsed;
         }

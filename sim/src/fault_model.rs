@@ -218,10 +218,10 @@ impl Scenario {
     /// Returns the assumptions that the scenario's settings and actions may break. The set is empty if every fault is
     /// within the fault model.
     pub fn may_break(&self) -> BTreeSet<Assumption> {
-        let actions = self.actions.iter().map(|timed| &timed.action);
-        let mut broken: BTreeSet<Assumption> = actions
-            .clone()
-            .filter_map(|action| action.may_break(&self.clocks))
+        let mut broken: BTreeSet<Assumption> = self
+            .actions
+            .iter()
+            .filter_map(|timed| timed.action.may_break(&self.clocks))
             .collect();
         let (clocks, faults) = (&self.clocks, &self.faults);
         let jumps = faults.jump_interval > Micros::ZERO && faults.jump_max > Micros::ZERO;
@@ -231,7 +231,15 @@ impl Scenario {
         if self.disk.lying_permille > 0 {
             broken.insert(Assumption::SyncedIsDurable);
         }
-        let emptied = actions.filter_map(|action| match *action {
+        if self.may_erase_quorum() {
+            broken.insert(Assumption::QuorumKeepsItsDisks);
+        }
+        broken
+    }
+
+    /// Returns whether the actions may erase the disks of a majority of the voters.
+    fn may_erase_quorum(&self) -> bool {
+        let emptied = self.actions.iter().filter_map(|timed| match timed.action {
             Action::LoseDisk { node } | Action::RestartEmpty { node } => Some(node),
             _ => None,
         });
@@ -239,10 +247,7 @@ impl Scenario {
         let voters: BTreeSet<NodeId> = ids.filter(|id| id.0 <= u64::from(self.voters)).collect();
         // Each mention of the leader may be another voter.
         let roles = emptied.filter(|node| node.id().is_none()).count();
-        if voters.len() + roles > self.voters as usize / 2 {
-            broken.insert(Assumption::QuorumKeepsItsDisks);
-        }
-        broken
+        voters.len() + roles > self.voters as usize / 2
     }
 }
 

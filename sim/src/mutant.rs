@@ -1,8 +1,8 @@
 //! The bug that is injected into every node of a run.
 //!
-//! A checker that has never seen a violation may be checking nothing. It is no part of a scenario: a
-//! scenario describes a cluster, and this describes which program runs on it. Without the feature
-//! `mutants` there is none to be found.
+//! A checker that has never seen a violation may be checking nothing. Injected bugs (mutants) test the
+//! checkers. A mutant is not part of a scenario: the scenario describes a cluster, and the mutant selects the program
+//! that runs on it. Bugs can be injected only with the feature `mutants`.
 
 use std::fmt;
 
@@ -34,7 +34,7 @@ enum Injected {
 pub(crate) enum HostBug {
     /// A worker that was scaled in stays out of Raft when a leader adds it again.
     ReturningWorkerStaysOut,
-    /// A worker that has left the group takes its old log for membership, and so misses the leader's updates.
+    /// A worker that has left the group infers from its old log that it is a member, and misses the leader's updates.
     TakesOldLogForMembership,
     /// A new leader does not finish the removals that its predecessor ordered.
     SuccessorAbandonsRemovals,
@@ -43,7 +43,7 @@ pub(crate) enum HostBug {
 // The tables below give each mutant its name, which is that of the rule that the bug breaks. Links, the command line
 // and stored seeds use these names, so do not change them.
 
-const OF_RAFT: [(RaftBug, &str); RaftBug::ALL.len()] = [
+const RAFT_BUGS: [(RaftBug, &str); RaftBug::ALL.len()] = [
     (RaftBug::CommitsOlderTerm, "commits_own_term_only"),
     (RaftBug::StepDownForgetsVote, "vote_outlives_role"),
     (RaftBug::VotesBeforeStoring, "vote_is_durable"),
@@ -69,7 +69,7 @@ const OF_RAFT: [(RaftBug, &str); RaftBug::ALL.len()] = [
     (RaftBug::ExecutesDuplicates, "sessions_apply_once"),
 ];
 
-const OF_SETS: [(SetBug, &str); SetBug::ALL.len()] = [
+const SET_BUGS: [(SetBug, &str); SetBug::ALL.len()] = [
     (
         SetBug::SupersedesWithoutTombstone,
         "superseding_add_is_journalled",
@@ -95,7 +95,7 @@ const OF_SETS: [(SetBug, &str); SetBug::ALL.len()] = [
 
 /// The bugs of the autoscaler that affect a cluster, whatever its policy. The others only make decisions worse, and
 /// the autoscaler's own tests cover them.
-const OF_CLUSTERS: [(ScalingBug, &str); 5] = [
+const SCALING_BUGS: [(ScalingBug, &str); 5] = [
     (ScalingBug::IgnoresBounds, "bounds_hold"),
     (ScalingBug::BudgetUsesFixedPeriods, "budget_window_slides"),
     (
@@ -109,7 +109,7 @@ const OF_CLUSTERS: [(ScalingBug, &str); 5] = [
     ),
 ];
 
-const OF_HOSTS: [(HostBug, &str); 3] = [
+const HOST_BUGS: [(HostBug, &str); 3] = [
     (HostBug::ReturningWorkerStaysOut, "returning_worker_rejoins"),
     (
         HostBug::TakesOldLogForMembership,
@@ -123,10 +123,10 @@ const OF_HOSTS: [(HostBug, &str); 3] = [
 
 /// Returns every mutant with its name.
 fn named() -> impl Iterator<Item = (Injected, &'static str)> {
-    let consensus = OF_RAFT.map(|(bug, name)| (Injected::Consensus(bug), name));
-    let sets = OF_SETS.map(|(bug, name)| (Injected::Sets(bug), name));
-    let scaling = OF_CLUSTERS.map(|(bug, name)| (Injected::Scaling(bug), name));
-    let hosts = OF_HOSTS.map(|(bug, name)| (Injected::Host(bug), name));
+    let consensus = RAFT_BUGS.map(|(bug, name)| (Injected::Consensus(bug), name));
+    let sets = SET_BUGS.map(|(bug, name)| (Injected::Sets(bug), name));
+    let scaling = SCALING_BUGS.map(|(bug, name)| (Injected::Scaling(bug), name));
+    let hosts = HOST_BUGS.map(|(bug, name)| (Injected::Host(bug), name));
     consensus
         .into_iter()
         .chain(sets)
@@ -244,7 +244,7 @@ impl Mutant {
     reason = "with the feature `mutants` they change what they are given"
 )]
 impl Mutant {
-    /// The state machine of a node.
+    /// Returns the state machine of a node.
     pub(crate) fn machine(self, scenario: &Scenario) -> StateMachine {
         StateMachine::new(scenario)
     }
@@ -255,12 +255,12 @@ impl Mutant {
     /// Leaves the configuration of a replica as it is.
     pub(crate) const fn inject_into_replica(self, _: &mut ReplicaConfig) {}
 
-    /// What is on a replica's disk.
+    /// Returns the store unchanged.
     pub(crate) fn store(self, store: Store) -> Store {
         store
     }
 
-    /// The policy.
+    /// Returns the policy unchanged.
     pub(crate) fn policy(self, policy: Policy) -> Policy {
         policy
     }
@@ -278,8 +278,8 @@ mod tests {
 
     #[test]
     fn every_bug_of_raft_and_of_the_sets_has_a_name() {
-        assert_eq!(OF_RAFT.map(|(bug, _)| bug), RaftBug::ALL);
-        assert_eq!(OF_SETS.map(|(bug, _)| bug), SetBug::ALL);
+        assert_eq!(RAFT_BUGS.map(|(bug, _)| bug), RaftBug::ALL);
+        assert_eq!(SET_BUGS.map(|(bug, _)| bug), SetBug::ALL);
     }
 
     #[test]

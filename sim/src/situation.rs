@@ -54,6 +54,13 @@ situations! {
     OrderAbandoned "order_abandoned" "a scaling order was abandoned",
 }
 
+impl Situation {
+    /// Returns the bit that stands for this situation in [`Situations`].
+    const fn bit(self) -> u64 {
+        1 << (self as u32)
+    }
+}
+
 /// The set of rare situations that one simulation run has reached, used to measure fuzzing coverage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Situations(u64);
@@ -61,7 +68,7 @@ pub struct Situations(u64);
 impl Situations {
     /// Returns whether the run has reached a situation.
     pub const fn contains(self, situation: Situation) -> bool {
-        self.0 & 1 << situation as u32 != 0
+        self.0 & situation.bit() != 0
     }
 
     /// Returns the situations reached, in the order of [`Situation::ALL`].
@@ -72,6 +79,6 @@ impl Situations {
 
     /// Records that the run has reached a situation.
     pub(crate) const fn insert(&mut self, situation: Situation) {
-        self.0 |= 1 << situation as u32;
+        self.0 |= situation.bit();
     }
 }

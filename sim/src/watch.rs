@@ -143,6 +143,7 @@ impl<'a> Cluster<'a> {
     /// Returns the `SetWatcher` that is installed in the simulation, or `None` if there is none of type `T`.
     pub fn watcher<T: SetWatcher>(self) -> Option<&'a T> {
         let listener: &dyn Any = self.0.env.watcher.as_deref()?;
+        // The listener is itself a boxed `SetWatcher`, so reaching `T` takes two downcasts.
         let watcher: &dyn Any = &**listener.downcast_ref::<Box<dyn SetWatcher>>()?;
         watcher.downcast_ref()
     }
@@ -157,6 +158,7 @@ impl<'a> Cluster<'a> {
 impl World {
     /// Shows the cluster to the watcher, if there is one.
     pub(crate) fn show_to_watcher(&mut self) {
+        // The watcher is taken out for the call, so that it can change itself while it reads the world.
         if let Some(mut listener) = self.env.watcher.take() {
             let any: &mut dyn Any = &mut *listener;
             if let Some(watcher) = any.downcast_mut::<Box<dyn SetWatcher>>() {

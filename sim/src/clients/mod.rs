@@ -185,12 +185,15 @@ impl Client {
         request: u32,
         answer: Answer,
     ) -> Option<Performed> {
-        let current = self.current.filter(|_| self.request == request)?;
+        if self.request != request {
+            return None;
+        }
+        let current = self.current?;
         match answer {
             Answer::Opened { session } => {
                 self.session = Some(session);
                 self.sequence = 0;
-                self.ask_next(current);
+                self.continue_with_write(current);
                 None
             }
             Answer::Done { reply, index } => {
@@ -208,7 +211,7 @@ impl Client {
     }
 
     /// Moves on to the write itself, after its session has opened.
-    fn ask_next(&mut self, current: InFlight) {
+    fn continue_with_write(&mut self, current: InFlight) {
         self.request += 1;
         self.current = Some(InFlight {
             ask: self.ask_for(current.operation),
@@ -230,6 +233,7 @@ impl Client {
         }
     }
 
+    /// Finishes the operation in flight. `outcome` is its reply and log index, or `None` if the session expired.
     fn end(&mut self, current: InFlight, now: Micros, outcome: Option<(Reply, u64)>) -> Performed {
         self.current = None;
         Performed {

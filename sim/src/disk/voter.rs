@@ -80,10 +80,11 @@ impl VoterImage {
 
     /// Returns an index at or before the one from which the node would restart.
     pub(crate) fn oldest_snapshot(&self) -> u64 {
-        self.snapshots()
-            .next()
-            .filter(|_| self.is_compacted)
-            .unwrap_or(0)
+        if self.is_compacted {
+            self.snapshots().next().unwrap_or(0)
+        } else {
+            0
+        }
     }
 
     fn snapshots(&self) -> impl Iterator<Item = u64> {
@@ -145,18 +146,22 @@ impl Image for VoterImage {
         // An ordinary write spends most of its time on its first append, which holds the records, so the crash hits
         // that. A compaction can be interrupted at any operation.
         let is_append = |operation: &Operation| matches!(operation, Operation::Append { .. });
-        let records_append = operations
-            .iter()
-            .position(is_append)
-            .filter(|_| write.compacted.is_none());
-        let last = records_append.unwrap_or_else(|| random.index(operations.len()));
-        operations.truncate(last + 1);
+        let is_compaction = write.compacted.is_some();
+        let records_append = if is_compaction {
+            None
+        } else {
+            operations.iter().position(is_append)
+        };
+        let interrupted = records_append.unwrap_or_else(|| random.index(operations.len()));
+        operations.truncate(interrupted + 1);
         let mut whole_records = 0;
         if let Some(Operation::Append { bytes, .. } | Operation::Write { bytes, .. }) =
             operations.last_mut()
         {
             bytes.truncate(random.index(bytes.len() + 1));
-            whole_records = records_append.map_or(0, |_| count_records(bytes));
+            if records_append.is_some() {
+                whole_records = count_records(bytes);
+            }
         }
         for operation in operations {
             if matches!(

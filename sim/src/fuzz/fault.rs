@@ -219,6 +219,7 @@ impl Fault {
     fn inject_operations(self, draw: &mut Draw<'_>, at: Micros) {
         for _ in 0..draw.number(1, 6) {
             let at = draw.later(at, 300);
+            // Drawn even if the action needs no element. Skipping the draw would change the scenario of a seed.
             let element = format!("e{}", draw.number(0, 2));
             let action = match self {
                 Self::Writes => Action::Put {

@@ -31,6 +31,7 @@ pub fn campaign_scenario(model: Model, seed: u64) -> Scenario {
 /// Generates a random fuzzing scenario of 6 to 15 simulated minutes in which the load rises and falls three to five
 /// times.
 pub fn long_swarm(model: Model, seed: u64) -> Scenario {
+    // The arbitrary constant makes these draws differ from those of other generators with the same seed.
     let random = &mut Random::new(seed ^ 0x10f6_5ca1_ed00_7a1e);
     let voters = [3, 3, 5][random.index(3)];
     let fleet = voters + [1, 2, 3, 4][random.index(4)];
@@ -48,9 +49,10 @@ pub fn long_swarm(model: Model, seed: u64) -> Scenario {
     scenario.service.startup = Micros::from_secs(1 + random.below(10));
     scenario.service.report_interval = Micros::from_secs([1, 2, 5][random.index(3)]);
     draw_settings(&mut scenario, random);
-    fit_to_length(&mut scenario);
-    let silence = recovery::silence(&scenario.raft).max(recovery::CATCH_UP);
-    scenario.workload.until = scenario.until - silence;
+    adapt_to_long_run(&mut scenario);
+    // The workload stops early, so that the cluster can settle before the run ends.
+    let idle_time = recovery::silence(&scenario.raft).max(recovery::CATCH_UP);
+    scenario.workload.until = scenario.until - idle_time;
     // Workers vote and lead too, so in every other long scenario they suffer the same faults as the voters.
     let includes_workers = (seed / ONE_IN).is_multiple_of(2);
     let mut draw = Draw {
@@ -87,7 +89,7 @@ fn quick_policy(min_nodes: u32, max_nodes: u32, random: &mut Random) -> Policy {
 }
 
 /// Turns snapshots and pruning on, and slows down heartbeats and clients, which would take most of the time.
-fn fit_to_length(scenario: &mut Scenario) {
+fn adapt_to_long_run(scenario: &mut Scenario) {
     let raft = &mut scenario.raft;
     raft.election_timeout = raft.election_timeout.max(Micros::from_millis(800));
     raft.heartbeat_interval = raft.heartbeat_interval.max(Micros::from_millis(200));

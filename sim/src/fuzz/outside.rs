@@ -106,7 +106,8 @@ pub(super) fn inject_some(draw: &mut Draw<'_>, from: Micros) {
     let kinds = OutsideFault::ALL;
     let always_included = draw.random.index(kinds.len());
     for (index, fault) in kinds.into_iter().enumerate() {
-        if index != always_included && !draw.random.chance(200) {
+        let is_selected = index == always_included || draw.random.chance(200);
+        if !is_selected {
             continue;
         }
         for _ in 0..draw.number(1, 2) {

@@ -188,14 +188,15 @@ fn last_indexes(world: &World) -> BTreeMap<NodeId, u64> {
 fn convergence_failure(world: &World, baseline: &Baseline) -> Option<String> {
     let nodes = baseline.running.iter().map(|&id| world.node(id));
     let lacks_events = |node: &&Node| {
-        let replica = node.replica.as_ref().filter(|_| node.is_ready());
-        replica.is_some_and(|replica| {
-            let store = replica.store();
-            !store
+        let Some(replica) = &node.replica else {
+            return false;
+        };
+        let store = replica.store();
+        node.is_ready()
+            && !store
                 .table()
                 .expand(store.context())
                 .covers(&baseline.known)
-        })
     };
     let behind = nodes.into_iter().find(lacks_events)?;
     Some(format!(

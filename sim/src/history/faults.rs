@@ -177,6 +177,7 @@ impl History {
                 let cause = Cause::link(*a, *b);
                 self.close_faults(at, |other| other == cause);
             }
+            // The only other network action is `Heal`.
             _ => self.close_faults(at, Cause::is_network_fault),
         }
     }

@@ -16,19 +16,23 @@ const KEPT_ROLES: usize = 2_000;
 impl History {
     /// Drops the oldest marks, leaders and faults, if there are far too many.
     pub(super) fn enforce_limits(&mut self) {
-        let has_dropped = marks::thin(&mut self.marks)
-            | thin(&mut self.leaders, KEPT_LEADERS, |leader| {
-                leader.to.is_some()
-            })
-            | thin_faults(&mut self.faults);
-        self.thinnings += u64::from(has_dropped);
+        let dropped_marks = marks::thin(&mut self.marks);
+        let dropped_leaders = thin(&mut self.leaders, KEPT_LEADERS, |leader| {
+            leader.to.is_some()
+        });
+        let dropped_faults = thin_faults(&mut self.faults);
+        if dropped_marks || dropped_leaders || dropped_faults {
+            self.thinnings += 1;
+        }
     }
 
     /// Drops the oldest role spans of `node`, if there are far too many.
     pub(super) fn enforce_role_limit(&mut self, node: NodeId) {
         let spans = self.roles.get_mut(&node);
         let has_dropped = spans.is_some_and(|spans| thin(spans, KEPT_ROLES, |_| true));
-        self.thinnings += u64::from(has_dropped);
+        if has_dropped {
+            self.thinnings += 1;
+        }
     }
 }
 

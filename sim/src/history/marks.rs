@@ -100,7 +100,9 @@ pub(super) fn thin(marks: &mut Vec<Mark>) -> bool {
             &mut other_surplus
         };
         let is_dropped = *surplus > 0 && mark.kind != MarkKind::Violation;
-        *surplus -= usize::from(is_dropped);
+        if is_dropped {
+            *surplus -= 1;
+        }
         !is_dropped
     });
     true

@@ -36,7 +36,9 @@ impl HistoryCursor {
     /// the copy must be reset entirely.
     fn rewind(&mut self, history: &History) -> bool {
         let before = self.revision.replace(history.revision);
-        if std::mem::replace(&mut self.thinnings, history.thinnings) != history.thinnings {
+        // Dropping old items shifts the indexes of the others, so those lists are sent again.
+        if self.thinnings != history.thinnings {
+            self.thinnings = history.thinnings;
             self.forget_bands();
             self.marks = 0;
         }
@@ -45,7 +47,11 @@ impl HistoryCursor {
         }
         // The history remembers the unchanged prefix only for its last truncation.
         let was_truncated_once = before.is_some_and(|before| before + 1 == history.revision);
-        let unchanged = history.unchanged.filter(|_| was_truncated_once);
+        let unchanged = if was_truncated_once {
+            history.unchanged
+        } else {
+            None
+        };
         let prefix = unchanged.unwrap_or_default();
         self.forget_bands();
         self.marks = self.marks.min(prefix.marks);
@@ -272,13 +278,17 @@ impl History {
     fn lost_since(&self, cursor: &mut HistoryCursor) -> Vec<u64> {
         let mut lost = Vec::new();
         cursor.in_flight.retain(|&number| {
-            let message = (number >= self.dropped_messages)
-                .then(|| self.messages.get(index_of(number, self.dropped_messages)))
-                .flatten();
-            if message.is_some_and(|message| message.lost) {
-                lost.push(number);
+            if number < self.dropped_messages {
+                return false;
             }
-            message.is_some_and(|message| !message.lost && message.arrives >= self.end)
+            let Some(message) = self.messages.get(index_of(number, self.dropped_messages)) else {
+                return false;
+            };
+            if message.lost {
+                lost.push(number);
+                return false;
+            }
+            message.arrives >= self.end
         });
         lost
     }

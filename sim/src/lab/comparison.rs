@@ -74,9 +74,8 @@ impl Default for DigestTrail {
 impl DigestTrail {
     /// Stores the digest after `events` events, if that is the next sample due. A replay adds nothing.
     pub(super) fn record_step(&mut self, events: u64, digest: u64) {
-        if !events.is_multiple_of(self.stride)
-            || events / self.stride != self.digests.len() as u64 + 1
-        {
+        let next_sample_at = (self.digests.len() as u64 + 1) * self.stride;
+        if events != next_sample_at {
             return;
         }
         self.digests.push(digest);
@@ -118,12 +117,10 @@ impl Lab {
         while a.events() < shorter_run && divergence.is_none() {
             let event = a.events() + 1;
             let sides = [next_event(&mut a), next_event(&mut b)];
-            let stepped = (a.step(), b.step());
-            if stepped != (true, true) || a.digest() != b.digest() {
+            let this_has_ended = !a.step();
+            let other_has_ended = !b.step();
+            if this_has_ended || other_has_ended || a.digest() != b.digest() {
                 divergence = Some(Divergence { event, sides });
-            }
-            if stepped == (false, false) {
-                break;
             }
         }
         let snapshot_of = |lab: &Self| lab.snapshot(&Focus::default());

@@ -12,8 +12,8 @@ use crate::scenario::action::{self, Action, TimedAction};
 /// The undo and redo stacks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Edits {
-    done: Vec<Edit>,
-    undone: Vec<Edit>,
+    undo_stack: Vec<Edit>,
+    redo_stack: Vec<Edit>,
 }
 
 /// An action that was applied manually.
@@ -37,8 +37,8 @@ impl Edits {
         event: u64,
         before: Vec<TimedAction>,
     ) {
-        self.undone.clear();
-        self.done.push(Edit {
+        self.redo_stack.clear();
+        self.undo_stack.push(Edit {
             action,
             at,
             event,
@@ -51,29 +51,30 @@ impl Lab {
     /// Returns the manually injected fault or operation that [`undo`](Self::undo) would revert in this interactive
     /// simulation, if any.
     pub fn undoable(&self) -> Option<&Action<action::Target>> {
-        self.edits.done.last().map(|edit| &edit.action)
+        self.edits.undo_stack.last().map(|edit| &edit.action)
     }
 
     /// Returns the undone fault or operation that [`redo`](Self::redo) would apply to this interactive simulation
     /// again, if any.
     pub fn redoable(&self) -> Option<&Action<action::Target>> {
-        self.edits.undone.last().map(|edit| &edit.action)
+        self.edits.redo_stack.last().map(|edit| &edit.action)
     }
 
     /// Returns the time of the action that [`undo`](Self::undo) would revert.
     pub fn undoable_at(&self) -> Option<Micros> {
-        self.edits.done.last().map(|edit| edit.at + Micros(1))
+        // `Edit::at` is the last instant before the action.
+        self.edits.undo_stack.last().map(|edit| edit.at + Micros(1))
     }
 
     /// Reverts the last fault or operation that was applied manually, and starts rewinding the simulation to the moment
     /// before it. Returns `false` if there is none.
     pub fn undo(&mut self) -> bool {
-        let Some(edit) = self.edits.done.pop() else {
+        let Some(edit) = self.edits.undo_stack.pop() else {
             return false;
         };
         let event = edit.event;
         let undone = self.swap_actions(edit);
-        self.edits.undone.push(undone);
+        self.edits.redo_stack.push(undone);
         self.begin_seek(Target::Event(event));
         true
     }
@@ -81,13 +82,13 @@ impl Lab {
     /// Applies the last undone fault or operation again, and starts moving the simulation to the moment after it.
     /// Returns `false` if there is none.
     pub fn redo(&mut self) -> bool {
-        let Some(edit) = self.edits.undone.pop() else {
+        let Some(edit) = self.edits.redo_stack.pop() else {
             return false;
         };
         // The action is an event of its own.
         let event = edit.event + 1;
         let done = self.swap_actions(edit);
-        self.edits.done.push(done);
+        self.edits.undo_stack.push(done);
         self.begin_seek(Target::Event(event));
         true
     }

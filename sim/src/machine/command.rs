@@ -15,6 +15,13 @@ use quorate_raft::sessions;
 use super::controller_state::SavedController;
 use super::values::Operation;
 
+// The tags that identify the kind of an encoded command.
+const TAG_CLIENT: u64 = 0;
+const TAG_REPLICAS: u64 = 1;
+const TAG_SCALING: u64 = 2;
+const TAG_STOP: u64 = 3;
+const TAG_WRITE: u64 = 4;
+
 /// A command of the replicated state machine.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Command {
@@ -57,28 +64,28 @@ impl Command {
     pub(crate) fn encode(&self) -> Arc<[u8]> {
         let bytes = frame(Kind::Command, |out| match self {
             Self::Client(command) => {
-                put_varint(out, 0);
+                put_varint(out, TAG_CLIENT);
                 put_varint(out, command.client.0);
                 put_varint(out, u64::from(command.request));
                 put_bytes(out, &command.body);
             }
             Self::Replicas(entry) => {
-                put_varint(out, 1);
+                put_varint(out, TAG_REPLICAS);
                 put_bytes(out, &entry.encode());
             }
             Self::Scaling(scaling) => {
-                put_varint(out, 2);
+                put_varint(out, TAG_SCALING);
                 put_varint(out, scaling.term);
                 put_varint(out, scaling.decided_at.0);
                 put_bytes(out, &scaling.orders_as_json());
                 put_bytes(out, scaling.state.as_bytes());
             }
             Self::Stop { worker } => {
-                put_varint(out, 3);
+                put_varint(out, TAG_STOP);
                 put_varint(out, worker.0);
             }
             Self::Write { value } => {
-                put_varint(out, 4);
+                put_varint(out, TAG_WRITE);
                 put_varint(out, *value);
             }
         });
@@ -90,22 +97,22 @@ impl Command {
         let mut reader = unframe(Kind::Command, bytes)?;
         let offset = reader.offset();
         let command = match reader.varint()? {
-            0 => Self::Client(ClientCommand {
+            TAG_CLIENT => Self::Client(ClientCommand {
                 client: NodeId(reader.varint()?),
                 request: read_request(&mut reader)?,
                 body: Arc::from(reader.bytes()?),
             }),
-            1 => Self::Replicas(quorate_crdt::Entry::decode(reader.bytes()?)?),
-            2 => Self::Scaling(Box::new(Scaling {
+            TAG_REPLICAS => Self::Replicas(quorate_crdt::Entry::decode(reader.bytes()?)?),
+            TAG_SCALING => Self::Scaling(Box::new(Scaling {
                 term: reader.varint()?,
                 decided_at: Micros(reader.varint()?),
                 orders: read_orders(&mut reader)?,
                 state: SavedController::read(&mut reader)?,
             })),
-            3 => Self::Stop {
+            TAG_STOP => Self::Stop {
                 worker: NodeId(reader.varint()?),
             },
-            4 => Self::Write {
+            TAG_WRITE => Self::Write {
                 value: reader.varint()?,
             },
             _ => return Err(Reader::bad_value(offset, "a command")),

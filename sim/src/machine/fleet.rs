@@ -46,13 +46,13 @@ impl Fleet {
     ) -> Option<(Sizing, Vec<NodeId>)> {
         match effect {
             Effect::Drain { order, nodes } => {
-                self.change(nodes, |state| match state {
+                self.update_states(nodes, |state| match state {
                     WorkerState::Active => WorkerState::Draining { order: *order },
                     other => other,
                 });
             }
             Effect::CancelDrain { nodes, .. } => {
-                self.change(nodes, |state| match state {
+                self.update_states(nodes, |state| match state {
                     WorkerState::Draining { .. } => WorkerState::Active,
                     other => other,
                 });
@@ -64,7 +64,7 @@ impl Fleet {
                 remove,
             } if self.last_order.is_none_or(|last| last < *order) => {
                 self.last_order = Some(*order);
-                self.change(remove, |_| WorkerState::Leaving { order: *order });
+                self.update_states(remove, |_| WorkerState::Leaving { order: *order });
                 let started = self.start(to.saturating_sub(*from), free);
                 let (order, from, to) = (*order, *from, *to);
                 return Some((Sizing { order, from, to }, started));
@@ -76,11 +76,11 @@ impl Fleet {
 
     /// Removes a worker that is leaving. Returns `false` if it was not leaving.
     pub(crate) fn stop(&mut self, worker: NodeId) -> bool {
-        let leaves = matches!(self.workers.get(&worker), Some(WorkerState::Leaving { .. }));
-        if leaves {
+        let is_leaving = matches!(self.workers.get(&worker), Some(WorkerState::Leaving { .. }));
+        if is_leaving {
             self.workers.remove(&worker);
         }
-        leaves
+        is_leaving
     }
 
     /// Iterates over the workers in order of ID.
@@ -95,8 +95,8 @@ impl Fleet {
 
     /// Returns whether `order` was the last to change the size, and all workers that it removes are gone.
     pub(crate) fn is_carried_out(&self, order: OrderId) -> bool {
-        let leaves = |state: &WorkerState| *state == WorkerState::Leaving { order };
-        self.last_order == Some(order) && !self.workers.values().any(leaves)
+        let is_leaving = |state: &WorkerState| *state == WorkerState::Leaving { order };
+        self.last_order == Some(order) && !self.workers.values().any(is_leaving)
     }
 
     /// Appends the fleet to a snapshot.
@@ -119,6 +119,7 @@ impl Fleet {
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let last_order = read_order(reader)?;
         let mut workers = BTreeMap::new();
+        // Each worker takes at least three bytes: its ID, its state and its order.
         for _ in 0..reader.count(3)? {
             let worker = NodeId(reader.varint()?);
             let offset = reader.offset();
@@ -136,7 +137,7 @@ impl Fleet {
         })
     }
 
-    fn change(&mut self, workers: &[NodeId], to: impl Fn(WorkerState) -> WorkerState) {
+    fn update_states(&mut self, workers: &[NodeId], to: impl Fn(WorkerState) -> WorkerState) {
         for worker in workers {
             if let Some(state) = self.workers.get_mut(worker) {
                 *state = to(*state);

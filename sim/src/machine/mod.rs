@@ -201,7 +201,9 @@ impl StateMachine {
             // An operation that cannot be decoded, as from a client of another version, gets a mismatch.
             let reply = Operation::decode(payload).map_or(Reply::Mismatch, |operation| {
                 let reply = values.execute(index, operation);
-                wrote = operation.written().filter(|_| reply == Reply::Written);
+                if reply == Reply::Written {
+                    wrote = operation.written();
+                }
                 reply
             });
             reply.encode(index)

@@ -47,6 +47,7 @@ impl StateMachine {
         let sessions = Sessions::decode(reader.bytes()?)?;
         let table = Arc::new(Table::decode(reader.bytes()?)?);
         let mut admissions = Vec::new();
+        // Each admission takes at least two bytes: its index and its entry's length.
         for _ in 0..reader.count(2)? {
             let index = Epoch(reader.varint()?);
             let entry = quorate_crdt::Entry::decode(reader.bytes()?)?;

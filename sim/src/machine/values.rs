@@ -9,6 +9,16 @@ use std::sync::Arc;
 
 use quorate_base::codec::{DecodeError, Reader, put_varint};
 
+// The tags that identify the kind of an encoded operation.
+const TAG_PUT: u64 = 0;
+const TAG_COMPARE_AND_SET: u64 = 1;
+const TAG_GET: u64 = 2;
+
+// The tags that identify the kind of an encoded reply.
+const TAG_WRITTEN: u64 = 0;
+const TAG_MISMATCH: u64 = 1;
+const TAG_VALUE: u64 = 2;
+
 /// A client's operation on one key of the key-value store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operation {
@@ -79,9 +89,9 @@ impl Operation {
     pub(crate) fn encode(&self) -> Vec<u8> {
         let mut out = Vec::new();
         let (tag, key) = match *self {
-            Self::Put { key, .. } => (0, key),
-            Self::CompareAndSet { key, .. } => (1, key),
-            Self::Get { key } => (2, key),
+            Self::Put { key, .. } => (TAG_PUT, key),
+            Self::CompareAndSet { key, .. } => (TAG_COMPARE_AND_SET, key),
+            Self::Get { key } => (TAG_GET, key),
         };
         put_varint(&mut out, tag);
         put_varint(&mut out, u64::from(key));
@@ -104,16 +114,16 @@ impl Operation {
         let tag = reader.varint()?;
         let key = read_key(&mut reader)?;
         let operation = match tag {
-            0 => Self::Put {
+            TAG_PUT => Self::Put {
                 key,
                 value: reader.varint()?,
             },
-            1 => Self::CompareAndSet {
+            TAG_COMPARE_AND_SET => Self::CompareAndSet {
                 key,
                 expected: read_optional(&mut reader)?,
                 value: reader.varint()?,
             },
-            2 => Self::Get { key },
+            TAG_GET => Self::Get { key },
             _ => return Err(Reader::bad_value(0, "an operation")),
         };
         reader.finish()?;
@@ -127,10 +137,10 @@ impl Reply {
         let mut out = Vec::new();
         put_varint(&mut out, index);
         match *self {
-            Self::Written => put_varint(&mut out, 0),
-            Self::Mismatch => put_varint(&mut out, 1),
+            Self::Written => put_varint(&mut out, TAG_WRITTEN),
+            Self::Mismatch => put_varint(&mut out, TAG_MISMATCH),
             Self::Value(value) => {
-                put_varint(&mut out, 2);
+                put_varint(&mut out, TAG_VALUE);
                 put_optional(&mut out, value);
             }
         }
@@ -142,9 +152,9 @@ impl Reply {
         let mut reader = Reader::new(bytes);
         let index = reader.varint()?;
         let reply = match reader.varint()? {
-            0 => Self::Written,
-            1 => Self::Mismatch,
-            2 => Self::Value(read_optional(&mut reader)?),
+            TAG_WRITTEN => Self::Written,
+            TAG_MISMATCH => Self::Mismatch,
+            TAG_VALUE => Self::Value(read_optional(&mut reader)?),
             _ => return Err(Reader::bad_value(0, "a reply")),
         };
         reader.finish()?;
@@ -193,6 +203,7 @@ impl Values {
     /// Reads what [`encode_into`](Self::encode_into) wrote.
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let mut values = Self::default();
+        // Each item takes at least three bytes: its key, its value and its index.
         for _ in 0..reader.count(3)? {
             let key = read_key(reader)?;
             let value = Value {

@@ -56,6 +56,9 @@ pub struct Observed {
 /// A run with more events per simulated second than this is a message storm, and is stopped.
 const EVENTS_PER_SECOND: u64 = 20_000;
 
+/// The event limit includes this many additional seconds, to allow for the start of a run.
+const STARTUP_SECONDS: u64 = 10;
+
 /// Searches for a run that exposes an injected bug, by simulating its scenario with up to `limit` random seeds until
 /// the expected invariant is violated.
 ///
@@ -123,7 +126,8 @@ fn run(world: &mut World, intervention: Intervention, until: Option<Invariant>) 
             next_action = world.next_action();
             world.probe_from_log_start();
         }
-        let is_storm = world.events() > EVENTS_PER_SECOND * (10 + world.now().as_secs());
+        let is_storm =
+            world.events() > EVENTS_PER_SECOND * (STARTUP_SECONDS + world.now().as_secs());
         if is_storm {
             return;
         }

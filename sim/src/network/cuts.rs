@@ -84,7 +84,7 @@ impl Cuts {
     /// Iterates over the cut links as `(from, to)`, those within the fleet first.
     pub(super) fn iter(&self) -> impl Iterator<Item = (NodeId, NodeId)> + '_ {
         let within = self.rows.iter().enumerate().flat_map(|(from, &row)| {
-            let cut = (0..self.rows.len()).filter(move |to| row >> to & 1 == 1);
+            let cut = (0..self.rows.len()).filter(move |to| has_bit(row, *to));
             cut.map(move |to| (id(from), id(to)))
         });
         within.chain(self.outside.iter().copied())

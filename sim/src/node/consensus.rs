@@ -25,7 +25,10 @@ impl Node {
     /// Steps Raft, and returns whether it accepted the input. The host must then be [driven](Self::drive).
     pub(crate) fn step_raft(&mut self, env: &mut Environment, input: Input) -> bool {
         let now = self.clock.local(env.now);
-        let Some(host) = self.host.as_mut().filter(|_| !self.pause.is_paused()) else {
+        if self.pause.is_paused() {
+            return false;
+        }
+        let Some(host) = &mut self.host else {
             return false;
         };
         if env.election_watcher.is_some()
@@ -66,7 +69,8 @@ impl Node {
             self.driver.persists.push(persist.clone());
         }
         let role = effects.role;
-        if !(effects.reads.is_empty() && effects.abandoned_reads.is_empty()) {
+        let has_reads_to_answer = !effects.reads.is_empty() || !effects.abandoned_reads.is_empty();
+        if has_reads_to_answer {
             let (reads, abandoned) = (effects.reads.clone(), effects.abandoned_reads.clone());
             self.answer_reads(env, &reads, &abandoned);
         }
@@ -170,9 +174,10 @@ impl Node {
         }
     }
 
-    /// Sends every member an empty append at the start of this node's log, as a leader may that knows nothing about
-    /// their logs. The kernel's leaders find the point where two logs diverge at once, so their own appends never end
-    /// before that point.
+    /// Sends every member an empty append at the start of this node's log.
+    ///
+    /// Raft allows such a probe, but the kernel never sends one: its leaders find the point where two logs diverge at
+    /// once. Some injected bugs show only when an append ends before that point.
     #[cfg(feature = "mutants")]
     pub(crate) fn probe_from_log_start(&self, env: &mut Environment) {
         let Some(raft) = self.raft() else { return };

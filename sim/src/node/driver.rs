@@ -59,7 +59,7 @@ impl Node {
         let mut host = host::Node::open(options, image.recover()?, now)?;
         let outputs: Vec<_> = std::iter::from_fn(|| host.poll_in_laboratory(now)).collect();
         for output in outputs {
-            let done = match output {
+            let completion = match output {
                 Output::Store(job) => {
                     for operation in job.operations {
                         image.perform(operation);
@@ -76,7 +76,7 @@ impl Node {
                 }
                 other => unreachable!("a host that opens has no reason for {other:?}"),
             };
-            host.handle_in_laboratory(now, done);
+            host.handle_in_laboratory(now, completion);
         }
         self.host = Some(host);
         Ok(())
@@ -94,7 +94,10 @@ impl Node {
     pub(crate) fn drive(&mut self, env: &mut Environment) -> Option<u64> {
         let now = self.clock.local(env.now);
         loop {
-            let host = self.host.as_mut().filter(|_| !self.pause.is_paused())?;
+            if self.pause.is_paused() {
+                return None;
+            }
+            let host = self.host.as_mut()?;
             let output = host.poll_in_laboratory(now);
             self.observe_step(env);
             let Some(output) = output else {
@@ -140,6 +143,7 @@ impl Node {
             return;
         };
         let index = snapshot.position.index;
+        // The number of the current event gives the incoming file a unique name.
         let file = (index > 0).then_some(File::Incoming(env.events));
         if let Some(file) = file {
             self.write_state(index, file, state);
@@ -158,13 +162,13 @@ impl Node {
     /// Loads a leader's snapshot if this request has made it durable. Returns whether the state has changed.
     pub(crate) fn install_state(&mut self, env: &mut Environment, synced: VoterSynced) -> bool {
         let is_durable = |installation: &mut Installation| Some(installation.io) <= synced.io;
-        // A snapshot at index 0 has no state to load.
-        let Some(Installation {
-            index: index @ 1.., ..
-        }) = self.driver.installing.take_if(is_durable)
-        else {
+        let Some(Installation { index, .. }) = self.driver.installing.take_if(is_durable) else {
             return false;
         };
+        // A snapshot at index 0 has no state to load.
+        if index == 0 {
+            return false;
+        }
         self.machine = StateMachine::restored(&self.driver.states[&index]);
         env.situations.insert(Situation::SnapshotInstalled);
         let (consensus, ledger) = env.consensus();
@@ -191,7 +195,7 @@ impl Node {
             return self.tell_host(env, Input::Stored(job.id));
         }
         let appends = has(|operation| matches!(operation, Operation::Append { .. }));
-        let rewrites = has(|operation| {
+        let replaces_journal = has(|operation| {
             matches!(
                 operation,
                 Operation::Rename {
@@ -204,11 +208,11 @@ impl Node {
             job: job.id,
             operations: job.operations,
             persists: Vec::new(),
-            compacted: self
-                .raft()
-                .filter(|_| rewrites)
-                .map(|raft| raft.log().boundary().index),
+            compacted: None,
         };
+        if replaces_journal {
+            write.compacted = self.raft().map(|raft| raft.log().boundary().index);
+        }
         if appends {
             write.persists = std::mem::take(&mut self.driver.persists);
         }
@@ -216,8 +220,8 @@ impl Node {
             write.operations.splice(..0, self.driver.unsynced.drain(..));
         }
         let (latency, mode) = env.draw_sync(&self.disk);
-        let done = self.raft_disk.submit(env.now, latency, write, mode);
-        self.schedule(env, done, NodeEvent::RaftSynced);
+        let synced_at = self.raft_disk.submit(env.now, latency, write, mode);
+        self.schedule(env, synced_at, NodeEvent::RaftSynced);
     }
 
     /// Sends a snapshot. The network can lose it without notice, so the transfer counts as failed after a deadline.

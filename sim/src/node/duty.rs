@@ -21,7 +21,8 @@ impl Node {
 
     /// Starts or stops draining, as a leader instructs. Initial voters ignore this.
     pub(crate) fn take_duty(&mut self, env: &mut Environment, term: u64, duty: Duty) {
-        if self.id.0 <= u64::from(env.scenario.voters) || term < self.duty_term {
+        let is_initial_voter = self.id.0 <= u64::from(env.scenario.voters);
+        if is_initial_voter || term < self.duty_term {
             return;
         }
         self.duty_term = term;
@@ -64,7 +65,10 @@ impl Node {
 
     /// Returns the node's report for the members of the group, or `None` if the node is down or paused.
     pub(crate) fn report(&self, capacity: u32) -> Option<Report> {
-        let replica = self.replica.as_ref().filter(|_| self.can_step())?;
+        if !self.can_step() {
+            return None;
+        }
+        let replica = self.replica.as_ref()?;
         let store = replica.store();
         // Each session of the node has its own ID.
         let own_events = || {
@@ -76,7 +80,12 @@ impl Node {
             _ => Duty::Serve,
         };
         // A backlog is served before the worker leaves.
-        let is_done = duty == Duty::Drain && self.service.queue() == 0;
+        let is_drained = duty == Duty::Drain && self.service.queue() == 0;
+        let drained = if is_drained {
+            self.handover.map(|order| (order, own_events()))
+        } else {
+            None
+        };
         Some(Report {
             node: self.id,
             cpu_permille: self.service.cpu_permille(),
@@ -84,10 +93,7 @@ impl Node {
             queue: self.service.queue(),
             epoch: store.retired().is_none().then(|| store.epoch()),
             duty,
-            drained: self
-                .handover
-                .filter(|_| is_done)
-                .map(|order| (order, own_events())),
+            drained,
         })
     }
 }

@@ -87,7 +87,9 @@ impl Node {
             if report.duty != duty {
                 messages.push((worker, Parcel::Duty { term, duty }));
             }
-            if let Some(epoch) = report.epoch.filter(|_| !self.is_in_group(worker)) {
+            if let Some(epoch) = report.epoch
+                && !self.is_in_group(worker)
+            {
                 let entries = self.machine.admissions_above(epoch);
                 if !entries.is_empty() {
                     let entries = entries.iter().take(MAX_ADMISSIONS).cloned().collect();
@@ -143,6 +145,7 @@ impl Node {
     pub(crate) fn leaving(&self) -> Vec<(NodeId, Option<Member>)> {
         let table = self.machine.table();
         let workers = self.machine.fleet().workers();
+        // Only a leader with the injected bug skips the removals that an earlier leader ordered.
         let finishes = |order: OrderId| {
             order.term == self.last.term || !self.mutant.injects(HostBug::SuccessorAbandonsRemovals)
         };
@@ -181,8 +184,10 @@ impl Node {
             })
         };
         let learners = membership.learners();
-        let mut candidates = learners.iter().copied().filter(|_| voter_vacancies > 0);
-        if let Some(next) = candidates.find(|&id| is_eligible(id) && has_caught_up(id)) {
+        let mut candidates = learners.iter().copied();
+        if voter_vacancies > 0
+            && let Some(next) = candidates.find(|&id| is_eligible(id) && has_caught_up(id))
+        {
             return Some(MemberChange::AddVoter(next));
         }
         // A new voter starts as a learner, so a vacancy allows one learner even if the scenario allows none.

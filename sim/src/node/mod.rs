@@ -211,12 +211,17 @@ impl Node {
             .replica
             .as_ref()
             .map_or(0, |replica| bytes(replica.store()) + reports);
+        let controller = if self.controller.is_some() {
+            CONTROLLER
+        } else {
+            0
+        };
         size_of::<Self>()
             + entries
             + replica
             + bytes(self.replica_disk.durable())
             + peers * PEER
-            + self.controller.as_ref().map_or(0, |_| CONTROLLER)
+            + controller
     }
 
     /// Returns the Raft instance, if the process runs and takes part in the group.
@@ -267,7 +272,10 @@ impl Node {
     /// Returns the node's term if it is the leader and has applied all entries of earlier terms. Only then may it base
     /// decisions on its state machine.
     pub(crate) fn settled_term(&self) -> Option<u64> {
-        let raft = self.raft().filter(|_| self.leads())?;
+        if !self.leads() {
+            return None;
+        }
+        let raft = self.raft()?;
         let term = raft.term();
         (raft.log().term_at(raft.applied_index()) == Some(term)).then_some(term)
     }

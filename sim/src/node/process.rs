@@ -37,6 +37,16 @@ impl Node {
             Process::CrashedDraining => Process::Draining,
             _ => Process::Running,
         };
+        self.start_replica(env);
+        self.raft_timer = Micros::MAX;
+        self.replica_timer = Micros::MAX;
+        self.observe_start(env);
+        Ok(())
+    }
+
+    /// Starts the replica from its disk, and tells the observer.
+    fn start_replica(&mut self, env: &mut Environment) {
+        let scenario = &env.scenario;
         let mut config = ReplicaConfig {
             registry: values::registry(),
             sync_interval: scenario.sets.sync_interval,
@@ -51,7 +61,7 @@ impl Node {
         let durable = self.replica_disk.durable().clone();
         self.entered = durable.retired().unwrap_or_else(|| durable.epoch());
         let now = self.clock.local(env.now);
-        // Counted sessions keep dots short: `n1·2`, and `n1~1·2` after a restart.
+        // Numbering the sessions by start keeps event IDs short: `n1·2`, and `n1~1·2` after a restart.
         let session = (!self.mutant.writes_under_own_id()).then_some(self.starts);
         self.starts += 1;
         let replica = Replica::simulated(config, durable, now, session);
@@ -61,10 +71,6 @@ impl Node {
         }
         sets.restarted(ledger, self.id, replica.store());
         self.replica = Some(replica);
-        self.raft_timer = Micros::MAX;
-        self.replica_timer = Micros::MAX;
-        self.observe_start(env);
-        Ok(())
     }
 
     /// Starts Raft on a worker that the leader has added to the group. Fails like [`start`](Self::start).
@@ -167,11 +173,11 @@ impl Node {
             env.situations.insert(Situation::TornWrite);
         }
         let (consensus, ledger) = env.consensus();
-        for done in &log.done {
-            if let Some(io) = done.io {
+        for completed in &log.done {
+            if let Some(io) = completed.io {
                 consensus.synced(ledger, self.id, io);
             }
-            if let Some(index) = done.compacted {
+            if let Some(index) = completed.compacted {
                 consensus.compacted(self.id, index);
             }
         }

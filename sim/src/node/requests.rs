@@ -44,7 +44,7 @@ impl Requests {
     ///
     /// The ID includes `life`, so it is unique across restarts. Otherwise a response from before a restart could still
     /// be in flight, and would confirm a read that began after it.
-    fn take_read(&mut self, life: u32, read: PendingRead) -> u64 {
+    fn register_read(&mut self, life: u32, read: PendingRead) -> u64 {
         self.reads
             .retain(|_, other| other.client != read.client || other.request == read.request);
         self.reads_asked += 1;
@@ -77,7 +77,7 @@ impl Node {
                 key,
                 asked_in: env.events,
             };
-            let id = self.requests.take_read(self.life, pending);
+            let id = self.requests.register_read(self.life, pending);
             env.observer.consensus.read_asked(self.id, id);
             return Some(Input::Read { id });
         }
@@ -124,7 +124,8 @@ impl Node {
             let Some(pending) = self.requests.reads.remove(&read.id) else {
                 continue;
             };
-            if pending.asked_in == env.events {
+            let is_served_at_once = pending.asked_in == env.events;
+            if is_served_at_once {
                 self.observe_lease(env);
             }
             let answer = Answer::Done {
@@ -145,8 +146,10 @@ impl Node {
     /// A lease read is served in the step in which it arrives. A read that had to wait was confirmed by a quorum, and
     /// may be answered late.
     fn observe_lease(&self, env: &mut Environment) {
-        let reads = env.scenario.raft.reads;
-        let Some(raft) = self.raft().filter(|_| reads == ReadSpec::Lease) else {
+        if env.scenario.raft.reads != ReadSpec::Lease {
+            return;
+        }
+        let Some(raft) = self.raft() else {
             return;
         };
         if raft.role() == Role::Leader {

@@ -1,7 +1,7 @@
 //! Checks the invariants that have a deadline: nodes catch up, and scaling orders finish.
 //!
-//! A cluster that has split in silence violates no safety property. These invariants bound how long a healthy
-//! node may stay behind.
+//! A cluster in which some nodes have stopped making progress violates no safety property. These invariants bound how
+//! long a healthy node may stay behind.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +33,9 @@ impl<Goal: Clone> CatchUps<Goal> {
     /// Returns the goal if the node has come no closer for more than `limit`.
     fn stalled(
         &mut self,
-        (node, now, limit): (NodeId, Micros, Micros),
+        node: NodeId,
+        now: Micros,
+        limit: Micros,
         latest: &Goal,
         distance_to: impl Fn(&Goal) -> u64,
     ) -> Option<Goal> {
@@ -99,7 +101,7 @@ impl Deadlines {
         }
     }
 
-    /// Stops the clocks of the nodes that are not expected to catch up at the moment.
+    /// Cancels the deadlines of all nodes except those that must now catch up with the log (`logs`) or the `sets`.
     pub(crate) fn watch_only(&mut self, logs: &[NodeId], sets: &[NodeId]) {
         self.logs.by_node.retain(|node, _| logs.contains(node));
         self.sets.by_node.retain(|node, _| sets.contains(node));
@@ -116,13 +118,13 @@ impl Deadlines {
     ) {
         let distance_to = |goal: &u64| match position {
             LogPosition::Member { applied } => goal.saturating_sub(applied),
-            // Nodes are added one at a time, so the queue moves whenever the group grows.
+            // Nodes are added one at a time, so a larger group counts as progress. This distance never reaches zero.
             LogPosition::Waiting { members } => u64::MAX - members,
         };
         let limit = self.limit;
         let stalled = self
             .logs
-            .stalled((node, ledger.now(), limit), &committed, distance_to);
+            .stalled(node, ledger.now(), limit, &committed, distance_to);
         let finding = stalled.map(|goal| {
             let state = match position {
                 LogPosition::Member { applied } => {
@@ -157,7 +159,7 @@ impl Deadlines {
         let distance_to = |goal: &VersionVector| goal.excess_over(seen);
         let stalled = self
             .sets
-            .stalled((node, ledger.now(), limit), all, distance_to);
+            .stalled(node, ledger.now(), limit, all, distance_to);
         let finding = stalled.map(|goal| {
             let missing = distance_to(&goal);
             let text = format!(

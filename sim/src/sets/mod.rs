@@ -19,7 +19,7 @@ pub(crate) use observe::Before;
 
 use crate::values::{element_of, set_path};
 
-/// A merge is not replaced as the featured one by a less informative merge that follows within this time.
+/// Merges within this time of each other form a burst, of which the display features the most informative one.
 const BURST: Micros = Micros::from_secs(1);
 
 /// Describing a merge takes time linear in the set. Above this many adds and tombstones, merges are sampled.

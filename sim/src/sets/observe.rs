@@ -72,7 +72,10 @@ impl Before {
             | SyncMessage::Signal { .. }
             | SyncMessage::Readmit { .. } => false,
         };
-        let set = has_updates.then(set_path)?;
+        if !has_updates {
+            return None;
+        }
+        let set = set_path();
         let live = store.live_under(&set);
         Some(Self {
             from: from.node,
@@ -88,7 +91,7 @@ impl Before {
         if received.elements.is_empty() {
             return None;
         }
-        self.complete(&mut received.elements, store, &set);
+        self.add_local_state(&mut received.elements, store, &set);
         let mut ranked: Vec<Candidate<'_>> = received
             .elements
             .iter()
@@ -155,7 +158,7 @@ impl Before {
     }
 
     /// Adds a few elements that the message does not mention, and the replica's side of every element.
-    fn complete<'a>(
+    fn add_local_state<'a>(
         &'a self,
         elements: &mut BTreeMap<PathRef<'a>, Element<'a>>,
         store: &'a Store,

@@ -35,8 +35,9 @@ pub(super) fn without(
     let mut smaller = scenario.clone();
     let mut index = 0;
     smaller.actions.retain(|timed| {
+        let is_kept = !leave_out(index, timed);
         index += 1;
-        !leave_out(index - 1, timed)
+        is_kept
     });
     smaller
 }

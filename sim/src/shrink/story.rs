@@ -104,6 +104,7 @@ impl Candidate {
 
 /// Describes a notice, or returns `None` if it is not a key event.
 fn describe(notice: &Notice) -> Option<Candidate> {
+    // Every notice whose text uses `who` has a node, so the placeholder is never shown.
     let who = notice.node.unwrap_or(NodeId(0));
     let (importance, text) = match &notice.kind {
         NoticeKind::Acted { action } => (Importance::Cause, action.to_string()),
@@ -154,7 +155,9 @@ fn shortened(mut chapters: Vec<Candidate>, most: usize) -> Vec<Chapter> {
         let mut surplus = chapters.len().saturating_sub(most);
         chapters.retain(|candidate| {
             let is_omitted = surplus > 0 && candidate.importance == importance;
-            surplus -= usize::from(is_omitted);
+            if is_omitted {
+                surplus -= 1;
+            }
             !is_omitted
         });
     }

@@ -56,7 +56,7 @@ impl<'a> Trial<'a> {
             control,
             stopped: false,
         };
-        trial.report();
+        trial.notify_control();
         Ok(trial)
     }
 
@@ -91,7 +91,7 @@ impl<'a> Trial<'a> {
             self.best = candidate.clone();
             self.truncate_after_violation();
         }
-        self.report();
+        self.notify_control();
         accepted
     }
 
@@ -112,7 +112,8 @@ impl<'a> Trial<'a> {
         }
     }
 
-    fn report(&mut self) {
+    /// Passes the progress to the callback, and records whether it asks to stop.
+    fn notify_control(&mut self) {
         self.stopped |= (self.control)(self.runs, &self.best).is_break();
     }
 }

@@ -61,8 +61,8 @@ impl ActionList {
         let TimedAction { at, action } = self.all[self.done].clone();
         self.done += 1;
         let resolved = self.resolve(action.clone(), leader);
-        // Without a leader this forgets the old one. Otherwise the repair of a fault that never happened would hit the
-        // victim of an earlier fault.
+        // If there is no leader, the fault is skipped and `old_leader` becomes `None`. That skips its repair too, which
+        // would otherwise apply to the node of an earlier fault.
         if action.names(Target::Leader) {
             self.old_leader = leader;
         }
@@ -73,7 +73,7 @@ impl ActionList {
 
     /// Inserts an action after all others that have the same time.
     pub(super) fn insert(&mut self, at: Micros, action: Action<Target>) {
-        let place = self.all.partition_point(|timed| timed.at <= at);
-        self.all.insert(place, TimedAction { at, action });
+        let index = self.all.partition_point(|timed| timed.at <= at);
+        self.all.insert(index, TimedAction { at, action });
     }
 }

@@ -64,10 +64,10 @@ impl World {
             let node = &self.nodes[leader];
             let voters = self.env.scenario.voter_ids();
             let fleet = node.machine.fleet();
-            let seen = node
-                .reports
-                .observe(self.env.now, voters, fleet, self.fleet_metrics());
-            self.step_controller(leader, Input::Observed(seen));
+            let observation =
+                node.reports
+                    .observe(self.env.now, voters, fleet, self.fleet_metrics());
+            self.step_controller(leader, Input::Observed(observation));
         }
     }
 
@@ -229,8 +229,9 @@ impl World {
     /// Checks whether a leader's open order is complete, after a worker was switched off.
     pub(super) fn check_open_order(&mut self, id: NodeId) {
         let node = &self.nodes[id];
-        let leads = node.settled_term().is_some();
-        if let Some(order) = node.open_order().filter(|_| leads) {
+        if node.settled_term().is_some()
+            && let Some(order) = node.open_order()
+        {
             self.check_order(id, order);
         }
     }

@@ -194,11 +194,13 @@ fn fmt_slow_elections(
     let (_, longest_round_trip) = round_trip;
     let (_, longest_sync) = sync;
     let is_network_slow = longest_round_trip >= election_timeout;
+    // An election waits for two syncs.
     let is_disk_slow = longest_sync + longest_sync >= election_timeout;
-    if is_network_slow || !is_disk_slow {
+    let is_neither_slow = !is_network_slow && !is_disk_slow;
+    if is_network_slow || is_neither_slow {
         write!(f, "a round trip takes {}, ", Range(round_trip))?;
     }
-    if is_disk_slow || !is_network_slow {
+    if is_disk_slow || is_neither_slow {
         let sync = Range(sync);
         write!(f, "a disk sync takes {sync} (an election needs two), ")?;
     }

@@ -38,7 +38,8 @@ impl RandomFaults {
             return;
         }
         let at = self.draw_time(env.now, mean);
-        if until == Micros::ZERO || at < until {
+        let never_stops = until == Micros::ZERO;
+        if never_stops || at < until {
             env.queue.schedule(at, Event::RandomFault(kind));
         }
     }
@@ -105,6 +106,7 @@ impl RandomFaults {
         count != self.partitions
     }
 
+    /// Draws a time after an exponentially distributed delay. The extra microsecond keeps it later than `now`.
     fn draw_time(&mut self, now: Micros, mean: Micros) -> Micros {
         now + exponential(&mut self.random, mean) + Micros(1)
     }

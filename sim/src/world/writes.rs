@@ -43,7 +43,7 @@ impl World {
         let is_reached = |voter: &&NodeId| {
             let network = &self.env.network;
             let is_cut = network.is_cut(leader, **voter) || network.is_cut(**voter, leader);
-            **voter == leader || self.nodes[**voter].is_up() && !is_cut
+            **voter == leader || (self.nodes[**voter].is_up() && !is_cut)
         };
         let is_from_minority = voters.iter().filter(is_reached).count() < majority(voters.len());
         let value = self.latest_write().map_or(1, |latest| latest.value + 1);
@@ -80,10 +80,11 @@ impl World {
 fn follow(write: &mut Write, raft: &Raft, now: Micros) {
     let id = raft.id();
     let before = (write.holders.len(), write.is_committed, write.is_superseded);
-    // A snapshot replaces the entry, so a log that has been compacted past it says nothing new about it.
+    // A snapshot that covers the write's index contains the write only if the write was committed.
     let is_compacted = raft.log().boundary().index >= write.index;
-    let holds =
-        term_at(raft, write.index) == Some(write.term) || is_compacted && write.is_committed;
+    let is_in_log = term_at(raft, write.index) == Some(write.term);
+    let is_in_snapshot = is_compacted && write.is_committed;
+    let holds = is_in_log || is_in_snapshot;
     // A crash can lose the entry too, but leaves no entry of a later term behind.
     let has_later_term = term_at(raft, raft.last_index()).is_some_and(|term| term > write.term);
     if holds {
@@ -93,8 +94,8 @@ fn follow(write: &mut Write, raft: &Raft, now: Micros) {
     }
     write.holders.retain(|holder| *holder != id);
     if holds {
-        let place = write.holders.partition_point(|holder| *holder < id);
-        write.holders.insert(place, id);
+        let position = write.holders.partition_point(|holder| *holder < id);
+        write.holders.insert(position, id);
     }
     let committed = raft.commit_index().min(write.index);
     write.is_committed |= holds && committed == write.index;

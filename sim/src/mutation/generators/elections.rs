@@ -54,7 +54,8 @@ fn duels(seed: u64) -> Scenario {
     scenario.network.latency_max = Micros::from_millis(60);
     scenario.raft.election_timeout = Micros::from_millis(400);
     for round in 0..24 {
-        let start = (2 + round) * SECOND + SECOND / 2 * round;
+        // Each round lasts one and a half seconds.
+        let start = 2 * SECOND + round * (SECOND + SECOND / 2);
         let leader = NodeId(1 + random.below(5));
         let actions = &mut scenario.actions;
         actions.push(at(start, Action::Transfer { node: leader }));
@@ -101,6 +102,7 @@ fn behind(seed: u64) -> Scenario {
         at(12 * SECOND, Action::Crash { node: leader }),
         at(12 * SECOND + 1, Action::Heal),
     ];
+    // Once the leader has crashed, the lagging voter starts an election every 70 ms.
     let campaign = |step: u64| {
         at(
             12 * SECOND + 50_000 + step * 70_000,

@@ -1,12 +1,12 @@
 //! Generators that expose bugs in membership changes.
 
-use quorate_base::{Micros, NodeId};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_traces::LoadSpec;
 
 use super::crowds::crowd_policy;
 use super::{Generator, Intervention, SECOND, at, busy, random};
 use crate::scenario::Scenario;
-use crate::scenario::action::{Action, DiskChange};
+use crate::scenario::action::{Action, DiskChange, TimedAction};
 
 /// Membership changes while leaders fail.
 pub(in crate::mutation) const GROWTH: Generator = Generator {
@@ -55,7 +55,8 @@ fn growth(seed: u64) -> Scenario {
     scenario.until = Micros::from_secs(100);
     // Keep the write rate low, or the slow disk would build up a backlog of minutes.
     scenario.workload.client_operations_per_second_milli = 3_000;
-    add_workers(&mut scenario, 4, 4, 30);
+    let (workers, at_s, hold_s) = (4, 4, 30);
+    add_workers(&mut scenario, workers, at_s, hold_s);
     scenario.raft.max_voters = 7;
     scenario.raft.max_learners = 2;
     scenario.raft.snapshot_after = [0, 20, 20][random.index(3)];
@@ -74,11 +75,21 @@ fn growth(seed: u64) -> Scenario {
         let node = slow;
         scenario.actions.push(at(moment, Action::Campaign { node }));
     }
+    disturb_voters(&mut scenario.actions, random);
+    scenario
+        .actions
+        .push(at(30 * SECOND, Action::MendDisk { node: slow }));
+    scenario.actions.push(at(60 * SECOND, Action::Heal));
+    scenario.actions.sort_by_key(|timed| timed.at);
+    scenario
+}
+
+/// Adds eight random crashes, isolations or pairs of leadership transfers among three voters.
+fn disturb_voters(actions: &mut Vec<TimedAction>, random: &mut Random) {
     for _ in 0..8 {
         let start = 6 * SECOND + random.below(50 * SECOND);
         let back = start + SECOND + random.below(2 * SECOND);
         let node = NodeId(1 + random.below(3));
-        let actions = &mut scenario.actions;
         match random.below(4) {
             0 => {
                 actions.push(at(start, Action::Crash { node }));
@@ -95,12 +106,6 @@ fn growth(seed: u64) -> Scenario {
             }
         }
     }
-    scenario
-        .actions
-        .push(at(30 * SECOND, Action::MendDisk { node: slow }));
-    scenario.actions.push(at(60 * SECOND, Action::Heal));
-    scenario.actions.sort_by_key(|timed| timed.at);
-    scenario
 }
 
 /// Extends [`growth`] with a leadership transfer every 400 ms.
@@ -124,7 +129,8 @@ fn newcomers(seed: u64) -> Scenario {
     scenario.until = Micros::from_secs(90);
     scenario.workload.client_operations_per_second_milli = 0;
     scenario.workload.until = Micros::from_secs(55);
-    add_workers(&mut scenario, 2, 20, 60);
+    let (workers, at_s, hold_s) = (2, 20, 60);
+    add_workers(&mut scenario, workers, at_s, hold_s);
     scenario.raft.snapshot_after = 100;
     scenario.raft.keep_entries = 0;
     let writes = (0..110).map(|step| (3 * SECOND + step * 100_000, step));

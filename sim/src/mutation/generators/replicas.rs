@@ -70,6 +70,7 @@ fn fences(seed: u64) -> Scenario {
             actions.push(at(start, Action::Isolate { node }));
             actions.push(at(start + 5 * SECOND, Action::Heal));
         }
+        // A second node crashes briefly during the outage, which tests what it has stored about the fence.
         if other != node {
             let down = start + SECOND + random.below(4 * SECOND);
             let node = other;
@@ -166,6 +167,7 @@ fn returns(seed: u64) -> Scenario {
     scenario.actions = vec![
         at(10 * SECOND, partition(&[&[1, 2, 3, 4], &[5, 6, 7]])),
         at(10 * SECOND + jitter, add),
+        // n6 returns first and brings the add of n5. The add is removed before n5 itself returns.
         at(30 * SECOND, partition(&[&[1, 2, 3, 4, 6], &[5, 7]])),
         at(40 * SECOND + jitter, remove),
         at(45 * SECOND, Action::Heal),

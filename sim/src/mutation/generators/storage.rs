@@ -95,7 +95,8 @@ fn overtaken(seed: u64) -> Scenario {
     for round in 0..6 {
         let start = (3 + 10 * round) * SECOND;
         let first = random.below(3);
-        let [node, second, third] = [0, 1, 2].map(|place| NodeId(1 + (first + place) % 3));
+        // `node` is the leader that is cut off in this round.
+        let [node, second, third] = [0, 1, 2].map(|offset| NodeId(1 + (first + offset) % 3));
         // The old leader's writes queue up on its disk, ahead of the writes that replace their entries.
         let slow = Action::Disk(DiskChange {
             sync_min: Some(Micros::from_millis(150)),

@@ -35,7 +35,7 @@ pub(crate) struct Scaling {
     /// The highest term in which a leader was elected or issued an order.
     newest_term: u64,
     /// The orders of the newest term that were carried out.
-    done: BTreeSet<ObservedOrderId>,
+    executed_orders: BTreeSet<ObservedOrderId>,
     last_change: Option<Micros>,
     /// The size changes within the longest budget window, oldest first.
     changes: VecDeque<SizeChange>,
@@ -65,7 +65,7 @@ impl Scaling {
             budgets: budget.map_or_else(Vec::new, |budget| budget.windows().to_vec()),
             open: None,
             newest_term: 0,
-            done: BTreeSet::new(),
+            executed_orders: BTreeSet::new(),
             last_change: None,
             changes: VecDeque::new(),
             stalls: Stalls::default(),
@@ -75,17 +75,16 @@ impl Scaling {
     /// Checks the autoscaler's invariants against a leader's decision to resize the fleet from `current` to `target`
     /// nodes.
     ///
-    /// A fleet that is outside of the bounds may be left there: only a decision that moves away from
-    /// them, or ends outside, is wrong.
+    /// A decision may leave the size unchanged even if it is outside the bounds. A new size must be within them.
     pub(crate) fn decided(&mut self, ledger: &mut Ledger, id: NodeId, current: u32, target: u32) {
         let is_wrong = current != target && self.bounds.clamp(target) != target;
         let broken = is_wrong.then(|| {
-            let words = format!(
+            let message = format!(
                 "{id} decided to scale from {current} to {target} nodes, but the bounds are {} to {}",
                 self.bounds.min_nodes(),
                 self.bounds.max_nodes()
             );
-            Finding::of(id, words)
+            Finding::of(id, message)
         });
         ledger.check(Invariant::ScaleBounds, broken);
     }
@@ -102,11 +101,11 @@ impl Scaling {
             .open
             .filter(|(open, _)| *open != order && open.term >= self.newest_term);
         let broken = other_open.map(|(open, by)| {
-            let words = format!(
+            let message = format!(
                 "{id} issued order {} of term {} while order {} of term {}, issued by {by}, was open",
                 order.number, order.term, open.number, open.term
             );
-            Finding::about([id, by], words)
+            Finding::about([id, by], message)
         });
         ledger.check(Invariant::SingleFlight, broken);
         self.open = Some((order, id));
@@ -139,23 +138,24 @@ impl Scaling {
         applied_in: u64,
         (from, to): (u32, u32),
     ) {
-        let newest = self.done.last().map_or(0, |last| last.term);
+        let newest = self.executed_orders.last().map_or(0, |last| last.term);
         let is_stale = order.term != applied_in || order.term < newest;
         let stale = is_stale.then(|| {
-            let words = format!(
+            let message = format!(
                 "an order that {id} issued in term {} was executed in term {applied_in}, after one from \
                  term {newest}",
                 order.term
             );
-            Finding::of(id, words)
+            Finding::of(id, message)
         });
         ledger.check(Invariant::ScaleFencing, stale);
-        let again = (!self.done.insert(order)).then(|| {
-            let words = format!(
+        let is_repeated = !self.executed_orders.insert(order);
+        let again = is_repeated.then(|| {
+            let message = format!(
                 "order {} of term {} was executed twice",
                 order.number, order.term
             );
-            Finding::of(id, words)
+            Finding::of(id, message)
         });
         ledger.check(Invariant::ScaleFencing, again);
         // Orders of older terms count as stale anyway, so only those of the newest term are kept.
@@ -163,7 +163,7 @@ impl Scaling {
             term: newest.max(order.term),
             number: 0,
         };
-        self.done = self.done.split_off(&first);
+        self.executed_orders = self.executed_orders.split_off(&first);
         self.check_cooldown(ledger, id);
         self.check_budget(ledger, id, from, to);
     }
@@ -185,11 +185,11 @@ impl Scaling {
         let since = self.last_change.map(|last| now.since(last));
         let early = since.filter(|since| *since < self.cooldown);
         let broken = early.map(|since| {
-            let words = format!(
+            let message = format!(
                 "{id} scaled again after {since} s, but the cooldown is {} s",
                 self.cooldown
             );
-            Finding::of(id, words)
+            Finding::of(id, message)
         });
         ledger.check(Invariant::ScaleCooldown, broken);
         self.last_change = Some(now);

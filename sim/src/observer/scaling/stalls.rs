@@ -23,8 +23,8 @@ impl Stalls {
         *time = until.max(*time);
     }
 
-    /// Checks a decision after which `leader` has no open order, and before which it had none. The leader's log has
-    /// `size` nodes, of which none is draining.
+    /// Checks that `leader` had a reason to give no order for `decision`. Call it only if no order was open before or
+    /// after the decision, and no worker is draining. `size` is the fleet size according to the leader's log.
     pub(crate) fn idle(
         &mut self,
         ledger: &mut Ledger,
@@ -36,6 +36,7 @@ impl Stalls {
             StrategyRecord::Size(adjusted) => adjusted.proposed.nodes(),
             record => record.nodes(),
         });
+        // `proposed` is already within the bounds, so only the other guards can explain a missing order.
         let mut verdicts = decision.chain.guards.verdicts();
         let is_guarded = verdicts
             .any(|verdict| verdict.binds() && !matches!(verdict.numbers, GuardNumbers::Bounds(_)));

@@ -44,7 +44,7 @@ impl Sets {
                 |replica| previous.is_none_or(|previous| previous.closed_at(replica).is_none());
             closed
                 .filter(|(replica, _)| was_open(*replica))
-                .find_map(|(replica, at)| disagreement(before, own, (replica, at)))
+                .find_map(|(replica, at)| disagreement(before, own, replica, at))
         };
         let broken = problem.map(|problem| {
             Finding::of(
@@ -58,10 +58,10 @@ impl Sets {
 
 /// Describes the problem if replica `own` holds the wrong number of events from `replica`, which was closed at `at`
 /// events. An active replica must hold exactly that many, and a returning one at most that many.
-fn disagreement(before: &Seen, own: ReplicaId, (replica, at): (ReplicaId, u64)) -> Option<String> {
+fn disagreement(before: &Seen, own: ReplicaId, replica: ReplicaId, at: u64) -> Option<String> {
     let held = before.context.get(replica);
-    let takes_part = |table: &Arc<Table>| table.is_active(own);
-    let took_part = !before.is_retired && before.table.as_ref().is_some_and(takes_part);
-    let disagrees = held > at || held < at && took_part;
+    let lists_as_active = |table: &Arc<Table>| table.is_active(own);
+    let was_active = !before.is_retired && before.table.as_ref().is_some_and(lists_as_active);
+    let disagrees = if was_active { held != at } else { held > at };
     disagrees.then(|| format!("{held} events from {replica}, which was closed at {at} events"))
 }

@@ -1,7 +1,7 @@
-//! The contents that one replica must show, kept up to date as it sees events.
+//! Computes the contents that one replica should have, and updates them as the replica sees events.
 //!
-//! It follows from the recorded events and the replica's version alone. Computing it again for each check would walk
-//! the whole history of a path, so that a run's time would grow with the square of its edits.
+//! The contents depend only on the record of all events (`Facts`) and on the replica's version vector. They are updated
+//! incrementally, because recomputing them for each check would make a run's time quadratic in its edits.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use quorate_crdt::{Dot, Path, Stamp, VersionVector};
 
 use super::facts::Facts;
 
-/// The result of the events in one version.
+/// The contents that result from the events that one version vector covers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Expected {
     /// The payload events that no event in the version removes.

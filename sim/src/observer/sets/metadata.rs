@@ -66,8 +66,9 @@ impl Sets {
         horizon: &VersionVector,
         new: &[Dot],
     ) -> usize {
-        let risen = horizon.meet(&before.context);
-        let forgotten = self.facts.removing_between(&before.horizon, &risen);
+        // The replica can have pruned only the tombstones of events that it had already seen.
+        let pruned_upto = horizon.meet(&before.context);
+        let forgotten = self.facts.removing_between(&before.horizon, &pruned_upto);
         let added = new.iter().filter(|dot| !horizon.contains(**dot)).count();
         (before.tombstones + added).saturating_sub(forgotten)
     }
@@ -119,7 +120,8 @@ impl Sets {
     ) {
         let undurable_row = certificate.rows.iter().find(|(owner, row)| {
             let durable = self.seen.get(&owner.node).map(|seen| &seen.disk);
-            !durable.is_some_and(|durable| durable.covers(row)) && !row.is_empty()
+            let is_on_disk = row.is_empty() || durable.is_some_and(|durable| durable.covers(row));
+            !is_on_disk
         });
         let mut rows = certificate.rows.iter().map(|(_, row)| row);
         let first = rows.next().cloned().unwrap_or_default();

@@ -51,6 +51,7 @@ impl From<Action> for Action<Target> {
 impl Action<Target> {
     /// Returns whether any field of the action names `target`.
     pub(crate) fn names(&self, target: Target) -> bool {
+        // `try_map` is the only function that visits every node name, so an error from it signals a match.
         let fail_on_target = |other| if other == target { Err(()) } else { Ok(()) };
         self.clone().try_map(fail_on_target).is_err()
     }
