@@ -39,7 +39,7 @@ fn describe(info: &PanicHookInfo<'_>) -> String {
         .or_else(|| payload.downcast_ref::<String>().map(String::as_str))
         .unwrap_or("unknown error");
     match info.location() {
-        Some(place) => format!("{}:{}: {message}", place.file(), place.line()),
+        Some(location) => format!("{}:{}: {message}", location.file(), location.line()),
         None => message.to_owned(),
     }
 }

@@ -31,7 +31,9 @@ pub fn tick(at: Micros, step: Micros, end: Micros) -> String {
         format!("{minutes}:{seconds:02}")
     };
     if decimals > 0 {
-        text.push_str(&format!(".{:06}", at.0 % 1_000_000)[..=decimals]);
+        let fraction = format!("{:06}", at.0 % 1_000_000);
+        text.push('.');
+        text.push_str(&fraction[..decimals]);
     }
     text
 }
@@ -126,7 +128,7 @@ pub fn sentence(message: &str) -> String {
     let first_word = message.split([' ', ':']).next().unwrap_or_default();
     let is_name =
         first_word.contains(|letter: char| "._".contains(letter) || letter.is_ascii_digit());
-    if let Some(first) = sentence.get_mut(..1).filter(|_| !is_name) {
+    if !is_name && let Some(first) = sentence.get_mut(..1) {
         first.make_ascii_uppercase();
     }
     sentence

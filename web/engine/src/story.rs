@@ -69,6 +69,33 @@ pub fn of(history: &History, violation: &Mark, invariants: &[InvariantView]) -> 
         .filter(is_cause)
         .map(|mark| (mark.event, (mark.at, mark.text.clone())));
 
+    let candidates = related_events(history, violation, marks, kinds);
+    let related = candidates.iter().map(Candidate::numbered_step);
+
+    let by_priority = causes
+        .clone()
+        .take(RESERVED_FOR_CAUSES)
+        .chain(related)
+        .chain(causes);
+    let mut steps = BTreeMap::new();
+    for (event, step) in by_priority {
+        if steps.len() == MAX_VIOLATION_STEPS {
+            break;
+        }
+        steps.entry(event).or_insert(step);
+    }
+    let end = (violation.at, format!("violated: {title}"));
+    steps.into_values().chain([end]).collect()
+}
+
+/// Returns the events of these `kinds` up to the violation, newest first, starting with those at the nodes that its
+/// witness names. `marks` are the marks up to the violation.
+fn related_events<'a>(
+    history: &'a History,
+    violation: &Mark,
+    marks: &'a [Mark],
+    kinds: &[&str],
+) -> Vec<Candidate<'a>> {
     // The event log holds only the recent past, so marks stand in for older events.
     let recent = history
         .events()
@@ -97,25 +124,7 @@ pub fn of(history: &History, violation: &Mark, invariants: &[InvariantView]) -> 
                 .node
                 .is_some_and(|node| mentions(&violation.text, node))
         });
-    let related = at_named_nodes
-        .iter()
-        .chain(&elsewhere)
-        .map(Candidate::numbered_step);
-
-    let by_priority = causes
-        .clone()
-        .take(RESERVED_FOR_CAUSES)
-        .chain(related)
-        .chain(causes);
-    let mut steps = BTreeMap::new();
-    for (event, step) in by_priority {
-        if steps.len() == MAX_VIOLATION_STEPS {
-            break;
-        }
-        steps.entry(event).or_insert(step);
-    }
-    let end = (violation.at, format!("violated: {title}"));
-    steps.into_values().chain([end]).collect()
+    at_named_nodes.into_iter().chain(elsewhere).collect()
 }
 
 /// Returns the last actions up to `until`, and the elections or resizes that matter to `subject`, oldest first.

@@ -54,10 +54,13 @@ impl Status {
             .iter()
             .filter(|node| node.process == ProcessState::Crashed);
         waiting_for.extend(crashed.map(|node| node.id));
-        let stage = match have.len() {
-            _ if sets.frontier.contains(dot) => Stage::Safe,
-            0 | 1 => Stage::Created,
-            _ => Stage::Spreading,
+        let is_confirmed_by_all = sets.frontier.contains(dot);
+        let stage = if is_confirmed_by_all {
+            Stage::Safe
+        } else if have.len() > 1 {
+            Stage::Spreading
+        } else {
+            Stage::Created
         };
         let life = lives.iter().find(|life| life.dot == dot);
         Self {

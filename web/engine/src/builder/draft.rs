@@ -82,6 +82,7 @@ impl Draft {
     fn load(&self) -> LoadSpec {
         let mut load = self.scenario.load.clone();
         let (base, peak) = (self.base_load, self.peak_load);
+        // A new pattern is laid out in eight steps, which together last at most four minutes.
         let step = (self.scenario.until.as_secs() / 8).clamp(1, 30);
         match (self.load, &mut load) {
             (LoadKind::Trace, _) => {}

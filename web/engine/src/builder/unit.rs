@@ -24,10 +24,14 @@ impl Unit {
     pub(super) fn parse(self, text: &str) -> Option<u64> {
         let text = text.trim();
         let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-        let (fraction, decimals) = (fraction.trim_end_matches('0'), self.decimals);
-        if fraction.len() > decimals || !text.bytes().any(|byte| byte.is_ascii_digit()) {
+        let fraction = fraction.trim_end_matches('0');
+        let decimals = self.decimals;
+        let has_digit = text.bytes().any(|byte| byte.is_ascii_digit());
+        let is_too_precise = fraction.len() > decimals;
+        if is_too_precise || !has_digit {
             return None;
         }
+        // Padding the fraction with zeros scales the value. The leading zero makes a sign such as `+1` invalid.
         format!("0{whole}{fraction:0<decimals$}").parse().ok()
     }
 

@@ -87,6 +87,7 @@ impl LeaderlessTerm {
                 candidates: 0,
             });
             term.from = term.from.min(span.from);
+            // The end stays `None` if any candidate is still campaigning.
             term.to = term.to.zip(span.to).map(|(one, other)| one.max(other));
             term.candidates += 1;
         }

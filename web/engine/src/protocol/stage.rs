@@ -158,6 +158,7 @@ pub struct Score {
 impl Score {
     /// Its cost in tenths of a node-minute.
     pub const fn cost_in_tenths(&self) -> u64 {
+        // A tenth of a minute is 6 seconds. Adding half of that rounds to the nearest tenth.
         (self.node_seconds + 3) / 6
     }
 }

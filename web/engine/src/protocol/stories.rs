@@ -16,14 +16,14 @@ pub struct Listing {
     pub subject: Subject,
 }
 
-/// A chapter, and the reader's place in it.
+/// A chapter, and the reader's progress through it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StoryView {
     /// The chapter.
     pub listing: Listing,
     /// The label of each step.
     pub steps: Vec<&'static str>,
-    /// Whether the last of them is the visitor's turn.
+    /// Whether the last of them is the visitor's turn: an exercise in which they try to meet a goal on their own.
     pub has_turn: bool,
     /// The number of steps that are finished.
     pub done: usize,

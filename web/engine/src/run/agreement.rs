@@ -52,12 +52,14 @@ impl Agreement {
 
     /// Returns a text such as `All 3 replicas agree`, if they have converged and none is down.
     pub(super) fn announcement(&self) -> Option<String> {
-        match &self.groups[..] {
-            _ if self.is_any_down || !self.is_converged() => None,
-            [all] if all.len() == 2 => Some("Both replicas agree".into()),
-            [all] => Some(format!("All {} replicas agree", all.len())),
-            _ => None,
+        if self.is_any_down || !self.is_converged() {
+            return None;
         }
+        // Converged replicas form a single group.
+        Some(match self.groups[0].len() {
+            2 => "Both replicas agree".into(),
+            count => format!("All {count} replicas agree"),
+        })
     }
 
     /// Describes which replicas agree, in one sentence without a full stop.

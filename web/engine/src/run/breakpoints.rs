@@ -28,8 +28,8 @@ pub(super) enum MergeBreakpoint {
 impl Breakpoints {
     /// Does what [`Lab::advance`] does, but returns `None` if it stops at a breakpoint.
     pub(super) fn advance(&self, lab: &mut Lab, until: Micros, events: u64) -> Option<Progress> {
-        let time = self.time.filter(|time| lab.now() < *time && *time <= until);
-        let until = time.unwrap_or(until);
+        let pause_at = self.time.filter(|time| lab.now() < *time && *time <= until);
+        let until = pause_at.unwrap_or(until);
         let progress = if self.marks.is_empty() && self.merge.is_none() {
             lab.advance(until, events)
         } else {
@@ -40,12 +40,15 @@ impl Breakpoints {
         }
         // The event budget ran out exactly at the breakpoint's time. The next call would treat the breakpoint as
         // passed, so process the remaining events of this instant now.
-        if progress == Progress::Paused && time == Some(lab.now()) {
-            let progress = lab.advance(until, u64::MAX);
-            return (progress != Progress::Reached).then_some(progress);
+        let progress = if progress == Progress::Paused && pause_at == Some(lab.now()) {
+            lab.advance(until, u64::MAX)
+        } else {
+            progress
+        };
+        if pause_at.is_some() && progress == Progress::Reached {
+            return None;
         }
-        let is_at_breakpoint = time.is_some() && progress == Progress::Reached;
-        (!is_at_breakpoint).then_some(progress)
+        Some(progress)
     }
 
     /// Advances one event at a time. Returns `None` right after an event that hits a breakpoint.
@@ -55,6 +58,7 @@ impl Breakpoints {
             // No time may pass after the event, because the run may pause right at it.
             let next = lab.world().next_time().filter(|next| *next < until);
             let progress = match lab.advance(next.unwrap_or(until), 1) {
+                // Only the time of the next event was reached, so there is more to do before `until`.
                 Progress::Reached if next.is_some() => Progress::Paused,
                 progress => progress,
             };
@@ -77,14 +81,14 @@ impl Breakpoints {
             .world()
             .set_activity()
             .and_then(|activity| activity.merge.as_ref());
-        let is_awaited = match self.merge.filter(|_| kind == MarkKind::Merge) {
+        let is_awaited_merge = match self.merge {
             Some(MergeBreakpoint::Any) => true,
             Some(MergeBreakpoint::Conflict) => {
                 merge.is_some_and(|merge| merge.conflict().is_some())
             }
             None => false,
         };
-        is_awaited || self.marks.contains(&kind)
+        (kind == MarkKind::Merge && is_awaited_merge) || self.marks.contains(&kind)
     }
 }
 

@@ -44,16 +44,18 @@ impl Cards {
             .chain(&self.open)
             .chain(&nodes);
         for node in by_priority {
-            if wanted.len() < LARGE_CLUSTER_CARDS && nodes.contains(node) && !wanted.contains(node)
-            {
+            if wanted.len() == LARGE_CLUSTER_CARDS {
+                break;
+            }
+            if nodes.contains(node) && !wanted.contains(node) {
                 wanted.push(*node);
             }
         }
         wanted.sort_unstable();
-        // A card that stays keeps its place, so that it does not move away under the pointer.
-        for (place, node) in self.open.iter().take(LARGE_CLUSTER_CARDS).enumerate() {
-            if let Some(sorted) = wanted.iter().position(|chosen| chosen == node) {
-                wanted.swap(place, sorted);
+        // A card that stays keeps its position, so that it does not move away under the pointer.
+        for (old_index, node) in self.open.iter().take(LARGE_CLUSTER_CARDS).enumerate() {
+            if let Some(new_index) = wanted.iter().position(|chosen| chosen == node) {
+                wanted.swap(old_index, new_index);
             }
         }
         self.open = wanted;
@@ -62,9 +64,10 @@ impl Cards {
 
 /// Returns the node that the others wait for: one that is offline or down, or else the only one that lacks an edit.
 fn awaited(snapshot: &Snapshot, replica_notes: &[ReplicaNote]) -> Option<NodeId> {
+    let is_crashed = |note: &ReplicaNote| note.stored.is_some();
     if let Some(away) = replica_notes
         .iter()
-        .find(|note| note.is_offline || note.stored.is_some())
+        .find(|note| note.is_offline || is_crashed(note))
     {
         return Some(away.node);
     }

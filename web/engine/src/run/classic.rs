@@ -47,6 +47,12 @@ impl Classic {
         if self.is_dropped {
             return;
         }
+        self.mirror_write(change);
+        self.mirror_pruning(change);
+    }
+
+    /// Repeats the add or the removal in `change`, if it has one.
+    fn mirror_write(&mut self, change: &Change<'_>) {
         let now = Timestamp::UNIX_EPOCH.plus(change.now);
         let side = self.side_of(change.node);
         if let (Some(event), Some(element)) = (&change.effects.event, change.element()) {
@@ -67,6 +73,11 @@ impl Classic {
                 }
             }
         }
+    }
+
+    /// Repeats the pruning in `change`, if it has one. Nodes share their side's set, so it is pruned once per instant.
+    fn mirror_pruning(&mut self, change: &Change<'_>) {
+        let now = Timestamp::UNIX_EPOCH.plus(change.now);
         let side = self.side_of(change.node);
         if change.effects.pruned.is_some() && side.last_pruned < change.now {
             side.last_pruned = change.now;
@@ -101,7 +112,8 @@ impl Classic {
             .map(|(node, _)| node)
             .collect();
 
-        let (before, mut has_joined) = (std::mem::take(&mut self.sides), false);
+        let before = std::mem::take(&mut self.sides);
+        let mut has_joined = false;
         for nodes in components(cluster, nodes) {
             let keeps_its_set = |node: &NodeId| nodes.contains(node) && !wiped.contains(node);
             let mut parts = before
@@ -136,6 +148,9 @@ impl Classic {
 
     /// The cost on the running node where it is highest, or `None` once the set has been dropped.
     pub(super) fn cost(&self, cluster: Cluster<'_>) -> Option<Cost> {
+        if self.is_dropped {
+            return None;
+        }
         let is_up = |side: &&Side| {
             cluster
                 .replicas()
@@ -145,7 +160,7 @@ impl Classic {
             tombstones: side.set.tombstones() as u64,
             bytes: side.set.size().total() as u64,
         });
-        (!self.is_dropped).then(|| costs.fold(Cost::default(), Cost::max))
+        Some(costs.fold(Cost::default(), Cost::max))
     }
 
     /// Stops following the run if the set has reached a size that would slow it down.

@@ -13,7 +13,11 @@ impl Engine {
             .into_iter()
             .find(|preset| preset.scenario.name == scenario.name);
         let spec = load::wanted_trace(scenario);
-        self.shown_trace = self.trace.clone().filter(|_| spec.is_some());
+        self.shown_trace = if spec.is_some() {
+            self.trace.clone()
+        } else {
+            None
+        };
         self.run = Run {
             number: self.run.number + 1,
             name: stories::chapter_of(scenario)
@@ -21,6 +25,7 @@ impl Engine {
                 .into(),
             slug: preset.as_ref().map_or("", |preset| preset.slug),
             about: preset.as_ref().map_or("", |preset| preset.about),
+            // These two lists do not depend on the run, so they are carried over.
             presets: std::mem::take(&mut self.run.presets),
             bugs: std::mem::take(&mut self.run.bugs),
             broken: (self.mutant != Mutant::NONE).then(|| self.mutant.name()),

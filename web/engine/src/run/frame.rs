@@ -45,8 +45,10 @@ impl Engine {
             cooldown_until: stage.fleet.cooldown_until,
         };
 
-        let report = (self.subject == Subject::Tombstones).then(|| tombstones::report(lab));
-        let (tombstones, classic) = report.flatten().unzip();
+        let (tombstones, classic) = match self.subject {
+            Subject::Tombstones => tombstones::report(lab).unzip(),
+            _ => (None, None),
+        };
         let (tombstone_headline, featured) = tombstones
             .as_deref()
             .and_then(|report| tombstones::featured(report, &snapshot))
@@ -83,16 +85,19 @@ impl Engine {
             Verdict::Clean | Verdict::Violated { .. } => None,
         };
         let shows_classic_merge = story.iter().any(|story| story.is_about("merge.classic"));
+        let merge = if self.subject.shows_sets() {
+            merges::details(lab, shows_classic_merge)
+        } else {
+            None
+        };
+        let ballot = match self.subject {
+            Subject::Elections => ballots::view(lab, self.driver.chosen_ballot()),
+            _ => None,
+        };
         Picture {
             story,
-            merge: self
-                .subject
-                .shows_sets()
-                .then(|| merges::details(lab, shows_classic_merge))
-                .flatten(),
-            ballot: (self.subject == Subject::Elections)
-                .then(|| ballots::view(lab, self.driver.chosen_ballot()))
-                .flatten(),
+            merge,
+            ballot,
             snapshot: Arc::new(snapshot),
             history: lab.history().update(&mut self.history_cursor),
             decision,

@@ -74,17 +74,18 @@ fn last_commands(log: &LogView) -> Vec<Meter> {
             cell.index == index && cell.term != term && cell.safety == Safety::Committed
         };
         let copies = || commands.clone().filter(is_copy);
+        let verdict = if cells.clone().any(replaces) {
+            Verdict::Lost
+        } else if copies().any(|cell| cell.safety == Safety::Committed) {
+            Verdict::Committed
+        } else {
+            Verdict::NotCommitted
+        };
         Meter {
             label: format!("Entry {index}, term {term}"),
             count: copies().count(),
             voters: log.voters.len(),
-            verdict: if cells.clone().any(replaces) {
-                Verdict::Lost
-            } else if copies().any(|cell| cell.safety == Safety::Committed) {
-                Verdict::Committed
-            } else {
-                Verdict::NotCommitted
-            },
+            verdict,
         }
     };
     let last = &entries[entries.len().saturating_sub(METERS)..];

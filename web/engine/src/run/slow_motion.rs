@@ -56,11 +56,13 @@ pub(super) fn is_due(lab: &Lab, subject: Subject) -> bool {
         return lab.world().has_delta_in_flight();
     }
     let (scenario, write) = (lab.scenario(), lab.world().latest_write());
+    // The longest time that a message needs to arrive and be stored.
     let hop = scenario.network.latency_max + scenario.disk.sync_max;
-    ballots::is_being_decided(lab, hop)
-        || write.is_some_and(|write| {
-            !write.is_committed && !write.is_superseded && lab.now().since(write.changed_at) <= hop
-        })
+    let is_write_spreading = write.is_some_and(|write| {
+        let is_decided = write.is_committed || write.is_superseded;
+        !is_decided && lab.now().since(write.changed_at) <= hop
+    });
+    ballots::is_being_decided(lab, hop) || is_write_spreading
 }
 
 /// The simulated time that passes in slow motion during `wall`.

@@ -11,26 +11,8 @@ pub(super) fn wait_at(lab: &Lab, at: Micros, ready: u64, rate_milli: u64) -> &'s
     // Orders follow a check within milliseconds, so the middle of the second is typical of it.
     let at = at + Micros::from_millis(500);
     let decisions = || lab.world().orders().decisions();
-    let latest_committed =
-        decisions().rfind(|order| order.committed_at.is_some_and(|since| since <= at));
-    if let Some(order) = latest_committed
-        && let Some(committed_at) = order.committed_at
-    {
-        let decision = &order.view.decision;
-        let grows = decision.target > decision.current;
-        let executed_at = match order.outcome {
-            _ if grows && at < committed_at + service.startup => return "boot",
-            _ if grows => Some(committed_at),
-            DecisionOutcome::Completed if order.since <= at => Some(order.since),
-            DecisionOutcome::Abandoned(_) if order.since <= at => None,
-            _ => return "drain",
-        };
-        if let StrategyRecord::Threshold(record) = &decision.chain.strategy
-            && let Some(end) = executed_at.map(|start| start + record.cooldown.length)
-            && at < next_check(lab, end)
-        {
-            return if at < end { "cooldown" } else { "check" };
-        }
+    if let Some(wait) = wait_after_order(lab, at) {
+        return wait;
     }
     let is_overloaded = rate_milli > ready * u64::from(service.capacity_per_node) * 1_000;
     if !is_overloaded
@@ -54,6 +36,40 @@ pub(super) fn wait_at(lab: &Lab, at: Micros, ready: u64, rate_milli: u64) -> &'s
         "check"
     } else {
         "unordered"
+    }
+}
+
+/// Returns the wait that the latest committed order causes at the time `at`: a boot, a drain, the cooldown, or the time
+/// from the cooldown's end to the next check.
+fn wait_after_order(lab: &Lab, at: Micros) -> Option<&'static str> {
+    let mut orders = lab.world().orders().decisions();
+    let order = orders.rfind(|order| order.committed_at.is_some_and(|since| since <= at))?;
+    let committed_at = order.committed_at?;
+    let decision = &order.view.decision;
+    let grows = decision.target > decision.current;
+    if grows && at < committed_at + lab.scenario().service.startup {
+        return Some("boot");
+    }
+    // The cooldown starts when a scale-out is committed, or when a scale-in is completed.
+    let cooldown_start = if grows {
+        committed_at
+    } else {
+        match order.outcome {
+            DecisionOutcome::Completed if order.since <= at => order.since,
+            DecisionOutcome::Abandoned(_) if order.since <= at => return None,
+            _ => return Some("drain"),
+        }
+    };
+    let StrategyRecord::Threshold(record) = &decision.chain.strategy else {
+        return None;
+    };
+    let cooldown_end = cooldown_start + record.cooldown.length;
+    if at < cooldown_end {
+        Some("cooldown")
+    } else if at < next_check(lab, cooldown_end) {
+        Some("check")
+    } else {
+        None
     }
 }
 

@@ -44,6 +44,15 @@ struct Campaign {
     election_deadline: Option<Micros>,
 }
 
+/// An event that makes a node drop messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Interruption {
+    /// The node has moved to this term, and drops its unsent messages of earlier terms.
+    NewTerm(u64),
+    /// The node has stopped. It drops all unsent messages, and those that were queued while it was paused.
+    Stop,
+}
+
 impl ElectionWatcher for Recorder {
     fn observe(&mut self, now: Micros, event: RaftEvent<'_>) {
         self.appends.observe(now, &event);
@@ -62,7 +71,7 @@ impl ElectionWatcher for Recorder {
             RaftEvent::Stopped(node) => {
                 self.node_state(node).campaign = None;
                 self.close(node, now, Ending::Stopped);
-                self.drop_undeliverable(node, None);
+                self.drop_undeliverable(node, Interruption::Stop);
             }
             _ => {}
         }
@@ -214,7 +223,7 @@ impl Recorder {
         };
         let before = std::mem::replace(self.node_state(node), after);
         if before.term != after.term {
-            self.drop_undeliverable(node, Some(after.term));
+            self.drop_undeliverable(node, Interruption::NewTerm(after.term));
         }
         let reason = raft.effects().role.map(|change| change.reason);
         // A node that campaigns again keeps its role, so Raft reports no role change.
@@ -299,17 +308,17 @@ impl Recorder {
     }
 
     /// Marks the messages that a node will no longer send or process.
-    ///
-    /// With `Some(term)`, the node has entered that term, and drops its unsent messages of earlier terms. With `None`,
-    /// it has stopped, and drops all unsent messages as well as those that were queued while it was paused.
-    fn drop_undeliverable(&mut self, node: NodeId, term: Option<u64>) {
+    fn drop_undeliverable(&mut self, node: NodeId, interruption: Interruption) {
+        let has_stopped = interruption == Interruption::Stop;
+        let is_withdrawn = |message_term: u64| match interruption {
+            Interruption::NewTerm(term) => message_term < term,
+            Interruption::Stop => true,
+        };
         let mark_dropped = |delivery: &mut Delivery, from, to, message_term| match delivery.state {
-            DeliveryState::Unsent
-                if from == node && term.is_none_or(|term| message_term < term) =>
-            {
+            DeliveryState::Unsent if from == node && is_withdrawn(message_term) => {
                 delivery.state = DeliveryState::Withdrawn;
             }
-            DeliveryState::Blocked(Obstacle::Paused) if to == node && term.is_none() => {
+            DeliveryState::Blocked(Obstacle::Paused) if to == node && has_stopped => {
                 delivery.state = DeliveryState::Blocked(Obstacle::Down);
                 delivery.copies = 0;
             }
@@ -337,12 +346,12 @@ impl Recorder {
     fn make_room(&mut self) {
         let is_failed_pre_vote =
             |ballot: &Arc<Ballot>| ballot.is_pre_vote && ballot.end.is_some() && !ballot.is_won();
-        if self
+        let failed_pre_votes = self
             .ballots
             .iter()
             .filter(|ballot| is_failed_pre_vote(ballot))
-            .count()
-            >= KEPT_PRE_VOTES
+            .count();
+        if failed_pre_votes >= KEPT_PRE_VOTES
             && let Some(oldest) = self.ballots.iter().position(is_failed_pre_vote)
         {
             self.ballots.remove(oldest);

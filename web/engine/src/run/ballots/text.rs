@@ -29,15 +29,24 @@ pub(super) fn headline(ballot: &Ballot, all: &[Arc<Ballot>]) -> String {
     );
     let winner = elections.iter().find(|election| election.is_won());
     let is_split = elections.len() > 1 && !elections.iter().any(|election| election.is_pending());
-    let outcome = match (ballot.is_pre_vote, winner) {
-        (true, _) if ballot.is_won() => format!("{candidate} wins its pre-vote with {votes}"),
-        (true, _) if ballot.is_pending() => pending_pre_votes(term, all),
-        (true, _) => format!("{candidate} fails its pre-vote with {votes}"),
-        _ if ballot.is_won() => format!("{candidate} wins term {term} with {votes}"),
-        (_, Some(winner)) => format!("{candidate} loses term {term} to {}", winner.candidate),
-        _ if ballot.is_pending() => format!("{candidate} asks for votes in term {term}"),
-        _ if is_split => return split_vote(term, elections),
-        _ => format!("{candidate} fails to win term {term} with {votes}"),
+    let outcome = if ballot.is_pre_vote {
+        if ballot.is_won() {
+            format!("{candidate} wins its pre-vote with {votes}")
+        } else if ballot.is_pending() {
+            pending_pre_votes(term, all)
+        } else {
+            format!("{candidate} fails its pre-vote with {votes}")
+        }
+    } else if ballot.is_won() {
+        format!("{candidate} wins term {term} with {votes}")
+    } else if let Some(winner) = winner {
+        format!("{candidate} loses term {term} to {}", winner.candidate)
+    } else if ballot.is_pending() {
+        format!("{candidate} asks for votes in term {term}")
+    } else if is_split {
+        return split_vote(term, elections);
+    } else {
+        format!("{candidate} fails to win term {term} with {votes}")
     };
     format!("{outcome}.\n{}.", main_reason(ballot))
 }
@@ -169,7 +178,8 @@ impl Objection {
                     VoteDecision::RecentlyRestarted => format!("{it} had just restarted"),
                     _ => "of a voting rule".into(),
                 };
-                let verb = decision.verdict().map_or("ignored it", |_| "refused");
+                let has_replied = decision.verdict().is_some();
+                let verb = if has_replied { "refused" } else { "ignored it" };
                 format!("{names} {verb}, because {because}")
             }
             Self::Blocked(Obstacle::Cut) => format!("{names} {was} cut off from {candidate}"),
@@ -332,8 +342,9 @@ pub(super) fn note(ballot: &Ballot) -> String {
             ballot.candidate
         ));
     }
-    if let learners @ 1.. = membership.learners().len() {
-        let learners = format::count(learners, "learner has", "learners have");
+    let learner_count = membership.learners().len();
+    if learner_count > 0 {
+        let learners = format::count(learner_count, "learner has", "learners have");
         sentences.push(format!("{learners} no vote."));
     }
     sentences.join(" ")

@@ -106,10 +106,13 @@ impl Harm {
         let leader = snapshot.leader;
         match self {
             Self::Undeleted => {
-                undeleted(lab, snapshot, seen_absent).filter(|_| is_synced(snapshot))
+                // This runs even before the replicas have synced, because it updates `seen_absent`.
+                let sentence = undeleted(lab, snapshot, seen_absent);
+                if is_synced(snapshot) { sentence } else { None }
             }
-            Self::AddLost => lost_add(lab, snapshot).filter(|_| is_synced(snapshot)),
-            Self::Diverged => diverged(snapshot).filter(|_| is_synced(snapshot)),
+            Self::AddLost | Self::Diverged if !is_synced(snapshot) => None,
+            Self::AddLost => lost_add(lab, snapshot),
+            Self::Diverged => diverged(snapshot),
             Self::OldValueRead => old_value_read(lab),
             Self::Unanswered => {
                 let (key, value) = unanswered(lab)?;
@@ -270,21 +273,29 @@ fn diverged(snapshot: &Snapshot) -> Option<String> {
 /// Scripts have one client, whose operations do not overlap, so a read must return the last confirmed write.
 fn old_value_read(lab: &Lab) -> Option<String> {
     let mut confirmed = BTreeMap::new();
-    let mut operations = lab.world().operations().iter();
-    operations.find_map(|performed| { let (reply, _) = performed.outcome?; match (performed.operation, reply) {
-        (Operation::Put { key, value }, _) => {
-            confirmed.insert(key, value);
-            None
+    for performed in lab.world().operations().iter() {
+        let Some((reply, _)) = performed.outcome else {
+            continue;
+        };
+        match (performed.operation, reply) {
+            (Operation::Put { key, value }, _) => {
+                confirmed.insert(key, value);
+            }
+            (Operation::Get { key }, Reply::Value(read)) => {
+                if let Some(&written) = confirmed.get(&key)
+                    && read != Some(written)
+                {
+                    let read =
+                        read.map_or("nothing".into(), |value| format!("the older value {value}"));
+                    return Some(format!(
+                        "The write k{key} = {written} was confirmed to the client, but a later read returned {read}."
+                    ));
+                }
+            }
+            _ => {}
         }
-        (Operation::Get { key }, Reply::Value(read)) => {
-            let written = confirmed.get(&key).filter(|value| Some(**value) != read)?;
-            let read = read.map_or("nothing".into(), |value| format!("the older value {value}"));
-            Some(format!(
-                "The write k{key} = {written} was confirmed to the client, but a later read returned {read}."
-            ))
-        }
-        _ => None,
-    }})
+    }
+    None
 }
 
 /// The key and the value of the oldest write that is waiting for an answer.

@@ -52,18 +52,9 @@ impl Trial {
         let steps = finding
             .as_ref()
             .map(|found| story::before(with.history(), found.at, card.subject));
-        let cause = finding.as_ref().and_then(|found| {
-            let find = |other: &Lab| cause::find(card.bug, card.mutant(), [&with, other], found.at);
-            if card.mutant().control() == Mutant::NONE {
-                return find(&without);
-            }
-            // This mutant also changes the IDs of events, which would be the first difference in every run. Its
-            // control has the same IDs but keeps the rule.
-            let mut control = lab(card.mutant().control())?;
-            control.seek(found.at);
-            control.continue_seek(u64::MAX);
-            find(&control)
-        });
+        let cause = finding
+            .as_ref()
+            .and_then(|found| find_cause(card, scenario, &with, &without, found.at));
         Some(Self {
             card,
             twin: if is_bug_visible { without } else { with },
@@ -136,4 +127,24 @@ impl Trial {
             steps: steps.cloned().collect(),
         }
     }
+}
+
+/// Finds the step at which the card's bug caused the harm, by comparing the runs `with` and `without` the bug.
+fn find_cause(
+    card: &Card,
+    scenario: &Scenario,
+    with: &Lab,
+    without: &Lab,
+    harm_at: Micros,
+) -> Option<Cause> {
+    let mutant = card.mutant();
+    if mutant.control() == Mutant::NONE {
+        return cause::find(card.bug, mutant, [with, without], harm_at);
+    }
+    // This mutant also changes the IDs of events, which would be the first difference in every run. Its control has
+    // the same IDs but keeps the rule.
+    let mut control = Lab::with_mutant(scenario.clone(), None, COPIES, mutant.control()).ok()?;
+    control.seek(harm_at);
+    control.continue_seek(u64::MAX);
+    cause::find(card.bug, mutant, [with, &control], harm_at)
 }

@@ -39,7 +39,7 @@ pub(super) fn of(
     let step = decision.target.abs_diff(decision.current);
     let outcome = change.map(|change| &change.outcome);
     if let Some(DecisionOutcome::Dropped(reason)) = outcome {
-        columns.limits.push((sentence(reason), true));
+        columns.limits.push(binding_limit(sentence(reason)));
     }
     columns.order = match (decision.action, outcome) {
         (Action::None, _) | (_, Some(DecisionOutcome::Dropped(_))) => "None".into(),
@@ -48,6 +48,11 @@ pub(super) fn of(
     };
     columns.effect = effect(decision, outcome, scenario.service.startup);
     columns
+}
+
+/// An entry of [`Columns::limits`] for a limit that changed the size.
+fn binding_limit(text: String) -> (String, bool) {
+    (text, true)
 }
 
 /// Adds the limits that the strategy and the guards applied, each with whether it changed the size.
@@ -68,7 +73,7 @@ fn add_limits(columns: &mut Columns, decision: &Decision) {
             Some(Change::Later { after }) => format!(": {} left", seconds(after)),
             _ => String::new(),
         };
-        columns.limits.push((text + &left, true));
+        columns.limits.push(binding_limit(text + &left));
     }
     for verdict in decision.chain.guards.verdicts() {
         if let GuardNumbers::Bounds(bounds) = verdict.numbers {
@@ -83,10 +88,10 @@ fn add_limits(columns: &mut Columns, decision: &Decision) {
             let has_changed_size = verdict.binds() || is_bounded || is_outside;
             columns.limits.push((text, has_changed_size));
         } else if verdict.binds() {
-            columns.limits.push((
-                format!("Held at {} by {}", verdict.after, verdict.reason),
-                true,
-            ));
+            columns.limits.push(binding_limit(format!(
+                "Held at {} by {}",
+                verdict.after, verdict.reason
+            )));
         }
     }
 }
@@ -179,7 +184,10 @@ pub(super) fn needed_by_knative(tick: &Tick) -> u32 {
 }
 
 fn knative(record: &KpaRecord, settings: &KpaSettings, scenario: &Scenario) -> Option<Columns> {
-    let reading = record.reading.filter(|_| settings.signal == Signal::Work)?;
+    if settings.signal != Signal::Work {
+        return None;
+    }
+    let reading = record.reading?;
     let tick = reading.tick;
     let wanted = needed_by_knative(&tick);
     let (load, measured) = if wanted > tick.stable_needed {

@@ -26,26 +26,7 @@ pub(super) fn describe(
         .chain(evaluations)
         .find(|view| Some(view.at) == chosen)
         .or(evaluations.last());
-    let description = shown.map(|view| {
-        let change = changes().find(|change| *change.view == *view);
-        let Progress { status, text } = match change {
-            Some(change) => progress(change, lab.end()),
-            None => Progress {
-                status: Status::NoChange,
-                text: format!("Evaluated by {}.", author(view)),
-            },
-        };
-        DecisionText {
-            mark: mark(view, status),
-            cause: cause(view, lab.end()),
-            status,
-            outcome: text,
-            steps: steps(view),
-            what_would_change_it: what_would_change(&view.decision),
-            columns: columns::of(&view.decision, change, lab.scenario()),
-            is_chosen: chosen == Some(view.at),
-        }
-    });
+    let description = shown.map(|view| describe_one(lab, view, chosen));
     let checks = evaluations
         .iter()
         .filter(|view| view.decision.action == Action::None);
@@ -53,6 +34,32 @@ pub(super) fn describe(
     marks.extend(changes().map(|change| mark(&change.view, progress(change, lab.end()).status)));
     marks.sort_by_key(|mark| mark.at);
     (marks, description)
+}
+
+/// Describes the decision in `view`. `chosen` is the time of the decision that the visitor selected, if any.
+fn describe_one(lab: &Lab, view: &DecisionView, chosen: Option<Micros>) -> DecisionText {
+    let change = lab
+        .world()
+        .orders()
+        .decisions()
+        .find(|change| *change.view == *view);
+    let Progress { status, text } = match change {
+        Some(change) => progress(change, lab.end()),
+        None => Progress {
+            status: Status::NoChange,
+            text: format!("Evaluated by {}.", author(view)),
+        },
+    };
+    DecisionText {
+        mark: mark(view, status),
+        cause: cause(view, lab.end()),
+        status,
+        outcome: text,
+        steps: steps(view),
+        what_would_change_it: what_would_change(&view.decision),
+        columns: columns::of(&view.decision, change, lab.scenario()),
+        is_chosen: chosen == Some(view.at),
+    }
 }
 
 /// The measurement behind a decision, such as `CPU was 91% at 1:30, above 80%.`

@@ -65,6 +65,7 @@ impl Reading {
                 ResourceName::Cpu => Resource::Cpu,
                 ResourceName::Memory => Resource::Memory,
             },
+            // The HPA records percentages, and a reading is in thousandths.
             level: 10 * i64::from(*percent),
             limit: 10 * i64::from(*target_percent),
         })

@@ -18,7 +18,8 @@ impl Engine {
     pub(super) fn go_to_merge(&mut self, direction: Direction) {
         if direction == Direction::Forward {
             self.driver.breakpoints.merge = Some(MergeBreakpoint::Any);
-            return self.driver.set_mode(Mode::FlatOut);
+            self.driver.set_mode(Mode::FlatOut);
+            return;
         }
         let lab = self.driver.lab();
         let marks = lab.history().marks();
@@ -35,9 +36,10 @@ impl Engine {
 pub(super) fn details(lab: &Lab, is_compared: bool) -> Option<MergeView> {
     let merge = shown(lab)?;
     let tracker = Cluster(lab.world()).watcher::<Tracker>();
-    let classic = tracker
-        .filter(|_| is_compared)
-        .and_then(|tracker| tracker.classic.last_join(merge.node, merge.from));
+    let classic = match tracker {
+        Some(tracker) if is_compared => tracker.classic.last_join(merge.node, merge.from),
+        _ => None,
+    };
     Some(table::view(merge, classic.as_ref(), lab.end()))
 }
 

@@ -69,8 +69,8 @@ pub(super) fn view(merge: &Merge, classic: Option<&[TombstoneOrSet; 3]>, end: Mi
     }
 }
 
-/// The deciding add, the adds on which the replicas differ, and others if there is room, in the order of their IDs.
-fn columns<'a>(merge: &'a Merge, outcome: &'a Outcome) -> Vec<Add<'a>> {
+/// The deciding add, followed by every other add that the merge mentions, without duplicates.
+fn all_adds<'a>(merge: &'a Merge, outcome: &'a Outcome) -> Vec<Add<'a>> {
     let mut adds = vec![Add {
         element: &outcome.element,
         dot: outcome.add,
@@ -91,6 +91,12 @@ fn columns<'a>(merge: &'a Merge, outcome: &'a Outcome) -> Vec<Add<'a>> {
             }
         }
     }
+    adds
+}
+
+/// The deciding add, the adds on which the replicas differ, and others if there is room, in the order of their IDs.
+fn columns<'a>(merge: &'a Merge, outcome: &'a Outcome) -> Vec<Add<'a>> {
+    let mut adds = all_adds(merge, outcome);
     let differs = |add: Add<'_>| {
         let [before, sent, after] = ROWS.map(|cell| cell(merge, add).knowledge);
         // A delta says nothing about the adds that it omits.

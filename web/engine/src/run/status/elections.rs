@@ -47,7 +47,10 @@ fn write_headline(
 ) -> Option<String> {
     const READING_TIME: Micros = Micros::from_secs(2);
     let write = lab.world().latest_write()?;
-    if ballot.is_some_and(|ballot| ballot.ended.is_none_or(|at| at > write.changed_at)) {
+    // A ballot that is still open counts as newer.
+    let is_ballot_newer =
+        ballot.is_some_and(|ballot| ballot.ended.is_none_or(|at| at > write.changed_at));
+    if is_ballot_newer {
         return None;
     }
     let is_recent = lab.now().since(write.changed_at) < READING_TIME;
@@ -101,7 +104,10 @@ fn outage(lab: &Lab) -> Option<String> {
         outage.cause,
         Some(OutageCause::ShortRun { .. } | OutageCause::NoMajority { .. })
     );
-    (!is_expected).then(|| format::sentence(&outage.to_string()) + ".")
+    if is_expected {
+        return None;
+    }
+    Some(format::sentence(&outage.to_string()) + ".")
 }
 
 #[cfg(test)]

@@ -8,7 +8,8 @@ use crate::tombstone::names;
 
 /// Whether the write is neither committed nor lost.
 pub(super) fn is_pending(write: &Write) -> bool {
-    !write.is_committed && !write.is_superseded && !write.holders.is_empty()
+    let is_lost = write.is_superseded || write.holders.is_empty();
+    !write.is_committed && !is_lost
 }
 
 /// Says what has become of a write and why, on a line each.

@@ -102,6 +102,7 @@ fn describe_fault(lab: &Lab, mark: &Mark) -> String {
 
 /// Describes a partition by its smaller side.
 fn cut_off(sides: &[Vec<NodeId>]) -> String {
+    // Reversed, so that the last of two equal sides counts as the one that is cut off.
     match sides.iter().rev().min_by_key(|side| side.len()) {
         Some(minority) if sides.len() <= 2 => {
             format!("{} cut off from the others", nodes_are(minority))

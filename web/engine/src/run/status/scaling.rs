@@ -38,20 +38,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
     {
         return text;
     }
-    let capacity = u64::from(snapshot.scaling.ready)
-        * u64::from(lab.scenario().service.capacity_per_node)
-        * 1_000;
-    let (load, ready) = (snapshot.scaling.rate_milli, snapshot.scaling.ready as usize);
-    let state = if load > capacity {
-        let (nodes, capacity) = (count(ready, "node", "nodes"), format::exact_rate(capacity));
-        format!(
-            "{nodes} serve {capacity} of {} requests a second.",
-            format::exact_rate(load)
-        )
-    } else {
-        let nodes = count(ready, "node serves", "nodes serve");
-        format!("{nodes} {} requests a second.", format::exact_rate(load))
-    };
+    let state = load_served(lab, snapshot);
     // An earlier order may still be in progress after a later one has failed.
     let why = match boot_time_left(snapshot) {
         Some(left) => format!(
@@ -61,6 +48,25 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
         None => why_unchanged(lab, &snapshot.scaling, autoscaler),
     };
     format!("{policy}'s {state}\n{why}")
+}
+
+/// Says how much of the load the ready nodes serve.
+fn load_served(lab: &Lab, snapshot: &Snapshot) -> String {
+    // Both the capacity and the load are in thousandths of a request per second.
+    let capacity = u64::from(snapshot.scaling.ready)
+        * u64::from(lab.scenario().service.capacity_per_node)
+        * 1_000;
+    let (load, ready) = (snapshot.scaling.rate_milli, snapshot.scaling.ready as usize);
+    if load > capacity {
+        let (nodes, capacity) = (count(ready, "node", "nodes"), format::exact_rate(capacity));
+        format!(
+            "{nodes} serve {capacity} of {} requests a second.",
+            format::exact_rate(load)
+        )
+    } else {
+        let nodes = count(ready, "node serves", "nodes serve");
+        format!("{nodes} {} requests a second.", format::exact_rate(load))
+    }
 }
 
 /// Describes a recent fault or violation and its effect on scaling, unless a scaling decision has followed it.
@@ -77,7 +83,8 @@ fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
         *at == latest.at
             && (action.changes_load() || matches!(action, Action::PruneAll | Action::Write { .. }))
     });
-    if is_harmless || !matches!(latest.kind, MarkKind::Action | MarkKind::Violation) {
+    let is_scaling_decision = matches!(latest.kind, MarkKind::ScaleOut | MarkKind::ScaleIn);
+    if is_harmless || is_scaling_decision {
         return None;
     }
     let has_elected = recent().any(|mark| mark.kind == MarkKind::Election && mark.at > latest.at);

@@ -37,18 +37,23 @@ pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
             format::sentence(&describe_fault(lab, mark))
         );
     }
-    let merge = merges::shown(lab)
-        .filter(|_| merged_at > edited_at)
+    if merged_at > edited_at
+        && let Some(merge) = merges::shown(lab)
         // During a partition, it matters more that the edit cannot reach every replica, unless there was a conflict.
-        .filter(|merge| !is_partitioned || merge.conflict().is_some());
-    let agreement = Agreement::of(snapshot);
-    merge
-        .and_then(|merge| match agreement.announcement() {
+        && (!is_partitioned || merge.conflict().is_some())
+    {
+        let description = match Agreement::of(snapshot).announcement() {
             Some(announcement) => describe_convergence(&announcement, merge),
             None => describe_merge(merge),
-        })
-        .or_else(|| edit.map(|edit| describe_edit(edit, is_partitioned)))
-        .unwrap_or_else(|| "The set is empty.\nAdd an element to any replica.".into())
+        };
+        if let Some(description) = description {
+            return description;
+        }
+    }
+    match edit {
+        Some(edit) => describe_edit(edit, is_partitioned),
+        None => "The set is empty.\nAdd an element to any replica.".into(),
+    }
 }
 
 /// Announces that the replicas have converged, and what became of the most informative element.

@@ -55,7 +55,7 @@ impl Step {
     }
 }
 
-/// The reader's place in a chapter.
+/// The reader's progress through a chapter.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Place {
     pub(super) chapter: &'static Chapter,
@@ -129,35 +129,35 @@ impl Task {
 }
 
 impl Chapter {
-    /// The pause after `done` steps.
-    pub(super) fn pause(&self, done: usize) -> &Pause {
-        self.steps[..done]
+    /// The pause after this many steps.
+    pub(super) fn pause(&self, finished_steps: usize) -> &Pause {
+        self.steps[..finished_steps]
             .last()
             .map_or(&self.opening, |step| &step.pause)
     }
 
-    /// The time of the pause after `done` steps.
-    pub(super) fn time(&self, done: usize) -> Micros {
-        Micros::from_millis(self.pause(done).at_ms)
+    /// The time of the pause after this many steps.
+    pub(super) fn time(&self, finished_steps: usize) -> Micros {
+        Micros::from_millis(self.pause(finished_steps).at_ms)
     }
 
-    /// The run with the actions of its first `done` steps.
-    pub(super) fn run(&self, done: usize) -> Scenario {
+    /// The run with the actions of the finished steps.
+    pub(super) fn run(&self, finished_steps: usize) -> Scenario {
         let mut run = Scenario {
             name: self.slug.into(),
             ..(self.script)()
         };
-        for (index, step) in self.steps[..done].iter().enumerate() {
+        for (index, step) in self.steps[..finished_steps].iter().enumerate() {
             step.task.schedule(self.time(index), &mut run);
         }
         run
     }
 
-    /// Works out the reader's place at the time `now`, by matching the visitor's actions against the steps.
+    /// Works out the reader's progress at the time `now`, by matching the visitor's actions against the steps.
     pub(super) fn place(&'static self, lab: &Lab, now: Micros) -> Place {
-        let place = |done, phase| Place {
+        let place = |finished_steps, phase| Place {
             chapter: self,
-            done,
+            done: finished_steps,
             phase,
         };
         let Some(added) = self.added_actions(lab) else {
@@ -167,8 +167,8 @@ impl Chapter {
             .into_iter()
             .filter(|(at, _)| *at <= now + LEEWAY)
             .peekable();
-        for (done, step) in self.steps.iter().enumerate() {
-            let (start, end) = (self.time(done), self.time(done + 1));
+        for (finished_steps, step) in self.steps.iter().enumerate() {
+            let (start, end) = (self.time(finished_steps), self.time(finished_steps + 1));
             let is_on_time = |at: Micros| (start..=start + LEEWAY).contains(&at);
             let has_begun = match step.task.action().map(Action::<Target>::from) {
                 Some(expected) => actions
@@ -179,21 +179,21 @@ impl Chapter {
             let has_unexpected_action = actions.peek().is_some_and(|(at, _)| *at < end);
             let has_skipped_step = !has_begun && !is_on_time(now);
             if has_unexpected_action || has_skipped_step {
-                return place(done, Phase::Aside);
+                return place(finished_steps, Phase::Aside);
             }
             if !has_begun {
-                return place(done, Phase::Waiting);
+                return place(finished_steps, Phase::Waiting);
             }
             if now < end {
-                return place(done, Phase::Playing);
+                return place(finished_steps, Phase::Playing);
             }
         }
-        let done = self.steps.len();
-        let has_moved_on = actions.next().is_some() || now > self.time(done) + LEEWAY;
+        let finished_steps = self.steps.len();
+        let has_moved_on = actions.next().is_some() || now > self.time(finished_steps) + LEEWAY;
         if has_moved_on {
-            place(done, Phase::Aside)
+            place(finished_steps, Phase::Aside)
         } else {
-            place(done, Phase::Ended)
+            place(finished_steps, Phase::Ended)
         }
     }
 

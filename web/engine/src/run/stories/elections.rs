@@ -10,7 +10,7 @@ use super::script::{
 use super::turns;
 
 /// An election timeout, in milliseconds, with which a node lets the others go first.
-const LAST: u64 = 599;
+const LONG_TIMEOUT_MS: u64 = 599;
 
 #[rustfmt::skip]
 pub(super) const CHAPTERS: [Chapter; 4] = [
@@ -234,8 +234,8 @@ fn leader_cut_off() -> Scenario {
     let timeouts = vec![
         // n3 wins early enough for the chapter to end before it logs its first scaling evaluation, at two seconds.
         (1_000, election_timeout(N3, 410)),
-        (1_000, election_timeout(N4, LAST)),
-        (1_000, election_timeout(N5, LAST)),
+        (1_000, election_timeout(N4, LONG_TIMEOUT_MS)),
+        (1_000, election_timeout(N5, LONG_TIMEOUT_MS)),
     ];
     let mut scenario = cluster(5, timeouts);
     scenario.until = Micros::from_secs(600);
@@ -256,15 +256,15 @@ fn crossed_pre_votes() -> Scenario {
     let actions = vec![
         (0, election_timeout(N1, 350)),
         (0, election_timeout(N2, 349)),
-        (0, election_timeout(N3, LAST)),
-        (0, election_timeout(N4, LAST)),
+        (0, election_timeout(N3, LONG_TIMEOUT_MS)),
+        (0, election_timeout(N4, LONG_TIMEOUT_MS)),
         (340, slow_link(N1, N3, 100)),
         (340, slow_link(N2, N4, 100)),
         (460, Action::Heal),
-        (700, election_timeout(N1, LAST)),
+        (700, election_timeout(N1, LONG_TIMEOUT_MS)),
         (700, election_timeout(N2, 300)),
-        (700, election_timeout(N3, LAST)),
-        (700, election_timeout(N4, LAST)),
+        (700, election_timeout(N3, LONG_TIMEOUT_MS)),
+        (700, election_timeout(N4, LONG_TIMEOUT_MS)),
     ];
     let mut scenario = with_latency(leaderless(4, actions), 40);
     // No request is repeated at this interval, so the stage has one message for each voter.
@@ -275,7 +275,7 @@ fn crossed_pre_votes() -> Scenario {
 /// n4 and n5 time out once while they are cut off, and n4 yields. n3 times out after n5 has failed.
 fn stale_node() -> Scenario {
     let timeouts = vec![
-        (1_000, election_timeout(N2, LAST)),
+        (1_000, election_timeout(N2, LONG_TIMEOUT_MS)),
         (1_000, election_timeout(N3, 420)),
         (1_000, election_timeout(N4, 400)),
         (1_000, election_timeout(N5, 450)),

@@ -35,7 +35,7 @@ impl Engine {
     pub(in crate::run) fn advance_story(&mut self, wall_ms: f64) -> bool {
         let Some(Place {
             chapter,
-            done,
+            done: finished_steps,
             phase,
         }) = self.place()
         else {
@@ -44,7 +44,7 @@ impl Engine {
         let is_running =
             self.driver.mode() == Mode::Running && self.driver.lab().seeking().is_none();
         let is_following_steps = is_running && matches!(phase, Phase::Waiting | Phase::Playing);
-        self.driver.breakpoints.time = is_following_steps.then(|| chapter.time(done + 1));
+        self.driver.breakpoints.time = is_following_steps.then(|| chapter.time(finished_steps + 1));
         if is_running && self.driver.lab().now() < chapter.time(0) {
             // The reader has rewound to before the opening.
             self.driver.breakpoints.time = Some(chapter.time(0));
@@ -60,23 +60,29 @@ impl Engine {
         }
         // A long step is sped up, unless the reader has slowed the run down.
         if self.driver.speed() >= Speed::at(chapter.speed_stop) {
-            let length = chapter.time(done + 1) - chapter.time(done);
+            let length = chapter.time(finished_steps + 1) - chapter.time(finished_steps);
             let needed = Speed::to_show(length, LONGEST_STEP);
             self.driver.set_speed(self.driver.speed().max(needed));
         }
-        let action = chapter.steps[done].task.action();
-        action.is_none_or(|action| self.apply(&action))
+        match chapter.steps[finished_steps].task.action() {
+            Some(action) => self.apply(&action),
+            // The step only lets time pass.
+            None => true,
+        }
     }
 
     /// Lets a story that was started with Play continue, once there has been time to read its pause.
     pub(in crate::run) fn pass_pause(&mut self, wall_ms: f64) {
-        if let Some(Place { chapter, done, .. }) =
-            self.place_during(&[Phase::Waiting, Phase::Playing])
-            && self.driver.lab().now() == chapter.time(done)
+        if let Some(Place {
+            chapter,
+            done: finished_steps,
+            ..
+        }) = self.place_during(&[Phase::Waiting, Phase::Playing])
+            && self.driver.lab().now() == chapter.time(finished_steps)
             && let Pacing::Continuous { not_before_ms } = &mut self.pacing
         {
-            let pause = chapter.pause(done);
-            let thinking_ms = if done == chapter.asked_after {
+            let pause = chapter.pause(finished_steps);
+            let thinking_ms = if finished_steps == chapter.asked_after {
                 THINKING_MS
             } else {
                 0.0
@@ -90,12 +96,16 @@ impl Engine {
 
     /// Skips the rest of the current step if it is nearly over and `action` is the action of the next step.
     pub(in crate::run) fn skip_to_step_of(&mut self, action: &Action) {
-        if let Some(Place { chapter, done, .. }) = self.place_during(&[Phase::Playing])
-            && let Some(next_step) = chapter.steps.get(done + 1)
+        if let Some(Place {
+            chapter,
+            done: finished_steps,
+            ..
+        }) = self.place_during(&[Phase::Playing])
+            && let Some(next_step) = chapter.steps.get(finished_steps + 1)
             && next_step.task.action().as_ref() == Some(action)
-            && chapter.time(done + 1) <= self.driver.lab().now() + HEAD_START
+            && chapter.time(finished_steps + 1) <= self.driver.lab().now() + HEAD_START
         {
-            self.driver.skip_to(chapter.time(done + 1));
+            self.driver.skip_to(chapter.time(finished_steps + 1));
         }
     }
 }
