@@ -102,7 +102,8 @@ pub(crate) fn tombstone_report_memo<T>(
 where
     T: Clone + Default + PartialEq + Send + Sync + 'static,
 {
-    turns::view(state, Signal::stored(false), move |_| {
+    let is_suspended = Signal::stored(false);
+    turns::view(state, is_suspended, move |_| {
         let notes = state.notes.read_untracked();
         let report = notes.tombstones.as_deref();
         report.map_or_else(T::default, &derive)
@@ -157,6 +158,32 @@ fn chart(quantity: &Quantity, all_series: &[Series], samples: &[Sample]) -> Stri
         .map_or(0, |sample| sample.at.as_millis().div_ceil(1_000));
     let (value_axis, time_axis) = (Axis::of_values(max_value), Axis::of_seconds(max_seconds));
 
+    let mut parts = grid(value_axis, time_axis);
+    parts.push("<svg viewBox='0 0 1000 1000' preserveAspectRatio=none>".into());
+    let mut peaks = Vec::new();
+    for (series, line) in all_series.iter().zip(&lines) {
+        let coordinates = |point: &DataPoint| {
+            // Milliseconds divided by seconds give thousandths, which are the units of the view box.
+            let x = point.millis / time_axis.end();
+            let y = 1_000 - point.value * 1_000 / value_axis.end();
+            format!("{x},{y}")
+        };
+        let class = series.class;
+        let line_points: Vec<_> = line.iter().map(coordinates).collect();
+        parts.push(format!(
+            "<polyline class={class} points='{}' />",
+            line_points.join(" ")
+        ));
+        peaks.push(format!("{} {}", series.name, format::thousands(peak(line))));
+    }
+    let (title, peaks, parts) = (quantity.title, peaks.join(", "), parts.concat());
+    format!(
+        "<div><b>{title}</b><svg role=img aria-label='{title} over time. Peaks: {peaks}'>{parts}</svg></svg></div>"
+    )
+}
+
+/// Returns the markup of a grid line and a label for each tick of both axes.
+fn grid(value_axis: Axis, time_axis: Axis) -> Vec<String> {
     let mut parts = Vec::new();
     for (value, percent) in value_axis.ticks() {
         let (y, label) = (100 - percent, tick_label(value));
@@ -173,29 +200,7 @@ fn chart(quantity: &Quantity, all_series: &[Series], samples: &[Sample]) -> Stri
             "<line class=c-grid x1={x}% x2={x}% y2=100% /><text class='c-axis mid' x={x}% y=100% dy=14>{label}</text>"
         ));
     }
-    parts.push("<svg viewBox='0 0 1000 1000' preserveAspectRatio=none>".into());
-    let mut peaks = Vec::new();
-    for (series, line) in all_series.iter().zip(&lines) {
-        let coordinates = |point: &DataPoint| {
-            // Milliseconds divided by seconds give thousandths, which are the units of the view box.
-            let x = point.millis / time_axis.end();
-            let y = 1_000 - point.value * 1_000 / value_axis.end();
-            format!("{x},{y}")
-        };
-        let (class, line_points) = (
-            series.class,
-            line.iter().map(coordinates).collect::<Vec<_>>(),
-        );
-        parts.push(format!(
-            "<polyline class={class} points='{}' />",
-            line_points.join(" ")
-        ));
-        peaks.push(format!("{} {}", series.name, format::thousands(peak(line))));
-    }
-    let (title, peaks, parts) = (quantity.title, peaks.join(", "), parts.concat());
-    format!(
-        "<div><b>{title}</b><svg role=img aria-label='{title} over time. Peaks: {peaks}'>{parts}</svg></svg></div>"
-    )
+    parts
 }
 
 /// Returns the markup of the legend: a table row for each series, with its latest values.

@@ -54,6 +54,7 @@ impl Progress {
         } else if completed < Step::Track as u8 {
             turns::take(move || {
                 self.run_step();
+                // A step always does work, so the next one waits for another frame.
                 true
             });
         }

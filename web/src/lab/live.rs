@@ -42,7 +42,8 @@ impl Announcer {
     /// Announces the status if it has changed. During a pause, the timer does so when the pause ends.
     fn announce(self) {
         let latest = self.status.get_untracked();
-        if self.pause.with_value(Option::is_some) || latest == *self.announced.read_untracked() {
+        let is_in_pause = self.pause.with_value(Option::is_some);
+        if is_in_pause || latest == *self.announced.read_untracked() {
             return;
         }
         self.announced.set(latest);

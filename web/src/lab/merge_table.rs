@@ -12,6 +12,7 @@ const MESSAGE_ROW: usize = 1;
 
 /// Returns the CSS class that colours a node and its dots (event IDs).
 pub(crate) fn colour(node: NodeId) -> &'static str {
+    // Node IDs start at 1, so the first class belongs to n5.
     const COLOURS: [&str; 5] = ["t5", "t1", "t3", "t4", "t2"];
     COLOURS[(node.0 % 5) as usize]
 }

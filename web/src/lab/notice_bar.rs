@@ -86,10 +86,9 @@ fn NoticeCard(notice: Notice, state: LabState) -> impl IntoView {
 /// Draws a notice's table. The first row is the header.
 fn table(rows: Vec<Vec<String>>) -> AnyView {
     let mut rows = rows.into_iter();
-    let head = rows
-        .next()
+    let headings = rows.next().unwrap_or_default();
+    let head = headings
         .into_iter()
-        .flatten()
         .map(|text| view! { <th scope="col">{text}</th> });
     let row = |cells: Vec<String>| {
         let cells = cells.into_iter().map(|text| view! { <td>{text}</td> });

@@ -28,11 +28,10 @@ pub fn Tip() -> impl IntoView {
     let shown = RwSignal::new(None::<Tooltip>);
     let is_wanted = RwSignal::new(false);
     let refresh = move || {
-        let focused = document().active_element();
-        let tip = focused
-            .as_ref()
-            .filter(|_| is_wanted.get_untracked())
-            .and_then(tip_of);
+        let tip = match document().active_element() {
+            Some(focused) if is_wanted.get_untracked() => tip_of(&focused),
+            _ => None,
+        };
         if *shown.read_untracked() != tip {
             shown.set(tip);
         }

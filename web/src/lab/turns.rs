@@ -64,10 +64,11 @@ fn run_turn() {
         // Check before running `work`: if it adds to an empty queue, `take` schedules the next turn itself.
         let has_more = QUEUE.with_borrow(|queue| !queue.is_empty());
         let has_worked = work();
-        if has_more && has_worked {
-            schedule_turn();
+        if !has_more {
+            return;
         }
-        if has_worked || !has_more {
+        if has_worked {
+            schedule_turn();
             return;
         }
     }

@@ -52,8 +52,9 @@ impl Connection {
                 panic!("the page and its engine have different versions: {error}")
             });
             let decode_ms = now_ms() - began_ms;
+            let is_small = bytes.length() < LARGE_MESSAGE_BYTES;
             // A small message must not overtake a deferred one.
-            if bytes.length() < LARGE_MESSAGE_BYTES && deferred_count.get() == 0 {
+            if is_small && deferred_count.get() == 0 {
                 return handle(message, decode_ms);
             }
             deferred_count.update(|count| count + 1);

@@ -5,6 +5,11 @@ use super::scene::Scene;
 use crate::protocol::logs::Arrow;
 use crate::shared::canvas::{Align, Font, Pen, Point, Rect, Stroke, real};
 
+/// The approximate width of one character of a label.
+const CHARACTER_WIDTH: f64 = 6.5;
+/// The space on the left and the right of a label's text, together.
+const LABEL_PADDING: f64 = 14.0;
+
 /// Draws each arrow, with its label if there is room for it.
 pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, arrows: &[Arrow]) {
     let ring = &scene.ring;
@@ -21,7 +26,8 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, arrows: &[Arrow]) {
         let (Some(sender), Some(receiver)) = (ring.place(arrow.from), ring.place(arrow.to)) else {
             continue;
         };
-        let (along, gap) = (sender.at.direction(receiver.at), ring.clearance() + 6.0);
+        let along = sender.at.direction(receiver.at);
+        let gap = ring.clearance() + 6.0;
         let (from, to) = (sender.at.moved(along, gap), receiver.at.moved(along, -gap));
         pen.lines(Stroke::solid(color, 1.75), |lines| {
             lines.add(from, to);
@@ -30,7 +36,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, arrows: &[Arrow]) {
                 lines.add(to.moved(along, -8.0).moved(along.right(), side), to);
             }
         });
-        let width = 14.0 + 6.5 * real(arrow.label.len() as u64);
+        let width = LABEL_PADDING + CHARACTER_WIDTH * real(arrow.label.len() as u64);
         let badge_at = |at: Point| Rect::new(at.x - width / 2.0, at.y - 10.0, width, 20.0);
         let is_free = |at: &Point| !occupied.iter().any(|area| area.overlaps(badge_at(*at)));
         // Try the middle of the arrow first, and then positions nearer to its ends.

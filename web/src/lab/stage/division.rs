@@ -215,10 +215,11 @@ fn ring_crossings(nodes: &[SidedNode]) -> Option<(Point, Point)> {
         (0..nodes.len()).filter(|&i| nodes[i].is_on_smaller_side != next(i).is_on_smaller_side);
     let (first, second) = (changes.next()?, changes.next()?);
     let middle = |i: usize| nodes[i].at.towards(next(i).at, 0.5);
-    changes
-        .next()
-        .is_none()
-        .then(|| (middle(first), middle(second)))
+    let has_third_change = changes.next().is_some();
+    if has_third_change {
+        return None;
+    }
+    Some((middle(first), middle(second)))
 }
 
 /// Half the length of a border's caption.
@@ -247,38 +248,44 @@ pub(super) fn caption_area(division: &Division) -> Vec<Rect> {
 /// The point on the border where the caption is clearest of nodes and labels, or `None` if it fits nowhere.
 fn caption(border: &Border, ring: &Ring, extent: Extent) -> Option<Point> {
     let obstacles: Vec<Rect> = ring.obstacles().collect();
-    // The free space around a caption centred at `middle`, sampled on a grid of points. More than 14 is no better.
-    let free_space = |middle: Point| -> f64 {
-        let mut space = f64::INFINITY;
-        for step in -4..=4_i32 {
-            for away in [-16.0, 0.0, 16.0] {
-                let at = middle
-                    .moved(border.along, CAPTION_HALF_WIDTH * f64::from(step) / 4.0)
-                    .moved(border.beyond, away);
-                let to_stage_edge =
-                    at.x.min(extent.width - at.x)
-                        .min(at.y)
-                        .min(extent.height - 26.0 - at.y);
-                let nearest = obstacles
-                    .iter()
-                    .map(|rect| clearance(*rect, at))
-                    .fold(to_stage_edge - 4.0, f64::min);
-                space = space.min(nearest);
-            }
-        }
-        space.min(14.0)
-    };
+
     let candidates = (-60..=60_i32).filter_map(|step| {
         let middle = border.origin.moved(border.along, f64::from(step) * 10.0);
         let away = f64::from(step.abs()) * 10.0;
         // Prefer positions outside the ring, where no message crosses the caption. Among those, prefer the nearest.
         let is_outside = away > border.half_chord + CAPTION_HALF_WIDTH;
         let bonus = if is_outside { 12.0 } else { 0.0 };
-        let space = free_space(middle);
-        (space > 0.0).then_some((space + bonus - away * 0.002, middle))
+        let space = free_space(middle, border, &obstacles, extent);
+        let score = space + bonus - away * 0.002;
+        (space > 0.0).then_some((score, middle))
     });
     let best = candidates.max_by(|(a, _), (b, _)| a.total_cmp(b));
     best.map(|(_, middle)| middle)
+}
+
+/// The distance from a caption centred at `middle` to the nearest obstacle or edge of the stage, sampled on a grid of
+/// points.
+fn free_space(middle: Point, border: &Border, obstacles: &[Rect], extent: Extent) -> f64 {
+    /// More space than this does not make a position better.
+    const AMPLE_SPACE: f64 = 14.0;
+    let mut space = f64::INFINITY;
+    for step in -4..=4_i32 {
+        for away in [-16.0, 0.0, 16.0] {
+            let at = middle
+                .moved(border.along, CAPTION_HALF_WIDTH * f64::from(step) / 4.0)
+                .moved(border.beyond, away);
+            let to_stage_edge =
+                at.x.min(extent.width - at.x)
+                    .min(at.y)
+                    .min(extent.height - 26.0 - at.y);
+            let nearest = obstacles
+                .iter()
+                .map(|rect| clearance(*rect, at))
+                .fold(to_stage_edge - 4.0, f64::min);
+            space = space.min(nearest);
+        }
+    }
+    space.min(AMPLE_SPACE)
 }
 
 /// The distance from `at` to `rect`. It is negative inside the rectangle.

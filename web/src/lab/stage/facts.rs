@@ -72,12 +72,14 @@ fn is_cut_off(snapshot: &Snapshot, node: NodeId) -> bool {
         .first()
         .map(|side| side[0])
         .or(snapshot.leader);
-    reference.is_some_and(|reference| {
-        let mut links = snapshot.links.iter();
-        links.any(|link| {
-            (link.a, link.b) == (reference.min(node), reference.max(node)) && link.state.is_cut()
-        })
-    })
+    let Some(reference) = reference else {
+        return false;
+    };
+    let ends = (reference.min(node), reference.max(node));
+    snapshot
+        .links
+        .iter()
+        .any(|link| (link.a, link.b) == ends && link.state.is_cut())
 }
 
 /// Looks up a node in the snapshot.
@@ -101,15 +103,17 @@ fn tombstones(state: LabState, node: NodeId) -> String {
     let names = replica
         .iter()
         .flat_map(|replica| &replica.tombstones)
-        .map(|((name, _), _)| name.as_str());
+        .map(|((name, _dot), _is_confirmed)| name.as_str());
     list(names, replica.map_or(0, |replica| replica.tombstone_count))
 }
 
 /// Joins the first [`MAX_NAMES`] of `count` names, and says how many are omitted.
 fn list<'a>(names: impl Iterator<Item = &'a str>, count: usize) -> String {
     let first: Vec<_> = names.take(MAX_NAMES).collect();
+    if first.is_empty() {
+        return "none".into();
+    }
     match count - first.len() {
-        _ if first.is_empty() => "none".into(),
         0 => first.join(", "),
         more => format!("{} and {more} more", first.join(", ")),
     }
@@ -120,8 +124,8 @@ pub(super) fn node_button(node: NodeId, is_first: Signal<bool>, content: AnyView
     let state = expect_context::<LabState>();
     let label = state.view(move |snapshot| {
         let view = find(snapshot, node)?;
-        let facts = line(snapshot, view, state);
-        Some(format!("{node}, {}, {facts}", title(snapshot, view)))
+        let values = line(snapshot, view, state);
+        Some(format!("{node}, {}, {values}", title(snapshot, view)))
     });
     let is_selected = Memo::new(move |_| state.selection.get() == Selection::Node(node));
     let toggle = move |_| {

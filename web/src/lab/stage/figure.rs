@@ -11,6 +11,8 @@ use crate::shared::canvas::GlyphKind;
 
 /// Shown in place of a worker's term and log.
 const NO_VOTE: &str = "no vote";
+/// A log that is at least this many entries behind the leader's gets a remark.
+const MIN_NOTABLE_LAG: u64 = 5;
 
 /// Everything that the ring shows about one node.
 #[derive(Clone, Debug, PartialEq)]
@@ -171,7 +173,7 @@ impl<'a> Cluster<'a> {
             _ => {}
         }
         let behind = self.leader_last_index.saturating_sub(raft.last_index);
-        if behind >= 5 {
+        if behind >= MIN_NOTABLE_LAG {
             return plain(format!("{behind} entries behind"));
         }
         None

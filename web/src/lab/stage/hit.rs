@@ -121,11 +121,10 @@ fn LinkButtons(sized_scene: Memo<Option<SizedScene>>) -> impl IntoView {
         move |previous_hub: Option<&Option<NodeId>>| match state.selection.get() {
             Selection::Node(node) => Some(node),
             // Keep the hub when one of its links is selected, so that the buttons stay in place.
-            Selection::Link(a, b) => previous_hub
-                .copied()
-                .flatten()
-                .filter(|hub| [a, b].contains(hub))
-                .or(Some(a)),
+            Selection::Link(a, b) => {
+                let is_b_the_hub = previous_hub.copied().flatten() == Some(b);
+                Some(if is_b_the_hub { b } else { a })
+            }
             _ => None,
         },
     );

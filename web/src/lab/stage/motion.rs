@@ -17,6 +17,8 @@ const MAX_LABELS: usize = 9;
 const DUE_PERMILLE: u32 = 200;
 /// The number of frames that a message must be in flight for its label to be readable.
 const READABLE_FRAMES: u64 = 24;
+/// The run counts as slow motion while simulated time advances by less than this per frame.
+const SLOW_MOTION_PACE: Micros = Micros(1_500);
 
 /// Decides which messages get a label. The label of a fast message would only flicker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,7 +50,9 @@ pub(super) fn draw(
         };
         let position = trip.position(flight, snapshot.now, &scene.division, motion);
         draw_flight(pen, flight, &trip, position);
-        labelled.extend((has_room && is_readable(flight)).then_some((flight, trip, position)));
+        if has_room && is_readable(flight) {
+            labelled.push((flight, trip, position));
+        }
     }
     if labelled.is_empty() {
         return;
@@ -89,8 +93,10 @@ fn draw_timers(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot, motion: Mo
         .zip(&scene.ring.places)
         .zip(&snapshot.nodes)
     {
-        let timer = node.raft.as_ref().and_then(|raft| raft.timer_permille);
-        let Some(remaining) = timer.filter(|_| figure.has_timer) else {
+        if !figure.has_timer {
+            continue;
+        }
+        let Some(remaining) = node.raft.as_ref().and_then(|raft| raft.timer_permille) else {
             continue;
         };
         let color = if remaining < DUE_PERMILLE {
@@ -102,10 +108,10 @@ fn draw_timers(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot, motion: Mo
             Motion::Smooth => remaining,
             Motion::Stepwise => remaining.next_multiple_of(100),
         };
-        let turns = real(u64::from(shown.clamp(20, 1_000))) / 1_000.0;
+        let share_of_circle = real(u64::from(shown.clamp(20, 1_000))) / 1_000.0;
         let radius = timer_radius(&scene.ring, figure.kind);
         let stroke = Stroke::solid(color, timer_width(&scene.ring));
-        pen.arc(stroke, place.at, radius, turns);
+        pen.arc(stroke, place.at, radius, share_of_circle);
     }
 }
 
@@ -196,7 +202,7 @@ fn draw_caption(
 ///
 /// In slow motion and while paused, all messages are readable. Otherwise only those on slow links are.
 pub(super) fn captions(is_running: bool, pace: Micros) -> Captions {
-    let is_slow = !is_running || pace < Micros(1_500);
+    let is_slow = !is_running || pace < SLOW_MOTION_PACE;
     let frames = if is_slow { 0 } else { READABLE_FRAMES };
     Captions {
         min_flight_time: Micros(pace.0.saturating_mul(frames)),

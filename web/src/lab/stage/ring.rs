@@ -134,6 +134,7 @@ impl Ring {
         let mut angles: Vec<f64> = (0..count).map(equal_angle).collect();
         let mut outer = ellipse(&angles);
         if count > MAX_AT_EQUAL_ANGLES {
+            // The ellipse determines the equal arcs, and those move the labels, so the ellipse is fitted again.
             angles = outer.equal_arcs(count);
             outer = ellipse(&angles);
         }

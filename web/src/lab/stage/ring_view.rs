@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::ev::MouseEvent;
 use leptos::html::Div;
 use leptos::prelude::*;
-use quorate_base::Micros;
+use quorate_base::{Micros, NodeId};
 
 use super::hit::NodeAndLinkButtons;
 use super::message_hit::MessageButtons;
@@ -15,9 +15,18 @@ use super::trip::Motion;
 use super::{arrows, hover, motion, pick, static_layer};
 use crate::lab::deferred::Step;
 use crate::lab::state::{LabState, Selection};
+use crate::protocol::logs::Arrow;
 use crate::shared::canvas::{
     Extent, Palette, Point, ReducedMotion, Sheet, use_extent, use_palette,
 };
+
+/// The nodes that the layout of the ring depends on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Members {
+    nodes: Vec<NodeId>,
+    /// The nodes that run Raft.
+    voters: Vec<NodeId>,
+}
 
 /// The ring. Hovering over a message or a link shows a tooltip, and a click selects a link.
 #[component]
@@ -25,18 +34,17 @@ pub(super) fn RingView() -> impl IntoView {
     let state = expect_context::<LabState>();
     let container = NodeRef::<Div>::new();
     let extent = use_extent(container, state.theme_epoch);
-    let nodes = Memo::new(move |_| {
+    let members = Memo::new(move |_| {
         let snapshot = state.frame.read();
-        let all = || snapshot.nodes.iter();
-        let voters = all().filter(|node| node.raft.is_some());
-        (
-            all().map(|node| node.id).collect::<Vec<_>>(),
-            voters.map(|node| node.id).collect::<Vec<_>>(),
-        )
+        let voters = snapshot.nodes.iter().filter(|node| node.raft.is_some());
+        Members {
+            nodes: snapshot.nodes.iter().map(|node| node.id).collect(),
+            voters: voters.map(|node| node.id).collect(),
+        }
     });
     // Computing the layout takes longer than a frame, so it is repeated only when the nodes or the size change.
     let ring = Memo::new(move |_| {
-        let (nodes, voters) = &*nodes.read();
+        let Members { nodes, voters } = &*members.read();
         Arc::new(Ring::new(nodes, voters, extent.get()))
     });
     let sized_scene = Memo::new(move |_| {
@@ -91,6 +99,23 @@ pub(super) fn RingView() -> impl IntoView {
     }
 }
 
+/// The arrows to draw: the replies of the ballot if it has any, and otherwise the latest appends.
+fn shown_arrows(state: LabState) -> Vec<Arrow> {
+    let notes = state.notes.read();
+    let shows_ballot = !state.is_guided() || state.is_turn() || state.is_about("ballot");
+    if shows_ballot
+        && let Some(ballot) = &notes.ballot
+        && !ballot.arrows.is_empty()
+    {
+        return ballot.arrows.clone();
+    }
+    // While the run plays, the appends are drawn as moving messages instead.
+    if state.running.get() {
+        return Vec::new();
+    }
+    notes.stage.log.appends.clone()
+}
+
 /// Creates the two canvases. The static one is redrawn when the scene changes, and the animated one in every frame.
 fn create_layers(
     state: LabState,
@@ -99,22 +124,9 @@ fn create_layers(
 ) -> (Sheet, Sheet) {
     let (static_sheet, animated_sheet) = (Sheet::new(), Sheet::new());
     let is_due = Step::Drawing.is_due();
+    // Nothing is drawn until the page has been built up to the step for the canvases.
     let sized_scene = Memo::new(move |_| sized_scene.get().filter(|_| is_due.get()));
-    let arrows = Memo::new(move |_| {
-        let notes = state.notes.read();
-        let shows_ballot = !state.is_guided() || state.is_turn() || state.is_about("ballot");
-        let answers = notes
-            .ballot
-            .as_ref()
-            .filter(|_| shows_ballot)
-            .map(|ballot| ballot.arrows.clone());
-        // While the run plays, the appends are drawn as moving messages instead.
-        let appends = || (!state.running.get()).then(|| notes.stage.log.appends.clone());
-        answers
-            .filter(|arrows| !arrows.is_empty())
-            .or_else(appends)
-            .unwrap_or_default()
-    });
+    let arrows = Memo::new(move |_| shown_arrows(state));
     Effect::new(move |_| {
         let palette = palette.read();
         let (sized_scene, arrows) = (sized_scene.read(), arrows.read());

@@ -6,6 +6,11 @@ use super::ring::{Density, Place, Ring};
 use super::scene::{Link, LinkStyle, Scene};
 use crate::shared::canvas::{Align, Dash, Font, GlyphKind, Mark, Pen, Point, Stroke};
 
+/// A node with a larger radius than this gets thicker lines and more space around it.
+const LARGE_NODE_RADIUS: f64 = 20.0;
+/// A node with a larger radius than this has its name in the large font.
+const LARGE_NAME_RADIUS: f64 = 16.0;
+
 /// Draws `scene`. `over_links` is called to draw above the links, but below the nodes and their labels.
 pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, over_links: &dyn Fn(&mut Pen<'_>)) {
     let clear_labels = |pen: &mut Pen<'_>| {
@@ -30,7 +35,8 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, over_links: &dyn Fn(&mut Pe
     // Erase the links around each node. During a partition, this would also erase the hatching.
     if scene.division == Division::None {
         let radius = scene.ring.radius;
-        let halo = radius + if radius > 20.0 { 15.0 } else { 8.0 };
+        let is_large = radius > LARGE_NODE_RADIUS;
+        let halo = radius + if is_large { 15.0 } else { 8.0 };
         for place in &scene.ring.places {
             pen.fill_circle(place.at, halo, pen.palette().page);
         }
@@ -151,7 +157,7 @@ fn cut_bars(link: &Link) -> [(Point, Point); 2] {
 /// The radius of the arc that shows a node's election timer. A diamond needs a wider arc than a circle.
 pub(super) fn timer_radius(ring: &Ring, kind: GlyphKind) -> f64 {
     let is_diamond = matches!(kind, GlyphKind::Candidate | GlyphKind::PreCandidate);
-    match (ring.radius > 20.0, is_diamond) {
+    match (ring.radius > LARGE_NODE_RADIUS, is_diamond) {
         (true, true) => ring.radius + 13.0,
         (true, false) => ring.radius + 8.0,
         (false, true) => ring.radius * 1.26 + 2.5,
@@ -180,7 +186,7 @@ fn draw_body(pen: &mut Pen<'_>, ring: &Ring, at: Point, figure: &Figure) {
     let radius = ring.radius;
     let palette = pen.palette();
     let body = Mark {
-        weight: if radius > 20.0 { 1.3 } else { 1.0 },
+        weight: if radius > LARGE_NODE_RADIUS { 1.3 } else { 1.0 },
         ..Mark::new(at, radius, term)
     };
     if kind == GlyphKind::Crashed {
@@ -195,7 +201,7 @@ fn draw_body(pen: &mut Pen<'_>, ring: &Ring, at: Point, figure: &Figure) {
     }
     // A node that is too small for `n23` may still have room for `23`.
     let (name, font) = match radius {
-        _ if ring.has_names() && radius > 16.0 => (name, Font::Name),
+        _ if ring.has_names() && radius > LARGE_NAME_RADIUS => (name, Font::Name),
         _ if ring.has_names() => (name, Font::SmallName),
         9.0.. => (name.trim_start_matches('n'), Font::Small),
         5.5.. if name.len() == 1 => (name, Font::Small),
@@ -206,7 +212,7 @@ fn draw_body(pen: &mut Pen<'_>, ring: &Ring, at: Point, figure: &Figure) {
         GlyphKind::Crashed => (palette.caption, 1.0),
         _ => (palette.text, 5.0),
     };
-    let baseline_offset = if radius > 16.0 {
+    let baseline_offset = if radius > LARGE_NAME_RADIUS {
         large_offset
     } else {
         large_offset - 1.0

@@ -67,7 +67,8 @@ impl Nodes {
 fn NodeTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let paged = Paged::new();
-    let nodes = turns::view(state, false.into(), move |snapshot| {
+    let is_suspended = Signal::stored(false);
+    let nodes = turns::view(state, is_suspended, move |snapshot| {
         Nodes::new(state, snapshot, paged.most())
     });
     let has_more = state.view(move |snapshot| snapshot.nodes.len() > paged.most());
@@ -104,8 +105,10 @@ fn cells(snapshot: &Snapshot, node: &NodeView) -> Vec<String> {
     let Some(raft) = &node.raft else {
         return vec![role];
     };
-    let newest = raft.tail.last();
-    let newest = newest.map(|cell| format!("term {}, {}", cell.term, safety_label(cell.safety)));
+    let newest = raft
+        .tail
+        .last()
+        .map(|cell| format!("term {}, {}", cell.term, safety_label(cell.safety)));
     vec![
         role,
         raft.term.to_string(),
@@ -207,7 +210,8 @@ fn LinkTable() -> impl IntoView {
 fn FlightTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let paged = Paged::new();
-    let flights = turns::view(state, false.into(), |snapshot| snapshot.flights.clone());
+    let is_suspended = Signal::stored(false);
+    let flights = turns::view(state, is_suspended, |snapshot| snapshot.flights.clone());
     let rows = move || {
         let end = state.run.read().end;
         let flights = flights.get().into_iter().take(paged.most());

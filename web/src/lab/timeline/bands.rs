@@ -18,12 +18,9 @@ pub(super) struct Band<'a, T> {
     pub(super) right: f64,
 }
 
-/// The slot width at which about `max_bands` of `count` items are drawn. It is 0 if all of them can be drawn.
-fn slot_width(count: usize, max_bands: usize, scale: &Scale) -> f64 {
-    if count <= max_bands {
-        return 0.0;
-    }
-    scale.width() / real(max_bands as u64)
+/// The slot width at which about `max_bands` of `count` items are drawn, or `None` if all of them can be drawn.
+fn slot_width(count: usize, max_bands: usize, scale: &Scale) -> Option<f64> {
+    (count > max_bands).then(|| scale.width() / real(max_bands as u64))
 }
 
 /// The bands for items that follow each other in time, thinned out to about `max_bands`.
@@ -40,7 +37,7 @@ pub(super) fn sequential<'a, T>(
     let slot = slot_width(items.len(), max_bands, scale);
     let limit = scale.x(reached).min(scale.right);
     let mut bands = Vec::new();
-    let is_thinned = slot > 0.0;
+    let min_width = slot.unwrap_or(0.0);
     // No band starts left of this. When bands are thinned, it skips the items that end within the previous slot.
     let mut free_from = scale.left;
     for item in items {
@@ -48,10 +45,10 @@ pub(super) fn sequential<'a, T>(
         let left = scale.x(from).max(free_from);
         let end = to.map_or(limit, |to| scale.x(to).min(limit));
         if end > left {
-            let right = end.max(left + slot).min(limit);
+            let right = end.max(left + min_width).min(limit);
             bands.push(Band { item, left, right });
             // Exact bands may overlap, because a partitioned leader stays in office after a new one is elected.
-            if is_thinned {
+            if let Some(slot) = slot {
                 free_from = left + slot;
             }
         }
@@ -78,7 +75,9 @@ pub(super) fn of_faults<'a>(
             });
         }
     }
-    let slot = slot_width(bands.len(), max_bands, scale);
+    let Some(slot) = slot_width(bands.len(), max_bands, scale) else {
+        return bands;
+    };
     let mut free_from = f64::NEG_INFINITY;
     bands.retain(|band| {
         let is_long = band.right - band.left >= slot;

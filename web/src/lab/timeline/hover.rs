@@ -41,9 +41,13 @@ pub(super) fn describe_mark(history: &History, mark: &Mark, end: Micros) -> Stri
 /// The text of a mark. If the mark is a scaling decision that failed later, the reason for the failure comes first.
 fn text(history: &History, mark: &Mark) -> String {
     let is_decision = matches!(mark.kind, MarkKind::ScaleOut | MarkKind::ScaleIn);
-    let later_failure = history.failed_decisions().iter().find(|failure| {
-        is_decision && failure.decided_at == mark.at && failure.failed_at > mark.at
-    });
+    if !is_decision {
+        return mark.text.clone();
+    }
+    let later_failure = history
+        .failed_decisions()
+        .iter()
+        .find(|failure| failure.decided_at == mark.at && failure.failed_at > mark.at);
     match later_failure {
         Some(failure) => format!("Not carried out: {}. {}", failure.reason, mark.text),
         None => mark.text.clone(),

@@ -64,7 +64,9 @@ pub fn Timeline() -> impl IntoView {
 fn legend(subject: Subject) -> impl IntoView {
     let marks = emphasis::marks(subject).iter().copied();
     let mut kinds: Vec<_> = marks.map(track::glyph).collect();
-    kinds.extend((subject == Subject::Scaling).then_some(GlyphKind::NotCarriedOut));
+    if subject == Subject::Scaling {
+        kinds.push(GlyphKind::NotCarriedOut);
+    }
     // Violations are first in importance, but they are rare, so the legend lists them last.
     kinds.rotate_left(1);
     let entry = |kind: GlyphKind| view! { <span><Glyph kind term=0 />{kind.name()}</span> };

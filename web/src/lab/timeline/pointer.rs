@@ -35,7 +35,11 @@ impl Surface {
     ///
     /// The element then receives all of the pointer's events, even when the pointer leaves it.
     pub(super) fn press(&self, event: &PointerEvent) -> Option<Point> {
-        let at = self.point(event).filter(|_| event.button() == 0)?;
+        let is_primary_button = event.button() == 0;
+        if !is_primary_button {
+            return None;
+        }
+        let at = self.point(event)?;
         let element = self.node.get_untracked()?;
         let element: &Element = element.as_ref();
         // Capturing fails only if the pointer is already gone, and then there is nothing to drag.

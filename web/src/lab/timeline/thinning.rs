@@ -84,8 +84,8 @@ impl Columns {
             let spacing = min_spacing(kind);
             let mut free_from = 0;
             for at in 0..self.kinds.len() {
-                let is_wanted = self.kinds[at] & (1 << kind as u16) != 0 && at >= free_from;
-                if !is_wanted {
+                let has_mark = self.kinds[at] & (1 << kind as u16) != 0;
+                if !has_mark || at < free_from {
                     continue;
                 }
                 let nearby = at.saturating_sub(spacing)..(at + spacing).min(row.len());

@@ -332,20 +332,17 @@ fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: 
             palette.bad.fade(0.55),
         );
     }
-    if is_narrow(pen.extent()) {
-        return;
+    if !is_narrow(pen.extent()) {
+        label_faults(pen, &faults, scale);
     }
-    // Put each label after the start of its fault. If it would run into the next fault, try before the start instead.
+}
+
+/// Puts each label after the start of its fault. If it would run into the next fault, it goes before the start instead.
+fn label_faults(pen: &mut Pen<'_>, faults: &[Band<'_, FaultBand>], scale: &Scale) {
+    let palette = pen.palette();
     let mut free_from = scale.left;
-    for (
-        i,
-        &Band {
-            item: fault,
-            left: x,
-            ..
-        },
-    ) in faults.iter().enumerate()
-    {
+    for (i, band) in faults.iter().enumerate() {
+        let (fault, x) = (band.item, band.left);
         let width = 5.9 * real(fault.label.chars().count() as u64);
         let label_limit = faults
             .get(i + 1)

@@ -100,7 +100,9 @@ fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
     let selected = Memo::new(move |_| selected_time(view));
     Effect::new(move |_| {
         let (palette, extent, present) = (palette.read(), extent.get(), view.present.get());
-        if let Some(palette) = palette.as_ref().filter(|_| extent.is_visible()) {
+        if let Some(palette) = palette.as_ref()
+            && extent.is_visible()
+        {
             let scale = track::scale(extent, Micros::ZERO, present.end);
             animated_sheet.draw(palette, extent, palette.surface, &|pen| {
                 track::draw_moving(pen, &scale, selected.get(), present.now);
@@ -207,14 +209,16 @@ impl Scrubber {
 
     fn update_tooltip(&self, at: Point) {
         let end = self.view.until.get_untracked();
-        let mark = track::is_on_marks(at.y).then(|| {
+        let tooltip = if track::is_on_marks(at.y) {
             let scale = self.scale();
-            self.view.state.with_history(|history| {
+            let description = self.view.state.with_history(|history| {
                 let mark = hover::mark_at(history, &scale, at.x, is_selectable(self.view))?;
                 Some(hover::describe_mark(history, mark, end))
-            })
-        });
-        let tooltip = mark.flatten().unwrap_or_default();
+            });
+            description.unwrap_or_default()
+        } else {
+            String::new()
+        };
         if *self.tooltip.read_untracked() != tooltip {
             self.tooltip.set(tooltip);
         }

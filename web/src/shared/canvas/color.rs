@@ -43,6 +43,7 @@ impl Color {
 
     fn parse_hex(digits: &str) -> Option<Self> {
         let value = u32::from_str_radix(digits, 16).ok()?;
+        // Multiplying by 17 repeats the digit: `#a` means `#aa`.
         let nibble = |shift: u32| -> Option<u8> { u8::try_from((value >> shift & 0xf) * 17).ok() };
         let byte = |shift: u32| -> Option<u8> { u8::try_from(value >> shift & 0xff).ok() };
         match digits.len() {

@@ -71,6 +71,7 @@ impl Palette {
             TermInk {
                 fill,
                 text: match slot {
+                    // The fills of slots 0 and 7 need text colours of their own.
                     0 => text,
                     7 => light_text,
                     _ => dark_text,

@@ -23,12 +23,12 @@ pub(super) fn BugsPanel() -> impl IntoView {
         (dismissed_run.get() != Some(run.number)).then(|| bug.clone())
     });
     let root = NodeRef::<Div>::new();
-    Effect::new(move |previous_run: Option<()>| {
+    Effect::new(move |previous_call: Option<()>| {
         if let Some(subject) = open_bug.read().as_ref().map(|bug| bug.subject) {
             state.set_subject(subject);
         }
         // Scroll when the content changes, but not when the tab first opens.
-        if previous_run.is_some() {
+        if previous_call.is_some() {
             scroll_to_top(root);
         }
     });

@@ -14,7 +14,8 @@ use crate::lab::turns;
 pub(super) fn ProgressTable() -> impl IntoView {
     let state = expect_context::<LabState>();
     let caption = state.view(caption);
-    let rows = turns::view(state, false.into(), move |snapshot| {
+    let is_suspended = Signal::stored(false);
+    let rows = turns::view(state, is_suspended, move |snapshot| {
         let patience = state.run.read_untracked().patience;
         let elected_at = state.with_history(|history| {
             let mut terms = history.leaders().iter();

@@ -96,53 +96,61 @@ pub(in crate::lab::panel) fn view(state: LabState) -> AnyView {
         let shown = state.notes.read().stage.fleet.tuning;
         pending.get().map_or(shown, |pending| pending.tuning)
     });
-    let slider = move |Slider { read, write }| {
-        let reading = Memo::new(move |_| read(tuning.get()));
-        let text = move |describe: fn(Reading) -> String| {
-            move || reading.get().map(describe).unwrap_or_default()
-        };
-        let previous_value = move || {
-            let notes = state.notes.read();
-            let (earlier_tuning, _score) = notes.stage.fleet.before.as_ref()?;
-            let before = read(*earlier_tuning)?;
-            (Some(before) != reading.get()).then(|| value_with_unit(before) + " → ")
-        };
-        let choose = move |event: leptos::ev::Event, is_dragging: bool| {
-            if let Ok(value) = event_target_value(&event).parse() {
-                let mut tuning = tuning.get_untracked();
-                write(&mut tuning, value);
-                pending.set(Some(Pending {
-                    tuning,
-                    is_dragging,
-                }));
-                state.ask(&Request::Tune {
-                    tuning,
-                    is_dragging,
-                });
-            }
-        };
-        view! {
-            <label class="setting" hidden=move || reading.read().is_none()>
-                <b>{text(|reading| reading.label.into())}</b>
-                <span aria-hidden="true">{previous_value}<b>{text(value_with_unit)}</b></span>
-                <input
-                    class="range"
-                    type="range"
-                    min=text(|reading| bounds(reading).min.to_string())
-                    max=text(|reading| bounds(reading).max.to_string())
-                    step=STEP.to_string()
-                    aria-valuetext=text(value_with_unit)
-                    style=text(track_style)
-                    prop:value=text(|reading| reading.value.to_string())
-                    on:input=move |event| choose(event, true)
-                    on:change=move |event| choose(event, false)
-                    // The browser fires no `change` event if a drag ends at the value where it began.
-                    on:pointerup=move |event| choose(event.into(), false)
-                />
-            </label>
+    let slider = move |slider: Slider| slider_view(state, slider, tuning, pending);
+    view! { <div class="sliders" aria-live="off">{[SETTING, STARTUP].map(slider)}</div> }.into_any()
+}
+
+/// Draws one slider. It shows its value in `tuning`, and records the visitor's choice in `pending`.
+fn slider_view(
+    state: LabState,
+    Slider { read, write }: Slider,
+    tuning: Memo<Tuning>,
+    pending: RwSignal<Option<Pending>>,
+) -> impl IntoView {
+    let reading = Memo::new(move |_| read(tuning.get()));
+    let text = move |describe: fn(Reading) -> String| {
+        move || reading.get().map(describe).unwrap_or_default()
+    };
+    let previous_value = move || {
+        let notes = state.notes.read();
+        let (earlier_tuning, _score) = notes.stage.fleet.before.as_ref()?;
+        let before = read(*earlier_tuning)?;
+        (Some(before) != reading.get()).then(|| value_with_unit(before) + " → ")
+    };
+    let choose = move |event: leptos::ev::Event, is_dragging: bool| {
+        if let Ok(value) = event_target_value(&event).parse() {
+            let mut tuning = tuning.get_untracked();
+            write(&mut tuning, value);
+            pending.set(Some(Pending {
+                tuning,
+                is_dragging,
+            }));
+            state.ask(&Request::Tune {
+                tuning,
+                is_dragging,
+            });
         }
     };
-    view! { <div class="sliders" aria-live="off">{[SETTING, STARTUP].map(slider)}</div> }.into_any()
+    view! {
+        <label class="setting" hidden=move || reading.read().is_none()>
+            <b>{text(|reading| reading.label.into())}</b>
+            <span aria-hidden="true">{previous_value}<b>{text(value_with_unit)}</b></span>
+            <input
+                class="range"
+                type="range"
+                min=text(|reading| bounds(reading).min.to_string())
+                max=text(|reading| bounds(reading).max.to_string())
+                step=STEP.to_string()
+                aria-valuetext=text(value_with_unit)
+                style=text(track_style)
+                prop:value=text(|reading| reading.value.to_string())
+                on:input=move |event| choose(event, true)
+                on:change=move |event| choose(event, false)
+                // The browser fires no `change` event if a drag ends at the value where it began.
+                on:pointerup=move |event| choose(event.into(), false)
+            />
+        </label>
+    }
 }
 
 fn value_with_unit(reading: Reading) -> String {

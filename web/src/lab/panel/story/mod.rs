@@ -29,7 +29,7 @@ impl Completed {
     }
 
     fn contains(self, slug: &str) -> bool {
-        self.0.read().split(' ').any(|done| done == slug)
+        self.0.read().split(' ').any(|completed| completed == slug)
     }
 
     fn insert(self, slug: &str) {

@@ -15,10 +15,10 @@ const MARGIN: f64 = 14.0;
 /// Returns a style sheet that outlines the first part in the story's focus, while the story is paused.
 pub(super) fn highlights(story: &StoryView) -> String {
     let is_paused = matches!(story.phase, Phase::Waiting | Phase::Ended) && !story.is_seeking;
-    let part = story.focus.split(' ').next().filter(|_| is_paused);
-    part.map_or_else(String::new, |name| {
-        ["[data-part~='", name, "']{outline:var(--highlight)}"].concat()
-    })
+    match story.focus.split(' ').next() {
+        Some(part) if is_paused => ["[data-part~='", part, "']{outline:var(--highlight)}"].concat(),
+        _ => String::new(),
+    }
 }
 
 /// Scrolls to the described parts at each pause. This matters in a narrow window, where the stage scrolls between the
@@ -35,7 +35,9 @@ pub(super) fn keep_in_view(state: LabState) {
         })
     });
     Effect::new(move |_| {
-        if let Some(story) = pause.get().filter(|_| !url::is_embedded()) {
+        if let Some(story) = pause.get()
+            && !url::is_embedded()
+        {
             // A large stage is drawn over several frames, so wait until it is complete.
             turns::take_last(move || _ = scroll_to(&story));
         }
@@ -45,10 +47,8 @@ pub(super) fn keep_in_view(state: LabState) {
 /// Scrolls until the focused parts are above the card, but never moves their top under the headline. Returns `None` if
 /// it did not scroll.
 fn scroll_to(story: &StoryView) -> Option<()> {
-    let (headline, card) = (
-        visible_rects(".lead").pop()?,
-        visible_rects(".story").pop()?,
-    );
+    let headline = visible_rects(".lead").pop()?;
+    let card = visible_rects(".story").pop()?;
     // In a wide window, the card is beside the stage and covers nothing.
     if card.left() >= headline.right() {
         return None;

@@ -165,9 +165,10 @@ fn waits(plot: &Plot) -> AnyView {
         .map(|(start, _)| *start)
         .chain([plot.now]);
     let bar = |(&(from, key), to): (&(Micros, &str), Micros)| {
-        let (key, label) = WAITS
-            .into_iter()
-            .find(|(known, _)| *known == key && from < to)?;
+        if from >= to {
+            return None;
+        }
+        let (key, label) = WAITS.into_iter().find(|(known, _)| *known == key)?;
         let style = format!(
             "left:{:.1}%;width:{:.1}%",
             plot.x(from),

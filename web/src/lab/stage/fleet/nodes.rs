@@ -17,6 +17,11 @@ const MAX_DETAILED_TILES: usize = 10;
 /// With more nodes than this, a tile shows only the node's name.
 const MAX_COMPACT_TILES: usize = 17;
 
+/// The distance between the requests on the feed, in pixels, when the load would saturate the largest allowed fleet.
+const MIN_SPACING: u64 = 10;
+/// The limit of that distance under a light load.
+const MAX_SPACING: u64 = 60;
+
 /// The contents of one node's tile.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Tile {
@@ -97,9 +102,9 @@ pub(super) fn nodes(state: LabState) -> AnyView {
     let spacing = state.view(move |snapshot| {
         let fleet = state.run.read().fleet;
         let max_capacity = u64::from(fleet.capacity) * u64::from(fleet.most) * 1_000;
-        (10 * max_capacity)
+        (MIN_SPACING * max_capacity)
             .checked_div(snapshot.scaling.rate_milli)
-            .map(|pixels| pixels.clamp(10, 60))
+            .map(|pixels| pixels.clamp(MIN_SPACING, MAX_SPACING))
     });
     let style = move || {
         let (count, spacing) = (nodes.read().len().max(1), spacing.get().unwrap_or(0));

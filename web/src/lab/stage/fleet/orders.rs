@@ -75,17 +75,9 @@ pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>, width: RwSignal<f6
 
 /// Builds the markers, with buttons at least `gap` percent apart.
 ///
-/// Orders get a button before checks do, and later decisions before earlier ones. A check without a button is omitted.
+/// A check without a button is omitted.
 fn markers(plot: &Plot, gap: f64) -> Vec<Marker> {
-    let mut by_priority: Vec<_> = plot.decisions.iter().rev().collect();
-    by_priority.sort_by_key(|decision| !is_order(decision));
-    let mut button_times: Vec<Micros> = Vec::new();
-    for decision in by_priority {
-        let is_far_enough = |other: &Micros| (plot.x(*other) - plot.x(decision.at)).abs() >= gap;
-        if button_times.iter().all(is_far_enough) {
-            button_times.push(decision.at);
-        }
-    }
+    let button_times = choose_button_times(plot, gap);
     let orders = || plot.decisions.iter().filter(|decision| is_order(decision));
     let scales_out = |order: &DecisionMark| order.target > order.current;
     // An order counts towards the nearest button of the same direction, because opposite orders would cancel out.
@@ -117,6 +109,23 @@ fn markers(plot: &Plot, gap: f64) -> Vec<Marker> {
         .map(marker)
         .filter(|marker| marker.is_button || marker.change.is_some())
         .collect()
+}
+
+/// The times of the decisions that get a button, at least `gap` percent apart.
+///
+/// Orders get a button before checks do, and later decisions before earlier ones.
+fn choose_button_times(plot: &Plot, gap: f64) -> Vec<Micros> {
+    let mut by_priority: Vec<_> = plot.decisions.iter().rev().collect();
+    // `false` sorts first, so the orders move to the front.
+    by_priority.sort_by_key(|decision| !is_order(decision));
+    let mut button_times: Vec<Micros> = Vec::new();
+    for decision in by_priority {
+        let is_far_enough = |other: &Micros| (plot.x(*other) - plot.x(decision.at)).abs() >= gap;
+        if button_times.iter().all(is_far_enough) {
+            button_times.push(decision.at);
+        }
+    }
+    button_times
 }
 
 /// Whether a decision has resized the fleet, or is doing so.

@@ -71,9 +71,11 @@ impl Plot {
             .flat_map(|score| &score.paid);
         let capacity = peak(paid_nodes.chain(&ready_forecast)) * node_capacity;
         let highest = peak(&note.load).max(capacity);
+        // Leave an eighth of headroom, and make each quarter of the axis a round number.
+        let with_headroom = highest * 9 / 8;
+        let quarter_of_axis = rounded_up(with_headroom / 4);
         Some(Self {
-            // Leave an eighth of headroom, and make each quarter of the axis a round number.
-            top: 4 * rounded_up(highest * 9 / 32),
+            top: 4 * quarter_of_axis,
             decisions: notes.decisions.clone(),
             now: Micros::from_secs(snapshot.now.as_secs()),
             ready_forecast,

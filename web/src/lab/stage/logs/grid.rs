@@ -68,23 +68,8 @@ impl Grid {
                     .iter()
                     .any(|&(written_index, _)| written_index == index)
         };
-        let mut columns = folded(log, &stays_unfolded);
-        let marked_column = columns
-            .iter()
-            .position(|column| Some(column.first) == marked);
-        let tail_start = columns.len().saturating_sub(count);
-        columns.drain(..marked_column.map_or(tail_start, |position| position.min(tail_start)));
-        // Pad a short log with empty columns, so that the cells keep their size while it grows.
-        let next_index = columns.last().map_or(log.from, |column| column.last + 1);
-        columns.extend(
-            (next_index..)
-                .map(|index| Column {
-                    first: index,
-                    last: index,
-                })
-                .take(count),
-        );
-        columns.truncate(count);
+        let columns = visible_columns(folded(log, &stays_unfolded), log.from, marked, count);
+
         let row = |row: &LogRow| {
             let entry = |&Column { first, last }: &Column| {
                 let cell = *cell_at(row, last)?;
@@ -116,6 +101,34 @@ impl Grid {
         let rows = log.rows.iter().map(row).collect();
         Self { columns, rows }
     }
+}
+
+/// Cuts or pads `columns` to exactly `count`. The result is their tail, or starts at the `marked` index if that is
+/// earlier. If `columns` is empty, the padding starts at `first_index`.
+fn visible_columns(
+    mut columns: Vec<Column>,
+    first_index: u64,
+    marked: Option<u64>,
+    count: usize,
+) -> Vec<Column> {
+    let marked_column = columns
+        .iter()
+        .position(|column| Some(column.first) == marked);
+    let tail_start = columns.len().saturating_sub(count);
+    let start = marked_column.map_or(tail_start, |position| position.min(tail_start));
+    columns.drain(..start);
+    // Pad a short log with empty columns, so that the cells keep their size while it grows.
+    let next_index = columns.last().map_or(first_index, |column| column.last + 1);
+    columns.extend(
+        (next_index..)
+            .map(|index| Column {
+                first: index,
+                last: index,
+            })
+            .take(count),
+    );
+    columns.truncate(count);
+    columns
 }
 
 /// The running voters on a node's side of the partition. A crashed node is not in `sides`, so its links determine its

@@ -24,14 +24,15 @@ pub(super) fn view(state: LabState) -> AnyView {
         });
         // A story hides the ballots that it does not discuss, because they could reveal the answer to its question.
         let shows_votes = !state.is_guided() || state.is_turn() || state.is_about("votes");
-        let votes = notes
-            .ballot
-            .as_ref()
-            .filter(|_| shows_votes)
-            .map(|ballot| NamedMeter {
-                meter: ballot.meter.clone(),
-                part: "votes",
-            });
+        let shown_ballot = if shows_votes {
+            notes.ballot.as_ref()
+        } else {
+            None
+        };
+        let votes = shown_ballot.map(|ballot| NamedMeter {
+            meter: ballot.meter.clone(),
+            part: "votes",
+        });
         copies.chain(votes).collect::<Vec<_>>()
     });
     let style = move || {

@@ -73,14 +73,7 @@ pub(super) fn table(state: LabState) -> AnyView {
             .collect::<Vec<_>>()
     });
     let columns = Memo::new(move |_| grid.read().columns.clone());
-    let ballot = Memo::new(move |_| {
-        let ballot = state.notes.read().ballot.clone()?;
-        // While a story plays towards a ballot, the previous ballot would be mistaken for its result.
-        let is_current = !ballot.arrows.is_empty();
-        let is_in_story = state.is_about("ballot") && (is_current || !state.running.get());
-        let is_in_challenge = state.is_turn() && is_current;
-        (is_in_story || is_in_challenge || !state.is_guided()).then_some(ballot)
-    });
+    let ballot = Memo::new(move |_| shown_ballot(state));
     let note = move || ballot.read().as_ref().map(|ballot| ballot.note.clone());
     let size = move || {
         format!(
@@ -126,6 +119,16 @@ pub(super) fn table(state: LabState) -> AnyView {
         </section>
     }
     .into_any()
+}
+
+/// The selected ballot, unless a story hides it.
+fn shown_ballot(state: LabState) -> Option<BallotView> {
+    let ballot = state.notes.read().ballot.clone()?;
+    // While a story plays towards a ballot, the previous ballot would be mistaken for its result.
+    let is_current = !ballot.arrows.is_empty();
+    let is_in_story = state.is_about("ballot") && (is_current || !state.running.get());
+    let is_in_challenge = state.is_turn() && is_current;
+    (is_in_story || is_in_challenge || !state.is_guided()).then_some(ballot)
 }
 
 /// The title, the legend, and the buttons that write a value and step through the ballots.
@@ -233,28 +236,7 @@ fn row(
     });
     let term = Memo::new(move |_| row.read().as_ref().map_or(0, |row| row.term));
     let cells = move || Some(row.get()?.entries.into_iter().map(cell).collect_view());
-    let remark = Memo::new(move |_| {
-        let (log, ballot) = (&state.notes.read().stage.log, ballot.read());
-        let overwritten = log.overwritten.iter().find(|(owner, _)| *owner == node);
-        // A ballot with arrows on the ring takes precedence: it is newer than the write, or the visitor asked for it.
-        let is_ballot_on_ring = ballot
-            .as_ref()
-            .is_some_and(|ballot| !ballot.arrows.is_empty());
-        if let Some((_, cause)) = overwritten
-            && !is_ballot_on_ring
-        {
-            return Some(Remark::Overwritten(
-                letter(log.written.len() as u64),
-                cause.clone(),
-            ));
-        }
-        let vote = ballot
-            .as_ref()?
-            .rows
-            .iter()
-            .find(|vote| vote.node == node)?;
-        Some(Remark::Answer(vote.answer, vote.reason.clone()))
-    });
+    let remark = Memo::new(move |_| remark_of(state, node, ballot));
     view! {
         <tr
             class:minority=move || row.read().iter().any(|row| row.is_in_minority)
@@ -270,6 +252,30 @@ fn row(
         </tr>
     }
     .into_any()
+}
+
+/// The remark of a node: that a write was overwritten in its log, or else its answer in the ballot.
+fn remark_of(state: LabState, node: NodeId, ballot: Memo<Option<BallotView>>) -> Option<Remark> {
+    let (log, ballot) = (&state.notes.read().stage.log, ballot.read());
+    let overwritten = log.overwritten.iter().find(|(owner, _)| *owner == node);
+    // A ballot with arrows on the ring takes precedence: it is newer than the write, or the visitor asked for it.
+    let is_ballot_on_ring = ballot
+        .as_ref()
+        .is_some_and(|ballot| !ballot.arrows.is_empty());
+    if let Some((_, cause)) = overwritten
+        && !is_ballot_on_ring
+    {
+        return Some(Remark::Overwritten(
+            letter(log.written.len() as u64),
+            cause.clone(),
+        ));
+    }
+    let vote = ballot
+        .as_ref()?
+        .rows
+        .iter()
+        .find(|vote| vote.node == node)?;
+    Some(Remark::Answer(vote.answer, vote.reason.clone()))
 }
 
 fn cell(entry: Option<Entry>) -> impl IntoView {

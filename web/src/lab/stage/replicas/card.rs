@@ -17,6 +17,8 @@ use crate::shared::icon::{Icon, IconName};
 
 /// The maximum number of elements that a card lists.
 pub(super) const MAX_ELEMENTS: usize = 40;
+/// The maximum number of dots (event IDs) that are shown beside an element.
+const MAX_DOTS: usize = 2;
 /// The maximum length of a typed element, as the value of the `maxlength` attribute.
 const MAX_ELEMENT_LENGTH: &str = "40";
 
@@ -46,7 +48,8 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
         if has_roster.get() {
             name
         } else {
-            node_button(node, true.into(), name)
+            let is_tab_stop = Signal::stored(true);
+            node_button(node, is_tab_stop, name)
         }
     };
     let count = of_replica(state, node, |replica| replica.elements.len());
@@ -134,7 +137,7 @@ fn elements(
     });
     let row = move |(name, dots): (String, Vec<Dot>)| {
         let (label, element) = (format!("Remove {name} at {node}"), name.clone());
-        let omitted_dots = (dots.len() > 2).then(|| format!("+{}", dots.len() - 2));
+        let omitted_dots = (dots.len() > MAX_DOTS).then(|| format!("+{}", dots.len() - MAX_DOTS));
         let remove = move |event: MouseEvent| {
             // This button is about to disappear, so move the keyboard focus to the text field. After a tap, that would
             // open a phone's on-screen keyboard.
@@ -151,7 +154,7 @@ fn elements(
         view! {
             <li data-part=part>
                 <span class="name">{name}</span>
-                {dots.into_iter().take(2).map(dot).collect_view()}
+                {dots.into_iter().take(MAX_DOTS).map(dot).collect_view()}
                 {omitted_dots}
                 <button
                     class="btn ghost icon small"

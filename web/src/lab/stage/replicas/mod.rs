@@ -37,7 +37,10 @@ pub(super) fn Replicas() -> impl IntoView {
             .map(|(node, _)| *node)
             .collect::<Vec<_>>()
     });
-    let has_roster = Memo::new(move |_| (1..nodes.read().len()).contains(&shown.read().len()));
+    let has_roster = Memo::new(move |_| {
+        let (node_count, card_count) = (nodes.read().len(), shown.read().len());
+        card_count > 0 && card_count < node_count
+    });
     let (hovered, focused) = (RwSignal::new(None), RwSignal::new(None));
     // Ask the engine to keep the cards that the visitor is using, so that they are not swapped for other nodes' cards.
     Effect::new(move |_| {
@@ -68,7 +71,11 @@ pub(super) fn Replicas() -> impl IntoView {
         let story = state.story.get().filter(|story| !story.is_seeking)?;
         // While a story plays towards a merge, the previous merge would be mistaken for its result.
         let is_shown = story.phase != Phase::Playing && story.is_about("merge");
-        is_shown.then(|| state.notes.read().merge.clone())?
+        if is_shown {
+            state.notes.read().merge.clone()
+        } else {
+            None
+        }
     });
     view! {
         <div class="stage-html replica-stage" style=move || format!("--cards:{}", shown.read().len())>

@@ -52,28 +52,22 @@ pub(super) fn history(state: LabState) -> AnyView {
     let container = NodeRef::<Section>::new();
     let width = width::observed(move || container.get().map(Into::into));
     let lanes = Memo::new(move |_| state.notes.read().stage.lanes.clone());
-    let layout =
-        Memo::new(move |_| Layout::new(&lanes.read(), (width.get() / 32.0).clamp(0.75, 2.0)));
+    let layout = Memo::new(move |_| {
+        // A wider diagram spreads its events further apart.
+        let step = (width.get() / 32.0).clamp(0.75, 2.0);
+        Layout::new(&lanes.read(), step)
+    });
     let latest = Memo::new(move |_| latest_arrow(&layout.read(), state.is_about("merge")));
     let names = move || {
         let name = |node: NodeId| view! { <b class=colour(node)>{node.to_string()}</b> };
         layout.read().nodes.iter().copied().map(name).collect_view()
     };
-    let delivered = Memo::new(move |_| {
-        arrows(&layout.read(), latest.get(), &|event| {
-            matches!(event.kind, Kind::Merge(_)).then_some(1.0)
-        }) + ARROWHEADS
-    });
+    let delivered =
+        Memo::new(move |_| arrows(&layout.read(), latest.get(), &delivered_share) + ARROWHEADS);
     let reduced_motion = ReducedMotion::query();
     let in_flight = Memo::new(move |_| {
-        arrows(&layout.read(), latest.get(), &|event| match &event.kind {
-            Kind::Ignored(_) => Some(1.0),
-            Kind::InFlight(_) if reduced_motion.is_wanted() => Some(0.5),
-            Kind::InFlight(message) => {
-                let elapsed = state.frame.read().now.since(message.sent);
-                Some((real(elapsed.0) / real(event.at.since(message.sent).0.max(1))).min(1.0))
-            }
-            _ => None,
+        arrows(&layout.read(), latest.get(), &|event| {
+            undelivered_share(state, event, reduced_motion)
         })
     });
     let tab_stop = Memo::new(move |_| {
@@ -173,6 +167,26 @@ fn latest_arrow(layout: &Layout, is_about_merge: bool) -> Option<usize> {
     layout.marks[index].origin.map(|_| index)
 }
 
+/// The share of its arrow to draw for a completed merge, which is all of it. Returns `None` for other events.
+fn delivered_share(event: &Event) -> Option<f64> {
+    matches!(event.kind, Kind::Merge(_)).then_some(1.0)
+}
+
+/// The share of its arrow to draw for a message that is in flight or was ignored. Returns `None` for other events.
+fn undelivered_share(state: LabState, event: &Event, reduced_motion: ReducedMotion) -> Option<f64> {
+    match &event.kind {
+        Kind::Ignored(_) => Some(1.0),
+        // Without animation, the arrow stays halfway.
+        Kind::InFlight(_) if reduced_motion.is_wanted() => Some(0.5),
+        Kind::InFlight(message) => {
+            let elapsed = state.frame.read().now.since(message.sent);
+            let flight_time = event.at.since(message.sent);
+            Some((real(elapsed.0) / real(flight_time.0.max(1))).min(1.0))
+        }
+        _ => None,
+    }
+}
+
 /// The SVG markup of the arrows. `progress` gives the share of an event's arrow to draw, or `None` to omit it.
 ///
 /// The markup contains only numbers and constants, so it is safe for `inner_html`.
@@ -183,14 +197,15 @@ fn arrows(
 ) -> String {
     let y = |spot: Spot| (real(spot.lane as u64) + 0.5) * 100.0 / real(layout.nodes.len() as u64);
     let arrow = |(index, mark): (usize, &Mark)| {
-        let (from, to, done) = (mark.origin?, mark.center, progress(&mark.event)?);
+        let (from, to) = (mark.origin?, mark.center);
+        let travelled = progress(&mark.event)?;
         let line = |class: &str, share: f64| {
             let (x1, y1) = (from.x, y(from));
             let (x2, y2) = (x1 + (to.x - x1) * share, y1 + (y(to) - y1) * share);
             format!("<line class={class} x1={x1:.2}em y1={y1:.1}% x2={x2:.2}em y2={y2:.1}% />")
         };
         // An unfinished arrow also shows the route that lies ahead of it.
-        let route = if done < 1.0 {
+        let route = if travelled < 1.0 {
             line("route", 1.0)
         } else {
             String::new()
@@ -200,7 +215,7 @@ fn arrows(
         } else {
             "earlier"
         };
-        Some(route + &line(class, done))
+        Some(route + &line(class, travelled))
     };
     layout.marks.iter().enumerate().filter_map(arrow).collect()
 }
@@ -255,9 +270,10 @@ fn mark_view(state: LabState, mark: &Mark, is_latest: bool, is_tab_stop: bool) -
         "--lane:{};left:{:.2}em;width:{width:.2}em",
         center.lane, center.x
     );
-    let label = transfer(event)
-        .filter(|_| is_latest)
-        .map(|message| message.label.clone());
+    let label = match transfer(event) {
+        Some(message) if is_latest => Some(message.label.clone()),
+        _ => None,
+    };
     let (at, description) = (event.at, describe(event));
     if !is_button(event) {
         return view! {
