@@ -13,10 +13,6 @@ use crate::protocol::stories::Phase;
 impl Engine {
     /// Applies the gesture, and lets a paused run show its effect.
     pub(super) fn gesture(&mut self, gesture: Gesture) {
-        // A subject opens with a seek that the visitor did not ask for. A gesture during a seek is applied afterwards.
-        if self.seeking().is_some() {
-            return self.driver.postponed.push(gesture);
-        }
         let snapshot = self.driver.lab().snapshot(self.driver.focus());
         let is_done = match gesture {
             Gesture::Act(action) => self.act(&action),

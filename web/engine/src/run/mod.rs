@@ -30,6 +30,7 @@ mod offline;
 mod opening;
 mod parking;
 mod policies;
+mod queue;
 mod replicas;
 mod sizes;
 mod slow_motion;
@@ -101,6 +102,8 @@ pub struct Engine {
     tuner: Tuner,
     cards: Cards,
     pacing: Pacing,
+    /// The requests that wait for the end of a seek, oldest first.
+    postponed: Vec<Request>,
     /// The contents of the next reply, apart from the frame.
     unsent: Unsent,
 }
@@ -150,6 +153,7 @@ impl Default for Engine {
             tuner: Tuner::default(),
             cards: Cards::default(),
             pacing: Pacing::default(),
+            postponed: Vec::new(),
             unsent: Unsent::default(),
         };
         engine.describe();
@@ -160,6 +164,12 @@ impl Default for Engine {
 impl Engine {
     /// Handles a request, and returns what has changed. `clock` reads the wall clock in milliseconds.
     pub fn answer(&mut self, request: Request, clock: &dyn Fn() -> f64) -> Reply {
+        self.accept(request, clock);
+        self.resume_postponed(clock);
+        self.reply()
+    }
+
+    fn carry_out(&mut self, request: Request, clock: &dyn Fn() -> f64) {
         match request {
             Request::Turn { cadence, wall_ms } => self.turn(cadence, wall_ms, clock),
             Request::Open(source @ RunSource::Chapter(_)) => {
@@ -233,15 +243,15 @@ impl Engine {
             Request::Build(submission) => self.submit_form(&submission),
             Request::Write => self.write_scenario(),
         }
-        self.reply()
     }
 
     /// Spends one turn's time budget: first on a replay with new settings or on the run, then on the other scaling
-    /// policies. Afterwards it applies the gestures that a seek has postponed.
+    /// policies.
     fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
         self.driver.set_slow_motion_subject(self.subject);
         let started_ms = clock();
-        if self.tuner.is_busy() {
+        // The replay is compared with the run at the end of its own seek, so that seek comes first.
+        if self.tuner.is_busy() && self.driver.lab().seeking().is_none() {
             self.continue_tuning(&|| clock() - started_ms < cadence.budget_ms(true));
         } else if !self.waits_for_rivals() && self.advance_story(wall_ms) {
             let stop = self.driver.turn(cadence, wall_ms, clock);
@@ -252,9 +262,6 @@ impl Engine {
         }
         if self.subject == Subject::Scaling && self.tuner.is_idle() {
             self.advance_rivals(cadence, &|| clock() - started_ms);
-        }
-        for gesture in std::mem::take(&mut self.driver.postponed) {
-            self.gesture(gesture);
         }
     }
 

@@ -356,6 +356,7 @@ impl Engine {
     /// Makes `lab` the current run.
     pub(super) fn show(&mut self, lab: Lab, mutant: Mutant) {
         let driver = Driver::new(lab, self.driver.speed(), self.driver.focus().clone());
+        self.postponed.clear();
         self.replace_driver(driver, mutant);
         self.describe();
     }

@@ -35,6 +35,7 @@ impl Engine {
             };
         };
         parked.driver.set_mode(Mode::Paused);
+        self.postponed.clear();
         self.replace_driver(parked.driver, Mutant::NONE);
         self.other = parked.other;
         self.trace = parked.trace.or_else(|| self.trace.take());

@@ -17,7 +17,6 @@ use super::ballots::Recorder;
 use super::breakpoints::Breakpoints;
 use super::slow_motion;
 use super::tombstones::Tracker;
-use crate::protocol::stage::Gesture;
 use crate::protocol::{Cadence, Direction};
 use crate::speed::Speed;
 use crate::subject::Subject;
@@ -36,8 +35,6 @@ pub(super) struct Driver {
     speed: Speed,
     focus: Focus,
     pub(super) breakpoints: Breakpoints,
-    /// What the visitor did during a seek, to be done when it ends.
-    pub(super) postponed: Vec<Gesture>,
     /// Whether the visitor has put the story aside.
     pub(super) is_exploring: bool,
     /// The scaling policies that were selected before the current one, with their settings.
@@ -162,7 +159,6 @@ impl Driver {
             speed,
             focus,
             breakpoints: Breakpoints::default(),
-            postponed: Vec::new(),
             is_exploring: false,
             earlier_policies: Vec::new(),
             hold: Hold::Released,

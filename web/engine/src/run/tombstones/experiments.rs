@@ -17,7 +17,7 @@ impl Engine {
     /// Opens an experiment.
     pub(in crate::run) fn enter_experiment(&mut self, experiment: Experiment) {
         let lab = self.driver.lab();
-        let (now, prune) = (lab.now(), lab.scenario().sets.prune.clone());
+        let (now, prune) = (self.driver.destination(), lab.scenario().sets.prune.clone());
         let (scenario, opening) = match experiment {
             Experiment::Churn => churn(prune),
             Experiment::Settings(settings) => {

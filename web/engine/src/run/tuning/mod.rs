@@ -106,8 +106,7 @@ impl Engine {
             .as_ref()
             .is_none_or(|before| before.at != lab.now());
         if is_first_change {
-            // A score from the middle of a seek would be that of a shorter run.
-            tuner.before = lab.seeking().is_none().then(|| Baseline {
+            tuner.before = Some(Baseline {
                 at: lab.now(),
                 tuning: tuning_of(lab.scenario()),
                 score: self.own_score(),
@@ -115,6 +114,7 @@ impl Engine {
         }
         replay.is_exploring = self.driver.is_exploring;
         replay.hold = self.driver.hold;
+        replay.set_speed(self.driver.speed());
         replay
             .earlier_policies
             .clone_from(&self.driver.earlier_policies);

@@ -2,6 +2,7 @@
 
 mod truth;
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use quorate_base::{Micros, NodeId, Random};
@@ -47,6 +48,27 @@ impl Visit {
             self.engine.answer(Request::SetSubject(subject), &|| 0.0);
         }
         reply
+    }
+
+    /// Sends a request and one turn to an engine that has time for only one chunk of events in each.
+    pub(super) fn ask_slow_engine(&mut self, request: Request) {
+        let wall = Cell::new(0.0);
+        let clock = || wall.replace(wall.get() + 100.0);
+        let (cadence, wall_ms) = (Cadence::Frame, self.wall_ms);
+        for request in [request, Request::Turn { cadence, wall_ms }] {
+            self.engine.answer(request, &clock);
+        }
+    }
+
+    /// Finishes all seeks, and lets the other scaling policies catch up. No wall-clock time passes.
+    pub(super) fn arrive(&mut self) {
+        let (cadence, wall_ms) = (Cadence::Frame, self.wall_ms);
+        while self
+            .ask(Request::Turn { cadence, wall_ms })
+            .seeking
+            .is_some()
+        {}
+        self.ask(Request::Turn { cadence, wall_ms });
     }
 
     pub(super) fn frame(&mut self) -> Reply {
