@@ -313,6 +313,8 @@ fn members(world: &World, leader: Option<NodeId>) -> Members {
 fn progress(world: &World, leader: &Raft) -> Vec<ProgressView> {
     let members = leader.membership().members().into_iter();
     let peers = members.filter(|&peer| peer != leader.id());
+    // Raft records times on its own node's clock, which may have drifted or jumped.
+    let local_now = world.node(leader.id()).clock.local(world.now());
     let views = peers.filter_map(|peer| {
         let progress = leader.progress(peer)?;
         Some(ProgressView {
@@ -321,7 +323,7 @@ fn progress(world: &World, leader: &Raft) -> Vec<ProgressView> {
             match_index: progress.match_index,
             next_index: progress.next_index,
             in_flight: progress.inflight.appends(),
-            last_heard: world.now().since(progress.last_heard),
+            last_heard: local_now.since(progress.last_heard),
             lag: leader.last_index().saturating_sub(progress.match_index),
         })
     });

@@ -24,7 +24,7 @@ use crate::action_error::ActionError;
 use crate::history::History;
 use crate::mutant::Mutant;
 use crate::notice::Recording;
-use crate::scenario::action::{self, Action};
+use crate::scenario::action::{self, Action, TimedAction};
 use crate::scenario::{Scenario, ScenarioError};
 use crate::snapshot::Snapshot;
 use crate::view::{self, Focus};
@@ -327,9 +327,26 @@ impl Lab {
     ///
     /// Fails like `act`, and if no node has the role.
     pub fn act_on(&mut self, action: Action<action::Target>) -> Result<(), ActionError> {
+        self.branch(action, &|_| true)
+    }
+
+    /// Like [`act_on`](Self::act_on), but removes the scenario's later actions for which `is_kept` is false.
+    /// [`undo`](Self::undo) brings them back.
+    ///
+    /// # Errors
+    ///
+    /// Fails like `act_on`, and then removes nothing.
+    pub fn branch(
+        &mut self,
+        action: Action<action::Target>,
+        is_kept: &dyn Fn(&TimedAction) -> bool,
+    ) -> Result<(), ActionError> {
         let at = self.world.time_for_action(&action)?;
         let (now, events) = (self.world.now(), self.world.events());
         self.forget_after(now, events);
+        let mut actions = self.scenario.actions.clone();
+        actions.retain(|timed| timed.at <= now || is_kept(timed));
+        self.world.adopt_actions(&actions);
         self.world.set_recording(Recording::On);
         self.world.act_on(action.clone())?;
         let edited = self.world.edited_scenario();

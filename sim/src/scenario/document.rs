@@ -24,7 +24,12 @@ pub struct Opened {
     pub scenario: Scenario,
     /// Whether an earlier release wrote it. That release may have produced another run from it.
     pub is_migrated: bool,
+    /// The moment at which the laboratory saved the file, as the parameters of a link.
+    pub laboratory: Option<String>,
 }
+
+/// The field of [`Opened::laboratory`]. It is not a part of the scenario, so no run depends on it.
+pub(super) const LABORATORY: &str = "laboratory";
 
 impl Opened {
     /// Reads JSON as [`Scenario::parse`] does.
@@ -42,11 +47,13 @@ impl Opened {
             ScenarioError::Json { line, column, what }
         })?;
         let is_migrated = migrations::is_older(&tree);
+        let laboratory = tree[LABORATORY].as_str().map(String::from);
         let scenario = Scenario::read(tree)?;
         scenario.check()?;
         Ok(Self {
             scenario,
             is_migrated,
+            laboratory,
         })
     }
 }
@@ -67,6 +74,14 @@ impl Scenario {
     /// Serializes the scenario as JSON, with every setting written out.
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("plain data has a JSON form")
+    }
+
+    /// Like [`to_json`](Self::to_json), with `moment` as the file's [`Opened::laboratory`].
+    #[doc(hidden)]
+    pub fn to_json_at(&self, moment: &str) -> String {
+        let json = self.to_json();
+        let fields = json.trim_end_matches('}').trim_end();
+        format!("{fields},\n  \"{LABORATORY}\": {}\n}}", Value::from(moment))
     }
 
     /// Serializes the scenario as compact JSON for a link, omitting the settings that have their default values.
@@ -101,6 +116,7 @@ impl Scenario {
     fn read(tree: Value) -> Result<Self, ScenarioError> {
         let mut fields = json::object(tree)?;
         migrations::update(&mut fields)?;
+        fields.retain(|name, value| name != LABORATORY || !value.is_string());
         if let Some(load) = fields.get("load") {
             tagged::read::<LoadSpec>(load.clone()).map_err(|error| error.within("load"))?;
         }

@@ -40,6 +40,7 @@ pub(crate) use format::MAX_BYTES;
 /// Every format version from 2 on is accepted, and migrated to the current one.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(transform = restrictions::allow_laboratory))]
 #[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
     /// The version of the scenario file format. Use 6. Earlier versions are migrated when they are read.

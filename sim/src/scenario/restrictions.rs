@@ -95,3 +95,15 @@ pub(crate) fn settings_of<T: JsonSchema>(change: &mut Schema) {
         fields[name] = setting;
     }
 }
+
+/// Adds the field that the laboratory writes beside those of the scenario.
+pub(super) fn allow_laboratory(schema: &mut Schema) {
+    if let Some(properties) = schema.get_mut("properties") {
+        properties[super::document::LABORATORY] = json!({
+            "type": "string",
+            "default": "",
+            "description": "The moment, the view and the injected bug with which the laboratory saved the file. \
+                            Other programs ignore it.",
+        });
+    }
+}

@@ -78,6 +78,10 @@ test("a conflict made on the cards survives a visit to another subject", BOTH, a
   await expect(lab.card("n1")).toContainText(/ricen2·1/);
   await expect(page.getByRole("button", { name: "Undo" })).toBeEnabled();
   await page.getByRole("button", { name: "Start over" }).click();
+  await page.getByRole("button", { name: "Keep this run" }).click();
+  await expect(lab.card("n1")).toContainText("rice");
+  await page.getByRole("button", { name: "Start over" }).click();
+  await page.getByRole("button", { name: "Discard them" }).click();
   await expect(lab.card("n1")).not.toContainText("rice");
 });
 

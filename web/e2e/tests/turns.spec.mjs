@@ -69,6 +69,18 @@ test("a slider replays the spike, and is compared with the run before", CI, asyn
   expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
   await page.reload();
   await expect(cooldown).toHaveValue("20");
+  await expect(lab.headline).toContainText("With a cooldown of 20 s, the overload is 45 s shorter.");
+});
+
+test("a double click opens the goal, and only meeting it ticks the chapter", async ({ lab, page }) => {
+  const chapter = lab.story.getByLabel("Chapter").locator("option[value=merges]");
+  await lab.story.getByRole("button", { name: /^Step 6/ }).click();
+  await lab.story.locator(".actions").getByRole("button", { name: "Your turn" }).dblclick({ delay: 100 });
+  await expect(goal(lab)).toContainText("Not yet.");
+  await expect(chapter).not.toContainText("✓");
+  await press(page, "Show me");
+  await expect(goal(lab)).toContainText("Goal met.");
+  await expect(chapter).toContainText("✓");
 });
 
 test("“Show me” meets every goal", async ({ lab, page }) => {

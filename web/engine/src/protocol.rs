@@ -9,6 +9,7 @@ pub mod bugs;
 pub mod builder;
 pub mod dashboard;
 pub mod lanes;
+pub mod link;
 pub mod logs;
 pub mod merges;
 pub mod scaling;
@@ -26,6 +27,7 @@ use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 
+pub use link::Link;
 pub use scaling::{DecisionMark, DecisionText};
 
 /// A request from the page to the engine.
@@ -93,8 +95,8 @@ pub enum Request {
     ShowBallot(u64),
     /// Apply the entries of the cluster builder's form.
     Build(builder::Submission),
-    /// Return the scenario as JSON, in [`Reply::text`].
-    Write,
+    /// Return the scenario as JSON, in [`Reply::text`], together with these parameters of its link.
+    Write(String),
     /// Replay the current run without its injected bug.
     RemoveBug,
 }
@@ -141,23 +143,6 @@ pub struct Fleet {
     pub least: u32,
     /// The maximum number of nodes.
     pub most: u32,
-}
-
-/// The parts of a link that the engine needs to open its run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Link {
-    /// The scenario, as [`Run::address`] writes it.
-    pub scenario: String,
-    /// The time at which to pause. With `None`, the run plays from its beginning.
-    pub at: Option<Micros>,
-    /// The playback speed.
-    pub speed: Option<Speed>,
-    /// The name of the bug to inject.
-    pub rule: Option<String>,
-    /// Its recorded load, as [`Run::linked_load`] writes it.
-    pub load: Option<String>,
-    /// The `&do=` of a link from a release up to 0.7.0.
-    pub old_actions: Option<String>,
 }
 
 /// The start and the speed of a trace's replay.
@@ -237,6 +222,12 @@ pub struct Reply {
     pub form: Option<builder::Form>,
     /// The name of a trace file that a run needs before it can open.
     pub wanted: Option<String>,
+    /// What a link needs, besides the [`Run`], to show the same as this reply.
+    pub bookmark: link::Bookmark,
+    /// The parameters of the link that was saved in the file that has just been read.
+    pub saved_parameters: Option<String>,
+    /// Whether the previous state deserves an entry in the browser's history, because only that can bring it back.
+    pub starts_entry: bool,
 }
 
 /// The description of a run: the data that does not change as simulated time passes.
@@ -350,7 +341,7 @@ wire_enum!(Request {
     13 SetFocus(focus),
     14 SetDecision(at),
     80 ShowBallot(number),
-    15 Write,
+    15 Write(parameters),
     65 Build(submission),
     16 RemoveBug,
     17 SwapBranches,
@@ -380,14 +371,6 @@ wire_struct!(Fleet {
     capacity,
     least,
     most
-});
-wire_struct!(Link {
-    scenario,
-    at,
-    speed,
-    rule,
-    load,
-    old_actions,
 });
 wire_struct!(TracePlay { from, speed });
 wire_enum!(Direction {
@@ -421,6 +404,9 @@ wire_struct!(Reply {
     text,
     form,
     wanted,
+    bookmark,
+    saved_parameters,
+    starts_entry,
 });
 wire_struct!(Run {
     number,

@@ -31,7 +31,7 @@ pub fn start(state: LabState) {
     run_in_background(state);
     // Keep the URL current, so that a reload returns to the same moment.
     Interval::new(URL_INTERVAL_MS, move || state.write_url(Entry::Same)).forget();
-    window_event_listener_untyped("pagehide", move |_| state.write_url(Entry::Same));
+    window_event_listener_untyped("pagehide", move |_| state.keep_for_reload());
 }
 
 fn run_frames(state: LabState) {

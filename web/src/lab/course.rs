@@ -30,6 +30,11 @@ impl LabState {
         self.open(RunSource::Chapter((chapter.slug, done)));
     }
 
+    /// Whether another run would discard actions that the visitor chose. Those of a story's steps do not count.
+    pub fn has_own_edits(self) -> bool {
+        untrack(|| (!self.is_guided() || self.is_turn()) && self.run.read().is_edited)
+    }
+
     /// Restarts the visitor's turn or the open chapter. If no chapter is open, starts the subject's first chapter.
     pub fn start_over(self) {
         let story = self.story.get_untracked();

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::lab::panel::bug_badge;
 use crate::lab::play_button::PlayButton;
 use crate::lab::state::LabState;
 use crate::shared::url;
@@ -15,6 +16,8 @@ pub fn EmbedBar() -> impl IntoView {
         state.reading.track();
         state.run.track();
         state.subject.track();
+        state.shows_race.track();
+        state.selection.track();
         format!("{}#{}", url::page(), state.fragment().unwrap_or_default())
     };
     view! {
@@ -22,6 +25,7 @@ pub fn EmbedBar() -> impl IntoView {
             <PlayButton />
             <b>{move || state.subject.get().title()}</b>
             <span class="sub">{state.of_run(|run| run.name.clone())}</span>
+            {bug_badge(state)}
             <a href=full_page target="_blank">"Open in Quorate"</a>
         </header>
     }

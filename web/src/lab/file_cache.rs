@@ -33,14 +33,14 @@ fn cache_key(name: &str) -> String {
 /// Stores a file under its name, and evicts the oldest files to stay within [`MAX_FILES`].
 pub async fn store(file: File) -> Result<(), JsValue> {
     let cache = open_cache().await?;
+    let response = Response::new_with_opt_blob(Some(&file))?;
+    resolve(cache.put_with_str(&cache_key(&file.name()), &response)).await?;
+    // Count only now, because the file may have replaced one of the same name. The newest key is the last.
     let keys: Array = resolve(cache.keys()).await?.dyn_into()?;
-    let surplus = (keys.length() + 1).saturating_sub(MAX_FILES);
-    for index in 0..surplus {
+    for index in 0..keys.length().saturating_sub(MAX_FILES) {
         let request: Request = keys.get(index).dyn_into()?;
         resolve(cache.delete_with_request(&request)).await?;
     }
-    let response = Response::new_with_opt_blob(Some(&file))?;
-    resolve(cache.put_with_str(&cache_key(&file.name()), &response)).await?;
     Ok(())
 }
 

@@ -7,12 +7,13 @@
 //!   the building of views over several animation frames.
 //! - `stage` and `timeline` draw the cluster and its history, and `why` explains a part of them.
 //! - `panel` has the story and the cards beside the stage, and `builder` has the settings form.
-//! - `keys`, `arrows` and `tip` handle the keyboard.
+//! - `keys`, `arrows` and `tip` handle the keyboard, and `clicks` double clicks.
 
 mod animation;
 mod app;
 mod arrows;
 mod builder;
+mod clicks;
 mod costs;
 mod course;
 mod deferred;
@@ -79,6 +80,7 @@ pub(crate) fn start(engine: &Connection) {
         };
         Timeout::new(0, handle).forget();
     });
+    place::catch_up_address();
     let (source, _) = app::requested_run();
     engine.send(&Request::Open(source));
 }

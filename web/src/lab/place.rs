@@ -5,6 +5,7 @@ use quorate_base::Micros;
 
 use crate::lab::state::LabState;
 use crate::protocol::Request;
+use crate::protocol::link::Bookmark;
 use crate::shared::moment::Moment;
 use crate::shared::preferences;
 use crate::shared::url::{self, Entry};
@@ -55,30 +56,66 @@ impl LabState {
 
     /// Writes the run and the moment to the URL. If the run can be resumed later, also stores them for its subject.
     pub fn write_url(self, entry: Entry) {
-        if let Some(fragment) = self.fragment() {
+        // A link that is still opening, or that waits for its trace, must stay in the address for a reload.
+        if let Some(fragment) = self.fragment().filter(|_| !self.is_opening_link()) {
             url::write(&fragment, entry);
-            if self.run.read_untracked().is_kept && self.seeking.get_untracked().is_none() {
+            if self.run.read_untracked().is_kept {
                 preferences::keep_run(self.subject.get_untracked(), &fragment);
             }
         }
     }
 
+    /// Stores this moment when the page closes. A reload has chosen its address by then, which may be a second old.
+    pub fn keep_for_reload(self) {
+        if let (Some(shown), Some(latest), false) =
+            (url::fragment(), self.fragment(), self.is_opening_link())
+        {
+            preferences::keep_latest(&shown, &latest);
+        }
+        self.write_url(Entry::Same);
+    }
+
     /// Returns the URL fragment that opens this moment, or `None` until the engine has encoded the run.
     pub fn fragment(self) -> Option<String> {
-        let (at, run) = (self.frame.read_untracked().now, self.run.read_untracked());
+        let address = self.run.read_untracked().address.clone();
+        (!address.is_empty()).then(|| address + &self.moment().write())
+    }
+
+    /// Has the engine write the run and this moment as a file. Like any scenario, it only names its trace.
+    pub fn save(self) {
         let moment = Moment {
-            decision: untrack(|| self.chosen_decision()),
-            at: (at > Micros::ZERO).then_some(at),
+            load: None,
+            ..self.moment()
+        };
+        self.ask(&Request::Write(moment.write()));
+    }
+
+    /// Everything besides the scenario that determines what the page shows.
+    fn moment(self) -> Moment {
+        let (Bookmark { at, decision, view }, run) = (self.bookmark(), self.run.read_untracked());
+        let subject = self.subject.get_untracked();
+        Moment {
+            at,
+            decision,
+            view,
             speed: Some(self.speed.get_untracked()),
             // Leave out the Scenario panel, so that a shared link opens with the card in view.
             tab: self.tab.get_untracked().filter(|tab| *tab != Tab::Scenario),
-            subject: Some(self.subject.get_untracked()),
+            subject: Some(subject),
             selection: self.selection.get_untracked(),
             caption: self.caption.get_untracked(),
             guess: self.guess.get_untracked(),
             rule: run.broken.clone(),
             load: run.linked_load.clone(),
-        };
-        (!run.address.is_empty()).then(|| format!("{}{}", run.address, moment.write()))
+            shows_race: subject == Subject::Scaling && self.shows_race.get_untracked(),
+            shows_table: self.shows_table.get_untracked(),
+        }
+    }
+}
+
+/// Replaces an address that lagged when the page closed with the moment that was shown then.
+pub fn catch_up_address() {
+    if let Some(latest) = url::fragment().and_then(|shown| preferences::take_latest(&shown)) {
+        url::write(&latest, Entry::Same);
     }
 }

@@ -42,12 +42,11 @@ pub fn ShareButton() -> impl IntoView {
 
 fn copy_link(state: LabState) {
     state.write_url(Entry::Same);
+    // The browser may have refused to change the address, so the link does not come from there.
+    let link = format!("{}#{}", url::page(), state.fragment().unwrap_or_default());
     let (title, text) = match state.caption.get_untracked().trim() {
-        "" => ("Link copied.", url::link()),
-        caption => (
-            "Caption and link copied.",
-            format!("{caption}\n{}", url::link()),
-        ),
+        "" => ("Link copied.", link),
+        caption => ("Caption and link copied.", format!("{caption}\n{link}")),
     };
     let detail = "It opens this exact moment.";
     copy(state, text, title, detail);

@@ -18,6 +18,7 @@ use crate::notice::Notice;
 use crate::protocol::ballots::BallotView;
 use crate::protocol::bugs::Comparison;
 use crate::protocol::builder::Form;
+use crate::protocol::link::Bookmark;
 use crate::protocol::merges::MergeView;
 use crate::protocol::stage::{Gesture, StageNotes};
 use crate::protocol::stories::{Phase, StoryView};
@@ -97,6 +98,10 @@ pub struct Shared {
     pub caption: RwSignal<String>,
     /// The reader's answer to the open chapter's question, which is stored in the URL.
     pub guess: RwSignal<Option<usize>>,
+    /// Whether Scaling shows all four policies, which is stored in the URL.
+    pub shows_race: RwSignal<bool>,
+    /// Whether the stage is shown as tables, which is stored in the URL.
+    pub shows_table: RwSignal<bool>,
     /// Whether the cluster builder is open.
     pub is_builder_open: RwSignal<bool>,
     /// The cluster builder's form, as the engine last sent it.
@@ -157,6 +162,10 @@ struct EngineLink {
     pending_requests: u32,
     /// The moment from the link that is being opened. It is applied when the run arrives.
     pending_moment: Option<Moment>,
+    /// Whether that link's run cannot open until the visitor provides its trace.
+    awaits_trace: bool,
+    /// The bookmark of the latest reply.
+    bookmark: Bookmark,
     /// The wall time at which `reading` was last updated.
     last_reading_ms: f64,
     /// The notes of the latest snapshot, until `reading` catches up with it.
@@ -199,6 +208,8 @@ impl LabState {
             pause_on: RwSignal::new(Vec::new()),
             caption: RwSignal::new(String::new()),
             guess: RwSignal::new(None),
+            shows_race: RwSignal::new(false),
+            shows_table: RwSignal::new(false),
             is_builder_open: RwSignal::new(false),
             form: published.form.read_only(),
             run_epoch: published.run_epoch.read_only(),
@@ -209,6 +220,8 @@ impl LabState {
                 // The request that opened the first run. Its reply has not been handled yet.
                 pending_requests: 1,
                 pending_moment: None,
+                awaits_trace: false,
+                bookmark: Bookmark::default(),
                 last_reading_ms: f64::NEG_INFINITY,
                 pending_notes: None,
                 first_pause: FirstPause::default(),
@@ -292,7 +305,7 @@ impl LabState {
 
     /// Opens a run.
     pub fn open(self, source: RunSource) {
-        // Discard the moment of an earlier link that failed to open. It does not belong to this run.
+        // Discard the moment of an earlier link that has not opened. It does not belong to this run.
         self.engine
             .update_value(|engine| engine.pending_moment = None);
         let chapter = self.story.get_untracked().map(|story| story.listing.slug);
@@ -323,6 +336,18 @@ impl LabState {
     pub fn set_pending_moment(self, moment: Moment) {
         self.engine
             .update_value(|engine| engine.pending_moment = Some(moment));
+    }
+
+    /// Whether the run of a link has yet to arrive.
+    pub fn is_opening_link(self) -> bool {
+        self.engine.with_value(|engine| {
+            engine.pending_moment.is_some() && (engine.pending_requests > 0 || engine.awaits_trace)
+        })
+    }
+
+    /// The engine's part of the link to this moment.
+    pub fn bookmark(self) -> Bookmark {
+        self.engine.with_value(|engine| engine.bookmark.clone())
     }
 
     /// Applies the visitor's action to the cluster, and starts playing. If the engine rejects the action, a notice says
@@ -423,8 +448,14 @@ impl LabState {
     }
 
     fn apply_reply(self, reply: Reply, wall_ms: f64) {
+        self.engine
+            .update_value(|engine| engine.bookmark = reply.bookmark);
         if let Some(picture) = reply.picture {
             self.publish(picture);
+        }
+        if let Some(parameters) = &reply.saved_parameters {
+            let (_, moment) = moment::parse(parameters);
+            self.set_pending_moment(moment);
         }
         if reply.subject.is_some() {
             // Close the open panel, except the Scenario panel, so that a reader can try one scenario after another. A
@@ -432,15 +463,23 @@ impl LabState {
             self.tab
                 .update(|tab| *tab = tab.filter(|tab| *tab == Tab::Scenario));
         }
-        // Set the subject and the seek state first, because `apply_run` stores the run's URL under the subject, and
-        // only outside a seek.
+        // Set the subject first, because `apply_run` stores the run's URL under the subject.
         if let Some(subject) = reply.subject.or(reply.tab.and_then(Subject::of)) {
             self.set_subject(subject);
         }
         set_if_changed(self.published.seeking, reply.seeking);
+        let ends_waiting =
+            reply.run.is_some() || reply.notice.as_ref().is_some_and(Notice::is_refusal);
         if let Some(run) = reply.run {
-            self.apply_run(run, reply.wanted.is_some());
+            self.apply_run(run, reply.wanted.is_some(), reply.starts_entry);
         }
+        self.engine.update_value(|engine| {
+            engine.awaits_trace = reply.wanted.is_some() || (engine.awaits_trace && !ends_waiting);
+            // The link has failed, or has led to the run that was already open. Its moment belongs to no later run.
+            if engine.pending_requests == 0 && !engine.awaits_trace {
+                engine.pending_moment = None;
+            }
+        });
         let has_stopped = self.running.get_untracked() && !reply.running;
         set_if_changed(self.published.running, reply.running);
         // While requests are pending, one of them may have changed the speed again. This older value must not overwrite
@@ -492,8 +531,8 @@ impl LabState {
     /// by the visitor.
     ///
     /// `is_placeholder` is true if the run only stands in for a linked run whose file is missing. The link's moment
-    /// then stays pending until the file arrives.
-    fn apply_run(self, run: Run, is_placeholder: bool) {
+    /// then stays pending until the file arrives. For `starts_entry`, see [`Reply::starts_entry`].
+    fn apply_run(self, run: Run, is_placeholder: bool, starts_entry: bool) {
         let (number, previous_number) = (run.number, self.run_epoch.get_untracked());
         self.published.run.set(run);
         if number == previous_number {
@@ -506,7 +545,11 @@ impl LabState {
             if shows_refusal {
                 self.notice.set(None);
             }
-            self.write_url(Entry::Same);
+            self.write_url(if starts_entry {
+                Entry::New
+            } else {
+                Entry::Same
+            });
             return;
         }
         self.published.run_epoch.set(number);
@@ -514,7 +557,7 @@ impl LabState {
         let take_moment = |engine: &mut EngineLink| engine.pending_moment.take();
         let linked_moment = self.engine.try_update_value(take_moment).flatten();
         // A run from a link, and the first run of the page, already have their entry in the browser's history.
-        let has_history_entry = linked_moment.is_some() || previous_number == 0;
+        let has_history_entry = (linked_moment.is_some() && !starts_entry) || previous_number == 0;
         let entry = if has_history_entry {
             Entry::Same
         } else {
@@ -528,13 +571,12 @@ impl LabState {
         }
         if let Some(moment) = &linked_moment {
             self.guess.set(moment.guess);
+            self.shows_race.set(moment.shows_race);
+            self.shows_table.set(moment.shows_table);
         }
         let moment = linked_moment.unwrap_or_default();
         if is_placeholder {
             self.set_pending_moment(moment.clone());
-        }
-        if moment.decision.is_some() {
-            self.ask(&Request::SetDecision(moment.decision));
         }
         self.selection.set(moment.selection);
         self.caption.set(moment.caption);

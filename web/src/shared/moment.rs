@@ -9,6 +9,7 @@ use std::fmt::Write as _;
 
 use quorate_base::{Micros, NodeId};
 
+use crate::protocol::link::{self, Bookmark, View};
 use crate::protocol::{Link, RunSource};
 use crate::shared::preferences;
 use crate::shared::selection::Selection;
@@ -42,6 +43,12 @@ pub struct Moment {
     pub rule: Option<String>,
     /// The encoded rows of the run's recorded load.
     pub load: Option<String>,
+    /// Whether Scaling shows all four policies.
+    pub shows_race: bool,
+    /// Whether the stage is shown as tables.
+    pub shows_table: bool,
+    /// The visitor's choices that the engine keeps.
+    pub view: View,
 }
 
 /// Returns the run and the moment that a URL fragment names.
@@ -77,23 +84,26 @@ pub fn resumed(fragment: &str) -> (RunSource, Moment) {
 
 /// Splits a URL fragment into the run's link and the moment. Ignores unknown and invalid parameters.
 pub fn parse(fragment: &str) -> (Link, Moment) {
-    let mut parts = fragment.split('&');
-    let scenario = parts.next().unwrap_or_default().to_owned();
-    let mut moment = Moment::default();
-    let mut old_actions = None;
-    for (name, value) in parts.filter_map(|part| part.split_once('=')) {
+    let link = Link::parse(fragment);
+    let Bookmark { at, decision, view } = link.bookmark.clone();
+    let mut moment = Moment {
+        at,
+        decision,
+        view,
+        speed: link.speed,
+        rule: link.rule.clone(),
+        load: link.load.clone(),
+        ..Moment::default()
+    };
+    for (name, value) in link::parameters(fragment) {
         match name {
-            "t" => moment.at = parse_seconds(value),
-            "speed" => moment.speed = value.parse().ok().map(Speed::at),
             // In links of earlier releases, this panel is all that names the subject.
             "panel" if value == "sets" => moment.subject = Some(Subject::Merges),
             "panel" => moment.tab = Tab::ALL.into_iter().find(|tab| tab.slug() == value),
             "subject" => moment.subject = Subject::named(value),
-            "rule" => moment.rule = Some(value.to_owned()),
-            "load" => moment.load = Some(value.to_owned()),
-            "do" => old_actions = Some(value.to_owned()),
+            "race" => moment.shows_race = value == "1",
+            "table" => moment.shows_table = value == "1",
             "guess" => moment.guess = value.parse().ok(),
-            "decision" => moment.decision = value.parse().ok().map(Micros),
             "select" => moment.selection = parse_selection(value),
             "say" => {
                 let text = js_sys::decode_uri_component(value)
@@ -104,14 +114,6 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             _ => {}
         }
     }
-    let link = Link {
-        scenario,
-        at: moment.at,
-        speed: moment.speed,
-        rule: moment.rule.clone(),
-        load: moment.load.clone(),
-        old_actions,
-    };
     (link, moment)
 }
 
@@ -123,10 +125,8 @@ impl Moment {
             // Writing to a string cannot fail.
             let _ = write!(text, "&{name}={value}");
         };
-        if let Some(Micros(at)) = self.at {
-            let (seconds, micros) = (at / 1_000_000, at % 1_000_000);
-            let exact = format!("{seconds}.{micros:06}");
-            add("t", &exact.trim_end_matches('0').trim_end_matches('.'));
+        if let Some(at) = self.at {
+            add("t", &link::seconds(at));
         }
         if let Some(speed) = self.speed {
             add("speed", &speed.stop());
@@ -146,6 +146,11 @@ impl Moment {
         if let Some(Micros(at)) = self.decision {
             add("decision", &at);
         }
+        for (name, is_on) in [("race", self.shows_race), ("table", self.shows_table)] {
+            if is_on {
+                add(name, &1);
+            }
+        }
         match self.selection {
             Selection::None => {}
             Selection::Node(node) => add("select", &node),
@@ -159,19 +164,10 @@ impl Moment {
                 &String::from(js_sys::encode_uri_component(&self.caption)),
             );
         }
-        // The load is long, so it comes last: a truncated link still has all other parameters.
-        if let Some(load) = &self.load {
-            add("load", load);
-        }
-        text
+        // The view and the load can be long, so they come last: a truncated link still has all other parameters.
+        let load = self.load.as_ref().map(|load| format!("&load={load}"));
+        format!("{text}{}{}", self.view, load.unwrap_or_default())
     }
-}
-
-/// Parses decimal seconds, such as `12.384`. Digits beyond microseconds are dropped.
-fn parse_seconds(text: &str) -> Option<Micros> {
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let micros: u64 = format!("{fraction:0<6}").get(..6)?.parse().ok()?;
-    Some(Micros::from_secs(whole.parse().ok()?) + Micros(micros))
 }
 
 /// Parses `n3`, `n1-n4`, `entry-17` or `event-90210`. Anything else selects nothing.
@@ -211,11 +207,20 @@ mod tests {
                 decision: Some(Micros(45_000_000)),
                 rule: Some("vote_is_durable".into()),
                 load: Some("eJ-_".into()),
+                shows_race: true,
+                shows_table: true,
+                view: View {
+                    ballot: Some(3),
+                    ..View::default()
+                },
             };
             let (link, read) = parse(&format!("v1.abc&do=9.prune.0{}", moment.write()));
             assert_eq!(link.old_actions.as_deref(), Some("9.prune.0"));
             assert_eq!(read, moment);
-            assert_eq!((link.scenario.as_str(), link.at), ("v1.abc", moment.at));
+            assert_eq!(
+                (link.scenario.as_str(), link.bookmark.at),
+                ("v1.abc", moment.at)
+            );
         }
     }
 
@@ -228,7 +233,7 @@ mod tests {
     #[test]
     fn a_link_of_a_run_alone_starts_it() {
         let (link, moment) = parse("v1.abc");
-        assert_eq!((link.at, link.speed), (None, None));
+        assert_eq!((link.bookmark.at, link.speed), (None, None));
         assert_eq!(moment.write(), "");
     }
 

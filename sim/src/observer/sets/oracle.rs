@@ -168,8 +168,11 @@ impl Sets {
             self.states.remove(&oldest);
         }
         let broken = (live_hash != store.live_hash()).then(|| {
-            let message =
-                format!("{first} and {node} have both seen {context} and show different sets");
+            let message = if context.is_empty() {
+                format!("{node}'s version vector is empty, but its set differs from {first}'s at that version")
+            } else {
+                format!("{first} and {node} have both seen {context} and show different sets")
+            };
             Finding::about([node, first], message)
         });
         ledger.check(Invariant::Convergence, broken);

@@ -58,6 +58,7 @@ pub(crate) fn build(base: &Scenario, entries: &[(&str, String)]) -> Built {
         notes: Vec::new(),
     };
     editor.enter(entries);
+    editor.follow_voters(base);
     for (low, high) in ORDERED {
         editor.keep_ordered(low, high);
     }
@@ -148,6 +149,22 @@ impl Editor {
             && !self.adjust(low, high_value, &format!("to match {high}"))
         {
             self.reject(high, "at least", low);
+        }
+    }
+
+    /// If the user chose fewer voters, lowers the limits of the fleet that were only the earlier number of voters.
+    fn follow_voters(&mut self, base: &Scenario) {
+        let (voters, earlier) = (self.value(VOTERS), u64::from(base.voters));
+        if voters >= earlier {
+            return;
+        }
+        // The maximum follows only together with the minimum, below which it must not fall.
+        for label in [MIN_NODES, MAX_NODES] {
+            if self.value(label) != earlier
+                || !self.adjust(label, voters, &format!("to match {VOTERS}"))
+            {
+                return;
+            }
         }
     }
 

@@ -132,3 +132,14 @@ fn errors_use_the_words_of_the_form() {
         "Heartbeat interval must be less than Election timeout (80 ms)."
     );
 }
+
+#[test]
+fn a_fleet_of_only_voters_shrinks_with_them() {
+    let nine = edit("leader-cut-off", &[("Voters", "9")]).scenario.unwrap();
+    assert_eq!(nine.fleet_bounds(), (9, 9));
+    let bounds =
+        |entries: &[(&'static str, String)]| build(&nine, entries).scenario.unwrap().fleet_bounds();
+    let voters = ("Voters", String::from("3"));
+    assert_eq!(bounds(std::slice::from_ref(&voters)), (3, 3));
+    assert_eq!(bounds(&[voters, ("Minimum nodes", "5".into())]), (5, 9));
+}

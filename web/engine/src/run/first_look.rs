@@ -1,7 +1,11 @@
 //! Chooses the time and the speed at which each preset opens, so that its main event happens within seconds.
+//! Also chooses the subject of a scenario from a file.
 
 use quorate_base::Micros;
+use quorate_sim::{Action, Scenario, Target, presets};
+use quorate_traces::LoadSpec;
 
+use super::stories;
 use crate::speed::Speed;
 use crate::subject::Subject;
 
@@ -39,9 +43,33 @@ impl Opening {
     }
 }
 
+/// The subject whose stage shows what happens in a scenario.
+pub(super) fn subject_of(scenario: &Scenario) -> Subject {
+    let has = |is_wanted: fn(&Action<Target>) -> bool| {
+        scenario
+            .actions
+            .iter()
+            .any(|timed| is_wanted(&timed.action))
+    };
+    let mut presets = presets::all().into_iter();
+    if let Some(subject) = stories::subject_of(scenario) {
+        subject
+    } else if let Some(preset) = presets.find(|preset| preset.scenario.name == scenario.name) {
+        Opening::of(preset.slug).subject
+    } else if !matches!(scenario.load, LoadSpec::Constant { .. }) || has(Action::changes_load) {
+        Subject::Scaling
+    } else if has(|action| matches!(action, Action::Prune { .. } | Action::PruneAll)) {
+        Subject::Tombstones
+    } else if has(|action| matches!(action, Action::Add { .. } | Action::Remove { .. })) {
+        Subject::Merges
+    } else {
+        Subject::Elections
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use quorate_sim::{Lab, MarkKind, presets};
+    use quorate_sim::{Lab, MarkKind};
 
     use super::*;
 

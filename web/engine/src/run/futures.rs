@@ -3,55 +3,103 @@
 //! An action in the past starts a new branch. The part of the run that it replaces is kept as the other branch.
 
 use quorate_base::Micros;
-use quorate_sim::{Difference, Divergence, Lab, LeaderTerm, NextEvent, Progress};
+use quorate_sim::{Difference, Divergence, Lab, LeaderTerm, NextEvent, Progress, Scenario};
 
 use super::Engine;
+use super::driver::{self, COPIES};
 use crate::format;
 use crate::notice::Notice;
 use crate::protocol::OtherBranch;
+use crate::protocol::link::Branch;
 
 /// The branch that is not shown.
 #[derive(Debug)]
 pub(super) struct Other {
     lab: Lab,
-    /// The time at which the branches diverge.
-    from: Micros,
+    /// The branch as a link has it.
+    pub(super) link: Branch,
 }
 
 impl Other {
+    fn new(lab: Lab, from: Micros) -> Self {
+        let link = Branch {
+            from,
+            to: lab.history().end(),
+            scenario: lab.scenario().to_fragment(),
+        };
+        Self { lab, link }
+    }
+
+    /// How far a branch from a link has been simulated, in thousandths, until that is finished.
+    pub(super) fn progress(&self) -> Option<u32> {
+        self.lab.seeking()
+    }
+
     /// Summarizes the branch for the page.
     pub(super) fn outline(&self) -> OtherBranch {
         let history = self.lab.history();
-        let is_later = |leader: &&LeaderTerm| leader.to.is_none_or(|to| to > self.from);
+        let is_later = |leader: &&LeaderTerm| leader.to.is_none_or(|to| to > self.link.from);
         OtherBranch {
-            from: self.from,
-            to: history.end(),
+            from: self.link.from,
+            to: self.link.to,
             leaders: history.leaders().iter().filter(is_later).cloned().collect(),
         }
     }
 }
 
 impl Engine {
-    /// Keeps `lab` as the other branch, because an action in the past has replaced it.
-    pub(super) fn keep_future(&mut self, lab: Lab) {
-        self.other = Some(Other {
-            from: lab.now(),
-            lab,
-        });
-        self.notify(Notice::info(
-            "You started a new branch.",
-            "Click “Other branch” to return to the earlier one.",
-        ));
+    /// Keeps `lab` as the other branch, because an action at the time `from` has replaced it.
+    pub(super) fn keep_future(&mut self, lab: Lab, from: Micros) {
+        let oldest = self.other.replace(Other::new(lab, from));
+        self.unsent.starts_entry = oldest.is_some();
+        let detail = match oldest {
+            None => "Click “Other branch” to return to the earlier one.",
+            Some(_) => {
+                "“Other branch” is now the one that you just left. The browser's Back button has the older one."
+            }
+        };
+        self.notify(Notice::info("You started a new branch.", detail));
+    }
+
+    /// Warns that a run with other settings is about to replace both branches, if there are two.
+    pub(super) fn warn_of_closing_other(&mut self) {
+        if self.other.is_some() {
+            let detail =
+                "It had the earlier settings. The browser's Back button returns to both branches.";
+            self.notify(Notice::info("The other branch was closed.", detail));
+        }
+    }
+
+    /// Starts to simulate the other branch of a link. Returns false if it is damaged.
+    pub(super) fn restore_other(&mut self, link: &Branch) -> bool {
+        let trace = self.shown_trace.as_ref();
+        let open = |scenario| Lab::with_mutant(scenario, trace, COPIES, self.mutant).ok();
+        let Some(lab) = Scenario::from_fragment(&link.scenario).ok().and_then(open) else {
+            return false;
+        };
+        let (mut lab, link) = (driver::watched(lab), link.clone());
+        lab.seek(link.to);
+        self.other = Some(Other { lab, link });
+        true
+    }
+
+    /// Continues to simulate the other branch while `in_time` returns true.
+    pub(super) fn continue_other(&mut self, in_time: &dyn Fn() -> bool) {
+        if let Some(other) = &mut self.other {
+            self.unsent.of_run |= driver::catch_up(&mut other.lab, in_time);
+        }
     }
 
     /// Shows the other branch at the same moment.
     pub(super) fn swap_futures(&mut self) {
-        let Some(mut other) = self.other.take() else {
+        let Some(Other { mut lab, link }) = self.other.take() else {
             return;
         };
         let now = self.driver.lab().now();
-        self.driver.exchange(&mut other.lab);
-        self.other = Some(other);
+        self.driver.exchange(&mut lab);
+        self.other = Some(Other::new(lab, link.from));
+        // The run from before a change of the settings had the actions of the branch that was shown then.
+        self.tuner = super::Tuner::default();
         self.driver.seek(now);
         // The branches have different histories, so the page needs the whole history again.
         self.history_cursor = quorate_sim::HistoryCursor::default();

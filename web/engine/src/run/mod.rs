@@ -5,6 +5,7 @@
 
 mod agreement;
 mod ballots;
+mod bookmarks;
 mod breakpoints;
 #[cfg(feature = "mutants")]
 mod bugs;
@@ -32,6 +33,7 @@ mod parking;
 mod policies;
 mod queue;
 mod replicas;
+mod script;
 mod sizes;
 mod slow_motion;
 mod status;
@@ -48,19 +50,20 @@ use std::sync::Arc;
 
 use futures::Other;
 use quorate_base::Micros;
-use quorate_sim::{Action, Focus, HistoryCursor, Lab, Mutant, Scenario, Verdict, presets};
+use quorate_sim::{Action, Focus, HistoryCursor, Lab, Mutant, Verdict, presets};
 use quorate_traces::Trace;
 
 use crate::notice::{Notice, Offer};
 use crate::protocol::builder::Form;
+use crate::protocol::link::View;
 use crate::protocol::stories::Phase;
-use crate::protocol::{Cadence, Direction, Link, Reply, Request, Run, RunSource};
+use crate::protocol::{Cadence, Direction, Reply, Request, Run, RunSource};
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 use cards::Cards;
 use driver::{COPIES, Driver, Mode, Stop};
-use opening::AmbiguousFile;
+use opening::{AmbiguousFile, PendingRun};
 use parking::Parked;
 use policies::Rivals;
 use stories::Pacing;
@@ -78,14 +81,14 @@ pub struct Engine {
     decision: Option<Micros>,
     /// The description of the current run.
     run: Run,
+    /// The result of [`Self::encode_run_view`] for that run.
+    run_view: View,
     /// The most recently loaded trace. A scenario that needs a trace is opened with it.
     trace: Option<Arc<Trace>>,
     /// The trace that drives the current run.
     shown_trace: Option<Arc<Trace>>,
-    /// A scenario that cannot open until the user provides its trace.
-    pending_scenario: Option<Scenario>,
-    /// The link that the pending scenario came from, if any.
-    pending_link: Option<Link>,
+    /// A run that cannot open until the user provides its trace.
+    pending: Option<PendingRun>,
     /// A file that can be read in several ways, while the user chooses one.
     ambiguous_file: Option<AmbiguousFile>,
     /// The bug that is injected into the nodes, or [`Mutant::NONE`].
@@ -119,6 +122,8 @@ struct Unsent {
     text: Option<String>,
     form: Option<Form>,
     wanted: Option<String>,
+    saved_parameters: Option<String>,
+    starts_entry: bool,
 }
 
 impl Default for Engine {
@@ -139,10 +144,10 @@ impl Default for Engine {
                     .collect(),
                 ..Run::default()
             },
+            run_view: View::default(),
             trace: None,
             shown_trace: None,
-            pending_scenario: None,
-            pending_link: None,
+            pending: None,
             ambiguous_file: None,
             mutant: Mutant::NONE,
             #[cfg(feature = "mutants")]
@@ -241,7 +246,7 @@ impl Engine {
             #[cfg(not(feature = "mutants"))]
             Request::RemoveBug => {}
             Request::Build(submission) => self.submit_form(&submission),
-            Request::Write => self.write_scenario(),
+            Request::Write(parameters) => self.write_file(&parameters),
         }
     }
 
@@ -250,9 +255,13 @@ impl Engine {
     fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
         self.driver.set_slow_motion_subject(self.subject);
         let started_ms = clock();
-        // The replay is compared with the run at the end of its own seek, so that seek comes first.
-        if self.tuner.is_busy() && self.driver.lab().seeking().is_none() {
-            self.continue_tuning(&|| clock() - started_ms < cadence.budget_ms(true));
+        let in_time = || clock() - started_ms < cadence.budget_ms(true);
+        // A replay is compared with the run at the end of its own seek, so that seek comes first.
+        let has_arrived = self.driver.lab().seeking().is_none();
+        if has_arrived && self.tuner.is_busy() {
+            self.continue_tuning(&in_time);
+        } else if has_arrived && self.other.as_ref().and_then(Other::progress).is_some() {
+            self.continue_other(&in_time);
         } else if !self.waits_for_rivals() && self.advance_story(wall_ms) {
             let stop = self.driver.turn(cadence, wall_ms, clock);
             self.report(stop);
@@ -275,14 +284,14 @@ impl Engine {
         }
     }
 
-    /// How far a seek has come, in thousandths. New settings are simulated by a seek too.
+    /// How far a seek has come, in thousandths. New settings and a link's other branch are simulated by seeks too.
     fn seeking(&self) -> Option<u32> {
-        self.tuner.progress().or(self.driver.lab().seeking())
-    }
-
-    fn write_scenario(&mut self) {
-        let lab = self.driver.lab();
-        self.unsent.text = Some(lab.scenario().to_json());
+        let other = self.other.as_ref().and_then(Other::progress);
+        self.driver
+            .lab()
+            .seeking()
+            .or(self.tuner.progress())
+            .or(other)
     }
 
     /// Builds a reply from everything that has changed since the previous one.
@@ -304,6 +313,9 @@ impl Engine {
             text: unsent.text,
             form: unsent.form,
             wanted: unsent.wanted,
+            bookmark: self.bookmark(),
+            saved_parameters: unsent.saved_parameters,
+            starts_entry: unsent.starts_entry,
         }
     }
 
@@ -324,7 +336,7 @@ impl Engine {
     /// effect, and returns false.
     fn apply(&mut self, action: &Action) -> bool {
         let lab = self.driver.lab();
-        let replaced = (lab.now() < lab.history().end()).then(|| lab.fork());
+        let replaced = (lab.now() < self.driver.visited_until()).then(|| lab.fork());
         if let Err(error) = self.driver.act(action.clone()) {
             self.notify(Notice::error(
                 format!("Action refused: {action}."),
@@ -335,7 +347,8 @@ impl Engine {
         self.unsent.of_run = true;
         self.tuner = Tuner::default();
         if let Some(future) = replaced {
-            self.keep_future(future);
+            let from = future.now();
+            self.keep_future(future, from);
         }
         true
     }
@@ -410,7 +423,8 @@ impl Engine {
         }
         self.run.chapters = stories::listings();
         self.run.is_kept = self.is_worth_keeping();
-        self.run.is_edited = self.is_edited();
+        self.run.is_edited = !self.driver.script.own_actions(lab.scenario()).is_empty();
+        self.run_view = self.encode_run_view();
         self.rivals.are_outdated = true;
         #[cfg(feature = "mutants")]
         {

@@ -14,7 +14,8 @@ use quorate_traces::{
 
 use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};
-use super::first_look::Opening;
+use super::first_look::{Opening, subject_of};
+use super::script::Script;
 use super::{Engine, linked_load, load, migrations};
 use crate::format;
 use crate::notice::{Notice, Offer};
@@ -31,6 +32,14 @@ const TRACE_PLAYBACK_TIME: Micros = Micros::from_secs(75);
 
 /// The warning about a scenario that has an earlier version.
 const MAY_DIFFER: &str = "The scenario keeps its settings and actions, but the run may differ from the one that was shared.";
+
+/// A run that waits for its trace.
+#[derive(Clone, Debug)]
+pub(super) struct PendingRun {
+    scenario: Scenario,
+    /// The link that it came from, if any.
+    link: Option<Link>,
+}
 
 /// A trace file that can be read in several ways, with the user's choices so far and the open question.
 #[derive(Debug)]
@@ -109,16 +118,24 @@ impl Engine {
 
     /// Opens the run of a link. It starts to play, unless the link names a time to pause at.
     pub(super) fn enter_link(&mut self, link: &Link) {
+        // An error replaces the notice that asks for an earlier run's trace, so that run must stop waiting too.
+        self.pending = None;
+        match read_link(link) {
+            Ok(opened) => self.open_linked(opened, link),
+            Err(error) => {
+                let detail = format!("{error}. The page shows a different run instead.");
+                self.notify(Notice::error("This link cannot be opened.", detail));
+            }
+        }
+    }
+
+    /// Opens a scenario with the bug, at the moment and in the view of a link.
+    fn open_linked(&mut self, opened: Opened, link: &Link) {
         let Opened {
             scenario,
             is_migrated,
-        } = match read_link(link) {
-            Ok(opened) => opened,
-            Err(error) => {
-                let detail = format!("{error}. The page shows a different run instead.");
-                return self.notify(Notice::error("This link cannot be opened.", detail));
-            }
-        };
+            ..
+        } = opened;
         let previous_trace = self.trace.clone();
         // If the embedded trace is damaged, it is ignored, and the run asks for the file instead.
         if let (Some(wanted), Some(text)) = (load::wanted_trace(&scenario), &link.load)
@@ -133,11 +150,11 @@ impl Engine {
                     MAY_DIFFER,
                 ));
             }
-            return self.apply_link_playback(link);
+            return self.restore(link);
         }
         self.trace = previous_trace;
-        if self.pending_scenario.is_some() {
-            self.pending_link = Some(link.clone());
+        if let Some(pending) = &mut self.pending {
+            pending.link = Some(link.clone());
             self.warn_of_migration(is_migrated);
         }
     }
@@ -152,23 +169,22 @@ impl Engine {
         }
     }
 
-    /// Applies the link's speed, and seeks to its time. Without a time, the run starts to play.
-    fn apply_link_playback(&mut self, link: &Link) {
-        if let Some(speed) = link.speed {
-            self.driver.set_speed(speed);
-        }
-        match link.at {
-            Some(at) => self.driver.seek(at),
-            None => self.driver.set_mode(Mode::Running),
-        }
-    }
-
     /// Opens a changed copy of the current scenario at its beginning. It plays if the current run was playing.
     pub(super) fn reopen(&mut self, change: impl FnOnce(&Scenario) -> Scenario) {
         let (mode, scenario) = (self.driver.mode(), change(self.driver.lab().scenario()));
-        if self.open(scenario, self.mutant) {
+        if self.open_variation(scenario, self.mutant) {
             self.driver.set_mode(mode);
         }
+    }
+
+    /// Like [`Self::open`], for a changed copy of the current scenario. The visitor's actions in it stay their own.
+    pub(super) fn open_variation(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
+        let script = self.driver.script.clone();
+        // If the run does not open, its error replaces this warning.
+        self.warn_of_closing_other();
+        let is_open = self.open(scenario, mutant);
+        self.driver.script = script;
+        is_open
     }
 
     /// Runs the present scenario from its beginning under another load, which replaces the visitor's own.
@@ -181,7 +197,7 @@ impl Engine {
         scenario
             .actions
             .retain(|timed| !timed.action.changes_load());
-        if self.open(scenario, self.mutant) {
+        if self.open_variation(scenario, self.mutant) {
             self.driver.set_mode(Mode::Running);
         }
     }
@@ -196,23 +212,38 @@ impl Engine {
     ) {
         let text = scenario_text(&mut file);
         match text.as_deref().map(Opened::parse) {
-            Some(Ok(opened)) => {
-                if self.open(opened.scenario, Mutant::NONE) {
-                    self.driver.set_speed(Speed::REAL_TIME);
-                    self.driver.set_mode(Mode::Running);
-                    if opened.is_migrated {
-                        let title = format!("{name} is from an earlier release.");
-                        self.notify(Notice::told(title, MAY_DIFFER));
-                    }
-                } else {
-                    self.warn_of_migration(opened.is_migrated);
-                }
-            }
+            Some(Ok(opened)) => self.open_scenario_file(name, opened),
             // JSON with a seed was meant as a scenario. Any other JSON may be a trace from a monitoring system.
             Some(Err(error)) if text.is_some_and(|text| text.contains("\"seed\"")) => {
                 self.refuse_file(name, error.to_string());
             }
             _ => self.open_trace(name, file, Choices::default(), progress),
+        }
+    }
+
+    /// Opens the scenario of a file: as the laboratory saved it, or else from its beginning.
+    fn open_scenario_file(&mut self, name: &str, mut opened: Opened) {
+        self.pending = None;
+        if let Some(parameters) = opened.laboratory.take() {
+            self.open_linked(opened, &Link::parse(&parameters));
+            self.unsent.saved_parameters = Some(parameters);
+            self.unsent.starts_entry = true;
+            return;
+        }
+        let (subject, script) = (
+            subject_of(&opened.scenario),
+            Script::without(&opened.scenario, &[]),
+        );
+        if !self.open(opened.scenario, Mutant::NONE) {
+            return self.warn_of_migration(opened.is_migrated);
+        }
+        self.driver.script = script;
+        self.driver.set_speed(Speed::REAL_TIME);
+        self.driver.set_mode(Mode::Running);
+        self.unsent.subject = Some(subject);
+        if opened.is_migrated {
+            let title = format!("{name} is from an earlier release.");
+            self.notify(Notice::told(title, MAY_DIFFER));
         }
     }
 
@@ -242,7 +273,10 @@ impl Engine {
         // A link may have been made from the first of several columns. If that column has the hash that the pending
         // scenario wants, there is no need to ask.
         if matches!(opened, Err(OpenError::Unclear(_)))
-            && let Some(wanted) = self.pending_scenario.as_ref().and_then(load::wanted_trace)
+            && let Some(wanted) = self
+                .pending
+                .as_ref()
+                .and_then(|pending| load::wanted_trace(&pending.scenario))
             && let Ok(first) = Trace::open(name, &mut file, &Choices::lenient(), progress)
             && first.trace.hash() == wanted.hash
         {
@@ -281,7 +315,8 @@ impl Engine {
     /// Replays a trace in the pending scenario, or else in the current one. `summary` says how the file was read.
     fn replay_trace(&mut self, name: &str, trace: Trace, summary: &str) -> Result<(), String> {
         let trace = Arc::new(trace);
-        let scenario = self.pending_scenario.clone().unwrap_or_else(|| {
+        let script = self.pending.is_none().then(|| self.driver.script.clone());
+        let PendingRun { scenario, link } = self.pending.clone().unwrap_or_else(|| {
             let mut scenario = load::traced(
                 self.driver.lab().scenario(),
                 &trace,
@@ -292,17 +327,22 @@ impl Engine {
             scenario
                 .actions
                 .retain(|timed| !timed.action.changes_load());
-            scenario
+            PendingRun {
+                scenario,
+                link: None,
+            }
         });
-        let mutant = self.pending_link.as_ref().map_or(self.mutant, mutant_of);
+        let mutant = link.as_ref().map_or(self.mutant, mutant_of);
         let lab = Lab::with_mutant(scenario, Some(&trace), COPIES, mutant)
             .map_err(|error| error.to_string())?;
-        let pending_link = self.pending_link.take();
         let capacity = lab.scenario().service.capacity_per_node;
         self.trace = Some(trace);
         self.show(lab, mutant);
-        if let Some(link) = pending_link {
-            self.apply_link_playback(&link);
+        if let Some(script) = script {
+            self.driver.script = script;
+        }
+        if let Some(link) = link {
+            self.restore(&link);
         } else {
             self.driver
                 .set_speed(Speed::to_show(self.run.end, TRACE_PLAYBACK_TIME));
@@ -341,7 +381,10 @@ impl Engine {
     }
 
     fn ask_for_trace(&mut self, wanted: &TraceSpec, scenario: Scenario) {
-        self.pending_scenario = Some(scenario);
+        self.pending = Some(PendingRun {
+            scenario,
+            link: None,
+        });
         self.unsent.wanted = Some(wanted.name.clone());
         let title = format!("This run needs {}.", wanted.name);
         let detail = format!(
@@ -411,6 +454,7 @@ mod tests {
     use std::io::Cursor;
 
     use super::*;
+    use crate::protocol::link::Bookmark;
     use crate::protocol::{Reply, Request};
 
     fn ask(engine: &mut Engine, source: RunSource) -> Reply {
@@ -430,11 +474,12 @@ mod tests {
     fn link(scenario: String, at: Option<Micros>) -> RunSource {
         RunSource::Link(Link {
             scenario,
-            at,
-            speed: None,
+            bookmark: Bookmark {
+                at,
+                ..Bookmark::default()
+            },
             rule: Some("vote_is_durable".into()),
-            load: None,
-            old_actions: None,
+            ..Link::default()
         })
     }
 
@@ -466,6 +511,15 @@ mod tests {
             !elsewhere.reply().running,
             "it stands still at the moment of the link"
         );
+
+        // A link that fails ends the wait, and lends its time and its bug to no other run.
+        let mut broken = presets::all().remove(0).scenario;
+        broken.voters = 0;
+        let mut elsewhere = Engine::default();
+        ask(&mut elsewhere, link(address.clone(), None));
+        ask(&mut elsewhere, link(broken.to_fragment(), at));
+        give(&mut elsewhere);
+        assert!(elsewhere.reply().running && elsewhere.mutant == Mutant::NONE);
 
         let mut elsewhere = Engine::default();
         ask(&mut elsewhere, link(address, at));

@@ -46,8 +46,7 @@ impl Engine {
     /// Shows another run, and keeps the current one for its subject.
     pub(super) fn replace_driver(&mut self, mut driver: Driver, mutant: Mutant) {
         // Drop the pending scenario, or it would replace the new run when its trace arrives.
-        self.pending_scenario = None;
-        self.pending_link = None;
+        self.pending = None;
         #[cfg(feature = "mutants")]
         {
             self.trial = None;

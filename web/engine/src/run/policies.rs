@@ -6,7 +6,7 @@
 use quorate_autoscale::quorate::{Quorate, QuorateSettings};
 use quorate_autoscale::{Policy, Strategy, StrategyRecord};
 use quorate_base::Micros;
-use quorate_sim::{DecisionView, FleetSample, Recording, Scenario, Totals, World, load_at};
+use quorate_sim::{DecisionView, FleetSample, Lab, Recording, Scenario, Totals, World, load_at};
 use quorate_traces::LoadCurve;
 
 use super::Engine;
@@ -78,6 +78,13 @@ pub(super) fn default_of(kind: &str, scenario: &Scenario) -> Option<Policy> {
         *quorate = Quorate::new(settings).ok()?;
     }
     Policy::new(strategy, scenario.autoscale.guards().clone()).ok()
+}
+
+/// Whether the scenario is compared with this policy even if the visitor has never selected it.
+pub(super) fn is_standard(policy: &Policy, scenario: &Scenario) -> bool {
+    let kind = policy.strategy().kind();
+    POLICIES.iter().any(|(listed, ..)| *listed == kind)
+        && default_of(kind, scenario).as_ref() == Some(policy)
 }
 
 /// The lower and the upper edge of the band at each of these evaluations, if their strategy has a band.
@@ -211,22 +218,13 @@ impl Engine {
         self.rivals.all = kinds.into_iter().filter_map(rival_for).collect();
     }
 
-    /// The score of the selected policy.
-    pub(super) fn own_score(&self) -> Score {
-        let (world, now) = (self.driver.lab().world(), self.driver.lab().now().as_secs());
-        Score {
-            waiting: sample_every(now, stride(now), &|at| fleet_at(world, at).waiting),
-            ..score(world, world.totals(), now, now)
-        }
-    }
-
     /// Builds the chart data and the scores for the subject Scaling.
     pub(super) fn fleet_note(&mut self, evaluations: &[DecisionView]) -> FleetNote {
         self.update_rivals();
         let lab = self.driver.lab();
         let now = lab.now().as_secs();
         let stride = stride(now);
-        let mut scores = vec![self.own_score()];
+        let mut scores = vec![own_score(lab)];
         for rival in &self.rivals.all {
             let until = usize::try_from(now)
                 .unwrap_or(usize::MAX)
@@ -266,6 +264,15 @@ impl Engine {
             tuning: tuning_of(lab.scenario()),
             before: self.tuner.before(lab),
         }
+    }
+}
+
+/// The score of a run's own policy.
+pub(super) fn own_score(lab: &Lab) -> Score {
+    let (world, now) = (lab.world(), lab.now().as_secs());
+    Score {
+        waiting: sample_every(now, stride(now), &|at| fleet_at(world, at).waiting),
+        ..score(world, world.totals(), now, now)
     }
 }
 

@@ -72,7 +72,7 @@ impl Engine {
             | Request::ToggleRunning
             | Request::SetDecision(_)
             | Request::Build(_)
-            | Request::Write
+            | Request::Write(_)
             | Request::RemoveBug => is_behind_others || self.tuner.is_busy(),
         }
     }

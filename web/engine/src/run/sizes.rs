@@ -2,12 +2,11 @@
 
 use quorate_autoscale::Policy;
 use quorate_base::{Micros, NodeId};
-use quorate_sim::{Action, Mutant, Scenario, TimedAction, presets};
+use quorate_sim::{Action, Mutant, Scenario, TimedAction};
 use quorate_traces::LoadSpec;
 
 use super::Engine;
 use super::driver::Mode;
-use super::stories;
 use super::stories::script::{self, MILK, N1};
 use crate::speed::Speed;
 use crate::subject::Subject;
@@ -29,18 +28,6 @@ impl Engine {
             self.driver.seek(OPENING);
             self.driver.set_mode(Mode::Running);
         }
-    }
-
-    /// Whether the run has actions that its script lacks. This compares with the script, because the undo list is empty
-    /// after a reload.
-    pub(super) fn is_edited(&self) -> bool {
-        let lab = self.driver.lab();
-        let script = stories::chapter_of(lab.scenario())
-            .map(|chapter| (chapter.script)())
-            .or_else(|| Some(presets::find(self.run.slug)?.scenario))
-            .unwrap_or_else(|| cluster(self.subject, self.run.fleet.most.clamp(3, 50)));
-        let mut actions = lab.scenario().actions.iter();
-        actions.any(|timed| !script.actions.contains(timed))
     }
 }
 

@@ -169,7 +169,7 @@ struct Page {
     rows: Vec<Row>,
     /// Whether more events match than are shown.
     has_more: bool,
-    /// The kinds of all events that were scanned, including those that the filter rejects.
+    /// The kinds of all events, including those on later pages and those that the filter rejects.
     kinds: BTreeSet<&'static str>,
 }
 
@@ -219,12 +219,12 @@ impl Page {
         let mut page = Self::default();
         for row in newest_first {
             page.kinds.insert(row.kind);
-            if !filter.passes(&row) {
+            if page.has_more || !filter.passes(&row) {
                 continue;
             }
             if page.rows.len() == max_rows {
                 page.has_more = true;
-                break;
+                continue;
             }
             page.rows.push(Row {
                 event: row.event,
@@ -299,5 +299,7 @@ mod tests {
         let all = page(&rows, "", "");
         assert_eq!((all.rows.len(), all.has_more), (MOST_ROWS, true));
         assert!(!page(&rows[1..], "", "").has_more);
+        let with_older = [vec![row(0, "fault", "")], rows].concat();
+        assert!(page(&with_older, "", "").kinds.contains("fault"));
     }
 }

@@ -6,7 +6,7 @@ use crate::format;
 use crate::lab::files;
 use crate::lab::state::LabState;
 use crate::notice::Notice;
-use crate::protocol::{Request, RunSource};
+use crate::protocol::RunSource;
 use crate::shared::icon::{Icon, IconName};
 use crate::shared::url::Entry;
 use crate::subject::Subject;
@@ -26,7 +26,7 @@ pub(super) fn ScenarioPanel() -> impl IntoView {
         <div class="settings">
             <BuildButton />
             <FileButton />
-            <button class="btn" type="button" on:click=move |_| state.ask(&Request::Write)>"Save as JSON"</button>
+            <button class="btn" type="button" on:click=move |_| state.save()>"Save as JSON"</button>
             <span class="sub" title=move || format!("Digest {:016x}: identical runs have the same digest", digest())>
                 "Digest "<span class="mono">{move || format::digest(digest())}</span>
             </span>

@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 use quorate_raft::Role;
-use quorate_sim::{LinkView, Snapshot};
+use quorate_sim::{LinkState, LinkView, Snapshot};
 
 use super::hover::describe_link;
 use super::{figure, motion};
@@ -58,13 +58,15 @@ fn visible_glyphs(snapshot: &Snapshot) -> Vec<GlyphKind> {
     let nodes = snapshot.nodes.iter().map(figure::kind);
     // A partition is drawn as a border, and the links that it cuts are not drawn.
     let is_drawn = |link: &&LinkView| snapshot.sides.is_empty() || !link.state.is_cut();
-    let links = snapshot.links.iter().filter(is_drawn).map(|link| {
-        if link.state.is_cut() {
-            GlyphKind::CutLink
-        } else {
-            GlyphKind::LossyLink
-        }
-    });
+    let links = snapshot
+        .links
+        .iter()
+        .filter(is_drawn)
+        .map(|link| match link.state {
+            LinkState::Cut | LinkState::CutForth | LinkState::CutBack => GlyphKind::CutLink,
+            LinkState::Lossy(_) => GlyphKind::LossyLink,
+            LinkState::Changed => GlyphKind::ChangedLink,
+        });
     // Always list heartbeats and replies while there is a leader. Otherwise their entries would flicker.
     let heartbeats = snapshot
         .leader
@@ -126,9 +128,10 @@ fn summary(state: LabState, subject: Subject) -> AnyView {
 ///
 /// The links that a partition cuts are omitted, because the nodes show the partition.
 fn link_faults(snapshot: &Snapshot) -> Option<String> {
-    // `sides` lists only voters. An isolated worker is therefore recognized by the number of faulty links.
+    // `sides` lists only voters. An isolated worker is therefore recognized by the number of cut links.
+    let cut_links = snapshot.links.iter().filter(|link| link.state.is_cut());
     let is_partitioned =
-        snapshot.sides.len() > 1 || snapshot.links.len() >= snapshot.nodes.len().max(10) - 1;
+        snapshot.sides.len() > 1 || cut_links.count() >= snapshot.nodes.len().max(10) - 1;
     let faulty = snapshot
         .links
         .iter()
@@ -145,4 +148,42 @@ fn link_faults(snapshot: &Snapshot) -> Option<String> {
     let more = faulty.count() - named.len();
     named.extend((more > 0).then(|| format!("{more} more links are faulty.")));
     (!named.is_empty()).then(|| named.join(" "))
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_base::NodeId;
+
+    use super::super::figure::tests::fresh;
+    use super::*;
+
+    /// A snapshot in which the links from n1 to the next nodes have these states.
+    fn with_links(states: &[LinkState]) -> Snapshot {
+        let link = |(state, peer): (&LinkState, u64)| LinkView {
+            a: NodeId(1),
+            b: NodeId(peer),
+            state: *state,
+        };
+        Snapshot {
+            links: states.iter().zip(2..).map(link).collect(),
+            ..fresh()
+        }
+    }
+
+    #[test]
+    fn lossy_links_are_no_partition_that_would_hide_a_cut_one() {
+        let mut states = [LinkState::Lossy(300); 10];
+        states[0] = LinkState::Cut;
+        assert!(
+            link_faults(&with_links(&states))
+                .unwrap()
+                .starts_with("n1–n2: cut.")
+        );
+    }
+
+    #[test]
+    fn a_slow_link_is_not_called_lossy() {
+        let kinds = visible_glyphs(&with_links(&[LinkState::Changed]));
+        assert!(kinds.contains(&GlyphKind::ChangedLink) && !kinds.contains(&GlyphKind::LossyLink));
+    }
 }

@@ -33,6 +33,7 @@ mod ring;
 mod ring_view;
 mod scene;
 mod size;
+mod start_over;
 mod static_layer;
 mod strip;
 mod tables;
@@ -42,6 +43,7 @@ mod trip;
 use leptos::prelude::*;
 
 use crate::lab::deferred::Step;
+use crate::lab::panel::bug_badge;
 use crate::lab::share::ShareButton;
 use crate::lab::state::LabState;
 use crate::shared::icon::{Icon, IconName};
@@ -51,7 +53,7 @@ use crate::subject::Subject;
 #[component]
 pub fn Stage() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let as_table = RwSignal::new(false);
+    let as_table = state.shows_table;
     // Treat Merges and Tombstones as one subject here, so that switching between them keeps the text typed into the
     // cards.
     let view_subject = Memo::new(move |_| match state.subject.get() {
@@ -73,6 +75,7 @@ pub fn Stage() -> impl IntoView {
             <strip::Strip />
         </section>
         <div class="stage-tools" role="group" aria-label="Tools">
+            {bug_badge(state)}
             <tools::Tools />
             <edits::Edits />
             <button
@@ -86,7 +89,7 @@ pub fn Stage() -> impl IntoView {
                 "Table"
             </button>
             {size::menu(state)}
-            <button class="btn small" type="button" on:click=move |_| state.start_over()>"Start over"</button>
+            {start_over::button(state)}
             <ShareButton />
         </div>
     }

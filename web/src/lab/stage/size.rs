@@ -24,10 +24,7 @@ pub(super) fn menu(state: LabState) -> AnyView {
     });
     let choose = move |event| {
         let count = event_target_value(&event).parse().unwrap_or(SIZES[0]);
-        // The edits in a story are not the visitor's own, except during a chapter's challenge.
-        let is_scripted = || state.is_guided() && !state.is_turn();
-        let has_own_edits = untrack(|| !is_scripted() && state.run.read().is_edited);
-        if !has_own_edits {
+        if !state.has_own_edits() {
             return state.open(RunSource::Nodes(count));
         }
         // Show the current size again until the visitor confirms.

@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use quorate_base::NodeId;
 use quorate_sim::{Action, ProcessState, Snapshot};
 
+use crate::lab::clicks;
 use crate::lab::state::{LabState, Selection};
 use crate::partition;
 use crate::shared::icon::{Icon, IconName};
@@ -102,7 +103,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
             format!("Partition {} into a minority (P)", name(target))
         }
     };
-    let split = move |_| {
+    let split = move || {
         if is_cut.get_untracked() {
             state.act(Action::Heal);
         } else if let Some(Target { node, .. }) = target.get_untracked() {
@@ -117,7 +118,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
             class:advanced=move || state.subject.get() != Subject::Elections && (!is_cut.get() || state.is_guided())
             type="button"
             title=tip
-            on:click=split
+            on:click=clicks::single(split)
         >
             <Icon name=IconName::Cut />
             {move || if is_cut.get() { "Heal" } else { "Partition" }}
@@ -135,7 +136,7 @@ fn CrashTool(
     let is_down = Memo::new(move |_| target.get().is_some_and(|target| target.is_down));
     let label = move || if is_down.get() { "Restart" } else { "Crash" };
     let shortcut = move || if is_down.get() { 'R' } else { 'C' };
-    let crash = move |_| {
+    let crash = move || {
         if let Some(Target { node, is_down }) = target.get_untracked() {
             let action = if is_down {
                 Action::Restart { node }
@@ -151,7 +152,7 @@ fn CrashTool(
             class="btn small"
             type="button"
             title=move || format!("{} {} ({})", label(), name(target), shortcut())
-            on:click=crash
+            on:click=clicks::single(crash)
         >
             <Icon name=IconName::Bolt />
             {label}

@@ -113,14 +113,12 @@ pub(super) fn axis_end(until: Micros, reached: Micros) -> Micros {
 
 /// Like [`axis_end`], for the subject Elections.
 ///
-/// In a scenario shorter than a minute, the axis starts at a few seconds and grows, so that the terms have room for
-/// their labels.
+/// The axis starts at a few seconds and grows, so that the terms of a short experiment have room for their labels.
 pub(super) fn election_axis_end(until: Micros, reached: Micros) -> Micros {
     let ahead = Micros(reached.0.saturating_add(reached.0 / 8));
     let mut ends = [3, 6, 12, 24].into_iter().map(Micros::from_secs);
     let near = ends.find(|end| (ahead..until).contains(end));
-    near.filter(|_| until < Micros::from_secs(60))
-        .unwrap_or_else(|| axis_end(until, reached))
+    near.unwrap_or_else(|| axis_end(until, reached))
 }
 
 /// Rounds to the nearest integer. Negative values become 0.
@@ -169,6 +167,12 @@ mod tests {
         }
         let (step, ticks) = scale(11_490_000, 12_430_000).ticks(64.0);
         assert_eq!((step, ticks.count()), (Micros(100_000), 10));
+    }
+
+    #[test]
+    fn a_short_experiment_fills_the_axis_of_a_long_scenario() {
+        let [until, reached, end] = [600, 4, 6].map(Micros::from_secs);
+        assert_eq!(election_axis_end(until, reached), end);
     }
 
     #[test]

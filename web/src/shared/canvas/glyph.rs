@@ -53,6 +53,8 @@ pub enum GlyphKind {
     CutLink,
     /// A link that loses messages.
     LossyLink,
+    /// A link with settings of its own, such as a longer latency.
+    ChangedLink,
     /// A mark: a leader was elected.
     Election,
     /// A mark: an election without a winner.
@@ -299,7 +301,7 @@ impl GlyphKind {
             Self::Violation => VIOLATION,
             Self::Action => ACTION,
             Self::CutLink => CUT_LINK,
-            Self::LossyLink => LOSSY_LINK,
+            Self::LossyLink | Self::ChangedLink => LOSSY_LINK,
             _ => COMMIT,
         }
     }
@@ -346,6 +348,7 @@ impl GlyphKind {
             Self::Timer => "election timer",
             Self::CutLink => "cut link",
             Self::LossyLink => "lossy link",
+            Self::ChangedLink => "slow or altered link",
             Self::Election => "election",
             Self::SplitVote => "split vote",
             Self::Commit => "commit",

@@ -210,8 +210,13 @@ fn is_on_stage(lab: &Lab, at: Micros) -> bool {
 
 /// The bar that shows how many votes the candidate has.
 fn meter(ballot: &Ballot) -> Meter {
+    let votes = if ballot.is_pre_vote {
+        "Pre-votes"
+    } else {
+        "Votes"
+    };
     Meter {
-        label: format!("Votes for {}", ballot.candidate),
+        label: format!("{votes} for {}", ballot.candidate),
         count: ballot.count(Answer::Yes),
         voters: ballot.votes.len(),
         verdict: match ballot.is_won() {

@@ -327,7 +327,7 @@ mod tests {
         let shows = is_harmless
             && !correct.world().is_violated()
             && !comparison.steps.is_empty()
-            && (differs || card.harm == Harm::Caught);
+            && differs;
         shows.then_some(comparison)
     }
 

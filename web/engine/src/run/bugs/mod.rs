@@ -15,7 +15,7 @@ mod table;
 mod trial;
 
 use quorate_base::Micros;
-use quorate_sim::{Mutant, Scenario};
+use quorate_sim::Mutant;
 
 pub(super) use cards::bugs;
 pub(super) use trial::Trial;
@@ -32,21 +32,22 @@ const PLAYS_FOR: Micros = Micros::from_secs(9);
 impl Engine {
     /// Replays the current scenario without its bug.
     pub(super) fn remove_bug(&mut self) {
-        self.play_to_harm(self.driver.lab().scenario().clone(), Mutant::NONE);
+        if self.open_variation(self.driver.lab().scenario().clone(), Mutant::NONE) {
+            self.play_to_harm();
+        }
     }
 
     /// Opens the card of the bug with this name.
     pub(super) fn inject_bug(&mut self, name: &str) {
-        if let Some(card) = Card::of_bug(name) {
-            self.play_to_harm(card.scenario(card.seed()), card.mutant());
+        if let Some(card) = Card::of_bug(name)
+            && self.open(card.scenario(card.seed()), card.mutant())
+        {
+            self.play_to_harm();
         }
     }
 
-    /// Opens a run and plays it. The run of a card starts shortly before its harm.
-    fn play_to_harm(&mut self, scenario: Scenario, mutant: Mutant) {
-        if !self.open(scenario, mutant) {
-            return;
-        }
+    /// Plays the run that has just been opened. The run of a card starts shortly before its harm.
+    fn play_to_harm(&mut self) {
         self.refresh_trial();
         if let Some((from, to)) = self.trial.as_ref().and_then(Trial::run_up) {
             self.driver.set_speed(Speed::to_show(to - from, PLAYS_FOR));
@@ -116,11 +117,9 @@ mod tests {
 
         let link = Link {
             scenario: engine.run.address.clone(),
-            at: None,
             speed: Some(Speed::REAL_TIME),
             rule: engine.run.broken.clone(),
-            load: None,
-            old_actions: None,
+            ..Link::default()
         };
         let request = Request::Open(RunSource::Link(link));
         assert_eq!(settle(&mut Engine::default(), request), first);

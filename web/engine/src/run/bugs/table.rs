@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use quorate_base::NodeId;
 use quorate_raft::Role;
 use quorate_sim::mutation::stored_value;
+use quorate_sim::observer::Invariant;
 use quorate_sim::{Lab, NodeView, Operation, ProcessState, Reply, Snapshot};
 
 use super::cards::Card;
@@ -43,6 +44,8 @@ pub(super) fn column(card: &Card, lab: &Lab, snapshot: &Snapshot) -> Column {
         _ => role(node),
     };
     let cluster = match card.subject {
+        // No user sees a difference yet, so the nodes' rows may be equal.
+        _ if card.harm == Harm::Caught => vec![("Invariants", verdict(snapshot))],
         Subject::Scaling => fleet_rows(snapshot),
         _ if has_client => client_rows(lab),
         _ => Vec::new(),
@@ -93,6 +96,14 @@ pub(super) fn rows(with: &Column, without: &Column) -> Vec<Row> {
         }
     }
     cluster.chain(nodes).collect()
+}
+
+/// Names the first invariant that is violated.
+fn verdict(snapshot: &Snapshot) -> String {
+    match snapshot.invariants.iter().find(|row| row.witness.is_some()) {
+        Some(row) => format!("“{}” is violated", Invariant::title_of(row.name)),
+        None => "all hold".into(),
+    }
 }
 
 fn role(node: &NodeView) -> String {

@@ -15,6 +15,7 @@ use quorate_sim::{Action, ActionError, Focus, Lab, Progress, Snapshot};
 
 use super::ballots::Recorder;
 use super::breakpoints::Breakpoints;
+use super::script::Script;
 use super::slow_motion;
 use super::tombstones::Tracker;
 use crate::protocol::{Cadence, Direction};
@@ -35,6 +36,8 @@ pub(super) struct Driver {
     speed: Speed,
     focus: Focus,
     pub(super) breakpoints: Breakpoints,
+    /// The actions that the visitor did not add.
+    pub(super) script: Script,
     /// Whether the visitor has put the story aside.
     pub(super) is_exploring: bool,
     /// The scaling policies that were selected before the current one, with their settings.
@@ -148,13 +151,10 @@ pub(super) enum Stop {
 
 impl Driver {
     /// Creates a paused driver for a new run.
-    pub(super) fn new(mut lab: Lab, speed: Speed, focus: Focus) -> Self {
-        // The page does not show client operations, so do not store them.
-        lab.keep_operations(0);
-        lab.watch_sets(|| Box::<Tracker>::default());
-        lab.watch_elections(|| Box::<Recorder>::default());
+    pub(super) fn new(lab: Lab, speed: Speed, focus: Focus) -> Self {
         Self {
-            lab,
+            script: Script::named_by(lab.scenario()),
+            lab: watched(lab),
             mode: Mode::Paused,
             speed,
             focus,
@@ -294,9 +294,18 @@ impl Driver {
         self.lab.snapshot(&self.focus)
     }
 
-    /// Acts on the cluster now. A refused action changes nothing.
+    /// The time up to which the visitor has watched or edited the run. An action before that starts a new branch.
+    pub(super) fn visited_until(&self) -> Micros {
+        let mut actions = self.lab.scenario().actions.iter();
+        let last_own = actions.rfind(|timed| !self.script.contains(timed));
+        let watched = self.lab.history().end();
+        last_own.map_or(watched, |timed| timed.at.max(watched))
+    }
+
+    /// Acts on the cluster now, in place of the visitor's later actions. A refused action changes nothing.
     pub(super) fn act(&mut self, action: Action) -> Result<(), ActionError> {
-        self.lab.act(action)?;
+        self.lab
+            .branch(action.into(), &|timed| self.script.contains(timed))?;
         self.is_frame_stale = true;
         Ok(())
     }
@@ -464,6 +473,21 @@ impl Driver {
         // A seek to the end of the scenario is an ordinary arrival, so it does not report `Finished`.
         stop_of(progress).filter(|stop| *stop == Stop::Violated)
     }
+}
+
+/// Prepares a run for the page, by installing the watchers that its frames need.
+pub(super) fn watched(mut lab: Lab) -> Lab {
+    // The page does not show client operations, so do not store them.
+    lab.keep_operations(0);
+    lab.watch_sets(|| Box::<Tracker>::default());
+    lab.watch_elections(|| Box::<Recorder>::default());
+    lab
+}
+
+/// Continues the seek of a run that is not shown for as long as there is time. Returns whether it has ended.
+pub(super) fn catch_up(lab: &mut Lab, has_time_left: &dyn Fn() -> bool) -> bool {
+    while lab.continue_seek(EVENTS_PER_CHUNK) == Progress::Paused && has_time_left() {}
+    lab.seeking().is_none()
 }
 
 const fn stop_of(progress: Progress) -> Option<Stop> {

@@ -76,6 +76,12 @@ pub(super) fn chapter_of(scenario: &Scenario) -> Option<&'static Chapter> {
     all().map(|(_, chapter)| chapter).find(has_name)
 }
 
+/// The subject of the chapter that a run began as.
+pub(super) fn subject_of(scenario: &Scenario) -> Option<Subject> {
+    let slug = chapter_of(scenario)?.slug;
+    all().find_map(|(subject, chapter)| (chapter.slug == slug).then_some(subject))
+}
+
 impl Engine {
     /// Opens the first chapter of a subject.
     pub(super) fn introduce(&mut self, subject: Subject) {
@@ -204,16 +210,16 @@ impl Engine {
     pub(super) fn forget_later_steps(&mut self) {
         if let Some(Place { chapter, done, .. }) =
             self.place_during(&[Phase::Waiting, Phase::Playing])
-            && self.driver.lab().history().end() > chapter.time(done + 1)
+            && self.driver.visited_until() > chapter.time(done + 1)
         {
             let (lab, now) = (self.driver.lab(), self.driver.destination());
             // The story can repeat its own steps, but not what the visitor did after them.
-            let last_phase = chapter.place(lab, lab.history().end()).phase;
+            let last_phase = chapter.place(lab, self.driver.visited_until()).phase;
             let visitor_run = (last_phase == Phase::Aside).then(|| lab.fork());
             self.enter_chapter(chapter.slug, done + 1);
             self.driver.seek(now);
             if let Some(lab) = visitor_run {
-                self.keep_future(lab);
+                self.keep_future(lab, now);
             }
         }
     }

@@ -2,12 +2,12 @@
 //!
 //! A goal is judged from the run alone, so every route to it counts, and a rewind or a link gives the same verdict.
 
-use quorate_base::Micros;
+use quorate_base::{Micros, NodeId};
 use quorate_crdt::Store;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
 use quorate_sim::writes::letter;
-use quorate_sim::{Action, Focus, Lab, Scenario};
+use quorate_sim::{Action, Focus, Lab, Scenario, Snapshot};
 
 use super::chapter::{Chapter, Task};
 use super::script::{MILK, N1, N2, N3, N4};
@@ -210,7 +210,7 @@ fn minority_write_survives(lab: &Lab, _: Micros) -> Goal {
         ));
     }
     let Some(write) = visitor_writes.last() else {
-        return Goal::Open("Cut the leader off, and then write.".into());
+        return Goal::Open(before_the_write(&lab.snapshot(&Focus::default())));
     };
     let name = letter(write.value);
     if !write.is_from_minority {
@@ -225,6 +225,19 @@ fn minority_write_survives(lab: &Lab, _: Micros) -> Goal {
         Goal::Open(format!(
             "{name} needs a majority before the others elect a new leader."
         ))
+    }
+}
+
+/// Says what a write on the minority's side still needs.
+fn before_the_write(snapshot: &Snapshot) -> String {
+    if snapshot.sides.len() < 2 {
+        return "Cut the leader off, and then write.".into();
+    }
+    let is_minority = |side: &&Vec<NodeId>| 2 * side.len() <= snapshot.log.voters.len();
+    let mut cut_off = snapshot.sides.iter().filter(is_minority).flatten();
+    match cut_off.find(|node| Some(**node) == snapshot.leader) {
+        Some(leader) => format!("{leader} is cut off, and still leads. Write now."),
+        None => "No node leads on the minority's side. Heal, and cut the leader off again.".into(),
     }
 }
 

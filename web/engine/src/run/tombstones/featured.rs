@@ -29,9 +29,16 @@ pub(in crate::run) fn featured(report: &Report, snapshot: &Snapshot) -> Option<(
         .iter()
         .any(|(_, elements)| elements.contains(element));
     if is_resurrected {
-        let headline = format!(
-            "“{element}” is back in the classic OR-Set.\nQuorate had already seen its add, so it stays deleted."
-        );
+        let replicas = snapshot.sets.replicas.iter().map(|replica| replica.node);
+        let holders: Vec<_> = replicas
+            .filter(|node| tombstone.has_element(*node))
+            .collect();
+        let in_quorate = if holders.is_empty() {
+            "Quorate had already seen its add, so it stays deleted".into()
+        } else {
+            format!("In Quorate's set, it is on {}", tombstone::names(&holders))
+        };
+        let headline = format!("“{element}” is back in the classic OR-Set.\n{in_quorate}.");
         return Some((headline, tombstone.card()));
     }
     let (what, why) = tombstone.headline();
@@ -61,6 +68,15 @@ impl Tombstone<'_> {
         replicas.find(|replica| replica.node == node)
     }
 
+    /// Whether a running node's set has the element that was removed.
+    fn has_element(&self, node: NodeId) -> bool {
+        let mut elements = self
+            .replica(node)
+            .into_iter()
+            .flat_map(|replica| &replica.elements);
+        elements.any(|held| held.name == self.life.element)
+    }
+
     /// Whether a partition separates a node from all that have seen the removal.
     fn is_cut_off(&self, node: NodeId) -> bool {
         let mut cut_links = self
@@ -86,6 +102,10 @@ impl Tombstone<'_> {
         let sets = &self.snapshot.sets;
         let confirmed = "Every node has confirmed the removal";
         match self.life.pruned.map(|pruned| pruned.reason) {
+            Some(_) if !self.life.holders.is_empty() => {
+                let why = format!("It is still on {}", tombstone::names(&self.life.holders));
+                ("is partly pruned", why)
+            }
             Some(Reason::Stable) => ("was pruned", confirmed.into()),
             Some(Reason::Age) => {
                 let limit = format::setting(sets.stability_threshold);
@@ -166,13 +186,13 @@ impl Tombstone<'_> {
         let (element, has_seen) = (&self.life.element, self.status.have.contains(&node));
         let (answer, reason) = match self.replica(node) {
             None => ("Down", "It has crashed.".into()),
-            Some(replica) if !has_seen => {
+            Some(_) if !has_seen => {
                 let cause = if self.is_cut_off(node) {
                     "It is cut off"
                 } else {
                     "The removal has not arrived"
                 };
-                let reason = if replica.elements.iter().any(|held| held.name == *element) {
+                let reason = if self.has_element(node) {
                     format!("{cause}, and its set still has {element}.")
                 } else {
                     format!("{cause}.")
@@ -182,6 +202,11 @@ impl Tombstone<'_> {
             Some(_) if !self.life.holders.contains(&node) => {
                 if self.life.pruned_by.contains(&node) {
                     ("Pruned", "It no longer stores the tombstone.".into())
+                } else if self.has_element(node) {
+                    (
+                        "Seen",
+                        format!("It has no tombstone, and its set has {element}."),
+                    )
                 } else {
                     (
                         "Caught up",

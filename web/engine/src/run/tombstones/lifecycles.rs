@@ -73,9 +73,17 @@ impl Lifecycles {
             let holds = store.context().contains(life.dot) && !store.horizon().contains(life.dot);
             let position = life.holders.iter().position(|node| *node == change.node);
             match (position, holds) {
-                (None, true) => life.holders.push(change.node),
+                (None, true) => {
+                    life.holders.push(change.node);
+                    // A crash undoes a pruning that had not reached the disk.
+                    life.pruned_by.retain(|node| *node != change.node);
+                }
+                // The node has lost the removal in a crash, or with its disk.
+                (Some(position), false) if !store.horizon().contains(life.dot) => {
+                    life.holders.swap_remove(position);
+                }
                 (Some(position), false) => {
-                    has_pruned |= store.horizon().contains(life.dot);
+                    has_pruned = true;
                     life.pruned_by.push(life.holders.swap_remove(position));
                     // Without a report, the replica has adopted the pruning horizon of a peer.
                     if let Some(report) = &change.effects.pruned {

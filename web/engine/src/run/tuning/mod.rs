@@ -11,7 +11,8 @@ use quorate_base::Micros;
 use quorate_sim::{Lab, Scenario};
 
 use super::Engine;
-use super::driver::{COPIES, Driver, Mode};
+use super::driver::{self, COPIES, Driver, Mode};
+use super::policies::own_score;
 use crate::format;
 use crate::notice::Notice;
 use crate::protocol::scaling::{Setting, Tuning};
@@ -24,6 +25,8 @@ pub(super) struct Tuner {
     replay: Option<Driver>,
     is_dragging: bool,
     before: Option<Baseline>,
+    /// The run that a link compares with, while it is simulated to give `before`.
+    linked_before: Option<Lab>,
 }
 
 /// The run before the first slider change, with which the page compares the tuned run.
@@ -35,9 +38,19 @@ struct Baseline {
     score: Score,
 }
 
+impl Baseline {
+    fn of(lab: &Lab) -> Self {
+        Self {
+            at: lab.now(),
+            tuning: tuning_of(lab.scenario()),
+            score: own_score(lab),
+        }
+    }
+}
+
 impl Tuner {
     pub(super) const fn is_busy(&self) -> bool {
-        self.replay.is_some()
+        self.replay.is_some() || self.linked_before.is_some()
     }
 
     /// Whether the sliders are at rest, so that the engine can spend its time on simulating the other policies.
@@ -51,9 +64,19 @@ impl Tuner {
 
     /// The progress of the replay in thousandths, if there is one.
     pub(super) fn progress(&self) -> Option<u32> {
-        self.replay
-            .as_ref()
-            .map(|replay| replay.lab().seeking().unwrap_or(0))
+        let replay = self.replay.as_ref().map(Driver::lab);
+        let lab = self.linked_before.as_ref().or(replay)?;
+        Some(lab.seeking().unwrap_or(0))
+    }
+
+    /// The settings with which the run is compared once all seeks have ended.
+    pub(super) fn compared_settings(&self, driver: &Driver) -> Option<Tuning> {
+        if let Some(lab) = &self.linked_before {
+            return Some(tuning_of(lab.scenario()));
+        }
+        let before = self.before.as_ref()?;
+        let is_changed = before.tuning != tuning_of(driver.lab().scenario());
+        (is_changed && before.at == driver.destination()).then_some(before.tuning)
     }
 
     /// The settings and the score to compare the run with, if no time has passed since the change.
@@ -72,22 +95,42 @@ impl Engine {
         if tuning_of(latest.lab().scenario()) == tuning {
             return;
         }
-        let (lab, now) = (self.driver.lab(), self.driver.destination());
-        let trace = self.shown_trace.as_ref();
-        let tuned_lab = tuned(lab.scenario(), tuning)
-            .and_then(|scenario| Lab::with_mutant(scenario, trace, COPIES, self.mutant).ok());
-        let Some(tuned_lab) = tuned_lab else {
+        let Some(tuned_lab) = self.tuned_lab(tuning) else {
             let detail = "The policy does not allow this value. Choose another one.";
             return self.notify(Notice::error("The settings were not changed.", detail));
         };
         let mut replay = Driver::new(tuned_lab, self.driver.speed(), self.driver.focus().clone());
-        replay.seek(now);
+        replay.seek(self.driver.destination());
         self.tuner.replay = Some(replay);
         self.driver.set_mode(Mode::Paused);
     }
 
+    /// A new run of the current scenario with these settings, if its policy allows them.
+    fn tuned_lab(&self, tuning: Tuning) -> Option<Lab> {
+        let scenario = tuned(self.driver.lab().scenario(), tuning)?;
+        Lab::with_mutant(scenario, self.shown_trace.as_ref(), COPIES, self.mutant).ok()
+    }
+
+    /// Starts to simulate the run that a link compares with. Returns false if the policy does not allow its settings.
+    pub(super) fn restore_baseline(&mut self, tuning: Tuning) -> bool {
+        let Some(mut lab) = self.tuned_lab(tuning) else {
+            return false;
+        };
+        lab.seek(self.driver.destination());
+        self.tuner.linked_before = Some(lab);
+        true
+    }
+
     /// Continues the replay while `in_time` returns true, and shows the new run once it has caught up.
     pub(super) fn continue_tuning(&mut self, in_time: &dyn Fn() -> bool) {
+        if let Some(lab) = &mut self.tuner.linked_before {
+            if driver::catch_up(lab, in_time) {
+                self.tuner.before = self.tuner.linked_before.take().as_ref().map(Baseline::of);
+                self.unsent.of_run = true;
+                self.driver.request_frame();
+            }
+            return;
+        }
         let Some(replay) = &mut self.tuner.replay else {
             return;
         };
@@ -106,19 +149,17 @@ impl Engine {
             .as_ref()
             .is_none_or(|before| before.at != lab.now());
         if is_first_change {
-            tuner.before = Some(Baseline {
-                at: lab.now(),
-                tuning: tuning_of(lab.scenario()),
-                score: self.own_score(),
-            });
+            tuner.before = Some(Baseline::of(lab));
         }
         replay.is_exploring = self.driver.is_exploring;
         replay.hold = self.driver.hold;
+        replay.script = self.driver.script.clone();
         replay.set_speed(self.driver.speed());
         replay
             .earlier_policies
             .clone_from(&self.driver.earlier_policies);
         let number = self.run.number;
+        self.warn_of_closing_other();
         self.replace_driver(replay, self.mutant);
         self.describe();
         if !is_first_change {

@@ -1,5 +1,6 @@
 //! Uses the stage of each subject as a visitor would, and checks what the page would show.
 
+mod restoring;
 mod truth;
 
 use std::cell::Cell;
@@ -125,11 +126,9 @@ impl Visit {
     pub(super) fn link(&self) -> Link {
         Link {
             scenario: self.engine.run.address.clone(),
-            at: Some(self.now()),
-            speed: None,
-            rule: None,
-            load: None,
-            old_actions: None,
+            bookmark: self.engine.bookmark(),
+            rule: self.engine.run.broken.clone(),
+            ..Link::default()
         }
     }
 }

@@ -1,11 +1,12 @@
 //! Tests of moments at which the page's text could contradict what the stage shows.
 
-use quorate_base::NodeId;
-use quorate_sim::Action;
+use quorate_base::{Micros, NodeId};
+use quorate_sim::{Action, TimedAction};
 
 use super::{Visit, act, add, online, remove};
 use crate::protocol::logs::Verdict;
 use crate::protocol::stage::Gesture;
+use crate::protocol::stories::Goal;
 use crate::protocol::{Request, RunSource};
 use crate::subject::Subject;
 
@@ -157,10 +158,161 @@ fn in_figure_8_an_entry_with_three_of_five_copies_is_not_committed() {
         "commits_own_term_only".into(),
     )));
     visit.ask(Request::RemoveBug);
-    visit.watch(Request::Visit(quorate_base::Micros::from_millis(4_590)));
+    visit.watch(Request::Visit(Micros::from_millis(4_590)));
     let meter = visit.engine.picture().stage.log.meters.pop().unwrap();
     assert_eq!(
         (meter.count, meter.voters, meter.verdict),
         (3, 5, Verdict::NotCommitted)
     );
+}
+
+#[test]
+fn a_scripted_write_at_a_crashed_node_is_not_announced() {
+    let mut visit = exploring("elections", 1);
+    let mut scenario = visit.engine.driver.lab().scenario().clone();
+    let crash = TimedAction::new(
+        Micros::from_millis(1_100),
+        Action::Crash { node: NodeId(1) },
+    );
+    scenario.actions.insert(scenario.actions.len() - 1, crash);
+    visit.engine.open(scenario, quorate_sim::Mutant::NONE);
+    assert!(visit.skip(1_260).snapshot.status.starts_with("n1 crashes."));
+}
+
+#[test]
+fn the_headline_and_the_goal_agree_on_a_tombstone_that_returns_from_a_disk() {
+    let mut visit = Visit::of(Subject::Tombstones);
+    visit.open(RunSource::Chapter(("tombstones", usize::MAX)));
+    let node = NodeId(1);
+    for gesture in [
+        online(3, true),
+        Gesture::Act(Action::Crash { node }),
+        Gesture::PruneAll,
+        Gesture::Act(Action::Restart { node }),
+    ] {
+        visit.gesture(gesture);
+    }
+    let picture = visit.engine.picture();
+    assert_eq!(
+        picture.snapshot.status,
+        "The tombstone of “milk” is partly pruned.\nIt is still on n1."
+    );
+    assert!(
+        matches!(picture.story.unwrap().goal, Some(Goal::Open(text)) if text.ends_with("still there."))
+    );
+}
+
+#[test]
+fn a_tombstone_that_is_lost_in_a_crash_was_not_pruned() {
+    let mut visit = exploring("tombstones", 1);
+    let node = NodeId(3);
+    // No time passes between these, so the removal does not reach the disk.
+    visit.ask(Request::Gesture(remove(3, "milk")));
+    visit.ask(act(Action::Crash { node }));
+    visit.ask(act(Action::Restart { node }));
+    let life = visit.skip(2_000).featured.unwrap().life;
+    assert_eq!((life.holders, life.pruned_by), (vec![], vec![]));
+}
+
+#[test]
+fn the_goal_of_elections_asks_for_a_write_only_while_the_minority_has_a_leader() {
+    let mut visit = Visit::of(Subject::Elections);
+    visit.open(RunSource::Chapter(("elections", usize::MAX)));
+    visit.ask(act(Action::Isolate { node: NodeId(3) }));
+    for (millis, advice) in [
+        (10, "Write now."),
+        (1_000, "Heal, and cut the leader off again."),
+    ] {
+        let goal = visit.skip(millis).story.unwrap().goal;
+        assert!(
+            matches!(&goal, Some(Goal::Open(text)) if text.ends_with(advice)),
+            "{goal:?}"
+        );
+    }
+}
+
+#[test]
+fn the_meter_calls_a_pre_vote_by_its_name() {
+    for (done, label) in [(2, "Pre-votes for"), (3, "Votes for n2")] {
+        let meter = exploring("pre-vote", done)
+            .engine
+            .picture()
+            .ballot
+            .unwrap()
+            .meter;
+        assert!(meter.label.starts_with(label), "{}", meter.label);
+    }
+}
+
+#[test]
+fn the_leader_has_heard_from_its_followers_recently_whatever_its_clock_says() {
+    let mut visit = exploring("elections", 0);
+    let (node, by) = (NodeId(1), -1_000_000);
+    visit.ask(act(Action::Jump { node, by }));
+    let progress = visit.skip(1_500).snapshot.log.progress.clone();
+    assert_eq!(progress.len(), 4);
+    assert!(
+        progress
+            .iter()
+            .all(|peer| peer.last_heard < Micros::from_millis(200)),
+        "{progress:?}"
+    );
+}
+
+#[cfg(feature = "mutants")]
+mod injected_bugs {
+    use super::*;
+
+    fn at_the_harm(subject: Subject, bug: &str) -> Visit {
+        let mut visit = Visit::of(subject);
+        visit.ask(Request::Open(RunSource::Bug(bug.into())));
+        let at = visit.engine.picture().comparison.unwrap().harm_at.unwrap();
+        visit.ask(Request::Visit(at));
+        visit.arrive();
+        visit
+    }
+
+    /// The headline without the checks of a frame, because those of a bug may be long.
+    fn headline_at(visit: &mut Visit, at: Micros) -> String {
+        visit.ask(Request::Visit(at));
+        visit.arrive();
+        visit.headline()
+    }
+
+    #[test]
+    fn a_deleted_element_that_is_back_is_not_said_to_stay_deleted() {
+        let mut visit = at_the_harm(Subject::Tombstones, "forgetting_raises_floor");
+        let later = visit.now() + Micros::from_secs(1);
+        assert_eq!(
+            headline_at(&mut visit, later),
+            "“milk” is back in the classic OR-Set.\nIn Quorate's set, it is on n3."
+        );
+    }
+
+    #[test]
+    fn an_idle_fleet_is_not_said_to_scale_past_its_maximum() {
+        let mut visit = at_the_harm(Subject::Scaling, "bounds_hold");
+        let harm_at = visit.now();
+        assert!(visit.headline().contains("but the maximum is"));
+        headline_at(&mut visit, Micros(1));
+        visit.ask(Request::Gesture(Gesture::SetLoad(0)));
+        assert!(!headline_at(&mut visit, harm_at).contains("but the maximum is"));
+        assert_eq!(visit.engine.picture().comparison.unwrap().harm_at, None);
+    }
+
+    #[test]
+    fn a_bug_that_is_only_caught_says_what_differs() {
+        let mut visit = at_the_harm(Subject::Merges, "reports_end_with_epoch");
+        let comparison = visit.engine.picture().comparison.unwrap();
+        assert!(
+            comparison
+                .harm
+                .as_ref()
+                .unwrap()
+                .contains("XXversion vector is empty"),
+            "{comparison:?}"
+        );
+        assert_eq!(comparison.rows[0].without, "all hold");
+        assert_ne!(comparison.rows[0].with, "all hold");
+    }
 }

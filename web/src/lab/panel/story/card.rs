@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::{Completed, catalogue, goal, parts};
+use crate::lab::clicks;
 use crate::lab::play_button::PlayButton;
 use crate::lab::state::LabState;
 use crate::protocol::stories::{Goal, Listing, Phase, StoryView};
@@ -32,6 +33,12 @@ impl ReaderState {
             .iter()
             .all(|goal| matches!(goal, Goal::Met(_)));
         has_met_goal && (!self.is_asking() || self.guess.is_some())
+    }
+
+    /// Whether the reader has met the chapter's goal, or has reached the end of a chapter without one.
+    fn has_completed_chapter(&self) -> bool {
+        let story = &self.story;
+        matches!(story.goal, Some(Goal::Met(_))) || (story.phase == Phase::Ended && !story.has_turn)
     }
 
     /// Says whether the guess was right. Returns `None` except at the step that reveals the answer.
@@ -74,7 +81,7 @@ pub fn Story() -> impl IntoView {
     let text = Memo::new(move |_| reader.read().story.text);
     let is_asking = Memo::new(move |_| reader.read().is_asking());
     Effect::new(move |_| {
-        if matches!(phase.get(), Phase::Ended | Phase::Turn) {
+        if reader.read().has_completed_chapter() {
             completed.insert(listing.get().slug);
         }
     });
@@ -261,7 +268,7 @@ fn actions(state: LabState, reader: Memo<ReaderState>) -> AnyView {
                 class:primary=move || !is_aside() && reader.read().is_ready_to_advance()
                 type="button"
                 aria-disabled=move || is_playing().to_string()
-                on:click=move |_| untrack(|| advance(state, &reader.get().story))
+                on:click=clicks::single(move || untrack(|| advance(state, &reader.get().story)))
             >
                 {label}
             </button>

@@ -22,7 +22,7 @@ use crate::protocol::stage::Gesture;
 pub(super) fn Fleet() -> impl IntoView {
     let state = expect_context::<LabState>();
     let plot = state.view(move |snapshot| Plot::new(state, snapshot));
-    let wants_race = RwSignal::new(false);
+    let wants_race = state.shows_race;
     // Copy the story's choice of view, so that the view stays when the visitor leaves the story.
     Effect::new(move |_| {
         if state.is_guided() {

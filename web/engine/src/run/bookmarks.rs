@@ -1,0 +1,128 @@
+//! Describes the state of the engine for a link or a saved file, and restores it from one.
+//!
+//! Any state that changes a frame must be in the [`Bookmark`]. The tests in `visits/restoring.rs` check that with
+//! random requests.
+
+use quorate_base::Micros;
+use quorate_sim::{Mutant, Scenario};
+
+use super::driver::{Hold, Mode};
+use super::{Engine, policies, script};
+use crate::notice::Notice;
+use crate::protocol::link::{Bookmark, View};
+use crate::protocol::{Link, Request};
+
+impl Engine {
+    /// The bookmark of this moment. During a seek, it is that of the seek's destination.
+    pub(super) fn bookmark(&self) -> Bookmark {
+        let (driver, at) = (&self.driver, self.driver.destination());
+        let postponed_ballot = self.postponed.iter().find_map(|request| match request {
+            Request::ShowBallot(number) => Some(*number),
+            _ => None,
+        });
+        Bookmark {
+            at: (at > Micros::ZERO || driver.mode() == Mode::Paused).then_some(at),
+            decision: self.decision,
+            view: View {
+                events_left: self.events_left(),
+                is_exploring: driver.is_exploring,
+                is_waiting: driver.hold == Hold::Waiting,
+                ballot: postponed_ballot.or(driver.chosen_ballot()),
+                before: self.tuner.compared_settings(driver),
+                ..self.run_view.clone()
+            },
+        }
+    }
+
+    /// The parts of the view that change only with the run, and take too long to encode for every reply.
+    pub(super) fn encode_run_view(&self) -> View {
+        let scenario = self.driver.lab().scenario();
+        let own = self.driver.script.own_actions(scenario);
+        let is_implied = own == script::Script::named_by(scenario).own_actions(scenario);
+        let earlier = self.driver.earlier_policies.iter();
+        let encode = |policy: &quorate_autoscale::Policy| {
+            let carrier = Scenario {
+                autoscale: policy.clone(),
+                ..Scenario::quiet("", scenario.voters)
+            };
+            carrier.to_fragment()
+        };
+        View {
+            own_actions: (!is_implied).then_some(own),
+            policies: earlier
+                .filter(|policy| !policies::is_standard(policy, scenario))
+                .map(encode)
+                .collect(),
+            other: self.other.as_ref().map(|other| other.link.clone()),
+            ..View::default()
+        }
+    }
+
+    /// Counts the events of the current instant that a paused run has yet to process. A seek to this time would
+    /// process them all.
+    fn events_left(&self) -> u32 {
+        let lab = self.driver.lab();
+        let is_at_rest = self.driver.mode() == Mode::Paused && lab.seeking().is_none();
+        if !is_at_rest || lab.world().next_time().is_none_or(|next| next > lab.now()) {
+            return 0;
+        }
+        let mut world = lab.world().clone();
+        while world.step_until(lab.now()) {}
+        u32::try_from(world.events() - lab.events()).unwrap_or(0)
+    }
+
+    /// Takes a run that has just been opened to the link's moment and view. Without a time, the run starts to play.
+    pub(super) fn restore(&mut self, link: &Link) {
+        let Bookmark { at, decision, view } = &link.bookmark;
+        if let Some(speed) = link.speed {
+            self.driver.set_speed(speed);
+        }
+        self.decision = *decision;
+        self.driver.is_exploring = view.is_exploring;
+        if let Some(own) = &view.own_actions {
+            self.driver.script = script::Script::without(self.driver.lab().scenario(), own);
+        }
+        let carriers = view
+            .policies
+            .iter()
+            .map(|text| Scenario::from_fragment(text));
+        let policies: Vec<_> = carriers
+            .flatten()
+            .map(|carrier| carrier.autoscale)
+            .collect();
+        let mut is_whole = policies.len() == view.policies.len();
+        self.driver.earlier_policies = policies;
+        if let Some(branch) = &view.other {
+            is_whole &= self.restore_other(branch);
+        }
+        if let Some(at) = *at {
+            self.driver.seek(at);
+            (0..view.events_left).for_each(|_| self.driver.step_back());
+            if view.is_waiting {
+                self.driver.hold = Hold::Waiting;
+            }
+            self.postponed.extend(view.ballot.map(Request::ShowBallot));
+            if let Some(before) = view.before {
+                is_whole &= self.restore_baseline(before);
+            }
+        } else {
+            self.driver.set_mode(Mode::Running);
+        }
+        if !is_whole {
+            let detail = "Its run has opened, but a branch or a policy to compare it with is missing. \
+                          Ask for the whole link.";
+            self.notify(Notice::told("A part of this link is damaged.", detail));
+        }
+    }
+
+    /// Sends the scenario to the page as a file, which also has these parameters of its link.
+    pub(super) fn write_file(&mut self, parameters: &str) {
+        self.unsent.text = Some(self.driver.lab().scenario().to_json_at(parameters));
+        if self.mutant != Mutant::NONE {
+            self.notify(Notice::told(
+                "The file names the injected bug.",
+                "The laboratory injects it again when you load the file. Other programs run the scenario without it.",
+            ));
+        }
+    }
+}
