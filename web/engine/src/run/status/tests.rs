@@ -148,7 +148,10 @@ fn a_tombstone_that_must_stay_survives_pruning_and_waits_for_the_named_node() {
             let has_seen = |node| replica(snapshot, node).map(|it| it.context.contains(life.dot));
             for row in &card.nodes {
                 assert_eq!(row.has_seen, has_seen(row.node) == Some(true), "{context}");
-                if why.contains(&row.node.to_string()) {
+                if verdict == "is partly pruned." {
+                    let is_named = why.contains(&row.node.to_string());
+                    assert_eq!(is_named, life.holders.contains(&row.node), "{context}");
+                } else if why.contains(&row.node.to_string()) {
                     let expected = why.contains("not seen").then_some(false);
                     assert_eq!(has_seen(row.node), expected, "{context}");
                 }
@@ -164,7 +167,7 @@ fn a_tombstone_that_must_stay_survives_pruning_and_waits_for_the_named_node() {
             // The stage and the list describe it with this status.
             let lives = &picture.tombstones.as_ref().unwrap().lives;
             let status = Status::of(snapshot, lives, life.dot).to_string();
-            let is_pruned = verdict.starts_with("was pruned");
+            let is_pruned = verdict.starts_with("was pruned") || verdict == "is partly pruned.";
             assert_eq!(status.starts_with("pruned"), is_pruned, "{context}");
             assert_eq!(
                 status == "confirmed by all",
@@ -190,8 +193,11 @@ fn a_tombstone_that_only_some_nodes_have_pruned_names_its_holders() {
     let status = Status::of(&picture.snapshot, lives, lives[0].dot);
     assert_eq!(status.to_string(), "pruned by age, still on n2");
     assert_eq!(
-        lines(&picture).0,
-        "The tombstone of “milk” was pruned early."
+        lines(&picture),
+        (
+            "The tombstone of “milk” is partly pruned.",
+            "It is still on n2."
+        )
     );
     let rows = picture.featured.unwrap().nodes.into_iter();
     let answers: Vec<_> = rows.map(|row| row.answer).collect();

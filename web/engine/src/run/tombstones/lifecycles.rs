@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use quorate_base::Micros;
-use quorate_crdt::PruneReport;
+use quorate_crdt::{Dot, PruneReport, Store};
 use quorate_sim::watch::{Change, Cluster};
 
 use crate::protocol::tombstones::{Life, Pruned, Reason};
@@ -70,20 +70,11 @@ impl Lifecycles {
         let frontier = LazyCell::new(|| replica.acks().frontier(replica.table()));
         let mut has_pruned = false;
         for Tracked { life, timestamp } in &mut self.tracked {
-            let holds = store.context().contains(life.dot) && !store.horizon().contains(life.dot);
             let position = life.holders.iter().position(|node| *node == change.node);
-            match (position, holds) {
-                (None, true) => {
-                    life.holders.push(change.node);
-                    // A crash undoes a pruning that had not reached the disk.
-                    life.pruned_by.retain(|node| *node != change.node);
-                }
-                // The node has lost the removal in a crash, or with its disk.
-                (Some(position), false) if !store.horizon().contains(life.dot) => {
-                    life.holders.swap_remove(position);
-                }
+            match (position, holds(store, life.dot)) {
+                (None, true) => life.holders.push(change.node),
                 (Some(position), false) => {
-                    has_pruned = true;
+                    has_pruned |= store.horizon().contains(life.dot);
                     life.pruned_by.push(life.holders.swap_remove(position));
                     // Without a report, the replica has adopted the pruning horizon of a peer.
                     if let Some(report) = &change.effects.pruned {
@@ -103,6 +94,26 @@ impl Lifecycles {
             }
         }
         has_pruned
+    }
+
+    /// Corrects the holders after a restart, which is no change of a replica. A crash undoes whatever had not reached
+    /// the disk, be it a removal or a pruning.
+    pub(super) fn inspect(&mut self, cluster: Cluster<'_>) {
+        for (node, replica) in cluster.replicas() {
+            for Tracked { life, .. } in &mut self.tracked {
+                match (
+                    life.holders.contains(&node),
+                    holds(replica.store(), life.dot),
+                ) {
+                    (true, false) => life.holders.retain(|holder| *holder != node),
+                    (false, true) => {
+                        life.holders.push(node);
+                        life.pruned_by.retain(|pruner| *pruner != node);
+                    }
+                    _ => {}
+                }
+            }
+        }
     }
 
     /// How many removals there have been.
@@ -135,6 +146,11 @@ impl Lifecycles {
         self.tracked
             .remove(expendable.unwrap_or(MOST_TRACKED - KEPT_NEWEST));
     }
+}
+
+/// Whether a store has the tombstone of the removal with this dot.
+fn holds(store: &Store, dot: Dot) -> bool {
+    store.context().contains(dot) && !store.horizon().contains(dot)
 }
 
 /// Adds one node's prune report to a tombstone's totals. The first node's reason is kept.

@@ -73,6 +73,7 @@ impl SetWatcher for Tracker {
     }
 
     fn inspect(&mut self, cluster: Cluster<'_>) {
+        self.lifecycles.inspect(cluster);
         self.lanes.inspect(cluster);
         self.classic.regroup(cluster);
         let period = |at: Micros| at.as_secs() >> self.thinnings;

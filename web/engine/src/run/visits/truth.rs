@@ -204,14 +204,31 @@ fn the_headline_and_the_goal_agree_on_a_tombstone_that_returns_from_a_disk() {
 
 #[test]
 fn a_tombstone_that_is_lost_in_a_crash_was_not_pruned() {
-    let mut visit = exploring("tombstones", 1);
-    let node = NodeId(3);
-    // No time passes between these, so the removal does not reach the disk.
-    visit.ask(Request::Gesture(remove(3, "milk")));
-    visit.ask(act(Action::Crash { node }));
-    visit.ask(act(Action::Restart { node }));
-    let life = visit.skip(2_000).featured.unwrap().life;
-    assert_eq!((life.holders, life.pruned_by), (vec![], vec![]));
+    let (node, mut losses) = (NodeId(3), 0);
+    for seed in 0..8 {
+        let mut visit = exploring("tombstones", 1);
+        visit.open(RunSource::Seed(seed));
+        visit.skip(2_750);
+        // No time passes between these, so the seed decides whether the removal reaches the disk.
+        visit.ask(Request::Gesture(remove(3, "milk")));
+        for action in [
+            Action::Crash { node },
+            Action::Restart { node },
+            Action::Heal,
+        ] {
+            visit.ask(act(action));
+        }
+        let picture = visit.skip(2_000);
+        let is_lost = picture.snapshot.sets.replicas[2].elements.len() == 2;
+        let life = picture.featured.unwrap().life;
+        assert_eq!(
+            (life.holders.is_empty(), life.pruned_by),
+            (is_lost, vec![]),
+            "seed {seed}"
+        );
+        losses += u32::from(is_lost);
+    }
+    assert!(losses > 0);
 }
 
 #[test]
@@ -309,7 +326,7 @@ mod injected_bugs {
                 .harm
                 .as_ref()
                 .unwrap()
-                .contains("XXversion vector is empty"),
+                .contains("version vector is empty"),
             "{comparison:?}"
         );
         assert_eq!(comparison.rows[0].without, "all hold");
