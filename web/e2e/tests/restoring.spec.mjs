@@ -51,7 +51,7 @@ test("a reload keeps the other branch, and Back returns to the one before it", a
 test("a saved file and an embed keep an injected bug, and say so", async ({ browser, lab, page }) => {
   await lab.injectBug("Deleted rows come back");
   await button(page, "Skip to it").click();
-  await expect(lab.headline).toContainText("it is still on n3");
+  await expect(lab.headline).toContainText("it is back on n3");
   await lab.tab("Scenario");
   const saving = page.waitForEvent("download");
   await button(page, "Save as JSON").click();
@@ -63,7 +63,7 @@ test("a saved file and an embed keep an injected bug, and say so", async ({ brow
   await expect(elsewhere.subject).toHaveText("Tombstones");
   for (const isEmbedded of [false, true]) {
     if (isEmbedded) await elsewhere.goto(`?embed${new URL(elsewhere.page.url()).hash}`);
-    await expect(elsewhere.headline).toContainText("it is still on n3");
+    await expect(elsewhere.headline).toContainText("it is back on n3");
     await expect(elsewhere.page.getByText("Injected bug", { exact: true }).first()).toBeVisible();
   }
   await elsewhere.page.close();

@@ -230,7 +230,11 @@ fn rewound_experiment() -> Visit {
 
 #[test]
 fn a_new_branch_has_the_script_but_none_of_the_visitors_later_actions_also_after_a_reload() {
-    for mut visit in [rewound_experiment(), rewound_experiment().reloaded()] {
+    for is_reloaded in [false, true] {
+        let mut visit = rewound_experiment();
+        if is_reloaded {
+            visit = visit.reloaded();
+        }
         let old = visit.own_actions();
         assert_eq!(old.len(), 4);
         visit.settle(act(Action::Crash { node: NodeId(1) }));
