@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::lab::panel::bug_badge;
+use crate::lab::bug_badge::bug_badge;
 use crate::lab::play_button::PlayButton;
 use crate::lab::state::LabState;
 use crate::shared::url;

@@ -12,6 +12,7 @@
 mod animation;
 mod app;
 mod arrows;
+mod bug_badge;
 mod builder;
 mod clicks;
 mod costs;

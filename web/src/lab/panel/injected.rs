@@ -29,13 +29,6 @@ pub(super) fn InjectedBug() -> impl IntoView {
     }
 }
 
-/// A badge that marks a run with an injected bug, also while no panel explains it.
-pub fn bug_badge(state: LabState) -> AnyView {
-    let name = state.of_run(|run| run.broken.clone());
-    let badge = |name: String| view! { <b class="badge bad" title=name>"Injected bug"</b> };
-    (move || name.get().map(badge)).into_any()
-}
-
 /// A small button that sends a request to the engine.
 pub(super) fn request_button(state: LabState, label: &'static str, request: Request) -> AnyView {
     view! {

@@ -28,7 +28,6 @@ use crate::subject::Subject;
 use crate::tab::Tab;
 use bugs::BugsPanel;
 use events::EventsPanel;
-pub use injected::bug_badge;
 use invariants::InvariantsPanel;
 use merge::MergeCard;
 use raft::RaftPanel;

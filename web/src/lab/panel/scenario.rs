@@ -121,8 +121,9 @@ fn Seed() -> impl IntoView {
 #[component]
 fn BuildButton() -> impl IntoView {
     let is_builder_open = expect_context::<LabState>().is_builder_open;
+    let open = move |_| is_builder_open.set(true);
     view! {
-        <button class="btn" type="button" aria-label="Build your own cluster" on:click=move |_| is_builder_open.set(true)>
+        <button class="btn" type="button" aria-label="Build your own cluster" on:click=open>
             "Build…"
         </button>
     }

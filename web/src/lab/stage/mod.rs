@@ -42,8 +42,8 @@ mod trip;
 
 use leptos::prelude::*;
 
+use crate::lab::bug_badge::bug_badge;
 use crate::lab::deferred::Step;
-use crate::lab::panel::bug_badge;
 use crate::lab::share::ShareButton;
 use crate::lab::state::LabState;
 use crate::shared::icon::{Icon, IconName};
