@@ -15,9 +15,10 @@ use crate::network::{Delivery, Flight, Network, Parcel};
 use crate::notice::{Notice, NoticeKind, Recording};
 use crate::observer::{Consensus, Ledger, Observer, Scaling, Sets, Setting};
 use crate::queue::{Event, Queue};
-use crate::scenario::{DiskSpec, Scenario};
+use crate::scenario::{DiskSpec, Distances, Scenario};
 use crate::sets::SetActivity;
 use crate::situation::Situations;
+use crate::tally::Tally;
 use crate::votes::{ElectionWatcher, Obstacle, RaftEvent};
 
 /// How often the service works and is measured.
@@ -48,6 +49,8 @@ pub(crate) struct Environment {
     pub(crate) sync_sent_at: Micros,
     /// Present in a run that was created with recording on. It is also kept up to date while such a run is replayed.
     pub(crate) set_activity: Option<SetActivity>,
+    /// Present in a run whose replicated set is measured.
+    pub(crate) tally: Option<Box<Tally>>,
 }
 
 impl Environment {
@@ -58,7 +61,8 @@ impl Environment {
             now: Micros::ZERO,
             events: 0,
             queue: Queue::default(),
-            network: Network::new(scenario.network, fleet, seeds.next_u64()),
+            network: Network::new(scenario.network, fleet, seeds.next_u64())
+                .with_distances(Distances::of(scenario)),
             disk_random: Random::new(seeds.next_u64()),
             observer: Observer::new(Setting::of(scenario)),
             faults: FaultLog::default(),
@@ -70,6 +74,7 @@ impl Environment {
             is_pruning_forced: false,
             sync_sent_at: Micros::ZERO,
             set_activity: (recording == Recording::On).then(SetActivity::default),
+            tally: None,
             scenario: Arc::clone(scenario),
         }
     }

@@ -12,6 +12,7 @@
 //! - [`observer`]: the invariants.
 //! - [`fuzz`], [`shrink`]: generate random scenarios, and reduce those that fail.
 //! - [`seeds`]: one scenario with many seeds, and a summary of the results.
+//! - [`measure`]: what a failover, a spike or an absent node costs, over many seeds and for each value of a setting.
 //! - `mutation`, with the feature `mutants`: injected bugs, and the invariant that must detect each.
 //! - [`Lab`]: one run with its history, which you can rewind, edit and inspect.
 //! - [`sets`]: the latest edits, merges and prunes of the replicated set.
@@ -22,6 +23,7 @@
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
 pub mod fuzz;
+pub mod measure;
 #[cfg(feature = "mutants")]
 pub mod mutation;
 pub mod observer;
@@ -62,6 +64,7 @@ mod scenario;
 mod service;
 mod situation;
 mod snapshot;
+mod tally;
 mod totals;
 mod values;
 mod view;
@@ -87,8 +90,8 @@ pub use scenario::action::{Action, DiskChange, LinkChange, Target, TimedAction, 
 #[cfg(feature = "schema")]
 pub use scenario::schema::scenario_schema;
 pub use scenario::{
-    ClockSpec, DiskSpec, FaultSpec, NetworkSpec, Opened, PruneSpec, RaftSpec, ReadSpec, Scenario,
-    ScenarioError, ServiceSpec, SetSpec, WorkloadSpec,
+    ClockSpec, DiskSpec, FaultSpec, NetworkSpec, Opened, PruneSpec, RaftSpec, ReadSpec, Region,
+    Scenario, ScenarioError, ServiceSpec, SetSpec, WorkloadSpec,
 };
 pub use situation::{Situation, Situations};
 pub use snapshot::*;

@@ -10,6 +10,7 @@ use quorate_autoscale::{Policy, Strategy, Threshold, ThresholdSettings};
 use quorate_base::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
+use crate::measure::Subject;
 use crate::scenario::action::{Action, LinkChange, TimedAction};
 use crate::scenario::{Scenario, threshold_policy};
 
@@ -71,9 +72,23 @@ pub fn all() -> Vec<Preset> {
     ]
 }
 
-/// Returns the built-in example scenario with this command-line name, or `None` if there is none.
+/// Returns the scenarios of the four questions that [`measure`](crate::measure) answers.
+pub fn questions() -> Vec<Preset> {
+    let of = |subject: Subject| Preset {
+        slug: subject.slug(),
+        title: subject.question(),
+        about: subject.about(),
+        scenario: subject.scenario(),
+    };
+    Subject::ALL.map(of).into()
+}
+
+/// Returns the built-in example or question with this command-line name, or `None` if there is none.
 pub fn find(slug: &str) -> Option<Preset> {
-    all().into_iter().find(|preset| preset.slug == slug)
+    all()
+        .into_iter()
+        .chain(questions())
+        .find(|preset| preset.slug == slug)
 }
 
 mod about {

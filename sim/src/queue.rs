@@ -35,6 +35,8 @@ pub(crate) enum Event {
     ClientOperation,
     /// A client's request times out.
     ClientTimer(Attempt),
+    /// The workload replaces the oldest element of the set.
+    Replacement,
     /// A user changes a set.
     SetOperation,
     /// The next action is applied. This event is never queued: an action precedes all other events of the same instant,

@@ -115,28 +115,37 @@ pub fn measure(
     trace: Option<&Arc<Trace>>,
     mutant: Mutant,
 ) -> Result<Measurement, ScenarioError> {
-    let (seed, until) = (scenario.seed, scenario.until);
     let mut world = World::with_mutant(scenario, trace, Recording::Off, mutant)?;
+    Ok(run_to_the_end(&mut world, &mut |_| {}))
+}
+
+/// Runs a new world as [`measure`] does, and shows it to `observe` at the start and after every event.
+pub(crate) fn run_to_the_end(
+    world: &mut World,
+    observe: &mut dyn FnMut(&mut World),
+) -> Measurement {
+    let Scenario { seed, until, .. } = *world.scenario();
     world.keep_operations(0);
     let (mut leaderless, mut divergent) = (Stopwatch::default(), Stopwatch::default());
     loop {
-        leaderless.observe(world.now(), !has_leader(&world));
-        divergent.observe(world.now(), sets_differ(&world));
+        observe(world);
+        leaderless.observe(world.now(), !has_leader(world));
+        divergent.observe(world.now(), sets_differ(world));
         if world.is_violated() || !world.step() {
             break;
         }
     }
-    let finding = finding(&world);
+    let finding = finding(world);
     let end = finding.as_ref().map_or(until, |finding| finding.at);
     leaderless.stop(end, true);
     divergent.stop(end, true);
-    Ok(Measurement {
+    Measurement {
         seed,
         finding,
         time_without_leader: leaderless.total,
         longest_without_leader: leaderless.longest,
         longest_divergence: divergent.longest,
-    })
+    }
 }
 
 fn has_leader(world: &World) -> bool {

@@ -19,6 +19,7 @@
 mod field_error;
 mod policy;
 mod reader;
+pub mod sweep;
 pub mod tagged;
 
 use serde::de::DeserializeOwned;

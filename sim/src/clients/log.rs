@@ -56,6 +56,8 @@ pub struct Operations {
     last: Vec<Performed>,
     /// How many full chunks are kept, or `None` to keep all.
     max_chunks: Option<usize>,
+    /// How many operations have finished, including the discarded ones.
+    finished: u64,
 }
 
 /// The number of operations in a full chunk.
@@ -78,7 +80,13 @@ impl Operations {
         self.len() == 0
     }
 
+    /// Returns how many operations have finished. Unlike [`len`](Self::len), it never decreases.
+    pub(crate) fn finished(&self) -> u64 {
+        self.finished
+    }
+
     pub(crate) fn push(&mut self, performed: Performed) {
+        self.finished += 1;
         self.last.push(performed);
         if self.last.len() == CHUNK_LEN {
             self.chunks
@@ -123,5 +131,6 @@ mod tests {
         assert!(operations.iter().map(|it| it.invoked_at.0).eq(0..1_000));
         operations.keep(300);
         assert!(operations.iter().map(|it| it.invoked_at.0).eq(256..1_000));
+        assert_eq!((operations.len(), operations.finished()), (744, 1_000));
     }
 }

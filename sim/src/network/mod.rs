@@ -16,8 +16,8 @@ use std::collections::BTreeMap;
 use quorate_base::{Micros, NodeId, Random};
 
 use crate::delay;
-use crate::scenario::NetworkSpec;
 use crate::scenario::action::LinkChange;
+use crate::scenario::{Distances, NetworkSpec};
 use crate::snapshot::{LinkState, LinkView};
 use cuts::Cuts;
 use traffic::Traffic;
@@ -53,6 +53,7 @@ pub(crate) struct Network {
     spec: NetworkSpec,
     /// The settings of the links that differ from the default, by direction.
     changed: BTreeMap<(NodeId, NodeId), NetworkSpec>,
+    distances: Distances,
     cuts: Cuts,
     traffic: Traffic,
     random: Random,
@@ -79,6 +80,7 @@ impl Network {
         Self {
             spec,
             changed: BTreeMap::new(),
+            distances: Distances::default(),
             cuts: Cuts::none(fleet),
             traffic: Traffic::default(),
             random: Random::new(seed),
@@ -86,6 +88,16 @@ impl Network {
             free: Vec::new(),
             sent: 0,
         }
+    }
+
+    /// Adds the delays between regions to the links.
+    pub(crate) fn with_distances(self, distances: Distances) -> Self {
+        Self { distances, ..self }
+    }
+
+    /// Returns the delay between the regions of two nodes.
+    pub(crate) fn distance(&self, from: NodeId, to: NodeId) -> Micros {
+        self.distances.between(from, to)
     }
 
     /// Sends a message. Returns its delivery, and a second one if the message is duplicated.
@@ -248,7 +260,7 @@ impl Network {
         if fate.is_late(link) {
             latency = latency + delay::exponential(&mut self.random, link.tail_mean);
         }
-        let mut arrives = departure.unwrap_or(now) + latency;
+        let mut arrives = departure.unwrap_or(now) + latency + self.distances.between(from, to);
         if !fate.overtakes(link) {
             arrives = self.traffic.keep_order(route, arrives);
         }

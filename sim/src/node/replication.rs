@@ -68,6 +68,12 @@ impl Node {
                 sender: from.map(|node| (node, env.sync_sent_at)),
             });
         }
+        if let Some(tally) = &mut env.tally {
+            tally.is_changed = true;
+            tally
+                .edits
+                .extend(effects.event.as_ref().map(|event| event.dot));
+        }
         self.observe_sets(env, &effects);
         self.log_set_changes(env, from, &effects);
         if let Some(persist) = effects.persist {
@@ -224,7 +230,11 @@ fn send(env: &mut Environment, from: NodeId, envelopes: Drain<'_, Envelope>) {
     for Envelope { to, message } in envelopes {
         let (sets, ledger) = env.sets();
         sets.sent(ledger, from, &message);
-        env.send(from, to.node, Parcel::Sync(Box::new(message)));
+        let parcel = Parcel::Sync(Box::new(message));
+        if let Some(tally) = &mut env.tally {
+            tally.sent(&parcel);
+        }
+        env.send(from, to.node, parcel);
     }
 }
 

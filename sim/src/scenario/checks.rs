@@ -8,9 +8,9 @@ use quorate_json::FieldError;
 
 use super::limits::{
     CLIENT_IDS, CLIENTS, DRIFT, ELEMENT_BYTES, ELEMENTS, ENTRIES, JUMP, KEYS, MAX_VOTERS,
-    MIN_INTERVAL, NODES, REQUEST_TIMEOUT, SHARE, SPAN, VOTERS,
+    MIN_INTERVAL, NODES, REPLACEMENTS, REQUEST_TIMEOUT, SHARE, SPAN, VOTERS,
 };
-use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, format};
+use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, format, regions};
 use crate::scenario::action::{Action, DiskChange, LinkChange, Target};
 
 impl Scenario {
@@ -27,6 +27,7 @@ impl Scenario {
         self.check_fleet()?;
         self.check_raft()?;
         check_network(&self.network)?;
+        regions::check(&self.regions)?;
         check_disk(&self.disk)?;
         self.check_clocks()?;
         check_faults(&self.faults)?;
@@ -110,9 +111,15 @@ impl Scenario {
         )?;
         require_interval("sets.sync_interval", sets.sync_interval)?;
         require_in_range("workload.elements", workload.elements, &ELEMENTS)?;
+        require_in_range(
+            "workload.replacements_per_second_milli",
+            workload.replacements_per_second_milli,
+            &REPLACEMENTS,
+        )?;
         require_share("workload.registers_permille", workload.registers_permille)?;
         require_positive("sets.batch_events", sets.batch_events)?;
         require_positive("service.capacity_per_node", service.capacity_per_node)?;
+        require_duration("service.startup_jitter", service.startup_jitter)?;
         require_interval("service.report_interval", service.report_interval)
     }
 

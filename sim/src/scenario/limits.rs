@@ -31,7 +31,11 @@ pub(crate) const CLIENTS: RangeInclusive<u32> = 1..=100;
 /// The number of distinct keys that the clients use.
 pub(crate) const KEYS: RangeInclusive<u32> = 1..=10_000;
 /// The number of distinct set elements.
-pub(crate) const ELEMENTS: RangeInclusive<u32> = 1..=1_000;
+pub(crate) const ELEMENTS: RangeInclusive<u32> = 1..=1_000_000;
+/// The rate of replacements of set elements, in thousandths per second.
+pub(crate) const REPLACEMENTS: RangeInclusive<u32> = 0..=10_000_000;
+/// The number of regions.
+pub(crate) const REGIONS: usize = 20;
 /// The time after which a client asks another node.
 pub(crate) const REQUEST_TIMEOUT: RangeInclusive<Micros> = MIN_INTERVAL..=Micros::from_secs(3_600);
 /// The length of an element, in bytes.

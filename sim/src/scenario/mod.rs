@@ -10,6 +10,7 @@ mod error;
 mod format;
 pub(crate) mod limits;
 mod migrations;
+mod regions;
 #[cfg(feature = "schema")]
 pub(crate) mod restrictions;
 #[cfg(feature = "schema")]
@@ -28,6 +29,8 @@ use crate::scenario::action::TimedAction;
 pub use document::Opened;
 pub use error::ScenarioError;
 use format::VERSION;
+pub(crate) use regions::Distances;
+pub use regions::Region;
 pub use specs::{
     ClockSpec, DiskSpec, FaultSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, ServiceSpec,
     SetSpec, WorkloadSpec,
@@ -61,6 +64,9 @@ pub struct Scenario {
     /// The initial settings of every link.
     #[serde(default)]
     pub network: NetworkSpec,
+    /// The regions of the nodes. A message between two regions takes their delay in addition to its link's latency.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub regions: Vec<Region>,
     /// The initial settings of every disk.
     #[serde(default)]
     pub disk: DiskSpec,
@@ -111,6 +117,7 @@ impl Scenario {
             voters,
             raft: RaftSpec::default(),
             network: NetworkSpec::default(),
+            regions: Vec::new(),
             disk: DiskSpec::default(),
             clocks: ClockSpec::default(),
             faults: FaultSpec::default(),
@@ -129,6 +136,12 @@ impl Scenario {
     pub fn fleet_bounds(&self) -> (u32, u32) {
         let bounds = self.autoscale.bounds();
         (bounds.min_nodes(), bounds.max_nodes())
+    }
+
+    /// Returns the longest latency between two nodes, without tail delay, queueing and the effects of actions.
+    pub fn longest_latency(&self) -> Micros {
+        let delays = (self.regions.iter()).flat_map(|region| region.delay_to.values());
+        self.network.latency_max + delays.copied().max().unwrap_or(Micros::ZERO)
     }
 
     /// Iterates over the IDs of the initial voters.
@@ -177,7 +190,7 @@ impl Scenario {
             faults.drift_interval,
             faults.jump_interval,
         ];
-        let round_trip = network.latency_max + network.latency_max + self.disk.sync_max;
+        let round_trip = self.longest_latency() + self.longest_latency() + self.disk.sync_max;
         network.loss_permille == 0
             && network.tail_permille == 0
             && network.bytes_per_second == 0

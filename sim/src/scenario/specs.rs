@@ -29,6 +29,11 @@ macro_rules! settings {
     };
 }
 
+/// Omits a setting that earlier releases do not know while it is unused, so that they still read the scenario.
+fn is_zero<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
 settings! {
     /// The Raft settings of a simulated cluster, such as timeouts, batch sizes and the snapshot interval.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -252,6 +257,11 @@ settings! {
         /// The share of set operations that write a last-writer-wins register instead, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub registers_permille: u32 = 0,
+        /// The rate at which the set's oldest element is removed and a new one added. 1000 means one per second.
+        /// Above zero, the set starts with `elements` elements. The running node with the lowest ID makes these edits.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::REPLACEMENTS), extend("default" = 0)))]
+        pub replacements_per_second_milli: u32 = 0,
         /// When new operations stop, in microseconds. Those in progress still finish. Zero means never.
         pub until: Micros = Micros::ZERO,
     }
@@ -268,6 +278,10 @@ settings! {
         pub capacity_per_node: u32 = 100,
         /// The boot time of a new node, in microseconds.
         pub startup: Micros = Micros::from_secs(20),
+        /// The longest random time that a boot takes in addition to `startup`, in microseconds.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN), extend("default" = 0)))]
+        pub startup_jitter: Micros = Micros::ZERO,
         /// The time between a node's metric reports, in microseconds.
         #[cfg_attr(feature = "schema", schemars(range(min = limits::MIN_INTERVAL.0)))]
         pub report_interval: Micros = Micros::from_secs(5),

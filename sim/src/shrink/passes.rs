@@ -3,8 +3,9 @@
 use quorate_base::Micros;
 use quorate_traces::LoadSpec;
 
-use super::delta::{fewer_actions, without};
+use super::delta::fewer_actions;
 use super::trial::{Control, NotFailing, Trial};
+use crate::clients::is_client;
 use crate::fuzz::Violation;
 use crate::mutant::Mutant;
 use crate::scenario::action::{Action, Target};
@@ -65,16 +66,7 @@ pub fn shrink(
 fn fewer_nodes(trial: &mut Trial<'_>) -> bool {
     let mut has_shrunk = false;
     for voters in (3..=trial.best.voters).step_by(2) {
-        let mut smaller = without(&trial.best, |_, timed| {
-            names_removed_node(&timed.action, u64::from(voters))
-        });
-        for timed in &mut smaller.actions {
-            if let Action::Partition { groups } = &mut timed.action {
-                for group in groups {
-                    group.retain(|node| node.id().is_none_or(|id| id.0 <= u64::from(voters)));
-                }
-            }
-        }
+        let mut smaller = without_nodes_above(&trial.best, u64::from(voters));
         smaller.voters = voters;
         smaller.autoscale = threshold_policy(voters, voters);
         smaller.load = quiet_load(voters);
@@ -86,17 +78,27 @@ fn fewer_nodes(trial: &mut Trial<'_>) -> bool {
     has_shrunk
 }
 
-/// Returns whether an action names an ID above `nodes`. A partition never counts, because the caller removes such IDs
-/// from its groups.
-fn names_removed_node(action: &Action<Target>, nodes: u64) -> bool {
-    let beyond = |node: Target| node.id().is_some_and(|id| id.0 > nodes);
-    let ends = match action {
-        Action::Cut { a, b } | Action::Mend { a, b } | Action::Lossy { a, b, .. } => {
-            [Some(*a), Some(*b)]
+/// Removes the nodes above the ID `last` from the actions' lists, and drops the other actions that name such a node.
+fn without_nodes_above(scenario: &Scenario, last: u64) -> Scenario {
+    let remains = |node: &Target| node.id().is_none_or(|id| id.0 <= last || is_client(id));
+    let mut smaller = scenario.clone();
+    smaller.actions.retain_mut(|timed| {
+        match &mut timed.action {
+            Action::Partition { groups } => {
+                for group in groups {
+                    group.retain(remains);
+                }
+            }
+            Action::CutOneWay { from, to } => {
+                from.retain(remains);
+                to.retain(remains);
+            }
+            _ => {}
         }
-        other => [other.node(), None],
-    };
-    ends.into_iter().flatten().any(beyond)
+        let require = |node| if remains(&node) { Ok(()) } else { Err(()) };
+        timed.action.clone().try_map(require).is_ok()
+    });
+    smaller
 }
 
 /// Tries to turn off or halve the client operations, the set operations and the load.
@@ -123,7 +125,8 @@ fn lighter_workload(trial: &mut Trial<'_>) -> bool {
 /// Tries to reset each group of settings to its default.
 fn default_settings(trial: &mut Trial<'_>) -> bool {
     let mut has_shrunk = false;
-    let changes: [fn(&mut Scenario, &Scenario); 10] = [
+    let changes: [fn(&mut Scenario, &Scenario); 11] = [
+        |scenario, _| scenario.regions.clear(),
         |scenario, quiet| {
             scenario.network = quiet.network;
             scenario.raft = quiet.raft.clone();
@@ -194,4 +197,28 @@ fn changed(scenario: &Scenario, change: impl FnOnce(&mut Scenario)) -> Scenario 
 
 fn quiet_load(voters: u32) -> LoadSpec {
     Scenario::quiet("", voters).load
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn actions_lose_the_removed_nodes_and_keep_the_clients() {
+        let mut scenario = Scenario::quiet("", 5);
+        scenario.actions = from_value(json!([
+            { "at": 1, "do": "cut_one_way", "from": [1, 4], "to": [2, 5] },
+            { "at": 2, "do": "link", "from": 1, "to": 5, "loss_permille": 500 },
+            { "at": 3, "do": "cut", "a": 1001, "b": 2 },
+            { "at": 4, "do": "crash", "node": 4 },
+        ]))
+        .unwrap();
+        let expected = json!([
+            { "at": 1, "do": "cut_one_way", "from": [1], "to": [2] },
+            { "at": 3, "do": "cut", "a": 1001, "b": 2 },
+        ]);
+        assert_eq!(json!(without_nodes_above(&scenario, 3).actions), expected);
+    }
 }

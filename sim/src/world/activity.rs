@@ -10,7 +10,7 @@ use super::clients::Clients;
 use super::nodes::Nodes;
 use super::outage::{Outage, OutageCause};
 use crate::environment::Environment;
-use crate::scenario::NetworkSpec;
+use crate::network::Network;
 
 /// The cluster's last progress, and the checks made since then.
 #[derive(Clone, Copy, Debug, Default)]
@@ -20,7 +20,7 @@ pub(super) struct Activity {
     /// The commit index at that time.
     committed: u64,
     /// The number of finished client operations at that time.
-    answered: usize,
+    answered: u64,
     /// The number of checks since that time.
     checks: u32,
     /// How many of those checks found a running and connected majority.
@@ -39,7 +39,7 @@ impl Activity {
             *self = Self {
                 since: env.now,
                 committed: env.observer.consensus.committed_index(),
-                answered: clients.operations.len(),
+                answered: clients.operations.finished(),
                 ..Self::default()
             };
         } else {
@@ -75,7 +75,7 @@ impl Activity {
     /// leader and no waiting client also counts as making progress.
     fn has_progressed(&self, env: &Environment, nodes: &Nodes, clients: &Clients) -> bool {
         env.observer.consensus.committed_index() > self.committed
-            || clients.operations.len() > self.answered
+            || clients.operations.finished() > self.answered
             || nodes.leader().is_some() && clients.waiting() == 0
     }
 
@@ -131,8 +131,8 @@ impl<'a> Voters<'a> {
     fn slow_elections(&self) -> Option<OutageCause> {
         let election_timeout = self.env.scenario.raft.election_timeout;
         let (longest, shortest) = self.distance_to_majority(|a, b| {
-            let there = Latency::of(self.env.network.link(a, b));
-            let back = Latency::of(self.env.network.link(b, a));
+            let there = Latency::of(&self.env.network, a, b);
+            let back = Latency::of(&self.env.network, b, a);
             (there.longest + back.longest, there.shortest + back.shortest)
         })?;
         let disk = |id: NodeId| self.nodes[id].disk;
@@ -207,7 +207,8 @@ struct Latency {
 }
 
 impl Latency {
-    fn of(link: &NetworkSpec) -> Self {
+    fn of(network: &Network, from: NodeId, to: NodeId) -> Self {
+        let (link, distance) = (network.link(from, to), network.distance(from, to));
         let are_most_delayed = link.tail_permille >= 500;
         let tail = if are_most_delayed {
             link.tail_mean
@@ -215,8 +216,8 @@ impl Latency {
             Micros::ZERO
         };
         Self {
-            shortest: link.latency_min + tail,
-            longest: link.latency_max + tail,
+            shortest: link.latency_min + tail + distance,
+            longest: link.latency_max + tail + distance,
         }
     }
 }

@@ -57,12 +57,13 @@ impl Clients {
         NodeId(1 + self.random.below(self.voters))
     }
 
-    /// Schedules the next client operation or cart edit, after a random gap of at most twice the mean. Schedules
-    /// nothing if the rate is zero or the workload has ended by then.
+    /// Schedules the next client operation, cart edit or replacement, after a random gap of at most twice the mean.
+    /// Schedules nothing if the rate is zero or the workload has ended by then.
     pub(super) fn schedule(&mut self, env: &mut Environment, event: Event) {
         let workload = &env.scenario.workload;
         let per_second_milli = match event {
             Event::SetOperation => workload.set_operations_per_second_milli,
+            Event::Replacement => workload.replacements_per_second_milli,
             _ => workload.client_operations_per_second_milli,
         };
         if per_second_milli > 0 {

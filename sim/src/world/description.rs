@@ -54,6 +54,7 @@ impl World {
             Event::Report => "nodes report metrics".into(),
             Event::Evaluate => "leaders evaluate scaling".into(),
             Event::Prune => "replicas prune".into(),
+            Event::Replacement => "an element of the set is replaced".into(),
             Event::ClientOperation => "a client starts an operation".into(),
             Event::ClientTimer(attempt) => {
                 format!("client {} times out", attempt.client)

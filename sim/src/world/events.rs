@@ -39,9 +39,11 @@ impl World {
         }
         self.clients.schedule(env, Event::ClientOperation);
         self.clients.schedule(env, Event::SetOperation);
+        self.clients.schedule(env, Event::Replacement);
         for kind in RandomFault::ALL {
             self.random_faults.schedule(env, kind);
         }
+        self.fill_set();
     }
 
     /// Advances the simulation by processing its next event. Returns `false` if there is none before the end of the
@@ -123,6 +125,7 @@ impl World {
             Event::Prune => self.prune_all(),
             Event::ClientOperation => self.clients.begin_random_operation(env),
             Event::ClientTimer(attempt) => self.clients.time_out(env, attempt),
+            Event::Replacement => return self.replace_element(),
             Event::SetOperation => {
                 if let Some((node, mutation)) = self.clients.draw_change(env, &self.nodes) {
                     self.step_replica(node, quorate_replica::Input::Mutate(mutation));
@@ -262,5 +265,6 @@ fn tag(event: Event) -> u64 {
         Event::RandomFault(_) => 15,
         Event::EndRandomPartition { .. } => 18,
         Event::ClientTimer(_) => 19,
+        Event::Replacement => 21,
     }
 }

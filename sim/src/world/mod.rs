@@ -5,8 +5,8 @@
 //! - `crate::environment`: the state that all nodes and clients share: time, event queue, network and observer.
 //! - `nodes`: the collection of [`Node`]s. A node needs only the environment to take a step.
 //! - `clients`, `platform`, `random_faults`, `activity`, `action_list`: components with their own state.
-//! - `events`, `steps`, `leaders`, `faults`, `writes`: the code that connects the components. An event makes a node
-//!   take a step, whose effects go to other components.
+//! - `events`, `steps`, `leaders`, `faults`, `writes`, `replacements`: the code that connects the components. An
+//!   event makes a node take a step, whose effects go to other components.
 //! - `progress`, `reach`: which nodes and orders must make progress, and by when.
 //! - `record`, `outage`, `agreement`, `description`: reports about a run.
 
@@ -25,6 +25,7 @@ mod progress;
 mod random_faults;
 mod reach;
 mod record;
+mod replacements;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -88,9 +89,13 @@ pub struct World {
     pub(crate) platform: Platform,
     actions: ActionList,
     writes: Writes,
+    /// How many elements of the set the workload has replaced.
+    replaced: u64,
     random_faults: RandomFaults,
     activity: Activity,
     progress: Progress,
+    /// How many actions and random faults may have stopped, started or disconnected a node.
+    pub(crate) disturbances: u64,
     /// The time of the last event. The current time may be later.
     last_event: Micros,
     digest: Digest,
@@ -140,9 +145,11 @@ impl World {
             platform: Platform::new(load),
             actions: ActionList::new(scenario.actions.clone()),
             writes: Writes::default(),
+            replaced: 0,
             random_faults: RandomFaults::new(seeds.next_u64()),
             activity: Activity::default(),
             progress: Progress::new(&scenario),
+            disturbances: 0,
             last_event: Micros::ZERO,
             digest: Digest::default(),
         };
@@ -314,7 +321,6 @@ impl World {
     }
 
     /// Returns the index of the next action, which is the number of actions taken.
-    #[cfg(feature = "mutants")]
     pub(crate) fn next_action(&self) -> usize {
         self.actions.done
     }

@@ -9,7 +9,7 @@ use quorate_autoscale::hpa::HpaRule;
 use quorate_autoscale::kpa::KpaRule;
 use quorate_autoscale::quorate::QuorateRule;
 use quorate_autoscale::{BindingRule, StrategyRule};
-use quorate_base::{Micros, NodeId};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_traces::LoadCurve;
 
 use super::nodes::Nodes;
@@ -235,7 +235,10 @@ impl Platform {
             return;
         }
         self.scalings.out += 1;
-        let until = env.now + env.scenario.service.startup;
+        let service = &env.scenario.service;
+        // Each boot has a generator of its own, so that two policies get the same boot times from one seed.
+        let mut random = Random::new(env.scenario.seed ^ self.scalings.out.rotate_left(32));
+        let until = env.now + service.startup + random.span(Micros::ZERO, service.startup_jitter);
         let node = &mut nodes[worker];
         node.process = Process::Starting { until };
         node.schedule(env, until, NodeEvent::Boot);

@@ -123,7 +123,14 @@ impl Progress {
                 .drain_timeout
                 .unwrap_or_default();
             let (since, allowed, state) = match order.stage {
-                Stage::Booting => (Micros::ZERO, env.scenario.service.startup, "booting"),
+                Stage::Booting => {
+                    let service = &env.scenario.service;
+                    (
+                        Micros::ZERO,
+                        service.startup + service.startup_jitter,
+                        "booting",
+                    )
+                }
                 Stage::Draining => (self.led_since, drain_timeout, "draining"),
                 Stage::Cancelling(_) => (self.led_since, Micros::ZERO, "being cancelled"),
                 Stage::Leaving => (self.all_connected_since, Micros::ZERO, "leaving"),
@@ -211,7 +218,7 @@ fn limit(scenario: &Scenario) -> Micros {
         (scenario.service.report_interval, 10),
         // A replica picks its peers at random.
         (scenario.sets.sync_interval, 10 * fleet.max(4)),
-        (scenario.network.latency_max + scenario.disk.sync_max, 100),
+        (scenario.longest_latency() + scenario.disk.sync_max, 100),
     ];
     let spans = timers.map(|(interval, times)| Micros(interval.0.saturating_mul(times)));
     spans.into_iter().fold(CATCH_UP_LIMIT, Micros::max)

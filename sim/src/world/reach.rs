@@ -145,7 +145,7 @@ fn leaderless_patience(scenario: &Scenario) -> Option<Micros> {
         _ => network.tail_mean,
     };
     // A vote is written by the candidate and by the voter.
-    let round_trip = 2 * (network.latency_max.0 + scenario.disk.sync_max.0) + late.0;
+    let round_trip = 2 * (scenario.longest_latency().0 + scenario.disk.sync_max.0) + late.0;
     let timeout = scenario.raft.election_timeout;
     let is_rare = |fault: RandomFault| {
         let interval = fault.interval(&scenario.faults);

@@ -62,6 +62,9 @@ impl World {
     /// Handles a message at a running node.
     #[inline]
     pub(super) fn receive(&mut self, to: NodeId, (from, sent): (NodeId, Micros), parcel: Parcel) {
+        if let Some(tally) = &mut self.env.tally {
+            tally.received(to, &parcel);
+        }
         match parcel {
             Parcel::Raft(message) => self.receive_raft(to, message),
             Parcel::Snapshot { message, state } => {

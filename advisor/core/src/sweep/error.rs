@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::super::ModelError;
-use super::setting::MAX_VALUES;
+use super::MAX_VALUES;
 
 /// The reason why a parameter sweep cannot be run.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]

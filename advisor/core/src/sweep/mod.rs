@@ -15,13 +15,15 @@ mod error;
 mod front;
 mod run;
 mod search;
-mod setting;
 
 pub use data::{Axes, Point, RefusedPoint, SplitFacts, Sweep};
 pub use error::SweepError;
 pub use front::pareto_front;
+pub use quorate_json::sweep::{Setting, SettingError, Values};
 pub use run::{Sweeping, sweep};
 pub use search::{Refusals, Search, Split, SweepOptions};
-pub use setting::{Setting, SettingError, Values};
 
 pub(super) use data::plain;
+
+/// The most values of one setting.
+const MAX_VALUES: u64 = 10_000;

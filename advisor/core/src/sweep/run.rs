@@ -8,12 +8,12 @@ use serde_json::Value;
 
 use super::super::comparison::{Progress, Recording, TraceFacts};
 use super::super::{Model, PolicyScaler, Replay};
+use super::Setting;
 use super::assemble::{assemble, no_such_path, refused};
 use super::data::{Axes, Point, RefusedPoint, SplitFacts, Sweep};
 use super::error::SweepError;
 use super::front::pareto_front;
 use super::search::{Refusals, Search, Split, SweepOptions, chosen, grid_size, values_at};
-use super::setting::Setting;
 
 /// How many refused points are reported one by one.
 const MAX_REPORTED: usize = 16;

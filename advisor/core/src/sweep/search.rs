@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::super::Model;
 use super::error::SweepError;
-use super::setting::{MAX_VALUES, Setting};
+use super::{MAX_VALUES, Setting};
 
 /// The most points of a search.
 const MAX_POINTS: u64 = 100_000;

@@ -46,6 +46,10 @@ impl Facts {
         self.events.insert(event.dot, fact);
     }
 
+    pub(super) fn len(&self) -> usize {
+        self.events.len()
+    }
+
     pub(super) fn get(&self, dot: Dot) -> Option<&Fact> {
         self.events.get(&dot)
     }

@@ -45,6 +45,8 @@ pub(crate) struct Sets {
     /// The send time of the oldest message in flight.
     in_flight_since: Micros,
     last_sweep: Micros,
+    /// How many events were not obsolete at the last sweep.
+    kept: usize,
 }
 
 /// The contents of the first replica that reached a version vector.
@@ -96,6 +98,7 @@ impl Sets {
             tables: BTreeMap::new(),
             in_flight_since: Micros::ZERO,
             last_sweep: Micros::ZERO,
+            kept: 0,
         }
     }
 

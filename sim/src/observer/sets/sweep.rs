@@ -17,6 +17,9 @@ use super::expected::Expected;
 use super::facts::Fact;
 use super::{SWEEP_INTERVAL, Sets};
 
+/// Up to this number of records, a sweep happens whenever it is due.
+const ALWAYS_SWEPT: usize = 10_000;
+
 impl Sets {
     /// Discards obsolete events if a sweep is due and all messages from before the last one have arrived. O(recorded
     /// events · replicas).
@@ -24,7 +27,12 @@ impl Sets {
         if now < self.last_sweep + SWEEP_INTERVAL || self.in_flight_since <= self.last_sweep {
             return;
         }
+        // A sweep visits every record. Waiting for as many new ones keeps the cost of an event constant in a large set.
+        if self.kept > ALWAYS_SWEPT && self.facts.len() < 2 * self.kept {
+            return;
+        }
         self.last_sweep = now;
+        let recorded = self.facts.len();
         let obsolete: BTreeSet<Dot> = self
             .facts
             .iter()
@@ -34,6 +42,8 @@ impl Sets {
         for dot in obsolete.intersection(&self.settled) {
             self.facts.forget(*dot);
         }
+        // The obsolete records that remain do not count, or they would delay the sweep that discards them.
+        self.kept = recorded - obsolete.len();
         self.settled = obsolete;
         for seen in self.seen.values_mut() {
             seen.expected = Expected::of(&self.facts, &seen.context);

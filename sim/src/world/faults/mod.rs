@@ -101,6 +101,7 @@ impl World {
             Action::Prune { node } => self.step_replica(*node, quorate_replica::Input::Prune),
             _ => change_network(env, action),
         }
+        self.disturbances += 1;
         reach::note_disturbance(&mut self.env, &self.nodes);
         self.progress.note_fault(&self.env, &self.nodes);
         if self.running() == 0 {

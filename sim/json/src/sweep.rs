@@ -1,4 +1,4 @@
-//! A setting by its name, and the values that are tried.
+//! The syntax of `--sweep`: a setting's path, and the values to try.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,23 +6,20 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// The most values of one setting.
-pub(super) const MAX_VALUES: u64 = 10_000;
-
-/// One setting of an autoscaling policy that a parameter sweep varies, with the values to try.
+/// One setting of a policy or a scenario that a parameter sweep varies, with the values to try.
 ///
 /// As text: `/strategy/cover=500,1000,2000`, `/strategy/cover=500..2000/250` (from, to, step) or
 /// `/strategy/metrics/0/resource=cpu,memory`; a list that needs commas within its values is a JSON array.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Setting {
-    /// A JSON pointer into the policy: `/strategy/cover`.
+    /// A JSON pointer into the policy or the scenario: `/strategy/cover`.
     pub path: String,
     /// The values to try.
     pub values: Values,
 }
 
-/// The values that a parameter sweep tries for one policy setting, in order: an explicit list or a range of integers.
+/// The values that a parameter sweep tries for one setting, in order: an explicit list or a range of integers.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Values {
@@ -52,8 +49,8 @@ impl Values {
         }
     }
 
-    /// The value at `index`, which is below [`Values::count`].
-    pub(super) fn get(&self, index: u64) -> Value {
+    /// Returns the value at `index`, which must be below [`Values::count`].
+    pub fn get(&self, index: u64) -> Value {
         match *self {
             Self::List(ref values) => {
                 let index = usize::try_from(index).unwrap_or(usize::MAX);

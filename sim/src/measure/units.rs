@@ -1,0 +1,111 @@
+//! Converts values with a unit, such as `400ms`, `15%` and `50/s`, to the whole numbers that a scenario stores.
+
+use quorate_base::Micros;
+
+/// The duration that `never` stands for: 285 years, the largest that JavaScript represents exactly.
+pub(super) const NEVER: Micros = Micros((1 << 53) - 1);
+
+/// The endings of the paths of the settings that are durations in microseconds.
+const DURATIONS: [&str; 14] = [
+    "_micros",
+    "timeout",
+    "interval",
+    "_time",
+    "_min",
+    "_max",
+    "/until",
+    "/at",
+    "/by",
+    "/fence_after",
+    "/retention",
+    "/stability_threshold",
+    "/tail_mean",
+    "/startup",
+];
+
+/// The kind of unit that a setting accepts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Quantity {
+    Micros,
+    Seconds,
+    Permille,
+    MilliPerSecond,
+    PerSecond,
+}
+
+impl Quantity {
+    /// Returns the quantity of the setting at a path, or `None` if it has no unit.
+    pub(super) fn of(path: &str) -> Option<Self> {
+        let is_duration = DURATIONS.iter().any(|ending| path.ends_with(ending));
+        if is_duration || path.ends_with("_jitter") || path.contains("/delay_to/") {
+            return Some(Self::Micros);
+        }
+        let endings = [
+            ("_s", Self::Seconds),
+            ("permille", Self::Permille),
+            ("_per_second_milli", Self::MilliPerSecond),
+            ("_per_second", Self::PerSecond),
+        ];
+        let found = endings.iter().find(|(ending, _)| path.ends_with(ending));
+        found.map(|(_, quantity)| *quantity)
+    }
+
+    /// Converts a value with its unit to the number that is stored.
+    pub(super) fn read(self, text: &str) -> Option<u64> {
+        match self {
+            Self::Micros if text == "never" => Some(NEVER.0),
+            Self::Micros => duration(text).map(|time| time.0),
+            Self::Seconds => {
+                let whole = duration(text).filter(|time| time.0.is_multiple_of(1_000_000));
+                whole.map(Micros::as_secs)
+            }
+            Self::Permille => scaled(text.strip_suffix('%')?, 10),
+            Self::MilliPerSecond => scaled(text.strip_suffix("/s")?, 1_000),
+            Self::PerSecond => scaled(text.strip_suffix("/s")?, 1),
+        }
+    }
+
+    /// Describes the values that [`read`](Self::read) accepts.
+    pub(super) const fn expected(self) -> &'static str {
+        match self {
+            Self::Micros => "a duration such as 400ms, 1.5s, 5m or 6h",
+            Self::Seconds => "a duration in whole seconds, such as 90s or 5m",
+            Self::Permille => "a share such as 15% or 0.5%",
+            Self::MilliPerSecond | Self::PerSecond => "a rate such as 50/s",
+        }
+    }
+}
+
+/// Reads a duration such as `400ms`, `1.5 s` or `6h5m`.
+pub(super) fn duration(text: &str) -> Option<Micros> {
+    let (mut rest, mut total) = (text.trim(), 0_u64);
+    loop {
+        let (number, after) = rest.split_at(rest.find(char::is_alphabetic)?);
+        let end = after.find(|next: char| !next.is_alphabetic());
+        let (unit, after) = after.split_at(end.unwrap_or(after.len()));
+        let micros = match unit {
+            "us" | "µs" => 1,
+            "ms" => 1_000,
+            "s" => 1_000_000,
+            "m" | "min" => 60_000_000,
+            "h" => 3_600_000_000,
+            "d" => 86_400_000_000,
+            _ => return None,
+        };
+        total = total.checked_add(scaled(number, micros)?)?;
+        if after.is_empty() {
+            return Some(Micros(total));
+        }
+        rest = after;
+    }
+}
+
+/// Multiplies a decimal number by `factor`. Returns `None` unless the result is a whole number.
+fn scaled(number: &str, factor: u64) -> Option<u64> {
+    let number = number.trim();
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let digits: u64 = format!("{whole}{fraction}").parse().ok()?;
+    let divisor = 10_u64.checked_pow(fraction.len().try_into().ok()?)?;
+    let product = digits.checked_mul(factor)?;
+    product.is_multiple_of(divisor).then(|| product / divisor)
+}
