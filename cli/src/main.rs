@@ -31,6 +31,7 @@ mod summary;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+use quorate_sim::presets;
 
 use failure::Failure;
 
@@ -49,10 +50,11 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Simulate a scenario and check its invariants.
+    /// Simulate a scenario and check its invariants, or measure it over many seeds and settings.
     #[command(after_help = "Examples:\n  \
         quorate run leader-cut-off --until 30s\n  \
         quorate run bad-network --seeds 200\n  \
+        quorate run failover --sweep /raft/election_timeout=400ms,1s --limit p99=3s\n  \
         quorate run flash-crowd --load requests.csv --load-speed 60")]
     Run(run::RunArguments),
     /// Run random scenarios in parallel and shrink the ones that fail.
@@ -149,7 +151,7 @@ fn main() -> ExitCode {
 }
 
 fn list_scenarios() {
-    for preset in quorate_sim::presets::all() {
+    for preset in presets::all().into_iter().chain(presets::questions()) {
         println!("{:<16} {}", preset.slug, preset.about);
     }
 }

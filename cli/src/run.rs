@@ -7,8 +7,9 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use clap::Args;
+use clap::{ArgGroup, Args};
 use indicatif::{ProgressBar, ProgressStyle};
+use quorate_sim::measure::{Subject, run_world};
 use quorate_sim::{Recording, Scenario, Verdict, World};
 use quorate_traces::{LoadSpec, TraceSpec};
 
@@ -16,11 +17,12 @@ use crate::failure::Failure;
 use crate::fuzz::cores;
 use crate::input::{self, Span};
 use crate::load::{self, Load, LoadArguments};
-use crate::seeds::Sweep;
+use crate::seeds::{Question, QuestionArguments, Sweep};
 use crate::summary::Summary;
 
 /// What to run, and how.
 #[derive(Debug, Args)]
+#[command(group = ArgGroup::new("many").multiple(true))]
 pub(crate) struct RunArguments {
     /// A scenario file, or a name from `quorate scenarios`.
     scenario: String,
@@ -39,15 +41,18 @@ pub(crate) struct RunArguments {
     /// Override the scenario's random seed.
     #[arg(long)]
     seed: Option<u64>,
-    /// Run N seeds, starting at --seed or at 1, and report violations and the worst cases.
-    #[arg(long, value_name = "N")]
+    /// Run N seeds, starting at --seed or at 1, and report violations and the worst cases
+    /// [default: 200 with --sweep, --limit or --csv]
+    #[arg(long, value_name = "N", group = "many")]
     seeds: Option<NonZero<u64>>,
     /// The number of threads for --seeds [default: one per core]
-    #[arg(long, value_name = "N", requires = "seeds")]
+    #[arg(long, value_name = "N", requires = "many")]
     jobs: Option<NonZero<usize>>,
     /// Override the scenario's duration, for example 90s, 5m or 24h.
     #[arg(long, value_name = "TIME")]
     until: Option<Span>,
+    #[command(flatten)]
+    question: QuestionArguments,
     /// Print the result as one JSON object.
     #[arg(long)]
     json: bool,
@@ -58,15 +63,17 @@ const SLICE: u64 = 50_000;
 
 /// Runs the scenario, prints what happened and says whether anything broke.
 pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
-    let (scenario, load) = prepare(arguments)?;
+    let (scenario, load) = open(arguments)?;
     let trace = load.as_ref().map(|load| &load.trace);
-    if let Some(count) = arguments.seeds {
+    let until = arguments.until.map(|Span(until)| until);
+    let question = Question::new(&arguments.question, &arguments.scenario, scenario, until)?;
+    if let Some(count) = arguments.seeds.or(question.default_seeds()) {
         let first = arguments.seed.unwrap_or(1);
         let last = first.checked_add(count.get() - 1).ok_or_else(|| {
             Failure::Options("the last seed would exceed 2^64 - 1; use a smaller --seed".into())
         })?;
         let sweep = Sweep {
-            scenario,
+            question,
             trace,
             seeds: first..=last,
         };
@@ -75,10 +82,20 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
             arguments.json,
         );
     }
+    let mut scenario = question.scenario(&[])?;
+    scenario.seed = arguments.seed.unwrap_or(scenario.seed);
+    // A run that `--until` ends before its fault has nothing to measure.
+    let subject = (question.subject).filter(|subject| {
+        subject
+            .prepare(&scenario, &[])
+            .is_ok_and(|posed| posed == scenario)
+    });
     let mut world = World::new(scenario, trace, Recording::Off).map_err(Failure::SetUp)?;
     let started = Instant::now();
-    let highest_fleet = run_to_the_end(&mut world);
+    let (highest_fleet, values) = run_to_the_end(&mut world, subject);
     let summary = Summary::of(&world, load.as_ref(), highest_fleet, started.elapsed());
+    let measures = subject.map_or(&[][..], Subject::measures);
+    let summary = summary.with_measures(measures.iter().copied().zip(values));
     if arguments.json {
         println!("{}", summary.to_json());
     } else {
@@ -91,14 +108,8 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
     })
 }
 
-fn prepare(arguments: &RunArguments) -> Result<(Scenario, Option<Load>), Failure> {
+fn open(arguments: &RunArguments) -> Result<(Scenario, Option<Load>), Failure> {
     let mut scenario = input::scenario(&arguments.scenario)?;
-    if let Some(seed) = arguments.seed {
-        scenario.seed = seed;
-    }
-    if let Some(Span(until)) = arguments.until {
-        scenario.until = until;
-    }
     let Some(path) = &arguments.load else {
         if let LoadSpec::Trace(wanted) = &scenario.load {
             let what = format!(
@@ -126,27 +137,29 @@ fn prepare(arguments: &RunArguments) -> Result<(Scenario, Option<Load>), Failure
     Ok((scenario, Some(Load { trace, read_as })))
 }
 
-/// Runs to the end or to the first violation. Returns the most nodes that ever ran at once.
-fn run_to_the_end(world: &mut World) -> usize {
+/// Runs to the end or to the first violation. Returns the most nodes that ever ran at once, and the subject's values.
+fn run_to_the_end(world: &mut World, subject: Option<Subject>) -> (usize, Vec<f64>) {
     let progress = progress_bar(world);
     let mut highest_fleet = world.running();
-    'run: loop {
-        for _ in 0..SLICE {
-            if !world.step() || world.is_violated() {
-                break 'run;
-            }
-            // After every event, because a fleet can grow and shrink again within one slice.
-            highest_fleet = highest_fleet.max(world.running());
+    let mut observe = |world: &World| {
+        // After every event, because a fleet can grow and shrink again within one slice.
+        highest_fleet = highest_fleet.max(world.running());
+        if world.events().is_multiple_of(SLICE) {
+            progress.set_position(world.now().as_secs());
+            let (events, nodes) = (world.events(), world.running());
+            progress.set_message(format!("{events} events, {nodes} nodes"));
         }
-        progress.set_position(world.now().as_secs());
-        progress.set_message(format!(
-            "{} events, {} nodes",
-            world.events(),
-            world.running()
-        ));
-    }
+    };
+    let values = if let Some(subject) = subject {
+        run_world(subject, world, &mut observe).values
+    } else {
+        while !world.is_violated() && world.step() {
+            observe(world);
+        }
+        Vec::new()
+    };
     progress.finish_and_clear();
-    highest_fleet.max(world.running())
+    (highest_fleet, values)
 }
 
 fn progress_bar(world: &World) -> ProgressBar {

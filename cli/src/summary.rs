@@ -6,9 +6,10 @@ use std::time::Duration;
 use crate::load::Load;
 use crate::output::count;
 use quorate::Micros;
+use quorate_sim::measure::Measure;
 use quorate_sim::observer::Invariant;
 use quorate_sim::{Breach, InvariantView, Orders, Outage, OutageCause, Verdict, World};
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 /// The result of a run. Its field names are stable: they are the JSON format.
 #[derive(Debug, Serialize)]
@@ -34,6 +35,9 @@ pub(crate) struct Summary {
     trace: Option<TraceFacts>,
     verdict: VerdictFacts,
     invariants: Vec<InvariantFacts>,
+    /// The values of the measured subject, if there is one.
+    #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "by_name")]
+    values: Vec<(Measure, f64)>,
     /// The verdict as a sentence, for people.
     #[serde(skip)]
     reading: String,
@@ -131,6 +135,7 @@ impl Summary {
         Self {
             scenario: scenario.name.clone(),
             seed: scenario.seed,
+            values: Vec::new(),
             simulated_s: seconds(world.now()),
             events: world.events(),
             digest: format!("{:016x}", world.digest()),
@@ -167,9 +172,22 @@ impl Summary {
         }
     }
 
+    pub(crate) fn with_measures(self, values: impl Iterator<Item = (Measure, f64)>) -> Self {
+        let values = values.collect();
+        Self { values, ..self }
+    }
+
     pub(crate) fn to_json(&self) -> String {
         serde_json::to_string(self).expect("plain data has a JSON form")
     }
+}
+
+fn by_name<S: Serializer>(values: &[(Measure, f64)], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(
+        values
+            .iter()
+            .map(|(measure, value)| (measure.name(), value)),
+    )
 }
 
 impl OrderFacts {
@@ -278,6 +296,10 @@ impl fmt::Display for Summary {
         writeln!(f, "scenario   {}, seed {}", self.scenario, self.seed)?;
         if let Some(outage) = &self.outage {
             writeln!(f, "warning    {}", outage.text)?;
+        }
+        for (measure, value) in &self.values {
+            let title = measure.title().to_lowercase();
+            writeln!(f, "measured   {title}: {}", measure.format(*value))?;
         }
         if let Some(trace) = &self.trace {
             let TraceFacts {

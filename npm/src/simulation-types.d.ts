@@ -48,6 +48,74 @@ export interface Preset {
   scenario: Scenario;
 }
 
+/** A question: how soon replicas agree, what an absent node costs, how long a failover or an overload lasts. */
+export type Subject = "merges" | "tombstones" | "elections" | "scaling";
+
+/** The name of a measure. Each subject has two or three. */
+export type MeasureName =
+  | "agreement_s"
+  | "sync_bytes_per_s"
+  | "tombstones"
+  | "memory_bytes"
+  | "return_bytes"
+  | "failover_s"
+  | "needless_elections_per_h"
+  | "commit_latency_s"
+  | "overload_s"
+  | "node_minutes";
+
+/** Options of `Simulation.measure`. */
+export interface MeasureOptions {
+  /** What to measure. It is required, unless the scenario is the name of a built-in question such as `"failover"`. */
+  subject?: Subject;
+  /** The number of seeds, from 1 to 100,000. 200 by default. */
+  seeds?: number;
+  /** The first seed. 1 by default. */
+  firstSeed?: number;
+  /** Settings to change, by JSON pointer, such as `{ "/raft/election_timeout": "400ms" }`. */
+  set?: Record<string, unknown>;
+  /** Replaces the scenario's load. */
+  trace?: TraceFile;
+}
+
+/** The result of `Simulation.measure`. A run that never recovered has the value `Infinity`. */
+export interface Measurements {
+  subject: Subject;
+  /** The scenario that was measured. With a run's seed, `new Simulation` repeats that run. */
+  scenario: Scenario;
+  /** The statistics of the subject's measures. */
+  measures: Partial<Record<MeasureName, Distribution>>;
+  /** One for each seed, in order. */
+  runs: MeasuredRun[];
+}
+
+/** The statistics of one measure. A percentile is missing if there are too few seeds for it. */
+export interface Distribution {
+  /** The median, or the mean for needless elections. */
+  typical: number;
+  median: number;
+  /** It needs 10 seeds. */
+  p90?: number;
+  /** It needs 20 seeds. */
+  p95?: number;
+  /** It needs 100 seeds. */
+  p99?: number;
+  worst: number;
+  worst_seed: number;
+}
+
+/** The measurements of one seed. */
+export interface MeasuredRun {
+  seed: number;
+  values: Partial<Record<MeasureName, number>>;
+  /** The invariant that stopped the run. */
+  invariant: string | null;
+  /** A moment just before the measured fault, in microseconds. */
+  watch_from: Micros;
+  /** When the cluster had recovered, or else the end of the run. */
+  watch_until: Micros;
+}
+
 /** The result of `run`. */
 export interface Progress {
   /**

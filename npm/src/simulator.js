@@ -32,6 +32,19 @@ export class Simulation extends generated.Simulation {
     module.require("Simulation.presets");
     return super.presets();
   }
+
+  /**
+   * Runs a scenario with many seeds, and measures a failover, a spike, an absence or the time to agree. It returns when
+   * all runs have finished, so call it in a worker to keep a page responsive.
+   *
+   * @param {import("./simulation-types.js").Scenario | string} scenario A scenario, its JSON, or the name of a preset.
+   * @param {import("./simulation-types.js").MeasureOptions} [options]
+   * @returns {import("./simulation-types.js").Measurements}
+   */
+  static measure(scenario, options) {
+    module.require("Simulation.measure");
+    return super.measure(scenario, options);
+  }
 }
 
 refuseFreed(generated.Simulation, (simulation) => simulation.scenario());

@@ -116,6 +116,7 @@ pub fn measure(
     mutant: Mutant,
 ) -> Result<Measurement, ScenarioError> {
     let mut world = World::with_mutant(scenario, trace, Recording::Off, mutant)?;
+    world.keep_operations(0);
     Ok(run_to_the_end(&mut world, &mut |_| {}))
 }
 
@@ -125,7 +126,6 @@ pub(crate) fn run_to_the_end(
     observe: &mut dyn FnMut(&mut World),
 ) -> Measurement {
     let Scenario { seed, until, .. } = *world.scenario();
-    world.keep_operations(0);
     let (mut leaderless, mut divergent) = (Stopwatch::default(), Stopwatch::default());
     loop {
         observe(world);

@@ -18,6 +18,7 @@ mod inspect;
 mod inspect_raft;
 mod lincheck;
 mod manual;
+mod measure;
 mod package;
 mod pipes;
 mod prometheus;

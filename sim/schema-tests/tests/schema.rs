@@ -254,7 +254,7 @@ fn everything() -> Value {
 #[test]
 fn every_preset_fits_the_schema() {
     let schema = Schema::load();
-    for preset in presets::all() {
+    for preset in presets::all().into_iter().chain(presets::questions()) {
         let json = serde_json::from_str(&preset.scenario.to_json()).unwrap();
         assert!(schema.agrees(&json, preset.slug), "{}", preset.slug);
     }

@@ -66,6 +66,9 @@ impl Change {
     ///
     /// Fails if a path names no setting, if a unit does not fit its setting, or if the result is invalid.
     pub fn apply_all(changes: &[Self], to: &Scenario) -> Result<Scenario, ScenarioError> {
+        if changes.is_empty() {
+            return to.check().map(|()| to.clone());
+        }
         let mut tree = serde_json::to_value(to).expect("plain data has a JSON form");
         tree["autoscale"] = quorate_json::policy_tree(&to.autoscale);
         for change in changes {

@@ -28,6 +28,7 @@ mod knobs;
 mod measures;
 mod meters;
 mod questions;
+mod report;
 mod row;
 mod subject;
 #[cfg(test)]
@@ -43,6 +44,7 @@ pub use change::Change;
 pub use export::{command, csv};
 pub use knobs::Knob;
 pub use measures::{Measure, Unit};
+pub use report::Report;
 pub use row::{Row, best_row, highest_percentile, seeds_for};
 pub use subject::Subject;
 
@@ -105,12 +107,17 @@ pub fn run(
     trace: Option<&Arc<Trace>>,
 ) -> Result<Run, ScenarioError> {
     let mut world = World::new(scenario, trace, Recording::Off)?;
-    Ok(run_world(subject, &mut world))
+    world.keep_operations(0);
+    Ok(run_world(subject, &mut world, &mut |_| {}))
 }
 
-fn run_world(subject: Subject, world: &mut World) -> Run {
+/// Like [`run`], for a world that has not started. It shows the world to `observe` after every event.
+pub fn run_world(subject: Subject, world: &mut World, observe: &mut dyn FnMut(&World)) -> Run {
     let mut meter = meters::attach(subject, world);
-    let overview = run_to_the_end(world, &mut |world| meter.observe(world));
+    let overview = run_to_the_end(world, &mut |world| {
+        meter.observe(world);
+        observe(world);
+    });
     let meters::Reading { mut values, period } = meter.read(world);
     let mut period = period.unwrap_or_default();
     if let Some(finding) = &overview.finding {

@@ -48,6 +48,23 @@ impl Subject {
         Self::ALL.into_iter().find(|subject| subject.slug() == slug)
     }
 
+    /// Returns the subject that the setting at this path affects most.
+    pub fn of_setting(path: &str) -> Self {
+        let sections = [
+            ("/sets/prune", Self::Tombstones),
+            ("/sets/fence_after", Self::Tombstones),
+            ("/workload/replacements", Self::Tombstones),
+            ("/workload/elements", Self::Tombstones),
+            ("/workload/set_", Self::Merges),
+            ("/sets", Self::Merges),
+            ("/autoscale", Self::Scaling),
+            ("/service", Self::Scaling),
+            ("/load", Self::Scaling),
+        ];
+        let found = sections.iter().find(|(start, _)| path.starts_with(start));
+        found.map_or(Self::Elections, |(_, subject)| *subject)
+    }
+
     /// Returns the subject's title.
     pub const fn title(self) -> &'static str {
         match self {

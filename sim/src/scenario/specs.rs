@@ -29,7 +29,7 @@ macro_rules! settings {
     };
 }
 
-/// Omits a setting that earlier releases do not know while it is unused, so that they still read the scenario.
+/// Omits an optional setting while it is unused, so that the JSON and the link of a scenario without it stay the same.
 fn is_zero<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }

@@ -35,6 +35,31 @@ test("the digest of the fixed run is the same here as natively", () => {
   assert.equal(simulation.digest, recorded("bad-network/digest").toString(16).padStart(16, "0"));
 });
 
+test("the measurements of a seed are the same here as natively", () => {
+  for (const question of ["agreement", "absent-node", "failover", "spike"]) {
+    const options = { firstSeed: 7, seeds: 1, set: { "/network/loss_permille": "10%" } };
+    const values = Object.entries(Simulation.measure(question, options).runs[0].values);
+    assert.ok(values.length >= 2);
+    for (const [name, value] of values) assert.equal(BigInt(Math.round(value * 1e6)), recorded(`measure/${name}`), name);
+  }
+});
+
+test("a measured run can be watched, and one that never recovers is the worst", () => {
+  const { scenario, measures, runs } = Simulation.measure(quiet(), { subject: "elections", seeds: 2 });
+  assert.equal(measures.failover_s.p99, undefined);
+  const simulation = new Simulation({ ...scenario, seed: runs[1].seed });
+  simulation.run(runs[1].watch_from);
+  const { leader } = simulation.snapshot();
+  simulation.run(runs[1].watch_until);
+  assert.ok(leader !== null && ![null, leader].includes(simulation.snapshot().leader));
+
+  const lost = Simulation.measure("failover", { seeds: 1, set: { "/network/loss_permille": 1000 } });
+  assert.equal(lost.measures.failover_s.worst, Infinity);
+  assert.match(refusal(() => Simulation.measure("five-nodes")).message, /options.subject must be one of merges/);
+  assert.match(refusal(() => Simulation.measure("failover", { seeds: 0 })).message, /from 1 to 100000/);
+  assert.equal(refusal(() => Simulation.measure("failover", { set: { "/voters": "2s" } })).code, "bad-scenario");
+});
+
 test("an action can name the leader, and later the same node", () => {
   const simulation = new Simulation("five-nodes");
   simulation.run(5e6);

@@ -26,7 +26,7 @@ pub(super) fn scenario(value: &JsValue) -> Result<Scenario, QuorateError> {
     if text.trim_start().starts_with('{') {
         return Ok(Scenario::parse(&text)?);
     }
-    let presets = presets::all();
+    let presets = [presets::all(), presets::questions()].concat();
     let known: Vec<&str> = presets.iter().map(|preset| preset.slug).collect();
     let preset = presets.iter().find(|preset| preset.slug == text);
     preset.map(|preset| preset.scenario.clone()).ok_or_else(|| {

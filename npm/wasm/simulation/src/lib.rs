@@ -4,6 +4,7 @@
 //! here, so that a scenario of the page, of the command line and of a script are the same text.
 
 mod input;
+mod measure;
 
 use quorate_base::Micros;
 use quorate_sim::{Lab, Scenario, presets};
@@ -19,7 +20,7 @@ use quorate_wasm::plain::plain;
 #[wasm_bindgen(typescript_custom_section)]
 const IMPORTED_TYPES: &str = r#"
 import type {
-  Action, Focus, Preset, Progress, Scenario, Snapshot, TraceFile,
+  Action, Focus, MeasureOptions, Measurements, Preset, Progress, Scenario, Snapshot, TraceFile,
 } from "./simulation-types.js";
 "#;
 
@@ -112,8 +113,17 @@ impl Simulation {
     /// Returns the built-in scenarios.
     #[wasm_bindgen(unchecked_return_type = "Preset[]")]
     pub fn presets() -> Result<JsValue, QuorateError> {
-        let presets: Vec<Preset> = presets::all().into_iter().map(Preset::from).collect();
-        plain(&presets)
+        let presets = presets::all().into_iter().chain(presets::questions());
+        plain(&presets.map(Preset::from).collect::<Vec<_>>())
+    }
+
+    /// Runs a scenario with many seeds, and measures a failover, a spike, an absence or the time to agree.
+    #[wasm_bindgen(unchecked_return_type = "Measurements")]
+    pub fn measure(
+        #[wasm_bindgen(unchecked_param_type = "Scenario | string")] scenario: &JsValue,
+        #[wasm_bindgen(unchecked_optional_param_type = "MeasureOptions")] options: &JsValue,
+    ) -> Result<JsValue, QuorateError> {
+        measure::measure(scenario, options)
     }
 }
 

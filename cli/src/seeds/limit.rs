@@ -1,0 +1,118 @@
+//! `--limit`: a bound on a statistic that every row must keep.
+
+use quorate_sim::measure::{Measure, Row, Subject, seeds_for};
+
+use super::table::label;
+
+/// The highest acceptable value of one statistic of one measure.
+pub(super) struct Limit {
+    measure: Measure,
+    /// The percentile, or `None` for the [typical](Row::typical) value.
+    percent: Option<u32>,
+    most: f64,
+    /// The measure and the statistic, in words.
+    title: String,
+}
+
+impl Limit {
+    /// Returns the subject of the measure that a limit names, if it names one.
+    pub(super) fn subject(text: &str) -> Option<Subject> {
+        let name = text.split(['.', '=']).next()?;
+        let has_it = |subject: &Subject| find(*subject, name).is_some();
+        Subject::ALL.into_iter().find(has_it)
+    }
+
+    /// Reads `STATISTIC=VALUE`, `MEASURE=VALUE` or `MEASURE.STATISTIC=VALUE`.
+    pub(super) fn read(text: &str, subject: Subject, seeds: u64) -> Result<Self, String> {
+        let (name, value) = text
+            .split_once('=')
+            .ok_or("expected STATISTIC=VALUE, such as p99=2s")?;
+        let (measure, statistic) = match (name.split_once('.'), find(subject, name)) {
+            (Some((measure, statistic)), _) => (find(subject, measure), Some(statistic)),
+            (None, Some(measure)) => (Some(measure), None),
+            (None, None) => (Some(subject.measures()[0]), Some(name)),
+        };
+        let unknown = || {
+            let names: Vec<&str> = subject
+                .measures()
+                .iter()
+                .map(|measure| measure.name())
+                .collect();
+            format!(
+                "expected median, worst or a percentile such as p99, or one of the measures {}, or MEASURE.STATISTIC",
+                names.join(", ")
+            )
+        };
+        let measure = measure.ok_or_else(unknown)?;
+        let percent = statistic
+            .map(|name| percent(name).ok_or_else(unknown))
+            .transpose()?;
+        let needed = percent.map_or(1, seeds_for) as u64;
+        if seeds < needed {
+            return Err(format!(
+                "this percentile needs at least {needed} seeds; raise --seeds"
+            ));
+        }
+        let title = measure.title().to_lowercase();
+        let most = measure.parse(value).ok_or_else(|| {
+            format!("`{value}` is not a value for {title}; write a number, with a unit such as 2s or 10MB if it has one")
+        })?;
+        Ok(Self {
+            measure,
+            percent,
+            most,
+            title: statistic.map_or(title.clone(), |statistic| format!("{statistic} {title}")),
+        })
+    }
+
+    /// Describes each row that exceeds the limit.
+    pub(super) fn exceeded(&self, rows: &[Row]) -> Vec<String> {
+        let Self {
+            measure,
+            percent,
+            most,
+            title,
+        } = self;
+        let describe = |row: &Row| {
+            let value = match percent {
+                Some(percent) => row.percentile(*measure, *percent),
+                None => row.typical(*measure),
+            };
+            let value = measure.format(value.filter(|value| value > most)?);
+            let place = if row.changes().is_empty() {
+                String::new()
+            } else {
+                format!(" with {}", label(row))
+            };
+            Some(format!(
+                "{title}{place}: {value}, above {}",
+                measure.format(*most)
+            ))
+        };
+        rows.iter().filter_map(describe).collect()
+    }
+
+    /// Prints the verdict, if there are limits.
+    pub(super) fn print(limits: &[Self], exceeded: &[String]) {
+        if !limits.is_empty() && exceeded.is_empty() {
+            println!("limits        kept");
+        }
+        for text in exceeded {
+            println!("OVER LIMIT    {text}");
+        }
+    }
+}
+
+fn find(subject: Subject, name: &str) -> Option<Measure> {
+    let mut measures = subject.measures().iter().copied();
+    measures.find(|measure| measure.name() == name)
+}
+
+fn percent(statistic: &str) -> Option<u32> {
+    match statistic {
+        "median" => Some(50),
+        "worst" => Some(100),
+        _ => (statistic.strip_prefix('p')?.parse().ok())
+            .filter(|percent| (50..100).contains(percent)),
+    }
+}

@@ -1,0 +1,200 @@
+//! `quorate run --seeds`: runs many seeds in parallel for each value of a setting, and reports the worst cases.
+
+mod case;
+mod limit;
+mod overview;
+mod question;
+mod table;
+
+use std::ops::RangeInclusive;
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::sync::{Arc, Mutex};
+use std::thread;
+use std::time::Duration;
+
+use quorate_sim::measure::{Row, Run, best_row, csv, run_world};
+use quorate_sim::seeds::{Measurement, measure};
+use quorate_sim::{Mutant, Recording, Scenario, ScenarioError, World};
+use quorate_traces::Trace;
+use serde_json::{Value, json};
+
+pub(crate) use question::{Question, QuestionArguments};
+
+use crate::failure::Failure;
+use crate::output::count;
+use crate::progress::Progress;
+use crate::summary::seconds;
+use crate::{atomic, interrupt};
+use case::Case;
+use limit::Limit;
+
+/// A question, and the seeds to run it with.
+pub(crate) struct Sweep<'a> {
+    pub(crate) question: Question<'a>,
+    pub(crate) trace: Option<&'a Arc<Trace>>,
+    pub(crate) seeds: RangeInclusive<u64>,
+}
+
+/// The result of one run.
+enum Outcome {
+    Checked(Measurement),
+    Measured(Run),
+}
+
+impl Sweep<'_> {
+    /// Runs the seeds on `jobs` threads and prints the report. Ctrl-C reports the seeds that have finished.
+    pub(crate) fn run(&self, jobs: usize, as_json: bool) -> Result<ExitCode, Failure> {
+        let limits = self.question.limits(self.total())?;
+        let mut cases = self.question.cases()?;
+        self.run_all(&mut cases, jobs)?;
+        let rows: Vec<Row> = cases
+            .iter_mut()
+            .filter_map(|case| case.row.take())
+            .collect();
+        let exceeded: Vec<String> = limits
+            .iter()
+            .flat_map(|limit| limit.exceeded(&rows))
+            .collect();
+        if as_json {
+            println!("{}", self.to_json(&cases, &rows, &exceeded));
+        } else {
+            self.print(&cases, &rows);
+            if finished(&cases) == self.total() {
+                Limit::print(&limits, &exceeded);
+            }
+        }
+        if let Some(path) = self.question.csv() {
+            atomic::write(path, &csv(&rows))?;
+        }
+        let is_violated = |case: &Case| !case.summary.violations().is_empty();
+        Ok(if cases.iter().any(is_violated) {
+            ExitCode::from(1)
+        } else if finished(&cases) < self.total() {
+            ExitCode::from(2)
+        } else {
+            ExitCode::from(u8::from(!exceeded.is_empty()))
+        })
+    }
+
+    fn total(&self) -> u64 {
+        self.seeds.end() - self.seeds.start() + 1
+    }
+
+    fn run_all(&self, cases: &mut [Case], jobs: usize) -> Result<(), Failure> {
+        interrupt::listen();
+        let scenarios: Vec<Scenario> = cases.iter().map(|case| case.scenario.clone()).collect();
+        // The cases advance side by side, so that they can be compared after Ctrl-C.
+        let indices = 0..scenarios.len();
+        let runs =
+            (self.seeds.clone()).flat_map(|seed| indices.clone().map(move |index| (index, seed)));
+        let threads = runs.clone().take(jobs).count();
+        let queue = Mutex::new(runs);
+        let next = || queue.lock().ok()?.next().filter(|_| !interrupt::happened());
+        let progress = Progress::new("{bar:32} {percent:>3} % {msg}, {eta} left", "of the runs");
+        let lengths = scenarios.iter().map(|scenario| scenario.until.as_secs());
+        let total_seconds = lengths.sum::<u64>().saturating_mul(self.total());
+        let simulated = AtomicU64::new(0);
+        thread::scope(|scope| {
+            let (sender, receiver) = channel();
+            for _ in 0..threads {
+                let (sender, scenarios, simulated) = (sender.clone(), &scenarios, &simulated);
+                scope.spawn(move || {
+                    while let Some((index, seed)) = next() {
+                        let scenario = Scenario {
+                            seed,
+                            ..scenarios[index].clone()
+                        };
+                        if sender
+                            .send((index, self.run_one(scenario, simulated)))
+                            .is_err()
+                        {
+                            break;
+                        }
+                    }
+                });
+            }
+            drop(sender);
+            loop {
+                match receiver.recv_timeout(Duration::from_secs(1)) {
+                    Ok((index, outcome)) => cases[index].add(outcome.map_err(Failure::SetUp)?),
+                    Err(RecvTimeoutError::Timeout) => {}
+                    Err(RecvTimeoutError::Disconnected) => return Ok(()),
+                }
+                progress.show(simulated.load(Ordering::Relaxed), total_seconds);
+            }
+        })
+    }
+
+    /// Runs one seed, and adds its seconds to `simulated`.
+    fn run_one(&self, scenario: Scenario, simulated: &AtomicU64) -> Result<Outcome, ScenarioError> {
+        let end = scenario.until.as_secs();
+        let mut counted = 0;
+        let mut advance = |to: u64| {
+            if to > counted {
+                simulated.fetch_add(to - counted, Ordering::Relaxed);
+                counted = to;
+            }
+        };
+        let outcome = if let Some(subject) = self.question.subject {
+            let mut world = World::new(scenario, self.trace, Recording::Off)?;
+            world.keep_operations(0);
+            let observe = &mut |world: &World| advance(world.now().as_secs());
+            Outcome::Measured(run_world(subject, &mut world, observe))
+        } else {
+            Outcome::Checked(measure(scenario, self.trace, Mutant::NONE)?)
+        };
+        advance(end);
+        Ok(outcome)
+    }
+
+    fn print(&self, cases: &[Case], rows: &[Row]) {
+        let Scenario { name, until, .. } = &cases[0].scenario;
+        let (first, last) = (self.seeds.start(), self.seeds.end());
+        let is_as_long = |case: &Case| case.scenario.until == *until;
+        let length = if cases.iter().all(is_as_long) {
+            format!(", {until} s each")
+        } else {
+            String::new()
+        };
+        println!("scenario      {name}, seeds {first} to {last}{length}");
+        self.question.print();
+        if finished(cases) < self.total() {
+            println!("interrupted   after {}", count(finished(cases), "seed"));
+        }
+        overview::print_findings(cases);
+        if rows.is_empty() {
+            overview::print_times(&cases[0]);
+        } else {
+            table::print(cases, rows);
+        }
+    }
+
+    fn to_json(&self, cases: &[Case], rows: &[Row], exceeded: &[String]) -> Value {
+        let mut report = json!({
+            "scenario": cases[0].scenario.name,
+            "first_seed": self.seeds.start(),
+            "seeds": self.total(),
+            "finished": finished(cases),
+            "simulated_s": seconds(cases[0].scenario.until),
+        });
+        for (name, value) in overview::fields(cases) {
+            report[name] = value;
+        }
+        if let Some(subject) = self.question.subject {
+            let row_json = |(case, row)| table::row_json(case, row);
+            report["subject"] = subject.name().into();
+            report["rows"] = cases.iter().zip(rows).map(row_json).collect();
+            report["best_row"] = best_row(rows).into();
+            report["exceeded_limits"] = exceeded.into();
+        }
+        report
+    }
+}
+
+/// Returns how many seeds have finished in every case.
+fn finished(cases: &[Case]) -> u64 {
+    let counts = cases.iter().map(|case| case.summary.measurements().len());
+    counts.min().unwrap_or(0) as u64
+}

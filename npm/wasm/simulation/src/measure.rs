@@ -1,0 +1,91 @@
+//! `Simulation.measure`: one scenario with many seeds.
+
+use quorate_sim::Scenario;
+use quorate_sim::measure::{Change, Report, Row, Subject, run};
+use serde::Serialize;
+use wasm_bindgen::JsValue;
+
+use quorate_wasm::argument::{self, Fields, shown};
+use quorate_wasm::error::QuorateError;
+use quorate_wasm::json::stringify;
+use quorate_wasm::plain::plain;
+
+use crate::input;
+
+/// The most seeds of one call, which nothing can interrupt.
+const MAX_SEEDS: u64 = 100_000;
+
+#[derive(Serialize)]
+struct Measurements {
+    subject: &'static str,
+    scenario: Scenario,
+    #[serde(flatten)]
+    report: Report,
+}
+
+pub(super) fn measure(source: &JsValue, options: &JsValue) -> Result<JsValue, QuorateError> {
+    let known = ["subject", "seeds", "firstSeed", "set", "trace"];
+    let fields = (!options.is_undefined())
+        .then(|| Fields::of(options, "options", &known))
+        .transpose()?;
+    let option = |name| fields.map_or(Ok(JsValue::UNDEFINED), |fields| fields.get(name));
+    let mut base = input::scenario(source)?;
+    let trace = option("trace")?;
+    let trace = (!trace.is_undefined())
+        .then(|| input::trace(&trace, &mut base))
+        .transpose()?;
+    let subject = subject(source, &option("subject")?)?;
+    let first = argument::optional_whole(&option("firstSeed")?, "options.firstSeed")?.unwrap_or(1);
+    let seeds = argument::optional_whole(&option("seeds")?, "options.seeds")?;
+    let seeds = seeds.unwrap_or(subject.seeds());
+    if !(1..=MAX_SEEDS).contains(&seeds) {
+        let what = format!("options.seeds must be from 1 to {MAX_SEEDS}");
+        return Err(QuorateError::bad_argument(what));
+    }
+    let scenario = subject.prepare(&base, &changes(&option("set")?)?)?;
+    let mut row = Row::new(subject, Vec::new());
+    for seed in first..first + seeds {
+        let seeded = Scenario {
+            seed,
+            ..scenario.clone()
+        };
+        row.add(run(subject, seeded, trace.as_ref())?);
+    }
+    plain(&Measurements {
+        subject: subject.name(),
+        scenario,
+        report: row.report(),
+    })
+}
+
+/// Reads the subject, or takes that of the built-in question that `source` names.
+fn subject(source: &JsValue, name: &JsValue) -> Result<Subject, QuorateError> {
+    let subject = if name.is_undefined() {
+        source.as_string().and_then(|slug| Subject::of_slug(&slug))
+    } else {
+        name.as_string().and_then(|name| Subject::named(&name))
+    };
+    subject.ok_or_else(|| {
+        let (names, found) = (Subject::ALL.map(Subject::name).join(", "), shown(name));
+        QuorateError::bad_argument(format!(
+            "options.subject must be one of {names}, not {found}"
+        ))
+    })
+}
+
+fn changes(set: &JsValue) -> Result<Vec<Change>, QuorateError> {
+    const NAME: &str = "options.set";
+    let mut changes = Vec::new();
+    if set.is_undefined() {
+        return Ok(changes);
+    }
+    for path in argument::keys(set, NAME)? {
+        let value = argument::property(set, NAME, &path)?;
+        let text = match value.as_string() {
+            Some(text) => text,
+            None => stringify(&value, NAME).map_err(QuorateError::bad_argument)?,
+        };
+        changes.push(Change::new(&path, &text));
+    }
+    Ok(changes)
+}

@@ -1,0 +1,98 @@
+//! The statistics of rows with chosen values, and their exports.
+
+use quorate_base::Micros;
+
+use crate::measure::Measure::{Failover, NeedlessElections, Overload};
+use crate::measure::{
+    Change, Measure, Row, Run, Subject, best_row, command, csv, highest_percentile,
+};
+use crate::seeds::{Measurement, Period};
+
+const NEVER: f64 = f64::INFINITY;
+
+/// A row whose seeds, from 1, have these values for the failover and for needless elections.
+fn row(values: impl IntoIterator<Item = impl Into<f64>>) -> Row {
+    let mut row = Row::new(Subject::Elections, vec![Change::new("/name", "=a,\"b\"")]);
+    for (value, seed) in values.into_iter().map(Into::into).zip(1..) {
+        row.add(Run {
+            overview: Measurement {
+                seed,
+                finding: None,
+                time_without_leader: Micros::ZERO,
+                longest_without_leader: Period::default(),
+                longest_divergence: Period::default(),
+            },
+            values: vec![value, value, 0.25],
+            watch_from: Micros::ZERO,
+            watch_until: Micros::ZERO,
+        });
+    }
+    row
+}
+
+#[test]
+fn a_percentile_needs_a_run_above_it() {
+    assert_eq!(row(1..=200).percentile(Failover, 99), Some(198.0));
+    assert_eq!(row(1..=100).percentile(Failover, 99), Some(99.0));
+    assert_eq!(row(1..=99).percentile(Failover, 99), None);
+    assert_eq!(row([4, 1, 3, 2]).median(Failover), Some(2.0));
+    assert_eq!(row([1]).median(Overload), None);
+    assert_eq!(
+        [9, 10, 19, 20, 99, 100].map(highest_percentile),
+        [50, 90, 90, 95, 95, 99]
+    );
+    assert_eq!(row([0, 0, 0, 100]).typical(NeedlessElections), Some(25.0));
+}
+
+#[test]
+fn runs_that_never_recover_are_the_worst() {
+    let row = row([1.0, NEVER, NEVER]);
+    assert_eq!((row.median(Failover), row.unrecovered()), (Some(NEVER), 2));
+    assert_eq!(row.worst(Failover).map(Run::seed), Some(2));
+}
+
+#[test]
+fn a_row_is_best_only_by_more_than_the_noise() {
+    assert_eq!(best_row(&[row([5, 6]), row([2, 3])]), Some(1));
+    assert_eq!(best_row(&[row([5, 6]), row([2, 6])]), None);
+    assert_eq!(best_row(&[row([5, 9]), row([2, 3])]), None);
+    assert_eq!(best_row(&[row([2, 2]), row([2, 2]), row([9, 9])]), None);
+    assert_eq!(best_row(&[row([5]), row([2])]), None);
+    assert_eq!(best_row(&[row([NEVER; 2]), row([2, 3])]), Some(1));
+    assert_eq!(best_row(&[row([NEVER; 2]), row([NEVER; 2])]), None);
+}
+
+#[test]
+fn values_are_formatted_and_read_with_their_units() {
+    let texts = [0.0, 0.14, 0.9996, 2.5, 120.0, NEVER].map(|value| Failover.format(value));
+    assert_eq!(
+        texts,
+        ["0 s", "140 ms", "1.00 s", "2.50 s", "120 s", "never"]
+    );
+    assert_eq!(Measure::Tombstones.format(1_080_000.0), "1,080,000");
+    assert_eq!(Measure::Memory.format(12_345.0), "12.3 kB");
+    assert_eq!(Measure::Memory.parse("1.5MB"), Some(1.5e6));
+    assert_eq!(
+        ["400ms", "2", "2MB", "NaN"].map(|text| Failover.parse(text)),
+        [Some(0.4), Some(2.0), None, None]
+    );
+}
+
+#[test]
+fn text_stays_text_in_a_spreadsheet_and_in_a_shell() {
+    let expected = "/name,seed,failover_s,needless_elections_per_h,commit_latency_s,invariant\n\
+        \"'=a,\"\"b\"\"\",1,1.5,1.5,0.25,\n\"'=a,\"\"b\"\"\",2,inf,inf,0.25,\n";
+    assert_eq!(csv(&[row([1.5, NEVER])]), expected);
+    let compared = [Change::new("/name", "a,b"), Change::new("/name", "$c")];
+    assert_eq!(
+        command(
+            Subject::Merges,
+            Some("it's.json"),
+            &[Change::new("/voters", "3")],
+            &compared,
+            9
+        ),
+        r#"quorate run 'it'\''s.json' --measure merges --seeds 9 --set /voters=3 --sweep '/name=["a,b","$c"]'"#
+    );
+    assert_eq!(Change::sweep(r#"/name=["a,b","$c"]"#).unwrap(), compared);
+}
