@@ -6,7 +6,7 @@ import type { Scenario as WrittenScenario, ThresholdStrategy } from "./scenario-
 import type { TraceFile as RecordedLoad } from "./autoscale/autoscale-types.js";
 import type { Micros, Version } from "./types.js";
 
-export type { Action, DiskSettings, LinkSettings, Load, ThresholdStrategy } from "./scenario-types.js";
+export type { Action, DiskSettings, LinkSettings, Load, Region, ThresholdStrategy } from "./scenario-types.js";
 export type { Micros, Version };
 
 /** The description of a run. The laboratory and the CLI use the same format. */

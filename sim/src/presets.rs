@@ -76,7 +76,7 @@ pub fn all() -> Vec<Preset> {
 pub fn questions() -> Vec<Preset> {
     let of = |subject: Subject| Preset {
         slug: subject.slug(),
-        title: subject.question(),
+        title: subject.scenario_title(),
         about: subject.about(),
         scenario: subject.scenario(),
     };

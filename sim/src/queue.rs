@@ -35,7 +35,7 @@ pub(crate) enum Event {
     ClientOperation,
     /// A client's request times out.
     ClientTimer(Attempt),
-    /// The workload replaces the oldest element of the set.
+    /// The workload replaces an element of the set.
     Replacement,
     /// A user changes a set.
     SetOperation,

@@ -69,7 +69,7 @@ pub(super) const TOMBSTONES: &[Knob] = &[
     Knob::new(
         "Tombstone limit",
         "/sets/prune/max_tombstones",
-        &["25", "50", "200"],
+        &["20", "50", "200"],
     ),
     Knob::new(
         "Time of the return",
@@ -79,7 +79,7 @@ pub(super) const TOMBSTONES: &[Knob] = &[
     Knob::new(
         "Replacements",
         "/workload/replacements_per_second_milli",
-        &["1/s", "3/s", "6/s"],
+        &["1/s", "2/s", "4/s"],
     ),
 ];
 

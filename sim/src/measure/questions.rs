@@ -20,7 +20,7 @@ pub(super) fn built_in(subject: Subject) -> Scenario {
         Subject::Merges | Subject::Elections => 5,
         Subject::Tombstones | Subject::Scaling => 3,
     };
-    let mut scenario = Scenario::quiet(subject.question(), voters);
+    let mut scenario = Scenario::quiet(subject.scenario_title(), voters);
     scenario.raft.heartbeat_interval = Micros::from_secs(1);
     scenario.raft.election_timeout = Micros::from_secs(3);
     scenario.workload.client_operations_per_second_milli = 0;
@@ -39,8 +39,8 @@ pub(super) fn built_in(subject: Subject) -> Scenario {
 
 /// Makes causal stability the only reason to prune, so that a comparison can add the other reasons one at a time.
 fn keep_tombstones(scenario: &mut Scenario) {
-    scenario.workload.elements = 300;
-    scenario.workload.replacements_per_second_milli = 3_000;
+    scenario.workload.elements = 200;
+    scenario.workload.replacements_per_second_milli = 2_000;
     let sets = &mut scenario.sets;
     sets.sync_interval = Micros::from_secs(1);
     // The other replicas stop waiting for a fenced one.
@@ -105,7 +105,8 @@ pub(super) fn pose(subject: Subject, mut scenario: Scenario) -> Scenario {
                     .max(Micros(scenario.sets.sync_interval.0.saturating_mul(10)))
         }
         Subject::Tombstones => {
-            let (at, node) = (not_before(5), NodeId(scenario.voters.into()).into());
+            // Every cluster has this node, also after a change of `voters`.
+            let (at, node) = (not_before(5), NodeId(3).into());
             add(at, Action::Crash { node });
             add(at + Micros::from_secs(40), Action::Restart { node });
             at + Micros::from_secs(55)

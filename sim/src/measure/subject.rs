@@ -95,6 +95,16 @@ impl Subject {
         }
     }
 
+    /// Returns the title of the built-in scenario.
+    pub(crate) const fn scenario_title(self) -> &'static str {
+        match self {
+            Self::Merges => "Edits on a lossy network",
+            Self::Tombstones => "An absent node",
+            Self::Elections => "Failover in three regions",
+            Self::Scaling => "A spike of load",
+        }
+    }
+
     /// Describes the built-in scenario.
     pub(crate) const fn about(self) -> &'static str {
         match self {

@@ -257,7 +257,7 @@ settings! {
         /// The share of set operations that write a last-writer-wins register instead, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub registers_permille: u32 = 0,
-        /// The rate at which the set's oldest element is removed and a new one added. 1000 means one per second.
+        /// The rate at which a random element of the set is removed and a new one added. 1000 means one per second.
         /// Above zero, the set starts with `elements` elements. The running node with the lowest ID makes these edits.
         #[serde(skip_serializing_if = "is_zero")]
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::REPLACEMENTS), extend("default" = 0)))]

@@ -57,6 +57,11 @@ impl Clients {
         NodeId(1 + self.random.below(self.voters))
     }
 
+    /// Picks an index below `len` at random.
+    pub(super) fn draw_index(&mut self, len: usize) -> usize {
+        self.random.index(len)
+    }
+
     /// Schedules the next client operation, cart edit or replacement, after a random gap of at most twice the mean.
     /// Schedules nothing if the rate is zero or the workload has ended by then.
     pub(super) fn schedule(&mut self, env: &mut Environment, event: Event) {

@@ -61,6 +61,7 @@ use nodes::Nodes;
 use platform::Platform;
 use progress::Progress;
 use random_faults::{RandomFaults, draw_drift};
+use replacements::Elements;
 use writes::Writes;
 
 /// A deterministic simulation of a cluster: its nodes, network, disks, clients and event queue.
@@ -89,8 +90,7 @@ pub struct World {
     pub(crate) platform: Platform,
     actions: ActionList,
     writes: Writes,
-    /// How many elements of the set the workload has replaced.
-    replaced: u64,
+    elements: Elements,
     random_faults: RandomFaults,
     activity: Activity,
     progress: Progress,
@@ -145,7 +145,7 @@ impl World {
             platform: Platform::new(load),
             actions: ActionList::new(scenario.actions.clone()),
             writes: Writes::default(),
-            replaced: 0,
+            elements: Elements::default(),
             random_faults: RandomFaults::new(seeds.next_u64()),
             activity: Activity::default(),
             progress: Progress::new(&scenario),
