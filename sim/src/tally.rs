@@ -1,6 +1,6 @@
 //! The edits and the traffic of the replicated set, for [`measure`](crate::measure).
 //!
-//! A tally never influences the run. Only a measured run keeps one, because the size of a message takes time to compute.
+//! A tally never influences the run. Only a measured run keeps one, because a message's size takes time to compute.
 
 use std::collections::BTreeMap;
 

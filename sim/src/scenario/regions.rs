@@ -20,10 +20,14 @@ pub struct Region {
     /// The nodes in this region. A node that no region lists is placed by its ID: n1 in the first region, n2 in the
     /// second, and so on in turn.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "schema", schemars(extend("items" = { "type": "integer", "format": "node" })))]
     pub nodes: Vec<NodeId>,
     /// The one-way delay to other regions by name, in microseconds. It applies in both directions, so give it once for
     /// each pair.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[cfg_attr(feature = "schema", schemars(extend(
+        "additionalProperties" = { "type": "integer", "format": "micros", "maximum": SPAN.end().0 }
+    )))]
     pub delay_to: BTreeMap<String, Micros>,
 }
 

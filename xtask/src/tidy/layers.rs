@@ -8,7 +8,10 @@ use super::tree::{SourceFile, Tree};
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
 const LAYERS: [(&str, &str); 18] = [
-    ("cli/src", "decide inspect prometheus scale fuzz mutants"),
+    (
+        "cli/src",
+        "decide inspect prometheus scale seeds fuzz mutants",
+    ),
     ("client/src", "shared.rs disk net document.rs"),
     ("core/autoscale/src", "guard policy controller"),
     (
@@ -34,7 +37,7 @@ const LAYERS: [(&str, &str); 18] = [
     ("advisor/core/src", "comparison sweep study report"),
     (
         "sim/src",
-        "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab presets fuzz shrink mutation",
+        "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab measure presets fuzz shrink mutation",
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("tags/src", "json http commands"),

@@ -40,7 +40,9 @@ test("the measurements of a seed are the same here as natively", () => {
     const options = { firstSeed: 7, seeds: 1, set: { "/network/loss_permille": "10%" } };
     const values = Object.entries(Simulation.measure(question, options).runs[0].values);
     assert.ok(values.length >= 2);
-    for (const [name, value] of values) assert.equal(BigInt(Math.round(value * 1e6)), recorded(`measure/${name}`), name);
+    for (const [name, value] of values) {
+      assert.equal(BigInt(Math.round(value * 1e6)), recorded(`measure/${name}`), name);
+    }
   }
 });
 
