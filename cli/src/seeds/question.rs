@@ -23,14 +23,14 @@ pub(crate) struct QuestionArguments {
     /// [default: that of a built-in question, or of the swept setting]
     #[arg(long, value_name = "SUBJECT", value_parser = subjects())]
     measure: Option<Subject>,
-    /// Change a setting of the scenario, such as /network/loss_permille=5%. Can be repeated.
+    /// Change a setting of the scenario, such as `/network/loss_permille=5%`. Can be repeated.
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<Change>,
-    /// Print a row for each value of a setting, given as a list (/raft/election_timeout=400ms,1s) or a range with a
-    /// step (/voters=3..7/2). Can be repeated.
+    /// Print a row for each value of a setting, given as a list (`/raft/election_timeout=400ms,1s`) or a range with a
+    /// step (`/voters=3..7/2`). Can be repeated.
     #[arg(long, value_name = "PATH=VALUES", group = "many", value_parser = swept)]
     sweep: Vec<Swept>,
-    /// Exit with 1 if a row exceeds this limit, such as p99=2s or commit_latency_s.worst=300ms. Can be repeated.
+    /// Exit with 1 if a row exceeds this limit, such as `p99=2s` or `commit_latency_s.worst=300ms`. Can be repeated.
     #[arg(long, value_name = "STATISTIC=VALUE", group = "many")]
     limit: Vec<String>,
     /// Write the measurements of each run to this CSV file.

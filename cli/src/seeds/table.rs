@@ -22,7 +22,7 @@ pub(super) fn print(cases: &[Case], rows: &[Row]) {
                 label(&rows[best])
             ),
             None if seeds < 2 => {
-                println!("lowest        unknown: one seed does not show the noise")
+                println!("lowest        unknown: one seed does not show the noise");
             }
             None => println!(
                 "lowest        a tie: no {statistic} leads by more than the noise between the seeds"
