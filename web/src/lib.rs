@@ -1,10 +1,11 @@
-//! The dashboard and the laboratory: two pages that run a simulated cluster of the Quorate kernel.
+//! The dashboard, the laboratory and Measure: three pages that run a simulated cluster of the Quorate kernel.
 //!
-//! One WebAssembly module serves both. It only draws: the simulation runs in a worker, and is in [`quorate_engine`].
+//! One WebAssembly module serves all. It only draws: the simulation runs in a worker, and is in [`quorate_engine`].
 //!
 //! - `dashboard` is the first screen of `index.html`.
 //! - `lab` is the laboratory, `lab.html`.
-//! - [`shared`] has what both use. The workbench uses it too.
+//! - `measure` compares many runs, in `measure.html`.
+//! - [`shared`] has what they share. The workbench uses it too.
 
 #![allow(
     unreachable_pub,
@@ -17,6 +18,7 @@ extern crate quorate_testing;
 
 mod dashboard;
 mod lab;
+mod measure;
 pub mod shared;
 
 use quorate_engine::{
@@ -35,6 +37,7 @@ pub fn start() {
         };
         match dashboard::root() {
             Some(root) => dashboard::start(&engine, &root),
+            None if measure::is_this_page() => measure::start(&engine),
             None => lab::start(&engine),
         }
     });

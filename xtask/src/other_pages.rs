@@ -1,4 +1,4 @@
-//! Builds the pages that trunk does not: the laboratory, the three devices and the workbench.
+//! Builds the pages that trunk does not: the laboratory, Measure, the three devices and the workbench.
 
 use std::fs;
 use std::path::Path;
@@ -29,13 +29,21 @@ struct Module {
     level: &'static str,
 }
 
-/// The laboratory loads the dashboard's modules, so it has none of its own.
-pub(crate) const LABORATORY: Page = Page {
-    folder: "web/src/lab",
-    name: "lab.html",
-    scripts: &["after-start.js"],
-    module: None,
-};
+/// The pages that load the dashboard's modules, and have none of their own.
+pub(crate) const WITHOUT_MODULES: [Page; 2] = [
+    Page {
+        folder: "web/src/lab",
+        name: "lab.html",
+        scripts: &["after-start.js"],
+        module: None,
+    },
+    Page {
+        folder: "web/src/measure",
+        name: "measure.html",
+        scripts: &[],
+        module: None,
+    },
+];
 
 /// The pages that take a while to build, in the order of their builds.
 pub(crate) const WITH_MODULES: [Page; 2] = [

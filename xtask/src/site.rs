@@ -1,5 +1,5 @@
-//! Completes the site after trunk has built the dashboard: the laboratory, the three devices, the workbench and the
-//! manual.
+//! Completes the site after trunk has built the dashboard: the laboratory, Measure, the three devices, the workbench
+//! and the manual.
 //!
 //! Their modules are not linked in `index.html`, because trunk serves nothing until all linked modules are built.
 
@@ -11,7 +11,7 @@ use clap::Args;
 
 use crate::cargo::{self, Profile};
 use crate::error::Error;
-use crate::other_pages::{LABORATORY, WITH_MODULES};
+use crate::other_pages::{WITH_MODULES, WITHOUT_MODULES};
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
 use crate::{background, pack, page, process};
@@ -53,7 +53,9 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
         html = with_repository(&html, &address);
     }
     fs::write(&page, &html).map_err(Error::file(&page))?;
-    LABORATORY.build(workspace, profile, &staged)?;
+    for page in &WITHOUT_MODULES {
+        page.build(workspace, profile, &staged)?;
+    }
     finish_modules(workspace, profile, &staged)?;
     let is_alone = env::var_os(page::FIRST_SCREEN_ONLY).is_some();
     if !html.contains(SERVED) && !is_alone {
@@ -72,7 +74,7 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     background::start_for_parent(&mut rest)
 }
 
-/// Makes the modules of a release compress better, and tells the progress bars of both pages their total size.
+/// Makes the modules of a release compress better, and tells the progress bars of their pages the total size.
 fn finish_modules(workspace: &Workspace, profile: Profile, site: &Path) -> Result<(), Error> {
     let mut bytes = 0;
     for module in MODULES.map(|name| site.join(name)) {
@@ -82,7 +84,9 @@ fn finish_modules(workspace: &Workspace, profile: Profile, site: &Path) -> Resul
         bytes += fs::metadata(&module).map_err(Error::file(&module))?.len();
     }
     let attribute = format!(r#"data-module-bytes="{bytes}""#);
-    for page in ["index.html", LABORATORY.name].map(|name| site.join(name)) {
+    let others = WITHOUT_MODULES.map(|page| page.name);
+    for name in ["index.html"].into_iter().chain(others) {
+        let page = site.join(name);
         let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
         let html = html.replacen(r#"data-module-bytes="""#, &attribute, 1);
         fs::write(&page, html).map_err(Error::file(&page))?;

@@ -26,10 +26,10 @@ fn is_workbench(name: &str) -> bool {
     name.contains("workbench")
 }
 
-/// Whether the laboratory loads a file. The dashboard loads the same modules, and has a smaller HTML file.
+/// Whether the laboratory loads a file. The dashboard and Measure load the same modules, and have smaller HTML files.
 fn is_laboratory(name: &str) -> bool {
     let is_other = is_devices(name) || is_workbench(name) || is_picture(name);
-    !is_other && !["index.html", "manual"].contains(&name)
+    !is_other && !["index.html", "measure.html", "manual"].contains(&name)
 }
 
 /// No page waits for a picture.

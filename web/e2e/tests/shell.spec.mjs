@@ -84,7 +84,7 @@ test("the navigation, the headline and the transport fit on a laptop and on a ph
   await lab.pause();
   const links = page.getByRole("banner").getByRole("link");
   const subjects = ["Merges", "Tombstones", "Elections", "Scaling"];
-  await expect(links).toHaveText(["Quorate", "Dashboard", ...subjects, "Workbench", "Manual"]);
+  await expect(links).toHaveText(["Quorate", "Dashboard", ...subjects, "Measure", "Workbench", "Manual"]);
   for (const [width, height] of [[1366, 650], [1100, 700], [390, 844]]) {
     await page.setViewportSize({ width, height });
     for (const part of [...(await links.all()), lab.headline, lab.time, lab.node("n3")]) {

@@ -6,6 +6,7 @@
 //! - [`protocol`], [`notice`], [`speed`], [`subject`], [`tab`]: the messages between the page and the worker.
 //! - [`format`](mod@format), [`link`](mod@link), [`story`], [`tombstone`]: text formatting for the page and the worker.
 //! - [`builder`]: the settings form.
+//! - [`measure`]: the comparisons of `measure.html`.
 //! - [`failure`]: panic reports.
 //! - [`partition`]: the choice of sides for a network partition.
 
@@ -17,6 +18,7 @@ pub mod builder;
 pub mod failure;
 pub mod format;
 pub mod link;
+pub mod measure;
 pub mod notice;
 pub mod partition;
 pub mod protocol;

@@ -11,6 +11,7 @@ pub mod dashboard;
 pub mod lanes;
 pub mod link;
 pub mod logs;
+pub mod measure;
 pub mod merges;
 pub mod scaling;
 pub mod stage;

@@ -13,7 +13,10 @@ pub fn Lead() -> impl IntoView {
     let line = move |index: usize| move || status.read().lines().nth(index).map(str::to_owned);
     view! {
         <div class="lead">
-            <p class="gloss">{move || introduction(state.subject.get())}</p>
+            <p class="gloss">
+                {move || introduction(state.subject.get())}" "
+                <a href=move || format!("measure.html#{}", state.subject.get().slug())>"Measure it"</a>
+            </p>
             <h1 id="headline">{line(0)}" "<span>{line(1)}</span></h1>
         </div>
     }

@@ -1,4 +1,4 @@
-//! The navigation bar at the top of the laboratory and the workbench.
+//! The navigation bar at the top of the laboratory, Measure and the workbench.
 
 use leptos::prelude::*;
 
@@ -18,6 +18,8 @@ pub enum Page {
         /// Called after the button has switched the theme.
         on_theme_switch: Callback<()>,
     },
+    /// The page that compares many runs.
+    Measure,
     /// The workbench.
     Workbench,
 }
@@ -27,7 +29,7 @@ pub fn masthead(page: Page) -> impl IntoView {
     // Within the laboratory a link changes only the fragment, so the page does not reload.
     let (laboratory_url, current) = match page {
         Page::Laboratory { subject, .. } => ("", Some(subject)),
-        Page::Workbench => ("lab.html", None),
+        Page::Measure | Page::Workbench => ("lab.html", None),
     };
     let link = move |subject: Subject| {
         let is_current = move || current.is_some_and(|current| current.get() == subject);
@@ -66,6 +68,7 @@ pub fn masthead(page: Page) -> impl IntoView {
                 <nav aria-label="Laboratory">
                     <a class="home" href="./">"Dashboard"</a>
                     {Subject::ALL.map(link).collect_view()}
+                    <a href="measure.html" aria-current=matches!(page, Page::Measure).then_some("page")>"Measure"</a>
                     <a href="workbench.html" aria-current=matches!(page, Page::Workbench).then_some("page")>
                         "Workbench"
                     </a>

@@ -33,7 +33,7 @@ self.addEventListener("fetch", (event) => {
  */
 function pageOf(address) {
   const path = address.slice(new URL(".", location.href).href.length);
-  return /^(?:quorate-engine_worker\.js\?)?(documents|lab|workbench|manual)\b/.exec(path)?.[1];
+  return /^(?:quorate-engine_worker\.js\?)?(documents|lab|measure|workbench|manual)\b/.exec(path)?.[1];
 }
 
 /** @param {string | undefined} page */
@@ -77,7 +77,7 @@ async function answer(request) {
   const download = isCode ? fetch(url, { cache: "no-cache" }) : fetch(request);
   const response = await download.catch(() => undefined);
   if (response && response.status < 500) return response;
-  // The home page and the laboratory both store the engine, and may have done so in different versions.
+  // Several pages store the engine, and may have done so in different versions.
   const cacheName = cacheOf(pageOf(request.mode === "navigate" ? request.url : request.referrer));
   const options = { ignoreSearch: true, ignoreVary: true };
   const find = async () => (await caches.match(url, { ...options, cacheName })) ?? caches.match(url, options);

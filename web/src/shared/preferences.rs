@@ -9,6 +9,9 @@ use crate::subject::Subject;
 /// The storage key of the Advanced switch, which the laboratory and the workbench share.
 const ADVANCED: &str = "quorate.advanced";
 
+/// The storage key of the laboratory's last run, of whichever subject.
+const LAST_RUN: &str = "quorate.run";
+
 /// Reads a value from local storage.
 pub(crate) fn read(key: &str) -> Option<String> {
     window().local_storage().ok()??.get_item(key).ok()?
@@ -43,7 +46,14 @@ pub(crate) fn last_run(subject: Subject) -> Option<String> {
 pub(crate) fn keep_run(subject: Subject, fragment: &str) {
     if let Some(storage) = run_storage() {
         let _ = storage.set_item(&run_key(subject), fragment);
+        let _ = storage.set_item(LAST_RUN, fragment);
     }
+}
+
+/// Returns the scenario of the laboratory's last run in this browser tab, as a URL fragment.
+pub(crate) fn last_scenario() -> Option<String> {
+    let fragment = run_storage()?.get_item(LAST_RUN).ok()??;
+    fragment.split('&').next().map(str::to_owned)
 }
 
 /// Returns the session storage, or `None` in an embedded page. An embed in the manual shares the tab's storage, and

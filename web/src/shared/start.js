@@ -1,10 +1,10 @@
-// Downloads and starts the two modules that the dashboard and the laboratory share. Both pages inline this script.
-// Each page defines `quorateFailed`, which shows a panic.
+// Downloads and starts the two modules that the dashboard, the laboratory and Measure share. Each page inlines this
+// script, and defines `quorateFailed`, which shows a panic.
 
 /**
  * Resolves to the addresses that the service worker must store, once both modules have started.
  *
- * @param {"dashboard" | "lab"} name Tells the engine and the service worker which page the worker belongs to.
+ * @param {"dashboard" | "lab" | "measure"} name Tells the engine and the service worker which page the worker belongs to.
  * @param {(share: number) => void} onProgress Receives the downloaded share of both modules, from 0 to 1.
  * @param {(reason: string) => void} onFailure
  * @returns {Promise<string[]>}
@@ -44,12 +44,19 @@ window.quorateStart = async (name, onProgress, onFailure) => {
   async function startEngine() {
     // A worker would ask for its module only after its two scripts, so the page downloads it.
     const module = compile(`${ENGINE}_bg.wasm`);
-    const engine = new Worker(worker, { type: "module", name });
+    // A worker takes requests once it has sent its first message.
+    window.quorateNewWorker = (role) => {
+      const started = new Worker(worker, { type: "module", name: role });
+      started.addEventListener("message", ({ data }) => Array.isArray(data) && window.quorateFailed(...data));
+      started.addEventListener("error", ({ message }) => onFailure(message || missing(`${ENGINE}.js`).message));
+      // The caller of `startEngine` reports a module that does not compile.
+      module.then((compiled) => started.postMessage(compiled), () => {});
+      return started;
+    };
+    const engine = window.quorateNewWorker(name);
     window.quorateEngine = engine;
     window.quorateEngineReady = new Promise((ready) => engine.addEventListener("message", ready, { once: true }));
-    engine.addEventListener("message", ({ data }) => Array.isArray(data) && window.quorateFailed(...data));
-    engine.addEventListener("error", ({ message }) => onFailure(message || missing(`${ENGINE}.js`).message));
-    engine.postMessage(await module);
+    await module;
   }
 
   async function startPage() {

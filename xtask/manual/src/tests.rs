@@ -10,7 +10,13 @@ use crate::paths::{is_markdown, relative, resolve};
 use crate::{checkout, page, search, site};
 
 /// The addresses outside the manual that its pages link to or embed. The empty one is the site's root.
-const OTHER_PAGES: [&str; 4] = ["", "lab.html", "lab.html?embed", "workbench.html"];
+const OTHER_PAGES: [&str; 5] = [
+    "",
+    "lab.html",
+    "lab.html?embed",
+    "measure.html",
+    "workbench.html",
+];
 
 fn manual() -> BTreeMap<String, String> {
     manual_of(None)

@@ -28,7 +28,7 @@ const LAYERS: [(&str, &str); 18] = [
         "core/raft/src",
         "membership progress leader encoding sessions",
     ),
-    ("web/engine/src", "protocol builder run"),
+    ("web/engine/src", "protocol builder measure run"),
     (
         "npm/src",
         "tags crdt replica autoscale manifests advise legacy doc editors disk sync react server raft",
@@ -41,7 +41,7 @@ const LAYERS: [(&str, &str); 18] = [
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("tags/src", "json http commands"),
-    ("web/src", "shared dashboard lab"),
+    ("web/src", "shared dashboard lab measure"),
     ("web/src/lab", "styles runbar stage timeline panel builder"),
     ("xtask/src", "tools tidy api bench test"),
 ];

@@ -1,4 +1,4 @@
-//! Runs the engine or the dashboard in a web worker, and exchanges encoded messages with the page.
+//! Runs the engine of a page in a web worker, and exchanges encoded messages with the page.
 
 use js_sys::{Array, Uint8Array};
 use quorate_sim::wire::{self, Wire, from_bytes};
@@ -10,8 +10,9 @@ use super::Engine;
 use super::dashboard::Dashboard;
 use super::file::text_file;
 use crate::failure;
+use crate::measure::{Session, runner};
 use crate::notice::Notice;
-use crate::protocol::{Message, Reply, dashboard};
+use crate::protocol::{Message, Reply, dashboard, measure};
 
 /// The worker's first message. The page sends no request until it has received it.
 const READY: &str = "ready";
@@ -19,17 +20,18 @@ const READY: &str = "ready";
 /// A smaller file is read so quickly that progress reports would be useless.
 const MIN_BYTES_FOR_PROGRESS: u64 = 32 << 20;
 
-/// Installs the worker's message handler. The worker's name says whether it serves the dashboard or the laboratory.
+/// Installs the worker's message handler. The worker's name says what it serves.
 pub fn start() {
     failure::install_hook(|title, detail| {
         let report = Array::of2(&title.into(), &detail.into());
         // If posting fails, the message is still in the console.
         let _ = scope().post_message(&report);
     });
-    let answer = if scope().name() == dashboard::WORKER {
-        serve_dashboard()
-    } else {
-        serve_laboratory()
+    let answer = match scope().name().as_str() {
+        dashboard::WORKER => serve_dashboard(),
+        measure::WORKER => serve_measure(),
+        measure::RUNNER => serve_runner(),
+        _ => serve_laboratory(),
     };
     scope().set_onmessage(Some(answer.as_ref().unchecked_ref()));
     answer.forget();
@@ -40,6 +42,15 @@ pub fn start() {
 fn serve_dashboard() -> Closure<dyn FnMut(MessageEvent)> {
     let mut dashboard = Dashboard::default();
     Closure::new(move |event: MessageEvent| send(&dashboard.answer(decode(&event.data()))))
+}
+
+fn serve_measure() -> Closure<dyn FnMut(MessageEvent)> {
+    let mut session = Session::default();
+    Closure::new(move |event: MessageEvent| send(&session.answer(decode(&event.data()))))
+}
+
+fn serve_runner() -> Closure<dyn FnMut(MessageEvent)> {
+    Closure::new(|event: MessageEvent| send(&runner::run(&decode(&event.data()), &now_ms)))
 }
 
 fn serve_laboratory() -> Closure<dyn FnMut(MessageEvent)> {

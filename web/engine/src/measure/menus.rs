@@ -1,0 +1,134 @@
+//! The drop-downs among the settings: the label of each option, and what choosing it does.
+
+use quorate_sim::Scenario;
+use quorate_sim::measure::Knob;
+
+use super::comparison::{Comparison, LOSS, LOSS_PERCENTS, Layout, NODE_COUNTS, RUN_COUNTS, VOTERS};
+use crate::format;
+use crate::protocol::measure::{Menu, MenuKind};
+
+#[derive(Debug)]
+pub(super) struct Dropdown {
+    pub menu: Menu,
+    /// One for each of the menu's options.
+    pub choices: Vec<Choice>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Choice {
+    Knob(Knob),
+    BuiltIn(Layout),
+    /// The visitor's cluster that the comparison has.
+    Own,
+    LastRun,
+    /// The page handles this option, which must be the last of its menu.
+    File,
+    Loss(Option<u32>),
+    Runs(u64),
+}
+
+impl Dropdown {
+    fn new(kind: MenuKind, options: Vec<(Choice, String)>, current: Choice) -> Self {
+        let (choices, options): (Vec<Choice>, _) = options.into_iter().unzip();
+        let chosen = choices.iter().position(|choice| *choice == current);
+        let chosen = chosen.unwrap_or_default();
+        Self {
+            menu: Menu {
+                kind,
+                options,
+                chosen,
+            },
+            choices,
+        }
+    }
+}
+
+pub(super) fn dropdowns(comparison: &Comparison) -> Vec<Dropdown> {
+    let knobs = comparison.knobs().into_iter();
+    let knobs = knobs.map(|knob| (Choice::Knob(knob), knob.title.to_owned()));
+    let runs = RUN_COUNTS.map(|runs| {
+        (
+            Choice::Runs(runs),
+            format!("{} for each value", format::thousands(runs)),
+        )
+    });
+    let mut dropdowns = vec![
+        Dropdown::new(
+            MenuKind::Setting,
+            knobs.collect(),
+            Choice::Knob(comparison.knob),
+        ),
+        clusters(comparison),
+        Dropdown::new(MenuKind::Runs, runs.into(), Choice::Runs(comparison.runs)),
+    ];
+    if comparison.knob.path != LOSS {
+        dropdowns.push(losses(comparison));
+    }
+    dropdowns
+}
+
+fn clusters(comparison: &Comparison) -> Dropdown {
+    let built_in = comparison.subject.scenario();
+    let compares_nodes = comparison.knob.path == VOTERS;
+    // The built-in number of nodes needs no change, and neither does a number that each row replaces.
+    let change_of =
+        |count: u32| Some(count).filter(|_| count != built_in.voters && !compares_nodes);
+    let mut options = Vec::new();
+    for is_one_region in [false, true] {
+        for count in NODE_COUNTS {
+            let layout = Layout {
+                nodes: change_of(count),
+                is_one_region,
+            };
+            let label = cluster_label(&built_in, layout, compares_nodes);
+            if options.iter().all(|(_, other)| *other != label) {
+                options.push((Choice::BuiltIn(layout), label));
+            }
+        }
+    }
+    let current = if let Some(own) = &comparison.own {
+        let name: String = own.scenario.name.chars().take(40).collect();
+        options.push((Choice::Own, format!("Your cluster: {name}")));
+        Choice::Own
+    } else {
+        Choice::BuiltIn(Layout {
+            nodes: comparison.layout.nodes.and_then(change_of),
+            ..comparison.layout
+        })
+    };
+    options.push((Choice::LastRun, "Your cluster, from the laboratory".into()));
+    options.push((Choice::File, "Your cluster, from a file…".into()));
+    Dropdown::new(MenuKind::Cluster, options, current)
+}
+
+fn cluster_label(built_in: &Scenario, layout: Layout, compares_nodes: bool) -> String {
+    let count = layout.nodes.unwrap_or(built_in.voters);
+    let nodes = match built_in.fleet_bounds() {
+        _ if compares_nodes => "Nodes".to_owned(),
+        (fewest, most) if fewest < most => format!("{count} to {most} nodes"),
+        _ => format!("{count} nodes"),
+    };
+    match built_in.regions.len() {
+        regions if regions <= 1 || layout.is_one_region => format!("{nodes} in one region"),
+        3 => format!("{nodes} in three regions"),
+        regions => format!("{nodes} in {regions} regions"),
+    }
+}
+
+fn losses(comparison: &Comparison) -> Dropdown {
+    let own = comparison.base().network.loss_permille;
+    let mut permilles: Vec<u32> = LOSS_PERCENTS.map(|percent| percent * 10).into();
+    if let Err(place) = permilles.binary_search(&own) {
+        permilles.insert(place, own);
+    }
+    let choice = |permille: u32| Choice::Loss((permille != own).then_some(permille / 10));
+    let label = |permille: u32| match format::tenths(permille.into()).trim_end_matches(".0") {
+        "0" => "No messages lost".to_owned(),
+        percent => format!("{percent}% of messages lost"),
+    };
+    let options = permilles
+        .into_iter()
+        .map(|permille| (choice(permille), label(permille)));
+    let current = comparison.loss_percent.map_or(own, |percent| percent * 10);
+    Dropdown::new(MenuKind::Loss, options.collect(), choice(current))
+}

@@ -1,0 +1,370 @@
+//! Drives a session as the page and its runners do.
+
+use quorate_base::Micros;
+use quorate_sim::measure::{Change, Run, Subject, run};
+use quorate_sim::seeds::Finding;
+use quorate_sim::{Lab, MarkKind, Scenario};
+
+use super::{Session, runner};
+use crate::protocol::measure::{Batch, Edit, Export, Job, MenuKind, Pick, Reply, Request, View};
+
+const TWO_TIMEOUTS: &str =
+    "elections&compare=/raft/election_timeout&values=270ms,400ms&runs=100&view=chart";
+
+/// A page with two runners.
+struct Page {
+    session: Session,
+    jobs: [Option<Job>; 2],
+    view: View,
+}
+
+impl Page {
+    fn open(link: &str) -> Self {
+        let mut page = Self {
+            session: Session::default(),
+            jobs: [None, None],
+            view: View::default(),
+        };
+        page.ask(Request::Open {
+            link: link.into(),
+            runners: 2,
+            last_run: None,
+        });
+        page
+    }
+
+    fn ask(&mut self, request: Request) -> Reply {
+        let reply = self.session.answer(request);
+        for assignment in &reply.assignments {
+            self.jobs[assignment.runner].clone_from(&assignment.job);
+        }
+        self.view = reply.view.clone();
+        reply
+    }
+
+    fn type_value(&mut self, row: usize, text: &str) {
+        self.ask(Request::Edit(Edit::SetValue {
+            row,
+            text: text.into(),
+        }));
+    }
+
+    /// Answers jobs until none is left, and returns their number.
+    fn finish(&mut self, answer: impl Fn(&Job) -> Request) -> usize {
+        let mut count = 0;
+        while let Some(job) = self.jobs.iter_mut().find_map(Option::take) {
+            assert!(self.view.detail.is_empty(), "the answer waits for all runs");
+            self.ask(answer(&job));
+            count += 1;
+        }
+        count
+    }
+
+    /// Finishes with invented runs. `edit` gets a run of one second without a price, and the row's timeout in ms.
+    fn invent(&mut self, edit: impl Fn(&mut Run, u64)) -> usize {
+        let template = run(Subject::Elections, Subject::Elections.scenario(), None).unwrap();
+        self.finish(|job| {
+            let timeout = Scenario::parse(&job.scenario)
+                .unwrap()
+                .raft
+                .election_timeout;
+            let invent = |seed: &u64| {
+                let mut run = template.clone();
+                (run.overview.seed, run.values) = (*seed, vec![1.0, 0.0, 0.1]);
+                edit(&mut run, timeout.as_millis());
+                run
+            };
+            let runs = job.seeds.iter().map(invent).collect();
+            Request::Finished(Batch {
+                number: job.number,
+                runs,
+                error: None,
+            })
+        })
+    }
+}
+
+#[test]
+fn a_clear_lead_is_named_beside_the_price_of_another_row() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    page.invent(|run, timeout| match (timeout, run.seed()) {
+        (270, _) => run.values = vec![3.5, 45.0, 0.1],
+        (_, 7) => run.values[0] = 1.1,
+        _ => {}
+    });
+    let View {
+        headline,
+        detail,
+        rows,
+        selected,
+        ..
+    } = page.view;
+    assert_eq!(
+        headline,
+        "With a timeout of 400 ms, 99% of failovers take at most 1.00 s."
+    );
+    assert_eq!(
+        detail,
+        "At 270 ms they take up to 3.50 s, and healthy leaders are replaced 45 times an hour."
+    );
+    assert!(rows[0].is_costly && !rows[0].is_best && rows[1].is_best && !rows[1].is_costly);
+    let selected = selected.unwrap();
+    assert_eq!((selected.row, selected.seed), (1, 7));
+    assert!(
+        selected
+            .text
+            .starts_with("was the slowest at 400 ms: 1.10 s")
+    );
+}
+
+#[test]
+fn a_lead_within_the_noise_is_a_tie() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    page.type_value(2, "1 s");
+    page.invent(|run, timeout| match timeout {
+        270 if run.seed() > 50 => run.values[0] = 2.0,
+        400 => run.values[0] = 2.1,
+        1_000 => run.values[0] = 9.0,
+        _ => {}
+    });
+    assert_eq!(
+        page.view.headline,
+        "270 ms and 400 ms tie: 99% of failovers take at most 2.10 s."
+    );
+    assert!(page.view.rows.iter().all(|row| !row.is_best));
+}
+
+#[test]
+fn outliers_and_violations_gather_at_the_edge() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    // A run that is stopped by an invariant supplies the finding.
+    let finding = violation();
+    page.invent(|run, timeout| match (timeout, run.seed()) {
+        (270, 3) => run.values[0] = 60.0,
+        (400, 5) => {
+            (run.values, run.overview.finding) = (vec![f64::INFINITY; 3], Some(finding.clone()))
+        }
+        _ => {}
+    });
+    let View {
+        rows,
+        note,
+        selected,
+        ..
+    } = page.view;
+    assert_eq!([&*rows[0].beyond, &rows[1].beyond], ["1 beyond", "1 never"]);
+    let last = rows[1].dots[99];
+    assert!(last.seed == 5 && last.is_violation && last.at.is_none());
+    assert!(
+        note.ends_with("1 of 200 runs violated an invariant."),
+        "{note}"
+    );
+    assert!(selected.unwrap().text.starts_with("at 400 ms violated"));
+}
+
+/// `Finding` cannot be built outside the simulator, so this decodes one.
+fn violation() -> Finding {
+    let fields = (
+        ("election_safety", String::new()),
+        (None::<String>, Micros::ZERO),
+    );
+    quorate_sim::wire::from_bytes(&quorate_sim::wire::to_bytes(&fields)).unwrap()
+}
+
+#[test]
+fn a_changed_value_runs_only_its_row_and_stop_withdraws_all_jobs() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    assert_eq!(page.invent(|_, _| {}), 20);
+    page.type_value(0, "500 ms");
+    let stale = page.jobs[0].clone().unwrap();
+    page.ask(Request::ToggleStopped);
+    assert_eq!(page.jobs, [None, None]);
+    page.ask(runner::run(
+        &Job {
+            seeds: vec![1],
+            ..stale
+        },
+        &|| 0.0,
+    ));
+    assert_eq!(page.view.progress.as_deref(), Some("100 of 200 runs"));
+    page.ask(Request::ToggleStopped);
+    assert_eq!(page.invent(|_, timeout| assert_eq!(timeout, 500)), 10);
+}
+
+#[test]
+fn every_option_has_a_link_that_restores_it() {
+    for subject in Subject::ALL {
+        for menu in Page::open(subject.name()).view.menus {
+            let options = menu.options.iter().enumerate();
+            for (option, label) in options.filter(|(_, label)| !label.starts_with("Your")) {
+                let mut page = Page::open(subject.name());
+                page.ask(Request::Edit(Edit::Choose {
+                    menu: menu.kind,
+                    option,
+                }));
+                assert_eq!(page.view.problem, None, "{subject:?}: {label}");
+                let shown = page
+                    .view
+                    .menus
+                    .iter()
+                    .find(|shown| shown.kind == menu.kind)
+                    .unwrap();
+                assert_eq!(&shown.options[shown.chosen], label);
+                assert_eq!(Page::open(&page.view.link).view, page.view);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_link_keeps_your_cluster_and_the_dot_and_says_if_it_is_cut_short() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    let text = Scenario::quiet("Mine", 3).to_json();
+    page.ask(Request::Edit(Edit::UseFile {
+        name: "mine.json".into(),
+        text: text.clone(),
+    }));
+    page.invent(|_, _| {});
+    page.ask(Request::Select {
+        row: 1,
+        pick: Pick::Seed(77),
+    });
+    let link = page.view.link.clone();
+    let mut other = Page::open(&link);
+    assert_eq!(other.jobs[1].as_ref().unwrap().seeds[0], 77);
+    other.invent(|_, _| {});
+    assert_eq!(other.view, page.view);
+
+    let reply = page.ask(Request::Export(Export::Command));
+    assert!(
+        reply
+            .command
+            .unwrap()
+            .starts_with("quorate run cluster.json --measure elections --seeds 100 ")
+    );
+    assert_eq!(reply.file.unwrap().text, text);
+
+    for length in (1..link.len()).filter(|length| *length != "elections".len()) {
+        assert!(
+            super::link::read(&link[..length]).is_err(),
+            "{}",
+            &link[..length]
+        );
+    }
+    for (good, bad) in [
+        ("400ms", "soon"),
+        ("runs=100", "runs=9999999"),
+        ("dot=2", "dot=3"),
+        ("v1.", "v1.A"),
+    ] {
+        let damaged = link.replace(good, bad);
+        let view = Page::open(&damaged).view;
+        assert!(view.link_problem.is_some() && view.link == damaged, "{bad}");
+    }
+}
+
+#[test]
+fn a_refused_edit_says_why_and_changes_nothing() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    for (text, message) in [
+        ("500", "Add a unit to 500, as in “400 ms”."),
+        ("0.4 s", "0.4 s is in the comparison already."),
+        ("1s&runs=20", "Type one value"),
+        ("10 ms", "“10 ms” does not work"),
+    ] {
+        page.type_value(2, text);
+        assert!(
+            page.view.problem.as_ref().unwrap().starts_with(message),
+            "{:?}",
+            page.view.problem
+        );
+    }
+    page.ask(Request::Edit(Edit::UseFile {
+        name: "a.json".into(),
+        text: "{".into(),
+    }));
+    assert!(
+        page.view
+            .problem
+            .as_ref()
+            .unwrap()
+            .starts_with("a.json was not loaded")
+    );
+    let clusters = page
+        .view
+        .menus
+        .iter()
+        .find(|menu| menu.kind == MenuKind::Cluster)
+        .unwrap();
+    let option = clusters.options.len() - 2;
+    page.ask(Request::Edit(Edit::Choose {
+        menu: MenuKind::Cluster,
+        option,
+    }));
+    assert!(
+        page.view
+            .problem
+            .as_ref()
+            .unwrap()
+            .starts_with("This tab has no run")
+    );
+    assert_eq!(page.view.link, TWO_TIMEOUTS);
+
+    let mut page = Page::open("tombstones");
+    page.type_value(1, "After 20 s");
+    assert_eq!(page.view.rows[1].label, "After 20 s");
+}
+
+#[test]
+fn watch_opens_the_run_that_the_dot_measured() {
+    for subject in Subject::ALL {
+        let mut page = Page::open(&format!("{}&runs=20&dot=2.13&view=chart", subject.name()));
+        let job = page.jobs[1].take().unwrap();
+        page.ask(runner::run(
+            &Job {
+                seeds: vec![13],
+                ..job
+            },
+            &|| 0.0,
+        ));
+        let selected = page.view.selected.unwrap();
+        let parts: Vec<&str> = selected.watch.split(['#', '&']).collect();
+        let scenario = Scenario::from_fragment(parts[1]).unwrap();
+        let at = Micros(parts[2][2..].replace('.', "").parse().unwrap());
+
+        let knob = subject.knobs()[0];
+        let prepared = subject.prepare(
+            &subject.scenario(),
+            &[Change::new(knob.path, knob.values[1])],
+        );
+        assert_eq!(
+            scenario,
+            Scenario {
+                seed: 13,
+                ..prepared.unwrap()
+            }
+        );
+        let measured = run(subject, scenario.clone(), None).unwrap();
+        assert_eq!(at, measured.watch_from);
+        assert!(
+            selected
+                .text
+                .contains(&subject.measures()[0].format(measured.value()))
+        );
+
+        if subject == Subject::Elections {
+            // The laboratory's own history has the crash just after the link's time, and then the measured election.
+            let mut lab = Lab::new(scenario, None).unwrap();
+            lab.advance(measured.watch_until, u64::MAX);
+            let marks = || lab.history().marks().iter().filter(|mark| mark.at > at);
+            let crash = marks()
+                .find(|mark| mark.kind == MarkKind::Action)
+                .unwrap()
+                .at;
+            assert!(crash.since(at) < Micros::from_secs(1));
+            assert!(marks().any(|mark| mark.kind == MarkKind::Election));
+            let failover = std::time::Duration::from_micros(measured.watch_until.since(crash).0);
+            assert!((failover.as_secs_f64() - measured.value()).abs() < 1e-6);
+        }
+    }
+}

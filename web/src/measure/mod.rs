@@ -1,0 +1,139 @@
+//! Measure, `measure.html`: runs many seeds for each value of a setting, and shows the results beside their price.
+//!
+//! The engine decides every figure and sentence, and these views only draw them.
+//!
+//! - `state` talks to the engine, the runners and the address bar.
+//! - `chart` and `table` show the results, and `settings` the column beside them.
+//! - `runners.js` keeps the workers that run the seeds.
+
+mod chart;
+mod settings;
+mod state;
+mod table;
+
+use std::cell::Cell;
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
+
+use crate::protocol::measure::{Edit, Reply, Request};
+use crate::shared::connection::Connection;
+use crate::shared::masthead::{Page, masthead};
+use crate::subject::Subject;
+use state::MeasureState;
+
+/// Whether the module was loaded by `measure.html`.
+pub(crate) fn is_this_page() -> bool {
+    document().get_element_by_id("measure").is_some()
+}
+
+/// Opens the comparison that the address names, and mounts the page when the engine's first view arrives.
+pub(crate) fn start(engine: &Connection) {
+    let state = MeasureState::new(engine.clone());
+    let is_mounted = Cell::new(false);
+    engine.listen(move |reply: Reply, _| {
+        state.apply(reply);
+        if !is_mounted.replace(true) {
+            if let Some(loading) = document().get_element_by_id("loading") {
+                loading.remove();
+            }
+            leptos::mount::mount_to_body(move || page(state));
+        }
+    });
+    state.open_address();
+}
+
+/// Moves the keyboard's focus to the element `id`, if it exists.
+fn focus(id: &str) {
+    if let Some(element) = document().get_element_by_id(id) {
+        // If this fails, the focus stays where it is.
+        let _ = element.unchecked_into::<HtmlElement>().focus();
+    }
+}
+
+fn page(state: MeasureState) -> AnyView {
+    let is_table = state.part(|view| view.is_table);
+    let results = move || {
+        if is_table.get() {
+            table::view(state)
+        } else {
+            chart::view(state)
+        }
+    };
+    view! {
+        {masthead(Page::Measure)}
+        <main class="page measure">
+            {lead(state)}
+            <section class="results" aria-label="Results">
+                {questions(state)}
+                {results}
+                {selected_run(state)}
+            </section>
+            {settings::view(state)}
+        </main>
+    }
+    .into_any()
+}
+
+/// The headline. While runs are missing, their count and the Stop button take the place of its second line.
+fn lead(state: MeasureState) -> AnyView {
+    let is_running = state.part(|view| view.progress.is_some());
+    let label = state.text(|view| if view.is_stopped { "Continue" } else { "Stop" }.to_owned());
+    let progress = state.text(|view| view.progress.clone().unwrap_or_default());
+    view! {
+        <div class="lead">
+            <h1 aria-live="polite" aria-atomic="true">
+                {state.text(|view| view.headline.clone())}" "<span>{state.text(|view| view.detail.clone())}</span>
+            </h1>
+            <p class="progress" hidden=move || !is_running.get()>
+                <button class="btn small" type="button" on:click=move |_| state.ask(&Request::ToggleStopped)>
+                    {label}
+                </button>
+                {progress}
+            </p>
+            {alert(state.part(|view| view.link_problem.clone()))}
+        </div>
+    }
+    .into_any()
+}
+
+fn alert(problem: Memo<Option<String>>) -> AnyView {
+    let callout = |text| view! { <div class="callout bad"><p>{text}</p></div> };
+    view! { <div role="alert">{move || problem.get().map(callout)}</div> }.into_any()
+}
+
+fn questions(state: MeasureState) -> AnyView {
+    let current = state.part(|view| view.subject);
+    let button = move |subject: Subject| {
+        let question = state.view.read_untracked().questions[subject as usize].clone();
+        view! {
+            <button
+                type="button"
+                aria-pressed=move || (current.get() == subject).to_string()
+                on:click=move |_| state.edit(Edit::Ask(subject))
+            >
+                <b>{subject.title()}</b>" "<span>{question}</span>
+            </button>
+        }
+    };
+    view! {
+        <div class="questions" role="group" aria-label="Question">{Subject::ALL.map(button).collect_view()}</div>
+    }
+    .into_any()
+}
+
+/// The line about the selected dot.
+fn selected_run(state: MeasureState) -> AnyView {
+    let selected = state.part(|view| view.selected.clone());
+    let content = move || match selected.get() {
+        Some(run) => view! {
+            <p><b>{format!("Seed {}", run.seed)}</b>" "{run.text}</p>
+            <a class="btn primary" href=run.watch>"Watch this run"</a>
+        }
+        .into_any(),
+        None => view! { <p class="hint">"Each dot is one run. Select a dot to watch its run."</p> }
+            .into_any(),
+    };
+    view! { <div class="selected-run">{content}</div> }.into_any()
+}

@@ -1,0 +1,142 @@
+//! Holds the engine's latest view, and carries out the rest of its replies: jobs, the address, and exports.
+
+use leptos::prelude::*;
+use quorate_sim::wire::to_bytes;
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use crate::protocol::measure::{Edit, Reply, Request, Row, View};
+use crate::shared::connection::Connection;
+use crate::shared::{download, preferences, url};
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_namespace = quorateAddress, js_name = read)]
+    fn read_address() -> String;
+    #[wasm_bindgen(js_namespace = quorateAddress, js_name = write)]
+    fn write_address(value: &str);
+    #[wasm_bindgen(js_namespace = quorateAddress, js_name = leave)]
+    fn leave_address();
+    #[wasm_bindgen(js_namespace = quorateRunners, js_name = count)]
+    fn runner_count() -> usize;
+    #[wasm_bindgen(js_namespace = quorateRunners, js_name = assign)]
+    fn assign(runner: usize, job: Option<Vec<u8>>);
+}
+
+/// What the views of the page share.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct MeasureState {
+    engine: StoredValue<Connection, LocalStorage>,
+    /// The engine's latest view.
+    pub(super) view: RwSignal<View>,
+    /// The result of the last attempt to copy something.
+    pub(super) copied: RwSignal<String>,
+}
+
+impl MeasureState {
+    /// Creates the state, which then follows the Back button and edits of the address.
+    pub(super) fn new(engine: Connection) -> Self {
+        let state = Self {
+            engine: StoredValue::new_local(engine),
+            view: RwSignal::default(),
+            copied: RwSignal::default(),
+        };
+        let follow =
+            Closure::<dyn Fn()>::new(move || state.open(url::fragment().unwrap_or_default()));
+        window().set_onhashchange(Some(follow.as_ref().unchecked_ref()));
+        follow.forget();
+        state
+    }
+
+    /// Opens the comparison with which the page starts.
+    pub(super) fn open_address(self) {
+        self.open(read_address());
+    }
+
+    fn open(self, link: String) {
+        self.ask(&Request::Open {
+            link,
+            runners: runner_count(),
+            last_run: preferences::last_scenario(),
+        });
+    }
+
+    pub(super) fn ask(self, request: &Request) {
+        self.engine.with_value(|engine| engine.send(request));
+    }
+
+    pub(super) fn edit(self, edit: Edit) {
+        self.ask(&Request::Edit(edit));
+    }
+
+    pub(super) fn apply(self, reply: Reply) {
+        for assignment in &reply.assignments {
+            assign(assignment.runner, assignment.job.as_ref().map(to_bytes));
+        }
+        if reply.view.link != self.view.read_untracked().link {
+            if reply.is_new_entry {
+                leave_address();
+            }
+            write_address(&reply.view.link);
+            self.copied.set(String::new());
+        }
+        self.view.set(reply.view);
+        if let Some(file) = reply.file {
+            download::text(&file.name, &file.text);
+        }
+        if let Some(command) = reply.command {
+            self.copy("Command copied:", command);
+        }
+    }
+
+    /// Copies the link to this view. The address bar can lag behind it.
+    pub(super) fn share(self) {
+        let link = format!("{}#{}", url::page(), self.view.read_untracked().link);
+        self.copy("Link copied:", link);
+    }
+
+    /// Copies `text`, and shows it, so that it can be copied by hand where the browser blocks the clipboard.
+    fn copy(self, title: &'static str, text: String) {
+        js_sys::futures::spawn_local(async move {
+            let title = if url::copy(&text).await {
+                title
+            } else {
+                "The browser blocked the clipboard. Copy this:"
+            };
+            self.copied.set(format!("{title}\n{text}"));
+        });
+    }
+
+    /// Returns a part of the view, which notifies only when that part changes.
+    pub(super) fn part<T: PartialEq + Send + Sync + 'static>(self, get: fn(&View) -> T) -> Memo<T> {
+        Memo::new(move |_| get(&self.view.read()))
+    }
+
+    pub(super) fn text(self, get: fn(&View) -> String) -> Memo<String> {
+        self.part(get)
+    }
+
+    /// Returns a row. It is empty between the row's removal and that of its elements.
+    pub(super) fn row(self, index: usize) -> Memo<Row> {
+        Memo::new(move |_| {
+            self.view
+                .read()
+                .rows
+                .get(index)
+                .cloned()
+                .unwrap_or_default()
+        })
+    }
+
+    /// Draws each row with `draw`, and again only when their number changes.
+    pub(super) fn each_row(self, draw: fn(Self, usize) -> AnyView) -> AnyView {
+        let count = self.part(|view| view.rows.len());
+        let rows = move || {
+            (0..count.get())
+                .map(|index| draw(self, index))
+                .collect::<Vec<_>>()
+        };
+        rows.into_any()
+    }
+}
