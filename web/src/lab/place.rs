@@ -59,6 +59,7 @@ impl LabState {
         // A link that is still opening, or that waits for its trace, must stay in the address for a reload.
         if let Some(fragment) = self.fragment().filter(|_| !self.is_opening_link()) {
             url::write(&fragment, entry);
+            preferences::keep_scenario(&self.run.read_untracked().address);
             if self.run.read_untracked().is_kept {
                 preferences::keep_run(self.subject.get_untracked(), &fragment);
             }

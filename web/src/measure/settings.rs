@@ -16,7 +16,7 @@ const SUGGESTIONS: &str = "suggestions";
 pub(super) fn view(state: MeasureState) -> AnyView {
     let problem = state.part(|view| view.problem.clone());
     let is_table = state.part(|view| view.is_table);
-    let export = move |form| state.ask(&Request::Export(form));
+    let save_csv = move |_| state.ask(&Request::Export(Export::Csv));
     let copied = move || {
         let copied = state.copied.read();
         let (title, text) = copied.split_once('\n')?;
@@ -45,8 +45,8 @@ pub(super) fn view(state: MeasureState) -> AnyView {
                 >
                     "Table"
                 </button>
-                <button class="btn" type="button" on:click=move |_| export(Export::Csv)>"CSV"</button>
-                <button class="btn" type="button" on:click=move |_| export(Export::Command)>"Copy the command"</button>
+                <button class="btn" type="button" on:click=save_csv>"CSV"</button>
+                <button class="btn" type="button" on:click=move |_| state.copy_command()>"Copy the command"</button>
             </div>
             <p class="sub copied" role="status">{copied}</p>
             <input

@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::protocol::measure::{Edit, Reply, Request, Row, View};
+use crate::protocol::measure::{Edit, Export, Reply, Request, Row, View};
 use crate::shared::connection::Connection;
 use crate::shared::{download, preferences, url};
 
@@ -85,9 +85,15 @@ impl MeasureState {
         if let Some(file) = reply.file {
             download::text(&file.name, &file.text);
         }
-        if let Some(command) = reply.command {
-            self.copy("Command copied:", command);
-        }
+    }
+
+    /// Copies the command, and saves the file that it reads.
+    pub(super) fn copy_command(self) {
+        self.copy(
+            "Command copied:",
+            self.view.read_untracked().command.clone(),
+        );
+        self.ask(&Request::Export(Export::Cluster));
     }
 
     /// Copies the link to this view. The address bar can lag behind it.

@@ -9,8 +9,8 @@ use crate::subject::Subject;
 /// The storage key of the Advanced switch, which the laboratory and the workbench share.
 const ADVANCED: &str = "quorate.advanced";
 
-/// The storage key of the laboratory's last run, of whichever subject.
-const LAST_RUN: &str = "quorate.run";
+/// The storage key of the laboratory's last scenario, of whichever subject.
+const LAST_SCENARIO: &str = "quorate.scenario";
 
 /// Reads a value from local storage.
 pub(crate) fn read(key: &str) -> Option<String> {
@@ -46,14 +46,19 @@ pub(crate) fn last_run(subject: Subject) -> Option<String> {
 pub(crate) fn keep_run(subject: Subject, fragment: &str) {
     if let Some(storage) = run_storage() {
         let _ = storage.set_item(&run_key(subject), fragment);
-        let _ = storage.set_item(LAST_RUN, fragment);
+    }
+}
+
+/// Stores the scenario that the laboratory shows, as a URL fragment, so that Measure can offer it.
+pub(crate) fn keep_scenario(fragment: &str) {
+    if let Some(storage) = run_storage() {
+        let _ = storage.set_item(LAST_SCENARIO, fragment);
     }
 }
 
 /// Returns the scenario of the laboratory's last run in this browser tab, as a URL fragment.
 pub(crate) fn last_scenario() -> Option<String> {
-    let fragment = run_storage()?.get_item(LAST_RUN).ok()??;
-    fragment.split('&').next().map(str::to_owned)
+    run_storage()?.get_item(LAST_SCENARIO).ok()?
 }
 
 /// Returns the session storage, or `None` in an embedded page. An embed in the manual shares the tab's storage, and

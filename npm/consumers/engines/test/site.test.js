@@ -66,6 +66,13 @@ const TASKS = {
     await page.click("button", "All four");
     await page.draws(".race .selected", 40);
   },
+  async "measure.html#elections&runs=20&view=chart"(page) {
+    await page.shows(".settings", "in all 60 runs");
+    await page.draws(".row .plot", 60);
+    await page.click(".row .plot");
+    await page.click("a", "Watch this run");
+    await page.draws(".stage-canvas", 250);
+  },
   async "workbench.html"(page) {
     await page.shows("main", "flash-sale.csv");
     await page.click("button", "Work week");

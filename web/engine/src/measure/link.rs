@@ -101,7 +101,7 @@ fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
                 .subject
                 .knobs()
                 .iter()
-                .find(|knob| knob.path == value)?
+                .find(|knob| knob.path == value)?;
         }
         "values" => {
             let values: Vec<String> = value

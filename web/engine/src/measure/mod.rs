@@ -21,7 +21,6 @@ mod tests;
 mod text;
 mod view;
 
-use quorate_sim::Scenario;
 use quorate_sim::measure::{self, Subject};
 
 use crate::protocol::measure::{Download, Edit, Export, Pick, Reply, Request, View};
@@ -85,7 +84,7 @@ impl Session {
                 self.plan.comparison.is_table ^= true;
             }
             Request::ToggleStopped => self.is_stopped ^= true,
-            Request::Export(form) => self.export(form, &mut reply),
+            Request::Export(form) => reply.file = self.export(form),
             Request::Finished(batch) => {
                 if let Err(reason) = self.schedule.record(batch) {
                     self.problem = Some(format!("This cluster cannot run: {reason}."));
@@ -154,28 +153,25 @@ impl Session {
         }
     }
 
-    fn export(&self, form: Export, reply: &mut Reply) {
+    fn export(&self, form: Export) -> Option<Download> {
+        let Comparison { subject, own, .. } = &self.plan.comparison;
+        Some(match form {
+            Export::Csv => Download {
+                name: format!("{}.csv", subject.slug()),
+                text: measure::csv(&self.schedule.rows(&self.plan)),
+            },
+            Export::Cluster => Download {
+                name: CLUSTER_FILE.into(),
+                text: own.as_ref()?.scenario.to_json(),
+            },
+        })
+    }
+
+    fn command(&self) -> String {
         let comparison = &self.plan.comparison;
-        let Comparison {
-            subject, own, runs, ..
-        } = comparison;
-        match form {
-            Export::Csv => {
-                reply.file = Some(Download {
-                    name: format!("{}.csv", subject.slug()),
-                    text: measure::csv(&self.schedule.rows(&self.plan)),
-                });
-            }
-            Export::Command => {
-                let file = own.as_ref().map(|_| CLUSTER_FILE);
-                let (fixed, compared) = (comparison.fixed(), comparison.compared());
-                reply.command = Some(measure::command(*subject, file, &fixed, &compared, *runs));
-                reply.file = own.as_ref().map(|own| Download {
-                    name: CLUSTER_FILE.into(),
-                    text: Scenario::to_json(&own.scenario),
-                });
-            }
-        }
+        let file = comparison.own.as_ref().map(|_| CLUSTER_FILE);
+        let (fixed, compared) = (comparison.fixed(), comparison.compared());
+        measure::command(comparison.subject, file, &fixed, &compared, comparison.runs)
     }
 
     fn view(&self) -> View {
@@ -185,6 +181,7 @@ impl Session {
                 || link::write(&self.plan.comparison),
                 |link| link.fragment.clone(),
             ),
+            command: self.command(),
             link_problem: refused.map(|link| link.message.clone()),
             problem: self.problem.clone(),
             is_stopped: self.is_stopped,

@@ -142,7 +142,7 @@ fn outliers_and_violations_gather_at_the_edge() {
     page.invent(|run, timeout| match (timeout, run.seed()) {
         (270, 3) => run.values[0] = 60.0,
         (400, 5) => {
-            (run.values, run.overview.finding) = (vec![f64::INFINITY; 3], Some(finding.clone()))
+            (run.values, run.overview.finding) = (vec![f64::INFINITY; 3], Some(finding.clone()));
         }
         _ => {}
     });
@@ -235,11 +235,11 @@ fn a_link_keeps_your_cluster_and_the_dot_and_says_if_it_is_cut_short() {
     other.invent(|_, _| {});
     assert_eq!(other.view, page.view);
 
-    let reply = page.ask(Request::Export(Export::Command));
+    let reply = page.ask(Request::Export(Export::Cluster));
     assert!(
         reply
+            .view
             .command
-            .unwrap()
             .starts_with("quorate run cluster.json --measure elections --seeds 100 ")
     );
     assert_eq!(reply.file.unwrap().text, text);

@@ -26,10 +26,10 @@ pub(super) fn answer(comparison: &Comparison, rows: &[Row]) -> Answer {
     let finished = Finished { comparison, rows };
     let all: Vec<usize> = (0..rows.len()).collect();
     let lowest = highest(&all, |row| -finished.tail(row));
-    let ties = |row: &usize| {
+    let is_level = |row: &usize| {
         *row == lowest || best_row(&[rows[lowest].clone(), rows[*row].clone()]).is_none()
     };
-    let tied: Vec<usize> = all.iter().copied().filter(ties).collect();
+    let tied: Vec<usize> = all.iter().copied().filter(is_level).collect();
     let recovers = finished.tail(lowest).is_finite();
     let (headline, detail) = if !recovers {
         finished.no_recovery()

@@ -1,5 +1,6 @@
 //! Describes a comparison and its finished runs for the page.
 
+use quorate_autoscale::Strategy;
 use quorate_base::Micros;
 use quorate_sim::Scenario;
 use quorate_sim::measure::{self, Measure, Run, Subject};
@@ -180,10 +181,11 @@ fn selected(
 /// The labels of the setting's usual values that are not compared yet.
 fn suggestions(comparison: &Comparison) -> Vec<String> {
     let knob = &comparison.knob;
+    let usual = match knob.path {
+        "/autoscale/strategy" => &Strategy::KINDS,
+        _ => knob.values,
+    };
     let is_new = |value: &&&str| comparison.values.iter().all(|known| known != *value);
-    knob.values
-        .iter()
-        .filter(is_new)
-        .map(|value| knob.label(value))
-        .collect()
+    let values = usual.iter().filter(is_new);
+    values.map(|value| knob.label(value)).collect()
 }

@@ -104,8 +104,8 @@ pub enum MenuKind {
 pub enum Export {
     /// A file with a row for each run.
     Csv,
-    /// The command that gives the same figures.
-    Command,
+    /// The scenario file that the command reads, if the cluster is the visitor's own.
+    Cluster,
 }
 
 /// Some seeds of one row, for one runner.
@@ -152,8 +152,6 @@ pub struct Reply {
     pub is_new_entry: bool,
     /// A file to download.
     pub file: Option<Download>,
-    /// A command to copy.
-    pub command: Option<String>,
 }
 
 /// A text file.
@@ -170,6 +168,8 @@ pub struct Download {
 pub struct View {
     /// The fragment that restores this view.
     pub link: String,
+    /// The command that gives the same figures. Safari copies only during a click, so the page must have it at hand.
+    pub command: String,
     /// The subject whose question is shown.
     pub subject: Subject,
     /// The question of each subject.
@@ -318,7 +318,7 @@ wire_enum!(MenuKind {
 });
 wire_enum!(Export {
     0 Csv,
-    1 Command,
+    1 Cluster,
 });
 wire_struct!(Job {
     number,
@@ -336,12 +336,12 @@ wire_struct!(Reply {
     view,
     assignments,
     is_new_entry,
-    file,
-    command
+    file
 });
 wire_struct!(Download { name, text });
 wire_struct!(View {
     link,
+    command,
     subject,
     questions,
     headline,

@@ -1,0 +1,201 @@
+// Measure: the comparison, its link, and the way from a dot to its run.
+import { readFile } from "node:fs/promises";
+import { AxeBuilder } from "@axe-core/playwright";
+import { expect, test } from "@playwright/test";
+import { DIST, serve } from "../serve.mjs";
+import { Lab } from "./lab.mjs";
+import { CI } from "./tags.mjs";
+
+/** A comparison with few seeds. */
+const SHORT = "elections&compare=/raft/election_timeout&values=400ms,1s&runs=20&view=chart";
+
+class Measure {
+  /** @param {import("@playwright/test").Page} page */
+  constructor(page) {
+    this.page = page;
+    this.headline = page.getByRole("heading", { level: 1 });
+    this.rows = page.getByRole("slider");
+    this.line = page.locator(".selected-run p");
+    this.progress = page.locator(".progress");
+  }
+
+  async open(fragment = SHORT, origin = "") {
+    await this.page.goto(`${origin}/measure.html#${fragment}`);
+    await expect(this.headline).toBeVisible();
+  }
+
+  /** @param {number} runs */
+  async finished(runs) {
+    await expect(this.page.getByText(`Every invariant held in all ${runs} runs.`)).toBeVisible();
+  }
+
+  /** @param {string} name */
+  button(name) {
+    return this.page.getByRole("button", { name, exact: true });
+  }
+
+  /** @param {string} name */
+  menu(name) {
+    return this.page.getByRole("combobox", { name, exact: true });
+  }
+
+  /** Types into the field of a value. @param {string} name @param {string} text */
+  async type(name, text) {
+    await this.page.getByLabel(name, { exact: true }).fill(text);
+    await this.page.keyboard.press("Enter");
+  }
+
+  /** Clicks a button, and returns the file that it saves. @param {string} name */
+  async download(name) {
+    const [file] = await Promise.all([this.page.waitForEvent("download"), this.button(name).click()]);
+    return readFile(await file.path(), "utf8");
+  }
+}
+
+test("a dot opens its failover in the laboratory, and Back returns to it", CI, async ({ page }) => {
+  const [measure, lab] = [new Measure(page), new Lab(page)];
+  await measure.open();
+  await measure.finished(40);
+  await measure.rows.nth(1).press("End");
+  await expect(measure.line).toContainText("was the slowest at 1 s");
+  await measure.rows.nth(1).press("ArrowLeft");
+  await expect(measure.line).not.toContainText("slowest");
+  const [line, headline] = [await measure.line.textContent(), await measure.headline.textContent()];
+  const seed = /^Seed (\d+)/.exec(line)[1];
+  const csv = (await measure.download("CSV")).split("\n").map((row) => row.split(","));
+  const failover = Number(csv.find((cells) => cells[0] === "1s" && cells[1] === seed)[2]);
+  expect(line).toContain(`${failover.toFixed(2)} s`);
+
+  await page.getByRole("link", { name: "Watch this run" }).click();
+  const leader = await lab.leaderName();
+  const start = Number(/&t=([\d.]+)/.exec(page.url())[1]);
+  const seek = (time) => page.evaluate((to) => location.replace(location.hash.replace(/&t=[\d.]+/, `&t=${to}`)), time);
+  // The crash follows within a quarter of a second, and the next leader commits within a second of its election.
+  await seek(start + 0.25);
+  await expect(lab.leader).toHaveCount(0);
+  await seek(start + 0.25 + failover);
+  expect(await lab.leaderName()).not.toBe(leader);
+  await seek(start + failover - 1);
+  await expect(lab.leader).toHaveCount(0);
+
+  await page.goBack();
+  await expect(measure.headline).toHaveText(headline);
+  await expect(measure.line).toHaveText(line);
+  expect(lab.complaints).toEqual([]);
+});
+
+test("a click selects the nearest dot, and a reload, a link and Back restore it", async ({ context, page }) => {
+  const measure = new Measure(page);
+  await measure.open();
+  await measure.finished(40);
+  await measure.type("Add a value", "600 ms");
+  await measure.finished(60);
+  const { height } = await measure.rows.nth(2).boundingBox();
+  await measure.rows.nth(2).click({ position: { x: 1, y: height / 2 } });
+  await expect(measure.rows.nth(2)).toHaveAttribute("aria-valuenow", "1");
+  const line = await measure.line.textContent();
+  await page.reload();
+  await expect(measure.line).toHaveText(line);
+
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await measure.button("Share").click();
+  await expect(page.getByRole("status")).toContainText("Link copied");
+  const other = new Measure(await context.newPage());
+  await other.page.goto(await page.evaluate(() => navigator.clipboard.readText()));
+  await expect(other.line).toHaveText(line);
+  await other.page.close();
+
+  await measure.button("Remove 400 ms").click();
+  await expect(measure.rows).toHaveCount(2);
+  await page.goBack();
+  await expect(measure.rows).toHaveCount(3);
+  await expect(measure.line).toHaveText(line);
+});
+
+test("Stop holds the count, and the headline waits for all runs", async ({ page }) => {
+  const measure = new Measure(page);
+  await measure.open(SHORT.replace("runs=20", "runs=1000"));
+  await expect(measure.rows.last()).not.toHaveAttribute("aria-valuemax", "0");
+  await measure.button("Stop").click();
+  await expect(measure.button("Continue")).toBeVisible();
+  const count = await measure.progress.textContent();
+  await measure.button("Table").click();
+  await expect(page.getByRole("rowheader")).toHaveText(["400 ms", "1 s"]);
+  await expect(measure.progress).toHaveText(count);
+  await expect(measure.headline).toHaveText("How long does a failover take?");
+  await measure.menu("Runs").selectOption("20 for each value");
+  await measure.finished(40);
+});
+
+test("a damaged link and a bad value say what is wrong", async ({ page }) => {
+  const measure = new Measure(page);
+  await measure.open(SHORT.slice(0, -3));
+  await expect(page.getByText("This link cannot be opened: its end is missing.")).toBeVisible();
+  await measure.open();
+  await measure.type("Value 1", "500");
+  await expect(page.getByRole("alert").filter({ hasText: /./ })).toHaveText(/^Add a unit to 500/);
+  await expect(page.getByLabel("Value 1")).toHaveValue("400 ms");
+});
+
+test("your cluster comes from the builder or a file, and a run that is too long can be left", async ({ page }) => {
+  const [measure, lab] = [new Measure(page), new Lab(page)];
+  await lab.open();
+  await lab.tab("Scenario");
+  await page.getByRole("button", { name: "Build…" }).click();
+  await page.getByRole("dialog").getByLabel("Voters").fill("3");
+  await page.getByRole("dialog").getByRole("button", { name: /^Run/ }).click();
+  await expect(lab.nodes).toHaveCount(3);
+  await page.getByRole("link", { name: "Measure it" }).click();
+  await measure.menu("Runs").selectOption("20 for each value");
+  await measure.menu("Cluster").selectOption("Your cluster, from the laboratory");
+  await expect(page).toHaveURL(/scenario=v1/);
+  const scenario = JSON.parse(await measure.download("Copy the command"));
+  expect(scenario.voters).toBe(3);
+  await expect(page.getByRole("status")).toContainText("quorate run cluster.json --measure elections --seeds 20");
+
+  const actions = [{ at: 20e6, do: "crash", node: "leader" }];
+  const long = { ...scenario, name: "<b>A day</b>", until: 86_400e6, actions };
+  const chooser = page.waitForEvent("filechooser");
+  await page.getByRole("heading", { name: "Cluster" }).click();
+  await measure.menu("Cluster").selectOption("Your cluster, from a file…");
+  await (await chooser).setFiles({ name: "day.json", mimeType: "text/plain", buffer: Buffer.from(JSON.stringify(long)) });
+  await expect(measure.menu("Cluster").locator(":checked")).toHaveText("Your cluster: <b>A day</b>");
+  await measure.menu("Cluster").selectOption("3 nodes in one region");
+  await measure.finished(60);
+});
+
+test("Measure opens and runs without its host", async ({ page }) => {
+  const [measure, server] = [new Measure(page), await serve(DIST, 0)];
+  try {
+    await measure.open(SHORT, `http://127.0.0.1:${server.address().port}`);
+    const stored = async () => (await (await caches.open("quorate-measure")).keys()).map(({ url }) => url);
+    await expect.poll(async () => (await page.evaluate(stored)).filter((url) => url.endsWith(".wasm")).length).toBe(2);
+  } finally {
+    server.close();
+    server.closeAllConnections();
+  }
+  await page.reload();
+  await measure.finished(40);
+});
+
+for (const [width, height, colorScheme] of [[1366, 650, "light"], [390, 844, "dark"]]) {
+  test(`Measure fits ${width} pixels in ${colorScheme}, and axe finds nothing`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ colorScheme });
+    const measure = new Measure(page);
+    await measure.open();
+    await measure.finished(40);
+    const links = await page.getByRole("navigation").getByRole("link").all();
+    expect(new Set(await Promise.all(links.map(async (link) => (await link.boundingBox()).y))).size).toBe(1);
+    await expect(page.getByRole("link", { name: "Watch this run" })).toBeInViewport({ ratio: 1 });
+    for (const shown of [measure.rows.first(), page.getByRole("table")]) {
+      await expect(shown).toBeVisible();
+      const { violations } = await new AxeBuilder({ page })
+        .withTags(["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa", "best-practice"])
+        .analyze();
+      expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([]);
+      expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBe(0);
+      await measure.button("Table").click();
+    }
+  });
+}
