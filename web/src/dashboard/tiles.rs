@@ -100,12 +100,13 @@ pub(super) fn view(session: Session, subject: Subject) -> AnyView {
 /// Returns the URL that opens the current moment in the laboratory.
 fn link(session: Session, subject: Subject) -> String {
     let address = session.address();
-    let moment = Moment {
+    let mut moment = Moment {
         at: Some(session.with(|view| view.at)),
         speed: Some(Speed::REAL_TIME),
         subject: Some(subject),
         ..Moment::default()
     };
+    moment.view.own_actions = Some(address.own_actions).filter(|own| !own.is_empty());
     format!("lab.html#{}{}", address.scenario, moment.write())
 }
 

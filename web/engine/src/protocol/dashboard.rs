@@ -107,6 +107,8 @@ pub struct Frame {
 pub struct Address {
     /// The scenario, with the visitor's actions.
     pub scenario: String,
+    /// The positions of those among its actions. A new branch in the laboratory drops the later ones.
+    pub own_actions: Vec<usize>,
 }
 
 /// A message in flight.
@@ -387,7 +389,10 @@ wire_struct!(Frame {
     view,
     address
 });
-wire_struct!(Address { scenario });
+wire_struct!(Address {
+    scenario,
+    own_actions
+});
 wire_struct!(Flight {
     id,
     from,

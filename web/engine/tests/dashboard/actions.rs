@@ -2,6 +2,7 @@
 
 use quorate_base::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{Condition, Control, Element, Purpose, Request, View};
+use quorate_sim::Scenario;
 
 use crate::oracle;
 use crate::visit::{Visit, headline};
@@ -236,4 +237,16 @@ fn workers_that_boot_without_a_leader_say_why_they_are_empty() {
         visit.view.merges.text,
         "A worker merges only once a leader admits it"
     );
+}
+
+#[test]
+fn a_link_to_the_laboratory_marks_the_visitors_actions() {
+    let mut visit = Visit::at(49_500);
+    assert_eq!(visit.address.own_actions, [0; 0]);
+    visit.press("Crash the leader");
+    let scenario = Scenario::from_fragment(&visit.address.scenario).expect("the link is valid");
+    // The tour's earlier actions stay script. The last two hold the load and crash the leader.
+    let count = scenario.actions.len();
+    assert!(count > 2);
+    assert_eq!(visit.address.own_actions, [count - 2, count - 1]);
 }

@@ -209,8 +209,15 @@ impl Run {
     }
 
     pub(super) fn address(&self) -> Address {
+        let scenario = self.lab.scenario();
+        // The first step ends the tour's script, so every action from then on is the visitor's.
+        let is_own = |position: &usize| {
+            let at = scenario.actions[*position].at;
+            self.steps.first().is_some_and(|first| at >= first.at)
+        };
         Address {
-            scenario: self.lab.scenario().to_fragment(),
+            scenario: scenario.to_fragment(),
+            own_actions: (0..scenario.actions.len()).filter(is_own).collect(),
         }
     }
 }

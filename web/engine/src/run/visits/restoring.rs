@@ -1,10 +1,11 @@
 //! A link or a saved file shows what the visitor saw, and a new branch has nothing of the old one.
 
+use std::collections::BTreeSet;
 use std::io::Cursor;
 
 use quorate_base::{Micros, NodeId, Random};
 use quorate_sim::{Action, Scenario};
-use quorate_testing::sweep;
+use quorate_testing::scaled;
 use quorate_traces::TextFile;
 
 use super::{Visit, act, add, online, remove};
@@ -169,8 +170,9 @@ fn openings() -> Vec<(Subject, RunSource)> {
 
 #[test]
 fn after_any_requests_a_link_a_file_and_a_fresh_engine_show_the_same() {
-    sweep(3, |seed| {
-        for (subject, source) in openings() {
+    let mut used = BTreeSet::new();
+    for round in 0..scaled(4).max(4) {
+        for ((subject, source), seed) in openings().into_iter().zip(100 * round..) {
             let mut random = Random::new(seed);
             let [mut visit, mut twin] = [(); 2].map(|()| Visit::of(subject));
             let mut request = Request::Open(source);
@@ -180,6 +182,7 @@ fn after_any_requests_a_link_a_file_and_a_fresh_engine_show_the_same() {
                 requests.push(request.clone());
                 visit.settle(request.clone());
                 twin.settle(request);
+                used.extend(link::parameters(&visit.parameters()).map(|(name, _)| name.to_owned()));
                 let mut restored = if step % 2 == 0 {
                     visit.reloaded()
                 } else {
@@ -194,7 +197,15 @@ fn after_any_requests_a_link_a_file_and_a_fresh_engine_show_the_same() {
                 random_request(&mut twin, &mut twin_random);
             }
         }
-    });
+    }
+    for name in [
+        "explore", "waiting", "ballot", "before", "own", "policy", "other", "decision",
+    ] {
+        assert!(
+            used.contains(name),
+            "no visit has reached `{name}`: {used:?}"
+        );
+    }
 }
 
 #[test]
