@@ -55,7 +55,9 @@ impl Limit {
         }
         let title = measure.title().to_lowercase();
         let most = measure.parse(value).ok_or_else(|| {
-            format!("`{value}` is not a value for {title}; write a number, with a unit such as 2s or 10MB if it has one")
+            format!(
+                "`{value}` is not a value for {title}; write a number, or one with a unit: 2s, 10MB"
+            )
         })?;
         Ok(Self {
             measure,
