@@ -158,7 +158,8 @@ test("your cluster comes from the builder or a file, and a run that is too long 
   const chooser = page.waitForEvent("filechooser");
   await page.getByRole("heading", { name: "Cluster" }).click();
   await measure.menu("Cluster").selectOption("Your cluster, from a file…");
-  await (await chooser).setFiles({ name: "day.json", mimeType: "text/plain", buffer: Buffer.from(JSON.stringify(long)) });
+  const buffer = Buffer.from(JSON.stringify(long));
+  await (await chooser).setFiles({ name: "day.json", mimeType: "text/plain", buffer });
   await expect(measure.menu("Cluster").locator(":checked")).toHaveText("Your cluster: <b>A day</b>");
   await measure.menu("Cluster").selectOption("3 nodes in one region");
   await measure.finished(60);

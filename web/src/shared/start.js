@@ -4,8 +4,7 @@
 /**
  * Resolves to the addresses that the service worker must store, once both modules have started.
  *
- * @param {"dashboard" | "lab" | "measure"} name Tells the engine and the service worker which page the worker belongs
- *   to.
+ * @param {"dashboard" | "lab" | "measure"} name Tells the engine and the service worker which page a worker serves.
  * @param {(share: number) => void} onProgress Receives the downloaded share of both modules, from 0 to 1.
  * @param {(reason: string) => void} onFailure
  * @returns {Promise<string[]>}

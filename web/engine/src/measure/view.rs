@@ -15,7 +15,7 @@ use crate::speed::Speed;
 
 /// The wall-clock time in which the laboratory should play a measured period.
 const WATCHING_TIME: Micros = Micros::from_secs(15);
-/// A price is marked if it is more than this many times the lowest.
+/// The highest price is marked if it is more than this many times the lowest.
 const COSTLY_FACTOR: f64 = 2.0;
 
 /// Returns the view, without the link and the problems.
@@ -131,8 +131,9 @@ fn mark_rows(rows: &mut [Row], results: &[measure::Row], answer: &Answer) {
         .iter()
         .map(text::price)
         .fold(f64::INFINITY, f64::min);
+    let highest = results.iter().map(text::price).fold(0.0, f64::max);
     for (row, result) in rows.iter_mut().zip(results) {
-        row.is_costly = text::price(result) > COSTLY_FACTOR * lowest;
+        row.is_costly = text::price(result) >= highest && highest > COSTLY_FACTOR * lowest;
     }
     rows[answer.lowest].is_best = answer.is_clear;
 }

@@ -251,7 +251,7 @@ pub struct Row {
     pub beyond: String,
     /// Whether the headline names this row as the best.
     pub is_best: bool,
-    /// Whether its price is far above the lowest.
+    /// Whether its price is the highest, and far above the lowest.
     pub is_costly: bool,
 }
 
