@@ -68,8 +68,13 @@ test("a dot opens its failover in the laboratory, and Back returns to it", CI, a
 
   await page.getByRole("link", { name: "Watch this run" }).click();
   const leader = await lab.leaderName();
-  const start = Number(/&t=([\d.]+)/.exec(page.url())[1]);
-  const seek = (time) => page.evaluate((to) => location.replace(location.hash.replace(/&t=[\d.]+/, `&t=${to}`)), time);
+  const link = new URL(page.url()).hash;
+  const start = Number(/&t=([\d.]+)/.exec(link)[1]);
+  const seek = async (seconds) => {
+    const time = seconds.toFixed(3);
+    await page.evaluate((to) => location.replace(to), link.replace(/&t=[\d.]+/, `&t=${time}`));
+    await expect(lab.time).toContainText(time);
+  };
   // The crash follows within a quarter of a second, and the next leader commits within a second of its election.
   await seek(start + 0.25);
   await expect(lab.leader).toHaveCount(0);
@@ -141,8 +146,8 @@ test("your cluster comes from the builder or a file, and a run that is too long 
   const [measure, lab] = [new Measure(page), new Lab(page)];
   await lab.open();
   await lab.tab("Scenario");
-  await page.getByRole("button", { name: "Build…" }).click();
-  await page.getByRole("dialog").getByLabel("Voters").fill("3");
+  await page.getByRole("button", { name: "Build your own cluster" }).click();
+  await page.getByRole("dialog").getByRole("textbox", { name: /^Voters/ }).fill("3");
   await page.getByRole("dialog").getByRole("button", { name: /^Run/ }).click();
   await expect(lab.nodes).toHaveCount(3);
   await page.getByRole("link", { name: "Measure it" }).click();
