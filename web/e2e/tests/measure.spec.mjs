@@ -66,9 +66,10 @@ test("a dot opens its failover in the laboratory, and Back returns to it", CI, a
   const failover = Number(csv.find((cells) => cells[0] === "1s" && cells[1] === seed)[2]);
   expect(line).toContain(`${failover.toFixed(2)} s`);
 
-  await page.getByRole("link", { name: "Watch this run" }).click();
+  const watch = page.getByRole("link", { name: "Watch this run" });
+  const link = await watch.getAttribute("href");
+  await watch.click();
   const leader = await lab.leaderName();
-  const link = new URL(page.url()).hash;
   const start = Number(/&t=([\d.]+)/.exec(link)[1]);
   const seek = async (seconds) => {
     const time = seconds.toFixed(3);
@@ -150,6 +151,7 @@ test("your cluster comes from the builder or a file, and a run that is too long 
   await page.getByRole("dialog").getByRole("textbox", { name: /^Voters/ }).fill("3");
   await page.getByRole("dialog").getByRole("button", { name: /^Run/ }).click();
   await expect(lab.nodes).toHaveCount(3);
+  await page.getByRole("button", { name: /^Advanced/ }).click();
   await page.getByRole("link", { name: "Measure it" }).click();
   await measure.menu("Runs").selectOption("20 for each value");
   await measure.menu("Cluster").selectOption("Your cluster, from the laboratory");
