@@ -69,7 +69,7 @@ pub(super) const TOMBSTONES: &[Knob] = &[
     Knob::new(
         "Tombstone limit",
         "/sets/prune/max_tombstones",
-        &["20", "50", "200"],
+        &["10", "20", "50"],
     ),
     Knob::new(
         "Time of the return",

@@ -40,7 +40,8 @@ pub(super) fn built_in(subject: Subject) -> Scenario {
 /// Makes causal stability the only reason to prune, so that a comparison can add the other reasons one at a time.
 fn keep_tombstones(scenario: &mut Scenario) {
     scenario.workload.elements = 200;
-    scenario.workload.replacements_per_second_milli = 2_000;
+    // The changes that the absent node misses are smaller than the set, so that pruning early has a price.
+    scenario.workload.replacements_per_second_milli = 1_000;
     let sets = &mut scenario.sets;
     sets.sync_interval = Micros::from_secs(1);
     // The other replicas stop waiting for a fenced one.
