@@ -240,7 +240,7 @@ pub struct LogView {
 /// One simulated node's Raft log, for display as a row in a grid of nodes and log indexes.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct LogRow {
-    /// The voter.
+    /// The voter or learner whose log this is.
     pub node: NodeId,
     /// The node's Raft role, or `None` while it is down.
     pub role: Option<Role>,

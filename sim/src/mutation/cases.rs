@@ -1,4 +1,7 @@
 //! The catalog of mutants: each injected bug, the invariant that must detect it, and the scenarios that expose it.
+//!
+//! A mutant's name states the rule that its bug breaks, not the bug. Links store these names, so some keep older words:
+//! "floor" means the pruning horizon, and "freeze" means a fence.
 
 use super::generators::{
     BEHIND, CLOSINGS, CROWDS, DEAF_LEADER, DUELS, FENCES, GROWTH, Generator, HANDOVER, LEASES,

@@ -91,7 +91,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
         decision,
         view,
         speed: link.speed,
-        rule: link.rule.clone(),
+        rule: link.bug.clone(),
         load: link.load.clone(),
         ..Moment::default()
     };

@@ -278,10 +278,10 @@ mod tests {
         }
     }
 
-    /// Index 1 sets the key to 10, index 3 sets it to 30; client 1 was told of index 3.
     /// The operation that [`story`] invokes before its writes.
     const EARLY: u64 = 7;
 
+    /// Index 1 sets the key to 10, index 3 sets it to 30; client 1 was told of index 3.
     fn story() -> (Registers, Ledger) {
         let (mut registers, mut ledger) = (Registers::default(), Ledger::default());
         registers.invoked(id(EARLY));
@@ -356,7 +356,7 @@ mod tests {
             registers.applied(index, Some((1, Some(index))));
         }
         assert_eq!(registers.versions[&1].len(), 998, "an operation is open");
-        registers.given_up(id(7));
+        registers.given_up(id(EARLY));
         registers.applied(1_000, Some((1, None)));
         assert_eq!(
             registers.value_at(1, 3),

@@ -26,13 +26,13 @@ impl Sets {
         (context, horizon): (&VersionVector, &VersionVector),
     ) {
         let invented = context.iter().find(|(replica, seen)| {
-            let made = self.made.get(replica).copied().unwrap_or(0);
+            let made = self.created_counts.get(replica).copied().unwrap_or(0);
             *seen > made
         });
         let regression = first_regression(store, &before.context, context);
         let broken = match (invented, regression) {
             (Some((replica, seen)), _) => {
-                let made = self.made.get(&replica).copied().unwrap_or(0);
+                let made = self.created_counts.get(&replica).copied().unwrap_or(0);
                 Some(format!(
                     "{node} has seen {seen} events from {replica}, which created only {made}"
                 ))

@@ -1,8 +1,9 @@
 //! Checks the replicated sets against a record of every event that was created.
 //!
-//! A replica's contents must depend only on the events that it has seen: it shows each event with a payload that none
-//! of those events removes. The observer records all events, so it can compute the contents without any replica's
-//! tombstones. It does so only for the paths that an event may have changed.
+//! A replica's contents must depend only on the events that it has seen. It must show an event exactly if it has seen
+//! that event, the event carries a payload, and it has seen no event that removes it. The observer records all events,
+//! so it can compute the contents without any replica's tombstones. It does so only for the paths that an event may
+//! have changed.
 //!
 //! Version vectors are stored *expanded*, with explicit entries for the replicas that a membership table has closed. So
 //! vectors from different tables can be compared.
@@ -33,7 +34,7 @@ pub(crate) struct Sets {
     seen: BTreeMap<NodeId, Seen>,
     facts: Facts,
     /// How many events each replica has created, without those that were lost before it sent them.
-    made: BTreeMap<ReplicaId, u64>,
+    created_counts: BTreeMap<ReplicaId, u64>,
     /// The events that were obsolete at the last sweep.
     settled: BTreeSet<Dot>,
     /// The contents that were first shown for each recent version vector, by the hash of that vector.
@@ -46,7 +47,7 @@ pub(crate) struct Sets {
     in_flight_since: Micros,
     last_sweep: Micros,
     /// How many events were not obsolete at the last sweep.
-    kept: usize,
+    needed_at_last_sweep: usize,
 }
 
 /// The contents of the first replica that reached a version vector.
@@ -91,29 +92,29 @@ impl Sets {
         Self {
             seen: nodes.map(|node| (node, Seen::default())).collect(),
             facts: Facts::default(),
-            made: BTreeMap::new(),
+            created_counts: BTreeMap::new(),
             settled: BTreeSet::new(),
             states: BTreeMap::new(),
             recent: VecDeque::new(),
             tables: BTreeMap::new(),
             in_flight_since: Micros::ZERO,
             last_sweep: Micros::ZERO,
-            kept: 0,
+            needed_at_last_sweep: 0,
         }
     }
 
     /// Records an event that a replica created. Call it before [`changed`](Self::changed) for the same event.
     pub(crate) fn made(&mut self, ledger: &mut Ledger, node: NodeId, event: &Event) {
         let replica = event.dot.replica;
-        let made = self.made.entry(replica).or_default();
-        let broken = (event.dot.counter != *made + 1).then(|| {
+        let created = self.created_counts.entry(replica).or_default();
+        let broken = (event.dot.counter != *created + 1).then(|| {
             let message = format!(
-                "{node} created event {}, but {replica} had created {made} events before it",
+                "{node} created event {}, but {replica} had created {created} events before it",
                 event.dot
             );
             Finding::of(node, message)
         });
-        *made = (*made).max(event.dot.counter);
+        *created = (*created).max(event.dot.counter);
         ledger.check(Invariant::UniqueDots, broken);
         self.check_removes(ledger, node, event);
         self.check_stamp(ledger, node, event);
@@ -134,24 +135,25 @@ impl Sets {
         touched: Vec<Path>,
         removed: &[Dot],
     ) {
-        let mut before = self.seen.remove(&node).unwrap_or_default();
+        let mut record = self.seen.remove(&node).unwrap_or_default();
         let context = store.table().expand(store.context());
         let horizon = store.table().expand(store.horizon());
         let mut paths: BTreeSet<Path> = touched.into_iter().collect();
         for dot in removed {
             paths.extend(self.facts.path(*dot).cloned());
         }
-        let new = self.check_new_events(ledger, node, &before, &context, &mut paths);
-        before
+        let new = self.check_new_events(ledger, node, &record, &context, &mut paths);
+        // From here on, `record.expected` describes the new state. The other fields describe the old one until the end.
+        record
             .expected
-            .advance(&self.facts, &before.context, &context);
+            .advance(&self.facts, &record.context, &context);
         for path in &paths {
-            self.check_path(ledger, node, store, path, (&before, &context));
+            self.check_path(ledger, node, store, path, (&record, &context));
         }
         self.check_convergence(ledger, node, store, &context);
-        self.check_vectors(ledger, node, store, &before, (&context, &horizon));
-        self.check_epoch(ledger, node, store.replica(), store.table(), &before);
-        let tombstones = self.tombstones_after(&before, &horizon, &new);
+        self.check_vectors(ledger, node, store, &record, (&context, &horizon));
+        self.check_epoch(ledger, node, store.replica(), store.table(), &record);
+        let tombstones = self.tombstones_after(&record, &horizon, &new);
         metadata::check_tombstones(ledger, node, store, tombstones);
         let table = Some(Arc::clone(store.table()));
         let seen = Seen {
@@ -160,7 +162,7 @@ impl Sets {
             tombstones,
             table,
             is_retired: store.retired().is_some(),
-            ..before
+            ..record
         };
         self.seen.insert(node, seen);
         self.sweep(ledger.now());
@@ -197,7 +199,7 @@ impl Sets {
         let seen = self.seen.entry(node).or_default();
         if let Some((own, upto)) = sent_events {
             let dot = Dot::new(own, upto.get(own));
-            // Its sessions have other IDs on the same node.
+            // A node that restarts in a new session gets a new replica ID, but still owns the events of its old IDs.
             let authors = upto
                 .iter()
                 .filter(|(author, _)| *author == own || seen.has_session && author.node == node);
@@ -238,31 +240,34 @@ impl Sets {
     /// Checks a replica that restarted from its disk. Lost events that no other replica had count as never created.
     pub(crate) fn restarted(&mut self, ledger: &mut Ledger, node: NodeId, store: &Store) {
         let own = store.replica();
-        let kept = store.table().expand(store.context());
+        let recovered = store.table().expand(store.context());
         let exposed = self.seen.get(&node).and_then(|seen| seen.exposed);
-        let lost = exposed.filter(|dot| dot.replica == own && !kept.contains(*dot));
+        let sent_but_lost = exposed.filter(|dot| dot.replica == own && !recovered.contains(*dot));
         let has_session = self.seen.get(&node).is_some_and(|seen| seen.has_session);
-        let broken = lost.filter(|_| !has_session).map(|dot| {
+        // A node with sessions never writes under an earlier ID, so it cannot reuse the dot of a lost event.
+        let reusable = if has_session { None } else { sent_but_lost };
+        let broken = reusable.map(|dot| {
             let message = format!(
                 "{node} restarted as {own} with {} of its own events, but had already sent {dot}",
-                kept.get(own)
+                recovered.get(own)
             );
             Finding::of(node, message)
         });
         ledger.check(Invariant::UniqueDots, broken);
-        if lost.is_none() {
-            self.facts.discard_lost(own, kept.get(own));
-            self.made.insert(own, kept.get(own));
+        // Lost events can be forgotten only if none of them was sent, because a peer may hold one that was.
+        if sent_but_lost.is_none() {
+            self.facts.discard_lost(own, recovered.get(own));
+            self.created_counts.insert(own, recovered.get(own));
         }
         // No other replica has seen the lost events, and new events may reuse their dots. So the contents that this
         // node recorded for a version vector no longer apply.
         self.states.retain(|_, first| first.node != node);
         let horizon = store.table().expand(store.horizon());
-        let tombstones = self.facts.removing_between(&horizon, &kept);
+        let tombstones = self.facts.removing_between(&horizon, &recovered);
         let seen = Seen {
-            context: kept.clone(),
-            expected: Expected::of(&self.facts, &kept),
-            disk: kept,
+            context: recovered.clone(),
+            expected: Expected::of(&self.facts, &recovered),
+            disk: recovered,
             horizon: horizon.clone(),
             disk_horizon: horizon,
             tombstones,

@@ -28,7 +28,9 @@ impl Sets {
             return;
         }
         // A sweep visits every record. Waiting for as many new ones keeps the cost of an event constant in a large set.
-        if self.kept > ALWAYS_SWEPT && self.facts.len() < 2 * self.kept {
+        if self.needed_at_last_sweep > ALWAYS_SWEPT
+            && self.facts.len() < 2 * self.needed_at_last_sweep
+        {
             return;
         }
         self.last_sweep = now;
@@ -43,7 +45,7 @@ impl Sets {
             self.facts.forget(*dot);
         }
         // The obsolete records that remain do not count, or they would delay the sweep that discards them.
-        self.kept = recorded - obsolete.len();
+        self.needed_at_last_sweep = recorded - obsolete.len();
         self.settled = obsolete;
         for seen in self.seen.values_mut() {
             seen.expected = Expected::of(&self.facts, &seen.context);

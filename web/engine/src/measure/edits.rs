@@ -8,6 +8,7 @@ use super::menus::Choice;
 use super::plan::{self, Plan};
 use crate::format;
 use crate::protocol::measure::Edit;
+use crate::subject::Subject as PageSubject;
 
 pub(super) struct Edited {
     pub plan: Plan,
@@ -23,7 +24,7 @@ pub(super) fn apply(plan: &Plan, edit: Edit, last_run: Option<&str>) -> Result<E
     };
     match edit {
         Edit::Ask(subject) => {
-            let subject = Subject::ALL[subject as usize];
+            let subject = measured_subject(subject);
             if subject == comparison.subject {
                 return keeping_valid_values(plan.comparison.clone());
             }
@@ -55,6 +56,16 @@ pub(super) fn apply(plan: &Plan, edit: Edit, last_run: Option<&str>) -> Result<E
         }
     }
     keeping_valid_values(comparison)
+}
+
+/// Converts the page's subject to the simulator's type of the same name.
+fn measured_subject(subject: PageSubject) -> Subject {
+    match subject {
+        PageSubject::Merges => Subject::Merges,
+        PageSubject::Tombstones => Subject::Tombstones,
+        PageSubject::Elections => Subject::Elections,
+        PageSubject::Scaling => Subject::Scaling,
+    }
 }
 
 fn read_file(text: &str) -> Result<OwnCluster, String> {
@@ -162,6 +173,7 @@ fn read_value(knob: &Knob, text: &str) -> Result<String, String> {
         return Ok((*value).to_owned());
     }
     let value = text.trim_start_matches("after ").replace(' ', "");
+    // Every knob suggests at least two values. The first may be a special case without a unit, such as `never`.
     let example = knob.values[1];
     let is_number = |value: &str| {
         value

@@ -18,11 +18,12 @@ pub(super) struct Dropdown {
 pub(super) enum Choice {
     Knob(Knob),
     BuiltIn(Layout),
-    /// The visitor's cluster that the comparison has.
+    /// The visitor's cluster that is already loaded.
     Own,
     LastRun,
     /// The page handles this option, which must be the last of its menu.
     File,
+    /// The percentage of messages to lose. With `None`, the scenario's loss stays unchanged.
     Loss(Option<u32>),
     Runs(u64),
 }
@@ -70,14 +71,20 @@ pub(super) fn dropdowns(comparison: &Comparison) -> Vec<Dropdown> {
 fn clusters(comparison: &Comparison) -> Dropdown {
     let built_in = comparison.subject.scenario();
     let compares_nodes = comparison.knob.path == VOTERS;
-    // The built-in number of nodes needs no change, and neither does a number that each row replaces.
-    let change_of =
-        |count: u32| Some(count).filter(|_| count != built_in.voters && !compares_nodes);
+    // `None` leaves the scenario's number of nodes unchanged. The built-in number needs no change, and neither does a
+    // number that each row replaces.
+    let nodes_override = |count: u32| {
+        if count == built_in.voters || compares_nodes {
+            None
+        } else {
+            Some(count)
+        }
+    };
     let mut options = Vec::new();
     for is_one_region in [false, true] {
         for count in NODE_COUNTS {
             let layout = Layout {
-                nodes: change_of(count),
+                nodes: nodes_override(count),
                 is_one_region,
             };
             let label = cluster_label(&built_in, layout, compares_nodes);
@@ -92,7 +99,7 @@ fn clusters(comparison: &Comparison) -> Dropdown {
         Choice::Own
     } else {
         Choice::BuiltIn(Layout {
-            nodes: comparison.layout.nodes.and_then(change_of),
+            nodes: comparison.layout.nodes.and_then(nodes_override),
             ..comparison.layout
         })
     };
@@ -116,12 +123,18 @@ fn cluster_label(built_in: &Scenario, layout: Layout, compares_nodes: bool) -> S
 }
 
 fn losses(comparison: &Comparison) -> Dropdown {
-    let own = comparison.base().network.loss_permille;
+    let base_permille = comparison.base().network.loss_permille;
     let mut permilles: Vec<u32> = LOSS_PERCENTS.map(|percent| percent * 10).into();
-    if let Err(place) = permilles.binary_search(&own) {
-        permilles.insert(place, own);
+    if let Err(index) = permilles.binary_search(&base_permille) {
+        permilles.insert(index, base_permille);
     }
-    let choice = |permille: u32| Choice::Loss((permille != own).then_some(permille / 10));
+    let choice = |permille: u32| {
+        if permille == base_permille {
+            Choice::Loss(None)
+        } else {
+            Choice::Loss(Some(permille / 10))
+        }
+    };
     let label = |permille: u32| match format::tenths(permille.into()).trim_end_matches(".0") {
         "0" => "No messages lost".to_owned(),
         percent => format!("{percent}% of messages lost"),
@@ -129,6 +142,8 @@ fn losses(comparison: &Comparison) -> Dropdown {
     let options = permilles
         .into_iter()
         .map(|permille| (choice(permille), label(permille)));
-    let current = comparison.loss_percent.map_or(own, |percent| percent * 10);
+    let current = comparison
+        .loss_percent
+        .map_or(base_permille, |percent| percent * 10);
     Dropdown::new(MenuKind::Loss, options.collect(), choice(current))
 }

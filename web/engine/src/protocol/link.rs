@@ -20,9 +20,9 @@ pub struct Link {
     pub bookmark: Bookmark,
     /// The playback speed.
     pub speed: Option<Speed>,
-    /// The name of the bug to inject.
-    pub rule: Option<String>,
-    /// Its recorded load, as [`Run::linked_load`](super::Run::linked_load) writes it.
+    /// The name of the bug to inject. Its parameter is `&rule=`, because a bug is named after the rule that it breaks.
+    pub bug: Option<String>,
+    /// The run's recorded load, as [`Run::linked_load`](super::Run::linked_load) writes it.
     pub load: Option<String>,
     /// The `&do=` of a link from a release up to 0.7.0.
     pub old_actions: Option<String>,
@@ -46,8 +46,8 @@ pub struct View {
     pub events_left: u32,
     /// Whether the visitor has put the story aside.
     pub is_exploring: bool,
-    /// Whether the visitor has acted after pressing Pause.
-    pub is_waiting: bool,
+    /// Whether the visitor has acted after pressing Pause. Its parameter is `&waiting=`.
+    pub has_acted_while_paused: bool,
     /// The number of the ballot that the visitor chose.
     pub ballot: Option<u64>,
     /// The settings with which the run is compared.
@@ -88,7 +88,7 @@ impl Link {
                 "t" => link.bookmark.at = parse_seconds(value),
                 "decision" => link.bookmark.decision = value.parse().ok().map(Micros),
                 "speed" => link.speed = value.parse().ok().map(Speed::at),
-                "rule" => link.rule = Some(value.to_owned()),
+                "rule" => link.bug = Some(value.to_owned()),
                 "load" => link.load = Some(value.to_owned()),
                 "do" => link.old_actions = Some(value.to_owned()),
                 _ => link.bookmark.view.read(name, value),
@@ -101,10 +101,10 @@ impl Link {
 impl View {
     fn read(&mut self, name: &str, value: &str) {
         match name {
-            // Each is one step back, so the number is kept small.
+            // Opening the link steps back once for each event that is left, so `u16` bounds that work.
             "left" => self.events_left = value.parse::<u16>().map_or(0, u32::from),
             "explore" => self.is_exploring = value == "1",
-            "waiting" => self.is_waiting = value == "1",
+            "waiting" => self.has_acted_while_paused = value == "1",
             "ballot" => self.ballot = value.parse().ok(),
             "before" => self.before = parse_tuning(value),
             "own" => {
@@ -126,7 +126,7 @@ impl Display for View {
         if self.is_exploring {
             f.write_str("&explore=1")?;
         }
-        if self.is_waiting {
+        if self.has_acted_while_paused {
             f.write_str("&waiting=1")?;
         }
         if let Some(number) = self.ballot {
@@ -193,7 +193,7 @@ wire_struct!(Link {
     scenario,
     bookmark,
     speed,
-    rule,
+    bug,
     load,
     old_actions
 });
@@ -201,7 +201,7 @@ wire_struct!(Bookmark { at, decision, view });
 wire_struct!(View {
     events_left,
     is_exploring,
-    is_waiting,
+    has_acted_while_paused,
     ballot,
     before,
     own_actions,

@@ -26,7 +26,7 @@ impl Engine {
             view: View {
                 events_left: self.events_left(),
                 is_exploring: driver.is_exploring,
-                is_waiting: driver.hold == Hold::Waiting,
+                has_acted_while_paused: driver.hold == Hold::Waiting,
                 ballot: postponed_ballot.or(driver.chosen_ballot()),
                 before: self.tuner.compared_settings(driver),
                 ..self.run_view.clone()
@@ -98,7 +98,7 @@ impl Engine {
         if let Some(at) = *at {
             self.driver.seek(at);
             (0..view.events_left).for_each(|_| self.driver.step_back());
-            if view.is_waiting {
+            if view.has_acted_while_paused {
                 self.driver.hold = Hold::Waiting;
             }
             self.postponed.extend(view.ballot.map(Request::ShowBallot));

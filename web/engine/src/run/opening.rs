@@ -427,8 +427,8 @@ fn read_link(link: &Link) -> Result<Opened, String> {
 
 /// Returns the bug that a link injects, or [`Mutant::NONE`].
 fn mutant_of(link: &Link) -> Mutant {
-    let rule = link.rule.as_deref().and_then(Mutant::find);
-    rule.unwrap_or_default()
+    let mutant = link.bug.as_deref().and_then(Mutant::find);
+    mutant.unwrap_or_default()
 }
 
 /// Returns a label for an answer that is short enough for a button.
@@ -478,7 +478,7 @@ mod tests {
                 at,
                 ..Bookmark::default()
             },
-            rule: Some("vote_is_durable".into()),
+            bug: Some("vote_is_durable".into()),
             ..Link::default()
         })
     }

@@ -1,4 +1,7 @@
-//! The value of a view restores that view, and a damaged value does no harm.
+//! A view's saved link, `View::value`, restores that view, and a damaged link does no harm.
+//!
+//! A link is `c1.`, the visitor's steps as `time.kind.arguments`, and `&t=` with the moment that is shown. Times are
+//! in microseconds. The tour runs from 30 s to 120 s.
 
 use quorate_base::{Micros, NodeId, Random};
 use quorate_engine::protocol::dashboard::{Condition, Control, PAUSED, Progress, Request, View};
@@ -22,12 +25,12 @@ fn offers_a_control(view: &View) -> bool {
 }
 
 /// Does what a page does between two clicks, none of which is saved: uneven frames, pauses and outdated controls.
-fn idle(visit: &mut Visit, random: &mut Random, patience: u64) {
+fn idle(visit: &mut Visit, random: &mut Random, longest_frame: Micros) {
     for _ in 0..random.below(8) {
         match random.below(4) {
             0 => visit.send(Request::Look),
             1 => visit.act(Control::Restart(NodeId(99))),
-            _ => visit.send(Request::Advance(Micros(random.below(patience)))),
+            _ => visit.send(Request::Advance(Micros(random.below(longest_frame.0)))),
         }
     }
 }
@@ -36,17 +39,18 @@ fn idle(visit: &mut Visit, random: &mut Random, patience: u64) {
 fn a_restored_page_shows_the_same_text_and_figures_and_goes_on_in_the_same_way() {
     sweep(100, |seed| {
         let random = &mut Random::new(seed);
-        let mut visit = Visit::at(30_000 + random.below(89_000));
-        let patience = [100_000, 1_000_000, 6_000_000][choose(random, 3)];
-        // One page opens all values in turn, so nothing of an earlier run may remain in it.
+        let tour_moment_ms = 30_000 + random.below(89_000);
+        let mut visit = Visit::at(tour_moment_ms);
+        let longest_frame = Micros::from_millis([100, 1_000, 6_000][choose(random, 3)]);
+        // One page opens all links in turn, so nothing of an earlier run may remain in it.
         let mut other = Visit::open();
         for _ in 0..4 {
-            idle(&mut visit, random, patience);
+            idle(&mut visit, random, longest_frame);
             other.restore(&visit.view.value);
             assert_eq!((&other.view, &other.address), (&visit.view, &visit.address));
             for _ in 0..random.below(7) {
                 visit.act(any_control(&visit, random));
-                idle(&mut visit, random, patience);
+                idle(&mut visit, random, longest_frame);
             }
         }
         visit.send(Request::Look);
@@ -71,25 +75,36 @@ fn a_released_link_opens_with_all_of_its_steps() {
 #[test]
 fn a_damaged_link_opens_the_tour_and_says_so() {
     let too_many = format!("c1.{}&t=31000000", "31000000.cut.3,".repeat(2_001));
-    let cut_off = (1..RELEASED.len()).map(|length| &RELEASED[..length]);
+    let truncated = (1..RELEASED.len()).map(|length| &RELEASED[..length]);
     let others = [
+        // An unknown version of the format.
         "c2.&t=31000000",
+        // No steps, and a moment at which the tour is over.
         "c1.&t=120000000",
+        // A step before the tour opens.
         "c1.1.cut.3&t=31000000",
+        // A first step when the tour is over.
         "c1.120000000.cut.3&t=130000000",
+        // A moment just past the limit of one hour.
         "c1.31000000.cut.3&t=3600000001",
+        // A moment of `u64::MAX`.
         "c1.31000000.cut.3&t=18446744073709551615",
+        // Steps out of order.
         "c1.32000000.cut.3,31000000.crash.1&t=33000000",
+        // A load that the page does not offer.
         "c1.31000000.load.4294967295&t=33000000",
+        // An unknown element.
         "c1.31000000.add.3.<b>&t=33000000",
+        // An element in a step that takes none.
         "c1.31000000.cut.3.apple&t=33000000",
+        // One step more than the limit.
         &too_many,
     ];
     let mut visit = Visit::open();
     let tour = visit.view.clone();
-    for value in cut_off.chain(others) {
-        visit.restore(value);
-        assert_eq!(visit.said(), DAMAGED, "{value}");
+    for link in truncated.chain(others) {
+        visit.restore(link);
+        assert_eq!(visit.said(), DAMAGED, "{link}");
         assert_eq!(visit.view.value, tour.value);
     }
     visit.wait(Micros::from_secs(7));
@@ -104,7 +119,8 @@ fn steps_that_no_page_offers_do_no_harm() {
         let random = &mut Random::new(seed);
         let step = |number: u64| {
             let kind = ["cut", "reconnect", "crash", "crash", "restart"][choose(random, 5)];
-            format!("{}.{kind}.{}", (65 + number) * 1_000_000, random.below(10))
+            let at = Micros::from_secs(65 + number);
+            format!("{}.{kind}.{}", at.0, random.below(10))
         };
         let steps: Vec<_> = (0..40).map(step).collect();
         let visit = Visit::restored(&format!("c1.{}&t=110000000", steps.join(",")));
@@ -114,19 +130,19 @@ fn steps_that_no_page_offers_do_no_harm() {
 
 #[test]
 fn a_long_run_is_restored_in_slices_and_says_that_it_has_ended() {
-    let value = "c1.31000000.cut.3&t=3599000000";
+    let link = "c1.31000000.cut.3&t=3599000000";
     let mut visit = Visit::open();
-    visit.send(Request::Open(value.into()));
+    visit.send(Request::Open(link.into()));
     assert_eq!(
         visit.said(),
         "Restoring your cluster… / The simulator has replayed 3% of the run."
     );
     while visit.view.progress == Progress::Restoring {
-        assert_eq!(visit.view.value, value);
+        assert_eq!(visit.view.value, link);
         assert!(!offers_a_control(&visit.view));
         visit.act(Control::Crash(NodeId(1)));
     }
-    assert_eq!(visit.view.value, value);
+    assert_eq!(visit.view.value, link);
     assert!(offers_a_control(&visit.view));
 
     visit.send(Request::Advance(Micros::from_secs(5)));
@@ -146,7 +162,8 @@ fn a_long_run_is_restored_in_slices_and_says_that_it_has_ended() {
 fn a_run_ends_before_its_link_has_too_many_steps_to_open() {
     let step = |number: u64| {
         let rate = [520, 140][usize::from(number % 2 == 1)];
-        format!("{}.load.{rate}", 31_000_000 + number * 1_000)
+        let at = Micros::from_secs(31) + Micros::from_millis(number);
+        format!("{}.load.{rate}", at.0)
     };
     let steps: Vec<_> = (0..1_999).map(step).collect();
     let mut visit = Visit::restored(&format!("c1.{}&t=34000000", steps.join(",")));

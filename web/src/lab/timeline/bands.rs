@@ -34,26 +34,37 @@ pub(super) fn sequential<'a, T>(
     reached: Micros,
     max_bands: usize,
 ) -> Vec<Band<'a, T>> {
-    let slot = slot_width(items.len(), max_bands, scale);
-    let limit = scale.x(reached).min(scale.right);
-    let mut bands = Vec::new();
-    let min_width = slot.unwrap_or(0.0);
-    // No band starts left of this. When bands are thinned, it skips the items that end within the previous slot.
-    let mut free_from = scale.left;
+    let clip_at = scale.x(reached).min(scale.right);
+    // Exact bands may overlap, because a partitioned leader stays in office after a new one is elected.
+    let mut exact = Vec::new();
     for item in items {
         let (from, to) = times(item);
-        let left = scale.x(from).max(free_from);
-        let end = to.map_or(limit, |to| scale.x(to).min(limit));
-        if end > left {
-            let right = end.max(left + min_width).min(limit);
-            bands.push(Band { item, left, right });
-            // Exact bands may overlap, because a partitioned leader stays in office after a new one is elected.
-            if let Some(slot) = slot {
-                free_from = left + slot;
-            }
+        let left = scale.x(from).max(scale.left);
+        let right = to.map_or(clip_at, |to| scale.x(to).min(clip_at));
+        if right > left {
+            exact.push(Band { item, left, right });
         }
     }
-    bands
+    match slot_width(items.len(), max_bands, scale) {
+        Some(slot) => thin_out(exact, slot, clip_at),
+        None => exact,
+    }
+}
+
+/// Keeps at most one band for each `slot` of width, and widens it to fill that slot, but not beyond `clip_at`.
+fn thin_out<T>(exact: Vec<Band<'_, T>>, slot: f64, clip_at: f64) -> Vec<Band<'_, T>> {
+    let mut thinned = Vec::new();
+    // Where the previous slot ends. A band that ends before this is left out.
+    let mut free_from = f64::NEG_INFINITY;
+    for mut band in exact {
+        band.left = band.left.max(free_from);
+        if band.right > band.left {
+            free_from = band.left + slot;
+            band.right = band.right.max(free_from).min(clip_at);
+            thinned.push(band);
+        }
+    }
+    thinned
 }
 
 /// The bands for the faults that started by `reached` and overlap the axis: all long ones, and about `max_bands` short

@@ -118,7 +118,7 @@ mod tests {
         let link = Link {
             scenario: engine.run.address.clone(),
             speed: Some(Speed::REAL_TIME),
-            rule: engine.run.broken.clone(),
+            bug: engine.run.broken.clone(),
             ..Link::default()
         };
         let request = Request::Open(RunSource::Link(link));

@@ -1,7 +1,11 @@
 //! Simulates the run of a bug's card both with and without the bug, so that the page can compare them.
 //!
-//! Runs are deterministic, so the harm is found in advance, in a hidden run. The visible run then only
-//! has to pause at that time, however the user gets there.
+//! The *shown* run is the one on the page, and may or may not have the bug. Its *twin* is the same scenario with the
+//! opposite choice. For a few bugs, [`find_cause`] needs a third run, the *control*, which has the mutant's side
+//! effects but not its bug.
+//!
+//! Runs are deterministic, so the harm is found in advance, in a hidden run. The shown run then only has to pause at
+//! that time, however the user gets there.
 
 use quorate_base::Micros;
 use quorate_sim::{Focus, Lab, Mutant, Scenario};
@@ -18,13 +22,14 @@ use crate::subject::Subject;
 const LONGEST: Micros = Micros::from_secs(900);
 const MOST_NODES: u32 = 16;
 
-/// The counterpart of the visible run, and the harm that the bug does.
+/// The twin of the shown run, and the harm that the bug does.
 #[derive(Debug)]
 pub(in crate::run) struct Trial {
     card: &'static Card,
-    /// The same scenario without the bug, or with it if the visible run has none.
+    /// The same scenario without the bug, or with it if the shown run has none.
     twin: Lab,
-    is_bug_visible: bool,
+    /// Whether the shown run has the bug, in which case the twin does not.
+    shown_has_bug: bool,
     finding: Option<Finding>,
     cause: Option<Cause>,
     /// The last actions before the harm and their effects, oldest first.
@@ -33,10 +38,10 @@ pub(in crate::run) struct Trial {
 
 impl Trial {
     /// Returns `None` unless the scenario is that of a card, with the card's bug or with none.
-    pub(super) fn new(scenario: &Scenario, visible: Mutant) -> Option<Self> {
+    pub(super) fn new(scenario: &Scenario, shown_mutant: Mutant) -> Option<Self> {
         let card = Card::of_run(&scenario.name)?;
-        let is_bug_visible = visible == card.mutant();
-        let has_other_bug = !is_bug_visible && visible != Mutant::NONE;
+        let shown_has_bug = shown_mutant == card.mutant();
+        let has_other_bug = !shown_has_bug && shown_mutant != Mutant::NONE;
         let (_, max_nodes) = scenario.fleet_bounds();
         let is_too_large = scenario.until > LONGEST || max_nodes > MOST_NODES;
         if is_too_large || has_other_bug {
@@ -57,8 +62,8 @@ impl Trial {
             .and_then(|found| find_cause(card, scenario, &with, &without, found.at));
         Some(Self {
             card,
-            twin: if is_bug_visible { without } else { with },
-            is_bug_visible,
+            twin: if shown_has_bug { without } else { with },
+            shown_has_bug,
             finding,
             cause,
             steps: steps.unwrap_or_default(),
@@ -90,28 +95,29 @@ impl Trial {
         self.harm_at().map(|at| (at.since(length), at))
     }
 
-    /// Brings the twin to the time of the visible run, and compares the two. At the moment of the cause and of
+    /// Brings the twin to the time of the shown run, and compares the two. At the moment of the cause and of
     /// the harm, their sentences replace the caption.
-    pub(in crate::run) fn compare(&mut self, visible: &Lab, caption: &mut String) -> Comparison {
-        let now = visible.now();
+    pub(in crate::run) fn compare(&mut self, shown: &Lab, caption: &mut String) -> Comparison {
+        let now = shown.now();
         self.twin.seek(now);
         self.twin.continue_seek(u64::MAX);
-        let mut runs = [visible, &self.twin];
-        if !self.is_bug_visible {
-            runs.reverse();
-        }
+        let runs = if self.shown_has_bug {
+            [shown, &self.twin]
+        } else {
+            [&self.twin, shown]
+        };
         let [with, without] = runs.map(|lab| {
             let snapshot = lab.snapshot(&Focus::default());
             table::column(self.card, lab, &snapshot)
         });
-        if self.is_bug_visible
+        if self.shown_has_bug
             && let Some(cause) = &self.cause
             && cause.at == now
         {
             caption.clone_from(&cause.mistake);
         }
         let reached = self.finding.as_ref().filter(|found| found.at <= now);
-        if self.is_bug_visible
+        if self.shown_has_bug
             && let Some(found) = reached
             && found.at == now
         {

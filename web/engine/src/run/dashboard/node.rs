@@ -78,6 +78,11 @@ impl Node {
         self.process == ProcessState::Running
     }
 
+    /// Whether its replica runs and has been admitted.
+    pub(super) fn is_admitted(&self) -> bool {
+        self.epoch.is_some()
+    }
+
     pub(super) fn is_booting(&self) -> bool {
         matches!(self.process, ProcessState::Starting { .. })
     }

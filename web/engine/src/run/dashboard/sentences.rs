@@ -21,7 +21,7 @@ pub(super) fn overview(facts: &Facts) -> Sentence {
         None => "The autoscaler waits for a Raft leader.".into(),
     };
     let replicas = facts.ids(|node| !node.is_booting()).len();
-    let is_ready = |node: &Node| node.is_serving() && node.epoch.is_some();
+    let is_ready = |node: &Node| node.is_serving() && node.is_admitted();
     let editors = if facts.nodes.iter().all(is_ready) {
         "Any node can edit it."
     } else {
@@ -131,7 +131,7 @@ fn added(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
 }
 
 fn cut_off(node: &Node) -> Option<Sentence> {
-    let detail = if node.is_serving() && node.epoch.is_some() {
+    let detail = if node.is_serving() && node.is_admitted() {
         "It still serves its clients, and accepts edits."
     } else {
         "No message reaches it until it is reconnected."
@@ -222,10 +222,10 @@ fn stood(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
     let who = if remaining.len() == 1 { "It" } else { "Each" };
     let share = format!("{} of {}", facts.majority(), facts.voters());
     let detail = match &facts.yields {
-        Some((nodes, rival)) if remaining.contains(rival) => {
+        Some((yielders, rival)) if remaining.contains(rival) => {
             format!(
                 "{} to {rival}, to avoid a split vote.",
-                with_verb(nodes, "has yielded", "have yielded")
+                with_verb(yielders, "has yielded", "have yielded")
             )
         }
         _ => format!("{who} needs {share} pre-votes, and then {share} votes."),
@@ -268,10 +268,8 @@ fn quorum_lost(facts: &Facts) -> Option<Sentence> {
 }
 
 fn load_rose(facts: &Facts) -> Sentence {
-    let (settings, staying) = (
-        facts.settings,
-        facts.ids(|node| node.process != ProcessState::Draining),
-    );
+    let settings = facts.settings;
+    let staying = facts.ids(|node| node.process != ProcessState::Draining);
     let detail = if staying.len() >= settings.max_nodes {
         format!("The fleet is at its maximum of {}.", settings.max_nodes)
     } else {
@@ -326,7 +324,7 @@ fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
         return None;
     }
     // A replica receives the set with its admission.
-    let waiting = facts.ids(|node| nodes.contains(&node.id) && node.epoch.is_none());
+    let waiting = facts.ids(|node| nodes.contains(&node.id) && !node.is_admitted());
     if !waiting.is_empty() {
         let headline = count(nodes.len(), "worker has booted.", "workers have booted.");
         return Some(say(
@@ -378,15 +376,15 @@ fn capacity(facts: &Facts) -> u32 {
 }
 
 fn describe_service(facts: &Facts) -> String {
-    let nodes = count(
+    let nodes_serve = count(
         facts.ids(Node::is_serving).len(),
         "node serves",
         "nodes serve",
     );
     let (demand, capacity) = (facts.demand, capacity(facts));
     if demand > capacity {
-        format!("{nodes} only {capacity} of {demand} requests a second.")
+        format!("{nodes_serve} only {capacity} of {demand} requests a second.")
     } else {
-        format!("{nodes} {demand} requests a second.")
+        format!("{nodes_serve} {demand} requests a second.")
     }
 }

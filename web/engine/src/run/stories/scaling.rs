@@ -8,13 +8,22 @@ use super::chapter::{Chapter, Pause, Step, Task};
 use super::script::{N1, cluster, steady, with_fleet, with_policy};
 use super::turns;
 
+/// The size at which the fleet of the first two chapters starts, and the size to which it may grow.
+const FIRST_NODES: u32 = 5;
+const MOST_NODES: u32 = 14;
+/// The requests per second that a spike adds to the steady 300.
+const EXTRA_REQUESTS: u32 = 600;
+/// The positions of 5× and 10× on the scale of playback speeds.
+const FIVE_TIMES_SPEED: usize = 6;
+const TEN_TIMES_SPEED: usize = 7;
+
 #[rustfmt::skip]
 pub(super) const CHAPTERS: [Chapter; 3] = [
     Chapter {
         slug: "spike",
         title: "A spike arrives",
-        script: || steady(5, 14),
-        speed_stop: 6,
+        script: || steady(FIRST_NODES, MOST_NODES),
+        speed_stop: FIVE_TIMES_SPEED,
         compares_policies: false,
         opening: Pause {
             at_ms: 34_500,
@@ -25,7 +34,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             focus: "measured nodes decision capacity",
         },
         steps: &[
-            Step::new("Send a spike", Task::Spike(600), Pause {
+            Step::new("Send a spike", Task::Spike(EXTRA_REQUESTS), Pause {
                 at_ms: 43_000,
                 headline: "Will the next check order enough nodes?\n900 requests a second need nine.",
                 text: "The fleet is *overloaded*: what it cannot serve waits in *queues*, the red dots. The last check \
@@ -67,14 +76,14 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
         asked_after: 1,
         answered_after: 2,
         answers: &["No, too few", "Yes, exactly", "Yes, too many"],
-        right: 0,
+        right: 0, // "No, too few"
         turn: Some(&turns::SCALING),
     },
     Chapter {
         slug: "race",
         title: "Four policies compete",
-        script: || with_policy(steady(5, 14), "kpa"),
-        speed_stop: 7,
+        script: || with_policy(steady(FIRST_NODES, MOST_NODES), "kpa"),
+        speed_stop: TEN_TIMES_SPEED,
         compares_policies: true,
         opening: Pause {
             at_ms: 34_500,
@@ -85,7 +94,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             focus: "race.names race",
         },
         steps: &[
-            Step::new("Send a spike", Task::Spike(600), Pause {
+            Step::new("Send a spike", Task::Spike(EXTRA_REQUESTS), Pause {
                 at_ms: 35_500,
                 headline: "Which policy will catch up first?\nThe load is 900 for two minutes.",
                 text: "Every fleet is overloaded, and needs nine nodes. Knative counts the requests, every 2 s. The \
@@ -108,7 +117,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        longer before they shrink.",
                 focus: "race.kpa race",
             }),
-            Step::new("Send a second spike", Task::Spike(600), Pause {
+            Step::new("Send a second spike", Task::Spike(EXTRA_REQUESTS), Pause {
                 at_ms: 280_000,
                 headline: "Only Knative was overloaded again.\nThe others still had spare nodes.",
                 text: "Nodes take time to boot, so only spare ones can absorb a sudden spike. In a burst, Knative \
@@ -121,14 +130,14 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
         asked_after: 1,
         answered_after: 2,
         answers: &["Threshold", "HPA", "Knative", "Quorate"],
-        right: 2,
+        right: 2, // "Knative"
         turn: None,
     },
     Chapter {
         slug: "order-survives",
         title: "A crash during an order",
         script: spike,
-        speed_stop: 6,
+        speed_stop: FIVE_TIMES_SPEED,
         compares_policies: false,
         opening: Pause {
             at_ms: 15_500,
@@ -155,7 +164,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
         asked_after: 1,
         answered_after: 2,
         answers: &["It is carried out once", "It is lost", "The next leader repeats it"],
-        right: 0,
+        right: 0, // "It is carried out once"
         turn: None,
     },
 ];

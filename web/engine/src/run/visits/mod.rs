@@ -127,7 +127,7 @@ impl Visit {
         Link {
             scenario: self.engine.run.address.clone(),
             bookmark: self.engine.bookmark(),
-            rule: self.engine.run.broken.clone(),
+            bug: self.engine.run.broken.clone(),
             ..Link::default()
         }
     }

@@ -21,11 +21,11 @@ use crate::subject::Subject;
 impl Visit {
     /// The parameters of the link, as the page writes them.
     fn parameters(&self) -> String {
-        let Link { bookmark, rule, .. } = self.link();
+        let Link { bookmark, bug, .. } = self.link();
         let at = bookmark.at.map(|at| format!("&t={}", link::seconds(at)));
         let decision = bookmark.decision.map(|at| format!("&decision={}", at.0));
-        let rule = rule.map(|rule| format!("&rule={rule}"));
-        let parts = [at, decision, rule, Some(bookmark.view.to_string())];
+        let bug = bug.map(|bug| format!("&rule={bug}"));
+        let parts = [at, decision, bug, Some(bookmark.view.to_string())];
         parts.into_iter().flatten().collect()
     }
 
