@@ -1,6 +1,6 @@
 //! `--limit`: a bound on a statistic that every row must keep.
 
-use quorate_sim::measure::{Measure, Row, Subject, seeds_for};
+use quorate_sim::measure::{Measure, Row, Subject, Unit, seeds_for};
 
 use super::table::label;
 
@@ -54,6 +54,15 @@ impl Limit {
             ));
         }
         let title = measure.title().to_lowercase();
+        // `p99=500` would mean seconds, and so pass a configuration that was meant to keep 500 ms.
+        let has_scaled_unit = matches!(
+            measure.unit(),
+            Unit::Seconds | Unit::Bytes | Unit::BytesPerSecond
+        );
+        let names_unit = name.starts_with(measure.name());
+        if has_scaled_unit && !names_unit && value.parse::<f64>().is_ok_and(|number| number > 0.0) {
+            return Err(format!("add a unit to `{value}`, as in 500ms, 2s or 10MB"));
+        }
         let most = measure.parse(value).ok_or_else(|| {
             format!(
                 "`{value}` is not a value for {title}; write a number, or one with a unit: 2s, 10MB"

@@ -89,6 +89,7 @@ fn a_limit_sets_the_exit_code() {
 fn a_question_that_cannot_be_answered_is_refused() {
     let cases = [
         ("failover --seeds 99 --limit p99=2s", "at least 100 seeds"),
+        ("failover --limit p99=500", "add a unit to `500`"),
         ("failover --limit mean=2s", "expected median, worst"),
         ("failover --limit p99=2MB", "`2MB` is not a value"),
         (

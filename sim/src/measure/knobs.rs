@@ -26,13 +26,17 @@ impl Knob {
         let unit = value
             .find(char::is_alphabetic)
             .map(|start| value.split_at(start));
+        let is_digit = |next: char| next.is_ascii_digit();
         let spaced = match unit {
-            Some((number, unit)) if number.ends_with(|last: char| last.is_ascii_digit()) => {
+            // A value with several parts, such as `1m30s`, stays as it is.
+            Some((number, unit)) if number.ends_with(is_digit) && !unit.contains(is_digit) => {
                 format!("{number} {unit}")
             }
             _ => value.into(),
         };
         match spaced.as_str() {
+            "true" => "On".into(),
+            "false" => "Off".into(),
             _ if self.path != PRUNING.path => spaced,
             "never" => "Only when stable".into(),
             "0" | "0 s" | "0 ms" => "At once".into(),
@@ -97,6 +101,11 @@ pub(super) const ELECTIONS: &[Knob] = &[
     Knob::new("Pre-vote", "/raft/pre_vote", &["true", "false"]),
     LOSS,
     NODES,
+    Knob::new(
+        "Maximum latency",
+        "/network/latency_max",
+        &["5ms", "50ms", "150ms"],
+    ),
 ];
 
 pub(super) const SCALING: &[Knob] = &[

@@ -88,13 +88,24 @@ impl Row {
         measures.iter().position(|other| *other == measure)
     }
 
-    /// Returns how far a percentile of the first measure differs between the first and the second half of the seeds.
-    fn noise(&self, percent: u32) -> Option<f64> {
+    /// Returns a percentile of the first measure in each half of the seeds.
+    fn halves(&self, percent: u32) -> Option<Halves> {
         let (first, second) = self.runs.split_at(self.runs.len() / 2);
         let first = nearest_rank(first, 0, percent)?;
         let second = nearest_rank(second, 0, percent)?;
-        Some((first - second).abs())
+        Some(Halves {
+            better: first.min(second),
+            noise: (first - second).abs(),
+        })
     }
+}
+
+/// A percentile in the two halves of a row's seeds.
+struct Halves {
+    /// The lower of the two values.
+    better: f64,
+    /// Their difference.
+    noise: f64,
 }
 
 /// Returns the fewest runs that support a percentile: so many that at least one run lies above it. A median needs one.
@@ -113,18 +124,22 @@ pub fn highest_percentile(seeds: usize) -> u32 {
 
 /// Returns the index of the row with the lowest [highest percentile](highest_percentile) of the first measure.
 ///
-/// Returns `None` for a tie: unless its lead over each other row exceeds the noise in both. A row's noise is the
-/// difference of that percentile between the two halves of its seeds.
+/// Returns `None` for a tie: unless it leads each other row by more than the noise in both, or leads even that row's
+/// better half by more than its own noise. A row's noise is the difference of that percentile between the two halves of
+/// its seeds.
 pub fn best_row(rows: &[Row]) -> Option<usize> {
     let percent = highest_percentile(rows.iter().map(|row| row.runs.len()).min()?);
     let values = rows.iter().map(|row| nearest_rank(&row.runs, 0, percent));
     let values: Vec<f64> = values.collect::<Option<_>>()?;
     let best = (0..rows.len()).min_by(|&a, &b| values[a].total_cmp(&values[b]))?;
     for other in (0..rows.len()).filter(|&other| other != best) {
+        let (own, others) = (rows[best].halves(percent)?, rows[other].halves(percent)?);
         let lead = values[other] - values[best];
-        let (own_noise, other_noise) = (rows[best].noise(percent)?, rows[other].noise(percent)?);
-        // The noise is not a number if both halves are infinite, and then they agree.
-        if !(lead > own_noise && (lead > other_noise || other_noise.is_nan())) {
+        let exceeds_noise = lead > own.noise && lead > others.noise;
+        // A row that is bad in one half and far worse in the other is noisy, but that does not make it a rival.
+        let least_lead = others.better - values[best];
+        let leads_both_halves = least_lead > own.noise || least_lead == f64::INFINITY;
+        if !exceeds_noise && !leads_both_halves {
             return None;
         }
     }

@@ -86,10 +86,10 @@ pub(super) fn duration(text: &str) -> Option<Micros> {
         let micros = match unit {
             "us" | "µs" => 1,
             "ms" => 1_000,
-            "s" => 1_000_000,
-            "m" | "min" => 60_000_000,
-            "h" => 3_600_000_000,
-            "d" => 86_400_000_000,
+            "s" | "sec" | "second" | "seconds" => 1_000_000,
+            "m" | "min" | "minute" | "minutes" => 60_000_000,
+            "h" | "hour" | "hours" => 3_600_000_000,
+            "d" | "day" | "days" => 86_400_000_000,
             _ => return None,
         };
         total = total.checked_add(scaled(number, micros)?)?;

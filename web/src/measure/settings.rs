@@ -140,6 +140,21 @@ fn values(state: MeasureState) -> AnyView {
         let option = |text| view! { <option value=text></option> };
         suggestions.get().into_iter().map(option).collect_view()
     };
+    // A refused value stays in the field, so that the visitor can correct it.
+    let field = NodeRef::<leptos::html::Input>::new();
+    let row_count = state.part(|view| view.rows.len());
+    Effect::new(move |_| {
+        row_count.track();
+        if let Some(field) = field.get_untracked() {
+            field.set_value("");
+        }
+    });
+    let add = move |event: Event| {
+        let (row, text) = (usize::MAX, event_target_value(&event));
+        if !text.trim().is_empty() {
+            state.edit(Edit::SetValue { row, text });
+        }
+    };
     view! {
         <div class="chips">
             {state.each_row(chip)}
@@ -151,7 +166,8 @@ fn values(state: MeasureState) -> AnyView {
                 aria-label="Add a value"
                 autocomplete="off"
                 hidden=move || !can_add.get()
-                on:change=move |event| submit(state, usize::MAX, &event, "")
+                node_ref=field
+                on:change=add
             />
             <datalist id=SUGGESTIONS>{options}</datalist>
         </div>

@@ -89,10 +89,13 @@ impl MeasureState {
 
     /// Copies the command, and saves the file that it reads.
     pub(super) fn copy_command(self) {
-        self.copy(
-            "Command copied:",
-            self.view.read_untracked().command.clone(),
-        );
+        let command = self.view.read_untracked().command.clone();
+        let title = if command.contains(" cluster.json ") {
+            "Command copied. It reads cluster.json, which is in your downloads:"
+        } else {
+            "Command copied:"
+        };
+        self.copy(title, command);
         self.ask(&Request::Export(Export::Cluster));
     }
 

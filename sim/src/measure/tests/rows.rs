@@ -55,7 +55,10 @@ fn runs_that_never_recover_are_the_worst() {
 fn a_row_is_best_only_by_more_than_the_noise() {
     assert_eq!(best_row(&[row([5, 6]), row([2, 3])]), Some(1));
     assert_eq!(best_row(&[row([5, 6]), row([2, 6])]), None);
-    assert_eq!(best_row(&[row([5, 9]), row([2, 3])]), None);
+    assert_eq!(best_row(&[row([3, 9]), row([2, 3])]), None);
+    // A row does not tie by being erratic, if both of its halves are clearly worse.
+    assert_eq!(best_row(&[row([5, 90]), row([2, 3])]), Some(1));
+    assert_eq!(best_row(&[row([5.0, NEVER]), row([2, 3])]), Some(1));
     assert_eq!(best_row(&[row([2, 2]), row([2, 2]), row([9, 9])]), None);
     assert_eq!(best_row(&[row([5]), row([2])]), None);
     assert_eq!(best_row(&[row([NEVER; 2]), row([2, 3])]), Some(1));

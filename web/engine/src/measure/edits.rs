@@ -180,6 +180,11 @@ fn read_value(knob: &Knob, text: &str) -> Result<String, String> {
             .chars()
             .all(|next| next.is_ascii_digit() || next == '.')
     };
+    if value.contains(',') {
+        return Err(
+            "Type one value without a comma. For a fraction, use a point, as in 0.5.".into(),
+        );
+    }
     if !is_plain(&value) {
         return Err(format!(
             "Type one value, such as “{}”.",

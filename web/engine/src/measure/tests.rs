@@ -269,6 +269,7 @@ fn a_refused_edit_says_why_and_changes_nothing() {
     for (text, message) in [
         ("500", "Add a unit to 500, as in “400 ms”."),
         ("0.4 s", "0.4 s is in the comparison already."),
+        ("0,5 s", "Type one value without a comma."),
         ("1s&runs=20", "Type one value"),
         ("10 ms", "“10 ms” does not work"),
     ] {
@@ -346,6 +347,7 @@ fn watch_opens_the_run_that_the_dot_measured() {
         );
         let measured = run(subject, scenario.clone(), None).unwrap();
         assert_eq!(at, measured.watch_from);
+        assert!(selected.watch.contains("&say=Seed%2013%20"));
         assert!(
             selected
                 .text

@@ -180,7 +180,7 @@ impl Finished<'_> {
             _ if price.is_infinite() => "the price is unknown".into(),
             Subject::Merges => format!("the replicas send {text}"),
             Subject::Tombstones => format!("the returning node receives {text}"),
-            Subject::Elections if price <= 0.0 => "no healthy leader is replaced".into(),
+            Subject::Elections if price <= 0.0 => "these runs replaced no healthy leader".into(),
             Subject::Elections => format!(
                 "healthy leaders are replaced {}",
                 text.replace(" an ", " times an ")
@@ -285,5 +285,11 @@ pub(super) fn note(comparison: &Comparison, rows: &[Row], is_complete: bool) -> 
         (0, _) => format!("{stopped} of {total} runs ended with an expected loss."),
         _ => format!("{violations} of {total} runs violated an invariant."),
     };
-    format!("{fault} {verdict}")
+    let has_never = stopped == 0 && rows.iter().any(|row| row.unrecovered() > 0);
+    let never = if has_never {
+        " “Never” means not before the run ended."
+    } else {
+        ""
+    };
+    format!("{fault}{never} {verdict}")
 }

@@ -161,22 +161,38 @@ fn selected(
         seed,
         ..plan.rows[row].scenario.clone()
     };
+    let text = text::run(&plan.comparison, row, result, run);
     let speed = Speed::to_show(run.watch_until.since(run.watch_from), WATCHING_TIME);
     let watch = format!(
-        "lab.html#{}&t={}.{:06}&speed={}&subject={}",
+        "lab.html#{}&t={}.{:06}&speed={}&subject={}&say={}",
         scenario.to_full_fragment(),
         run.watch_from.as_secs(),
         run.watch_from.0 % 1_000_000,
         speed.stop(),
         plan.comparison.subject.name(),
+        percent_encoded(&format!(
+            "Seed {} {text} Press Run to watch it.",
+            run.seed()
+        )),
     );
-    let text = text::run(&plan.comparison, row, result, run);
     Some(Selected {
         row,
         seed,
         text,
         watch,
     })
+}
+
+/// Encodes text for a parameter of a link.
+fn percent_encoded(text: &str) -> String {
+    let encode = |byte: u8| {
+        if byte.is_ascii_alphanumeric() {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
+    };
+    text.bytes().map(encode).collect()
 }
 
 /// The labels of the setting's usual values that are not compared yet.
