@@ -4,7 +4,6 @@ use leptos::html::Input;
 use leptos::prelude::*;
 use quorate_advisor::study::Basis;
 use quorate_web::shared::icon::{Icon, IconName};
-use web_sys::{Event, HtmlInputElement};
 
 use super::state::State;
 use crate::parameters::Scale;
@@ -82,18 +81,25 @@ pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f
             }
         }
     });
-    let change = move |event: Event| {
-        let input: HtmlInputElement = event_target(&event);
-        if (0.0..=MAX_INPUT).contains(&input.value_as_number()) {
-            set.run(input.value_as_number());
+    let commit = move || {
+        let typed = element.get_untracked().map(|input| input.value_as_number());
+        if let Some(typed) = typed.filter(|typed| (0.0..=MAX_INPUT).contains(typed)) {
+            set.run(typed);
         }
         draft.set(false);
     };
+    // A reload fires no `change`, so it would lose the digits.
+    let on_leave = window_event_listener(leptos::ev::pagehide, move |_| {
+        if draft.get_untracked() {
+            commit();
+        }
+    });
+    on_cleanup(move || on_leave.remove());
     view! {
         <label class="number">
             <span>{label.to_owned()}</span>
             <input class="input num" type="number" min="0" step="any" node_ref=element
-                on:input=move |_| draft.set(true) on:change=change on:blur=move |_| _ = draft.try_set(false) />
+                on:input=move |_| draft.set(true) on:change=move |_| commit() on:blur=move |_| _ = draft.try_set(false) />
             <span class="sub">{unit}</span>
         </label>
     }

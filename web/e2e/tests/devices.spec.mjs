@@ -99,6 +99,15 @@ test("typed text survives a reload at any moment, and a visit to the dashboard",
   await expectEverywhere(page, `Two sentences. Typed without a pause. ${NOTE}!`);
 });
 
+test("a double click on Reconnect does not press what moves under the pointer", async ({ page }) => {
+  await openUntouched(page);
+  await page.getByRole("button", { name: "Disconnect Tablet" }).click();
+  await typeAt(page, "Tablet", 0, "Mine. ");
+  await page.getByRole("button", { name: "Reconnect Tablet" }).dblclick({ delay: 120 });
+  await expectEverywhere(page, `Mine. ${NOTE}`);
+  await expect(page.getByText("All devices agree")).toBeVisible();
+});
+
 test("a reload keeps an opened file and its edits, which never enter the address", async ({ page }) => {
   await openUntouched(page);
   await choose(page, await save(page, "trip"));

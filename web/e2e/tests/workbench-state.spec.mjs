@@ -10,7 +10,9 @@ const SERVICE = { "cpu.csv": cpu(), "web.yaml": joined(hpa(), deployment(500)) }
 
 const test = base.extend({
   bench: async ({ page }, use) => {
-    const { complaints } = new Lab(page);
+    const { complaints, prepared } = new Lab(page);
+    // It opens "Advanced", which must happen before the page loads.
+    await prepared;
     const bench = new Workbench(page);
     await bench.open();
     await use(bench);
@@ -77,6 +79,15 @@ test("a link keeps the chosen autoscaler and its edits, and notices other files"
   await drop(other.page, { "cpu.csv": cpu(14), "all.yaml": `# Mine.\n${manifest}` });
   await expect(other.page.getByRole("alert")).toContainText([/^cpu\.csv differs/, /^all\.yaml differs/]);
   await expect(own(other)).toHaveValue("api");
+});
+
+test("a reload keeps digits that were typed without Enter", async ({ bench, page }) => {
+  await drop(page, SERVICE);
+  await bench.settled("cpu.csv");
+  const request = page.getByRole("spinbutton", { name: "CPU request" });
+  await request.fill("750");
+  await page.reload();
+  await expect(request).toHaveValue("750");
 });
 
 test("a link has no text of a file, not even the name of the chosen column", async ({ bench, page }) => {

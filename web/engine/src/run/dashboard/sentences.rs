@@ -221,7 +221,11 @@ fn stood(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
     let headline = format!("{} for election.", with_verb(&remaining, "stands", "stand"));
     let who = if remaining.len() == 1 { "It" } else { "Each" };
     let share = format!("{} of {}", facts.majority(), facts.voters());
+    let winner = facts.leader.map(|leader| leader.node);
     let detail = match &facts.yields {
+        _ if winner.is_some_and(|node| remaining.contains(&node)) => {
+            "The election has just been won.".into()
+        }
         Some((yielders, rival)) if remaining.contains(rival) => {
             format!(
                 "{} to {rival}, to avoid a split vote.",
