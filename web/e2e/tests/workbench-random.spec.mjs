@@ -152,6 +152,7 @@ for (let seed = 1; seed <= SEEDS; seed += 1) {
     page,
   }, info) => {
     const [{ complaints }, bench, pick] = [new Lab(page), new Workbench(page), picker(seed)];
+    await bench.advance();
     await bench.open();
     const choices = actions(bench, pick);
     for (let step = 0; step < STEPS; step += 1) {

@@ -57,6 +57,8 @@ test("a measured run can be watched, and one that never recovers is the worst", 
 
   const lost = Simulation.measure("failover", { seeds: 1, set: { "/network/loss_permille": 1000 } });
   assert.equal(lost.measures.failover_s.worst, Infinity);
+  const withoutPreVote = Simulation.measure("failover", { seeds: 1, set: { "/raft/pre_vote": false } });
+  assert.equal(withoutPreVote.scenario.raft.pre_vote, false);
   assert.match(refusal(() => Simulation.measure("five-nodes")).message, /options.subject must be one of merges/);
   assert.match(refusal(() => Simulation.measure("failover", { seeds: 0 })).message, /from 1 to 100000/);
   assert.equal(refusal(() => Simulation.measure("failover", { set: { "/voters": "2s" } })).code, "bad-scenario");

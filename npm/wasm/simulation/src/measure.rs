@@ -81,9 +81,14 @@ fn changes(set: &JsValue) -> Result<Vec<Change>, QuorateError> {
     }
     for path in argument::keys(set, NAME)? {
         let value = argument::property(set, NAME, &path)?;
-        let text = match value.as_string() {
-            Some(text) => text,
-            None => stringify(&value, NAME).map_err(QuorateError::bad_argument)?,
+        let text = if let Some(text) = value.as_string() {
+            text
+        } else if let Some(number) = value.as_f64() {
+            number.to_string()
+        } else if let Some(flag) = value.as_bool() {
+            flag.to_string()
+        } else {
+            stringify(&value, NAME).map_err(QuorateError::bad_argument)?
         };
         changes.push(Change::new(&path, &text));
     }
