@@ -99,7 +99,8 @@ pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f
         <label class="number">
             <span>{label.to_owned()}</span>
             <input class="input num" type="number" min="0" step="any" node_ref=element
-                on:input=move |_| draft.set(true) on:change=move |_| commit() on:blur=move |_| _ = draft.try_set(false) />
+                on:input=move |_| draft.set(true) on:change=move |_| commit()
+                on:blur=move |_| _ = draft.try_set(false) />
             <span class="sub">{unit}</span>
         </label>
     }
