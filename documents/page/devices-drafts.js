@@ -35,7 +35,7 @@ export function restoreDrafts(value) {
   if (stored.value !== value) return;
   for (const [index, field] of fields().entries()) {
     const text = stored.texts[index];
-    // Without a value the script starts again, so the note has another text, and nobody has typed in it.
+    // Without a value the script starts again, so the note differs although it has no typed text.
     const isScripted = value === "" && field instanceof HTMLTextAreaElement;
     if (typeof text !== "string" || text === field.value || isScripted) continue;
     field.value = text;

@@ -99,7 +99,7 @@ impl State {
         WORKER.with(|worker| worker.set_onmessage(Some(listener.into_js_value().unchecked_ref())));
         let files: Vec<File> =
             HANDED_OVER.with(|files| files.iter().map(JsCast::unchecked_into).collect());
-        // Whoever drops files on another page cannot see the files that this page had.
+        // A user who drops files on another page cannot see the files that this page had.
         address::follow(state, files.is_empty());
         state.open(files.into_iter());
 

@@ -1,4 +1,4 @@
-//! What `quorate-replica` and `quorate-doc` need beyond the public API. Any release may change it.
+//! The private items that `quorate-replica` and `quorate-doc` use. Any release may change them.
 //!
 //! They also use `collections`, `text`, and the methods and fields that are marked `#[doc(hidden)]`.
 
