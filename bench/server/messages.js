@@ -1,4 +1,4 @@
-// Sync messages that no real client sends, built from docs/reference/formats/.
+// Sync messages that no real client sends, built from `documents/core/FORMAT.md`.
 
 import { xxhash3 } from "hash-wasm";
 

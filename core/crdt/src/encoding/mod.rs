@@ -11,7 +11,7 @@
 //! 2. The *history*: the pruning horizon and the tombstones. This part can differ between such replicas,
 //!    because each prunes on its own.
 //!
-//! `docs/reference/formats/crdt.md` specifies the formats.
+//! `core/crdt/FORMAT.md` specifies the formats.
 
 mod columns;
 mod delta_view;
