@@ -20,9 +20,9 @@ export function run(args, env = {}) {
 }
 
 /** Starts a server, and resolves with its process when it listens. `log` has its parsed lines. */
-export async function start(t, args, env = {}) {
+export async function start(t, args, env = {}, program = PROGRAM) {
   const options = { env, stdio: ["pipe", "pipe", "inherit"] };
-  const child = spawn(process.execPath, ["--import", ENDS_WITH_PARENT, PROGRAM, "--port", "0", ...args], options);
+  const child = spawn(process.execPath, ["--import", ENDS_WITH_PARENT, program, "--port", "0", ...args], options);
   const [log, ended] = [new Recorder(), once(child, "close")];
   defer(t, () => (child.kill("SIGKILL"), ended));
   createInterface(child.stdout).on("line", (line) => log.add(JSON.parse(line)));

@@ -1,4 +1,4 @@
-// A cluster of the last release is upgraded one node at a time, while clients write and a reader follows the feed.
+// A cluster of the last release is upgraded and rolled back, while clients write and a reader follows the feed.
 // The suite `node-upgrade` builds both programs, and passes them in QUORATE_RELEASED_TAGS and QUORATE_CURRENT_TAGS.
 
 import assert from "node:assert/strict";
@@ -52,7 +52,7 @@ async function catchUp(reader, nodes) {
 
 async function checkBatchId(nodes, writer) {
   const client = connect([writer]);
-  const options = { id: `${writer.id}`, idLifetime: 600 };
+  const options = { id: `${writer.id}-${writer.program === CURRENT}`, idLifetime: 600 };
   await client.batch([], options);
   for (const node of nodes) {
     const other = Object.assign(connect([node]), { token: client.token });
@@ -60,7 +60,7 @@ async function checkBatchId(nodes, writer) {
   }
 }
 
-test("an upgrade under load loses no write, and resets no reader", async (t) => {
+test("an upgrade and a rollback under load lose no write, and reset no reader", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   const nodes = await startNodes(RELEASED, folder, 3, { HISTORY: 100_000 });
   const writers = startWriters(nodes);
@@ -72,15 +72,17 @@ test("an upgrade under load loses no write, and resets no reader", async (t) => 
   await writers.progress();
   await catchUp(reader, nodes);
 
-  for (const node of nodes) {
-    assert.equal(await node.stop("SIGTERM"), 0);
-    await writers.progress();
-    node.program = CURRENT;
-    await node.start();
-    await until(async () => (await node.run(["status"])).code === 0);
-    await checkBatchId(nodes, node);
-    await writers.progress();
-    await catchUp(reader, nodes);
+  for (const program of [CURRENT, RELEASED]) {
+    for (const node of nodes) {
+      assert.equal(await node.stop("SIGTERM"), 0);
+      await writers.progress();
+      node.program = program;
+      await node.start();
+      await until(async () => (await node.run(["status"])).code === 0);
+      await checkBatchId(nodes, node);
+      await writers.progress();
+      await catchUp(reader, nodes);
+    }
   }
 
   await writers.stop();

@@ -24,7 +24,7 @@ pub(super) const CONSUMERS: [&str; 2] = ["kanban", "oldest-editors"];
 pub(super) const FILES: [(&str, &str); 5] = [
     (
         "documents",
-        "aging cluster crashes follow listeners neighbours odd-arguments releases standby traces",
+        "aging cluster crashes follow listeners neighbours odd-arguments releases standby traces upgrade",
     ),
     (
         "editors",

@@ -13,11 +13,14 @@ use crate::support::eventually;
 async fn a_service_survives_upgrades_and_the_loss_of_its_majority() {
     let current = env::current_exe().unwrap();
     let first = env::var_os("QUORATE_RELEASED_NODE").map_or(current.clone(), Into::into);
-    let mut cluster = Cluster::found(first).await;
+    let mut cluster = Cluster::found(first.clone()).await;
     let clients = Clients::start(&cluster);
     clients.wait_for_writes().await;
-    cluster.program = current;
-    roll(&mut cluster, &clients, "1").await;
+    // The group upgrades, rolls back, and upgrades again.
+    for program in [current.clone(), first, current] {
+        cluster.program = program;
+        roll(&mut cluster, &clients, "1").await;
+    }
     cluster.is_upgraded = true;
     roll(&mut cluster, &clients, "2").await;
     let count: u64 = cluster.insist(0, "write counted -").await.parse().unwrap();

@@ -1,4 +1,4 @@
-// A group of the last release, which is not part of the repository, is upgraded under load.
+// A group of the last release, which is not part of the repository, is upgraded under load and rolled back.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -17,6 +17,8 @@ const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compa
 const OPTIONS = { electionTimeout: 300_000, snapshotBytes: 20_000 };
 /** How many writes are answered between two steps. */
 const WRITES = 60;
+/** A member runs this release unless it has the option `release`. */
+const CURRENT = {};
 
 /** Returns the option with which a member runs 0.7.0. That release founds a group with `open`. */
 function unpack(t) {
@@ -27,34 +29,37 @@ function unpack(t) {
   return { release: pathToFileURL(join(dir, "dist/raft/node/index.js")) };
 }
 
-/** Upgrades one node at a time, and checks every answer. The second node crashes instead of closing. */
-async function upgrade(t, group) {
+/** Moves one node at a time to each release, and checks every answer. The second node crashes instead of closing. */
+async function roll(t, group, releases) {
   const load = new Load(group);
-  for (const id of group.ids) {
-    await load.progress(WRITES);
-    if (id !== 2) await group.ask(id, "close");
-    await group.kill(id);
-    await load.progress(WRITES);
-    await group.spawn(id);
-    await group.ask(id, "all");
+  for (const release of releases) {
+    for (const id of group.ids) {
+      await load.progress(WRITES);
+      if (id !== 2) await group.ask(id, "close");
+      await group.kill(id);
+      await load.progress(WRITES);
+      await group.spawn(id, release);
+      await group.ask(id, "all");
+    }
   }
   await load.progress(WRITES);
   t.diagnostic(`${await load.judge()} writes`);
 }
 
-test("a group of three founders is upgraded without a lost write", LIMIT, async (t) => {
-  const group = await Group.start(3, OPTIONS, unpack(t));
+test("a group of three founders is upgraded and rolled back without a lost write", LIMIT, async (t) => {
+  const old = unpack(t);
+  const group = await Group.start(3, OPTIONS, old);
   t.after(() => group.stop());
-  await upgrade(t, group);
+  await roll(t, group, [CURRENT, old]);
 });
 
-test("so is a group that grew from one founder with a version, which it then commits", LIMIT, async (t) => {
+test("a group that grew from one founder with a version is upgraded, and then commits it", LIMIT, async (t) => {
   const old = unpack(t);
   const group = await Group.start(1, { ...OPTIONS, version: 2 }, old);
   t.after(() => group.stop());
   await group.add(old);
   await group.add(old);
-  await upgrade(t, group);
+  await roll(t, group, [CURRENT]);
 
   for (const id of group.ids) {
     while ((await group.ask(id, "status")).version < 2) await group.ask(id, "all");
