@@ -1,4 +1,4 @@
-//! Writes a comparison as a URL fragment, and reads it back. `docs/reference/laboratory.md` defines the format.
+//! Writes a comparison as a URL fragment, and reads it back. `web/FORMAT.md` defines the format.
 
 use std::str::FromStr;
 

@@ -1,6 +1,6 @@
 //! The one value that determines all that the dashboard shows, and its text in an address.
 //!
-//! `docs/reference/formats/scenario.md` defines the text. Released links must keep opening.
+//! `web/FORMAT.md` defines the text. Released links must keep opening.
 
 use std::fmt::{self, Write as _};
 
