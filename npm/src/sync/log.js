@@ -1,10 +1,12 @@
 // `quorate/directory`: stores a document in a directory.
 
-import { access } from "node:fs/promises";
+import { access, realpath } from "node:fs/promises";
 import { join } from "node:path";
 
 import { Directory, JOURNAL } from "../disk/directory.js";
+import { QuorateError } from "../error.js";
 import { init } from "../node.js";
+import { bindName } from "./bound-names.js";
 import { DirectoryLog } from "./directory-log.js";
 import { causedBy, messageOf, throwLater } from "./failures.js";
 import { IDS_FILE, forgetIds } from "./ids.js";
@@ -21,6 +23,10 @@ import { recoverLog } from "./writer.js";
  * @property {string} backup The path of the unchanged copy of the damaged log.
  */
 
+const CHOOSE_REAPPLY =
+  "some readable edits build on a lost record, so options.reapply is required. Pass false if other replicas have " +
+  "the document, and true if this is the only copy. Nothing was changed.";
+
 /**
  * Loads what a directory holds into a document, and stores every later change there. Only one process can use a
  * directory at a time. A damaged log rejects with `bad-bytes` and is left unchanged: see `recoverDirectory`.
@@ -35,7 +41,18 @@ import { recoverLog } from "./writer.js";
  * @returns {Promise<Log>}
  */
 export async function storeInDirectory(doc, dir, { onError = throwLater, lendsIds = false } = {}) {
-  return DirectoryLog.open(doc, await Directory.open(dir), { onError, lendsIds });
+  const directory = await Directory.open(dir);
+  let unbind;
+  try {
+    unbind = bindName(doc, "on disk", await realpath(directory.path));
+  } catch (error) {
+    await directory.close();
+    throw error;
+  }
+  return DirectoryLog.open(doc, directory, { onError, lendsIds }).catch((error) => {
+    unbind();
+    throw error;
+  });
 }
 
 /**
@@ -45,11 +62,11 @@ export async function storeInDirectory(doc, dir, { onError = throwLater, lendsId
  * @param {string} dir
  * @param {object} [options]
  * @param {boolean} [options.reapply] Whether edits that build on a lost record are made again under a new replica
- *   ID. `true` by default. Pass `false` if other replicas have the document: they send the originals with their next
- *   sync, and counters would count them twice.
+ *   ID. It is required if there are such edits. Pass `false` if other replicas have the document, because they send
+ *   the originals with their next sync. Pass `true` if this is the only copy.
  * @returns {Promise<Recovery>}
  */
-export async function recoverDirectory(dir, { reapply = true } = {}) {
+export async function recoverDirectory(dir, { reapply } = {}) {
   await init();
   await access(join(dir, JOURNAL)).catch((cause) => {
     const advice = "Pass the directory of one document.";
@@ -62,7 +79,9 @@ export async function recoverDirectory(dir, { reapply = true } = {}) {
   const directory = await Directory.open(dir);
   try {
     const damaged = (await directory.readJournal()) ?? new Uint8Array();
-    const { log, ...counts } = recoverLog(damaged, reapply);
+    const { log, ...counts } = recoverLog(damaged, reapply ?? false);
+    // Neither default is safe: one drops the only copy of these edits, and the other can undo a replica's deletions.
+    if (reapply === undefined && counts.dependent > 0) throw new QuorateError("bad-argument", CHOOSE_REAPPLY);
     const backup = `${JOURNAL}.damaged-${new Date().toISOString().replace(/[-:.]/g, "")}`;
     await directory.replace(backup, damaged);
     // The lost records may hold events of these IDs.

@@ -1,14 +1,17 @@
-// A `Doc` has one name on each server, in the browser's database, and among tabs.
+// A `Doc` has one name on each server, in the browser's database, among tabs, and on disk.
 
 import assert from "node:assert/strict";
+import { symlink } from "node:fs/promises";
+import { join } from "node:path";
 import { before, test } from "node:test";
 
 import "fake-indexeddb/auto";
 import { Doc, OrSet, init } from "quorate";
+import { storeInDirectory } from "quorate/directory";
 import { storeInBrowser } from "quorate/indexeddb";
 import { connectTabs } from "quorate/tabs";
 
-import { contentsOf, defer, enter, namesOf, save, serve, visit } from "../hosts.js";
+import { contentsOf, defer, enter, namesOf, save, scratch, serve, visit } from "../hosts.js";
 
 before(() => init());
 
@@ -63,4 +66,19 @@ test("something that is no Doc is refused before a channel or a socket opens", (
   assert.throws(() => connectTabs(set, "tags"), { code: "bad-argument" });
   assert.throws(() => visit(t, { port: 1 }, "/tags", { doc: set, WebSocket: Opened }), { code: "bad-argument" });
   assert.equal(Opened.mock.callCount(), 0);
+});
+
+test("a Doc is stored in one directory, under any path, and leaves a second one empty and unlocked", async (t) => {
+  const folder = await scratch(t);
+  const [own, link, other] = ["own", "link", "other"].map((name) => join(folder, name));
+  const doc = new Doc();
+  doc.map("m").set("secret", true);
+  await (await storeInDirectory(doc, own)).close();
+  await symlink(own, link);
+  await (await storeInDirectory(doc, link)).close();
+  await assert.rejects(storeInDirectory(doc, other), SECOND_NAME);
+
+  const fresh = new Doc();
+  await (await storeInDirectory(fresh, other)).close();
+  assert.deepEqual(fresh.toJSON(), {});
 });

@@ -89,11 +89,14 @@ test("damage names the file and the byte, and recoverDirectory keeps the rest", 
   await assert.rejects(read(dir), { code: "bad-bytes", byte: first, message });
   assert.deepEqual(await readFile(file), damaged);
 
-  const { backup, ...counts } = await recoverDirectory(dir);
+  await assert.rejects(recoverDirectory(dir), { code: "bad-argument", message: /options.reapply is required/ });
+  assert.deepEqual(await readFile(file), damaged);
+  const { backup, ...counts } = await recoverDirectory(dir, { reapply: true });
   assert.deepEqual(counts, { records: 2, dependent: 1, unreadableBytes: second - first });
   assert.deepEqual(await readFile(backup), damaged);
   assert.ok(!(await readdir(dir)).includes("ids"));
   assert.deepEqual(await read(dir), { m: { a: 1, c: 1 } });
+  assert.equal((await recoverDirectory(dir)).dependent, 0);
   await assert.rejects(recoverDirectory(join(dir, "missing")), { code: "bad-argument" });
 });
 
