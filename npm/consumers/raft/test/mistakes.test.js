@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { cert, key, otherCert } from "../certificate.js";
+import { freePorts } from "../group.js";
 import { LIMIT, Nodes, counter } from "../nodes.js";
 
 function damage(directory, prefix, fraction) {
@@ -196,4 +197,26 @@ test("an unfinished TLS handshake does not keep a node from closing", LIMIT, asy
   await once(socket, "connect");
   await all[0].propose(1);
   await Promise.all([all[0].close(), once(socket, "close")]);
+});
+
+test("a founder with another list of voters is refused with a warning, and gets no write", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 0);
+  nodes.ports = await freePorts(3);
+  const peers = { 2: `ws://127.0.0.1:${nodes.ports[1]}` };
+  const mistaken = await nodes.create(1, { peers });
+  const [second] = await Promise.all([nodes.create(2), nodes.create(3)]);
+  await nodes.warning(/^1: .*node 2 belongs to another group.*the same voters/);
+  assert.equal(await second.propose(5), 5);
+  assert.equal(mistaken.status().commitIndex, 0);
+});
+
+test("a group that already runs on different lists of voters stays together", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 2);
+  await Promise.all(nodes.all.map((node) => node.propose(1)));
+  await Promise.all(nodes.all.map((node) => node.close()));
+  const path = join(nodes.path(1), "node.json");
+  const stored = fs.readFileSync(path, "utf8");
+  fs.writeFileSync(path, JSON.stringify({ ...JSON.parse(stored), group: "0123456789abcdef" }));
+  const [first] = await Promise.all([nodes.open(1), nodes.open(2)]);
+  assert.equal(await first.propose(1), 3);
 });

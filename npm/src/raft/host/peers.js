@@ -46,7 +46,8 @@ export class Peers {
    * @returns {import("./links.js").Receiver}
    */
   accept({ id: peer, disk, founders }, link) {
-    if (peer < 0 || !/^[0-9a-f]{16}$/.test(disk)) throw new Error("the peer's handshake is invalid");
+    const isValid = peer >= 0 && /^[0-9a-f]{16}$/.test(disk) && /^[0-9a-f]{1,16}$/.test(founders ?? "0");
+    if (!isValid) throw new Error("the peer's handshake is invalid");
     const { host, files, schedule } = this.#parts;
     const [id, transfer] = [++this.#lastId, new Transfer(link, files, this.#options.electionTimeout / 1000 / 5)];
     this.#connections.set(id, { peer, link, transfer, isCongested: false });

@@ -82,10 +82,10 @@ export class Link {
   /** @param {string} handshake */
   #receiveHandshake(handshake) {
     if (this.peer) throw new Error("the peer sent a second handshake");
-    const { version, id, disk } = JSON.parse(handshake);
+    const { version, id, disk, founders } = JSON.parse(handshake);
     if (version !== VERSION) throw new Error(`the peer uses protocol version ${version}, not ${VERSION}`);
     if (!Number.isSafeInteger(id) || typeof disk !== "string") throw new Error("the peer's handshake is invalid");
-    this.peer = { id, disk };
+    this.peer = { id, disk, founders };
     const both = this.#isDialer ? [this.#handshake, handshake] : [handshake, this.#handshake];
     const text = JSON.stringify(both);
     this.#peerKeys = this.#secrets.map((secret) => createSecretKey(createHmac("sha256", secret).update(text).digest()));

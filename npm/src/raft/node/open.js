@@ -10,6 +10,7 @@ import { Storage } from "./storage.js";
 import { Transport } from "./transport.js";
 
 /** @typedef {import("./options.js").Options} Options */
+/** @typedef {import("./transport.js").Owner} Owner */
 /** @typedef {ReturnType<typeof import("./options.js").checkedSource>} Source */
 /** @typedef {{ driver: Driver, storage: Storage, transport: Transport }} Parts */
 
@@ -52,9 +53,8 @@ function assemble(options, host, storage, certificate, isRestart) {
   const driver = new Driver(options, host, {
     storage,
     snapshots: new SnapshotFiles(storage, () => host.diskReserve),
-    // Nodes do not compare their founders. A group that 0.7.0 has founded from different lists would fall apart.
-    connect({ id, disk }, peers) {
-      transport = new Transport({ id, disk }, options, peers, certificate);
+    connect(own, peers) {
+      transport = new Transport(own, options, comparingFoundersAtFirst(host, peers), certificate);
       return {
         open: () => transport.open(isRestart),
         learn: (peer, url) => transport.learn(peer, url),
@@ -64,6 +64,21 @@ function assemble(options, host, storage, certificate, isRestart) {
   });
   // @ts-expect-error: TypeScript does not know that the driver has called `connect`.
   return { driver, storage, transport };
+}
+
+/**
+ * Hides a peer's founders from the host once the group has an ID, which then tells groups apart. Otherwise a group
+ * that Quorate 0.7.0 has founded from different lists would fall apart.
+ *
+ * @param {Host} host @param {Owner} peers
+ * @returns {Owner}
+ */
+function comparingFoundersAtFirst(host, peers) {
+  return {
+    accept: (peer, link) => peers.accept(host.group === undefined ? peer : { id: peer.id, disk: peer.disk }, link),
+    advertise: (url) => peers.advertise(url),
+    isConnected: (peer) => peers.isConnected(peer),
+  };
 }
 
 /** @param {Options} options @param {Storage} storage @param {boolean} founds */
