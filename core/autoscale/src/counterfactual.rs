@@ -59,7 +59,7 @@ impl CounterfactualSearch<'_> {
             current: self.evaluation.current,
             ..Reading::of(&self.evaluation.chain.fleet, since_last_action)
         };
-        let bounds = self.policy.bounds().for_size(self.evaluation.current);
+        let bounds = self.bounds();
         let (change, nodes) = threshold.after_smallest_change(&reading, record, bounds)?;
         // As in a real evaluation, adjust the proposal if the observed node count differs from the requested size.
         let mut ordered = self.state_before.ordered;
@@ -69,6 +69,12 @@ impl CounterfactualSearch<'_> {
         let is_cooldown = matches!(change, Change::CooldownOver { .. });
         (is_cooldown || target != self.evaluation.target)
             .then_some(Counterfactual { change, target })
+    }
+
+    /// Returns the bounds that applied to the evaluation.
+    fn bounds(&self) -> Bounds {
+        let guards = &self.state_before.guards;
+        guards.bounds(self.policy.bounds(), self.evaluation.current)
     }
 
     /// Returns the target that the guards would allow if the strategy had proposed `proposed` nodes.
@@ -103,7 +109,7 @@ impl CounterfactualSearch<'_> {
     /// Relaxes or removes the guard that reported `reason`. Returns a description of this change, and the changed
     /// policy.
     fn relax_guard(&self, reason: GuardReason) -> Option<(Change, Policy)> {
-        let bounds = self.policy.bounds().for_size(self.evaluation.current);
+        let bounds = self.bounds();
         let evaluation = self.evaluation;
         let proposed = evaluation.chain.proposed();
         let (change, bounds) = match reason {

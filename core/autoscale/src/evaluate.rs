@@ -25,12 +25,13 @@ pub fn evaluate(
         |state, input, size, record| {
             let guards = policy.guards.apply(&mut state.guards, input);
             state.record_evaluation(input.current, guards.target(), now);
+            let bounds = state.guards.bounds(policy.bounds(), input.current);
             Evaluation {
                 current: input.current,
                 target: guards.target(),
                 chain: Chain {
                     fleet: *input.fleet,
-                    strategy: size.adjust_record(record, policy.bounds().for_size(input.current)),
+                    strategy: size.adjust_record(record, bounds),
                     guards,
                 },
             }
@@ -67,7 +68,7 @@ fn propose_then<T>(
     let was_stopped = observation.ordered() == Some(0) && state.expects_nodes();
     let size = CurrentSize::of(&mut state.ordered, observation, &fleet, now);
     let current = size.current;
-    let bounds = policy.bounds().for_size(current);
+    let bounds = state.guards.bounds(policy.bounds(), current);
     let last_action = state.last_action();
     let record = policy.strategy.evaluate(
         &mut state.strategy,

@@ -60,13 +60,11 @@ impl Bounds {
         }
     }
 
-    /// Returns the bounds that apply to a fleet of `current` nodes.
-    ///
-    /// The default maximum only stops growth. The user did not set it, so it must not shrink a larger fleet.
+    /// Raises the default maximum to `nodes`. A maximum that was set stays.
     #[inline]
-    pub(crate) fn for_size(self, current: u32) -> Self {
+    pub(super) fn for_size(self, nodes: u32) -> Self {
         Self {
-            max_nodes: self.max_nodes.or(Some(DEFAULT_MAX_NODES.max(current))),
+            max_nodes: self.max_nodes.or(Some(DEFAULT_MAX_NODES.max(nodes))),
             ..self
         }
     }
@@ -79,8 +77,8 @@ impl Bounds {
 }
 
 impl Default for Bounds {
-    /// Returns a minimum of 1 node, and no maximum of its own: a fleet grows to at most 100 nodes, but a larger one is
-    /// not shrunk to that size.
+    /// Returns a minimum of 1 node, and no maximum of its own: a fleet grows to at most 100 nodes, or to the
+    /// largest size that it has had.
     fn default() -> Self {
         Self {
             min_nodes: 1,
@@ -119,7 +117,7 @@ pub enum BoundsError {
 struct UncheckedBounds {
     /// The minimum number of nodes.
     min_nodes: u32,
-    /// The maximum number of nodes. Without it, a fleet grows to at most 100 nodes, but a larger one is not shrunk.
+    /// The maximum number of nodes. Without it, a fleet grows to at most 100 nodes, or to its largest earlier size.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     #[serde(skip_serializing_if = "Option::is_none")]
     max_nodes: Option<u32>,

@@ -102,7 +102,9 @@ impl Guards {
             && !self.bugs().injects(Bug::IgnoresBounds)
         {
             state.advance_clock(input.now, self.bugs());
-            return bounds.for_size(input.current).clamp(input.proposed);
+            return state
+                .observe_size(*bounds, input.current)
+                .clamp(input.proposed);
         }
         self.apply(state, input).target()
     }
@@ -137,7 +139,7 @@ impl Guards {
             before_bounds.push(proposal.accept(flaps.judge(&state.flaps, proposal, now)));
         }
 
-        let bounds = settings.bounds.for_size(input.current);
+        let bounds = state.observe_size(settings.bounds, input.current);
         let bounds_verdict = proposal.accept(proposal.clamp_to(bounds));
 
         let mut after_bounds = Vec::new();

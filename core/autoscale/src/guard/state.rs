@@ -12,7 +12,7 @@ use super::distrust::Readings;
 use super::flaps::FlapLog;
 use crate::Micros;
 use crate::bugs::InjectedBugs;
-use crate::{Bug, Executed};
+use crate::{Bounds, Bug, Executed};
 
 /// The state that [`Guards`] keep between evaluations, such as recent size changes and spending.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,6 +29,9 @@ pub struct GuardState {
     pub(super) readings: Readings,
     /// The last size change and the recent flaps (quick reversals), for the limit on flaps.
     pub(super) flaps: FlapLog,
+    /// The largest size that the fleet has had above the default maximum.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    peak_nodes: Option<u32>,
 }
 
 impl GuardState {
@@ -56,6 +59,25 @@ impl GuardState {
         if let Some(flaps) = &settings.flaps {
             self.flaps.executed(flaps, change);
         }
+    }
+
+    /// Returns the bounds that apply to a fleet of `current` nodes.
+    ///
+    /// The user did not set the default maximum, so it must neither shrink a larger fleet, nor keep that fleet from
+    /// returning to an earlier size.
+    #[inline]
+    pub(crate) fn bounds(&self, bounds: Bounds, current: u32) -> Bounds {
+        bounds.for_size(current.max(self.peak_nodes.unwrap_or(0)))
+    }
+
+    /// Returns the same as [`GuardState::bounds`], and records a size above the default maximum.
+    #[inline]
+    pub(super) fn observe_size(&mut self, bounds: Bounds, current: u32) -> Bounds {
+        let applied = self.bounds(bounds, current);
+        if applied.max_nodes() > bounds.max_nodes() {
+            self.peak_nodes = Some(applied.max_nodes());
+        }
+        applied
     }
 
     /// Charges an earlier change to the change budget, if that has recorded none.

@@ -107,6 +107,16 @@ fn the_default_maximum_stops_growth_and_removes_nothing() {
 }
 
 #[test]
+fn a_fleet_above_the_default_maximum_can_return_to_its_size() {
+    let mut asked = with_defaults("threshold");
+    assert_eq!(asked.decide(&busy(150, 500), START).target, 150);
+    let saved = serde_json::to_string(&asked.state).unwrap();
+    asked.state = serde_json::from_str(&saved).unwrap();
+    let shrunk = busy(120, 950).with_ordered(120).unwrap();
+    assert_eq!(asked.decide(&shrunk, START + 3_600).target, 150);
+}
+
+#[test]
 fn a_maximum_that_was_set_removes_nodes_and_is_saved() {
     for (bounds, target) in [
         (json!({"max_nodes": 100}), 100),
