@@ -7,7 +7,7 @@ use std::str::FromStr;
 
 use jiff::SignedDuration;
 use quorate::Micros;
-use quorate_sim::{Scenario, presets};
+use quorate_sim::{Opened, Scenario, presets};
 use quorate_traces::{Encoding, decoded};
 
 use crate::failure::Failure;
@@ -126,8 +126,17 @@ pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
     if !path.exists() {
         return Err(Failure::UnknownScenario(name.into()));
     }
-    Scenario::parse(&text(path, Limit::SCENARIO)?)
-        .map_err(|error| Failure::Scenario(path.into(), error))
+    let opened = Opened::parse(&text(path, Limit::SCENARIO)?)
+        .map_err(|error| Failure::Scenario(path.into(), error))?;
+    if opened
+        .laboratory
+        .is_some_and(|link| link.contains("&rule="))
+    {
+        eprintln!(
+            "note: the laboratory saved this file with an injected bug, which this run leaves out"
+        );
+    }
+    Ok(opened.scenario)
 }
 
 #[cfg(test)]

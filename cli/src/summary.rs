@@ -32,6 +32,7 @@ pub(crate) struct Summary {
     orders: OrderFacts,
     replicas: ReplicaFacts,
     outage: Option<OutageFacts>,
+    skipped_actions: Vec<SkippedFacts>,
     trace: Option<TraceFacts>,
     verdict: VerdictFacts,
     invariants: Vec<InvariantFacts>,
@@ -60,6 +61,13 @@ struct AbandonedFacts {
     at_s: f64,
     order: String,
     reason: String,
+}
+
+/// An action of the scenario that was impossible at its time.
+#[derive(Debug, Serialize)]
+struct SkippedFacts {
+    at_s: f64,
+    text: String,
 }
 
 /// Whether the running nodes agree at the end of the run.
@@ -132,6 +140,13 @@ impl Summary {
     ) -> Self {
         let (scenario, scalings) = (world.scenario(), world.scalings());
         let agreement = world.agreement();
+        let skipped = world
+            .skipped_actions()
+            .iter()
+            .map(|(at, text)| SkippedFacts {
+                at_s: seconds(*at),
+                text: text.clone(),
+            });
         Self {
             scenario: scenario.name.clone(),
             seed: scenario.seed,
@@ -155,6 +170,7 @@ impl Summary {
             },
             until_s: seconds(scenario.until),
             outage: world.outage().as_ref().map(OutageFacts::of),
+            skipped_actions: skipped.collect(),
             trace: load.map(|load| TraceFacts {
                 name: load.trace.name().into(),
                 rows: load.trace.rows().len(),
@@ -296,6 +312,9 @@ impl fmt::Display for Summary {
         writeln!(f, "scenario   {}, seed {}", self.scenario, self.seed)?;
         if let Some(outage) = &self.outage {
             writeln!(f, "warning    {}", outage.text)?;
+        }
+        for SkippedFacts { at_s, text } in &self.skipped_actions {
+            writeln!(f, "warning    at {at_s:.3} s an action was skipped: {text}")?;
         }
         for (measure, value) in &self.values {
             let title = measure.title().to_lowercase();

@@ -239,3 +239,20 @@ fn a_recorded_scenario_asks_for_its_trace() {
     );
     assert!(refusal(&["run", &path, "--load", &other]).contains("flash_day.csv"));
 }
+
+#[test]
+fn what_a_run_leaves_out_of_its_file_is_reported() {
+    // The first time is in milliseconds by mistake, so no node leads yet.
+    let scenario = r#"{"version": 6, "until": 3000000, "laboratory": "t=1&rule=one_vote_per_term", "actions": [
+        {"at": 2000, "do": "crash", "node": "leader"},
+        {"at": 2000000, "do": "crash", "node": 1},
+        {"at": 2500000, "do": "crash", "node": 1}]}"#;
+    let path = file("skipped.json", scenario);
+    let report = json(&["run", &path, "--json"]);
+    let skipped = report["skipped_actions"].as_array().unwrap();
+    let times: Vec<_> = skipped.iter().map(|action| &action["at_s"]).collect();
+    assert_eq!(times, [0.002, 2.5]);
+    let ran = quorate(&["run", &path]);
+    assert!(ran.stdout.contains("at 0.002 s an action was skipped: "));
+    assert!(ran.stderr.contains("with an injected bug"));
+}

@@ -13,6 +13,8 @@ pub(super) struct ActionList {
     pub(super) done: usize,
     /// The actions taken so far, with IDs in place of roles. An action is missing if no node had its role.
     pub(super) past: Vec<(Micros, Action)>,
+    /// The actions that were impossible at their time, each with the reason.
+    pub(super) skipped: Vec<(Micros, String)>,
     /// The node that [`Target::OldLeader`] stands for.
     old_leader: Option<NodeId>,
 }

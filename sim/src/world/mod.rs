@@ -221,6 +221,11 @@ impl World {
         &self.platform.orders
     }
 
+    /// Returns the time of each action of the scenario that was impossible, and the action with the reason.
+    pub fn skipped_actions(&self) -> &[(Micros, String)] {
+        &self.actions.skipped
+    }
+
     /// Returns the rare situations that the run has reached.
     pub fn situations(&self) -> Situations {
         self.env.situations

@@ -113,8 +113,16 @@ impl World {
     /// Applies the scenario's next action. Returns the affected node.
     pub(super) fn do_next_action(&mut self) -> Option<NodeId> {
         match self.actions.take(self.leader()) {
-            Ok(action) => self.apply_action(self.with_first_group(action)),
+            Ok(action) => {
+                let action = self.with_first_group(action);
+                let node = action.node();
+                if let Err(text) = self.apply_and_log(action) {
+                    self.actions.skipped.push((self.env.now, text));
+                }
+                node
+            }
             Err(text) => {
+                self.actions.skipped.push((self.env.now, text.clone()));
                 self.env.notice(None, NoticeKind::Impossible { text });
                 None
             }
@@ -124,16 +132,23 @@ impl World {
     /// Applies an action and logs it. An impossible action is only logged. Returns the affected node.
     pub(super) fn apply_action(&mut self, action: Action) -> Option<NodeId> {
         let node = action.node();
-        let kind = match self.try_action(&action) {
+        // A random fault, or the end of one, is often impossible. That is no mistake in the scenario.
+        self.apply_and_log(action).ok();
+        node
+    }
+
+    /// Applies an action and logs it. Fails with the reason if the action is impossible.
+    fn apply_and_log(&mut self, action: Action) -> Result<(), String> {
+        let node = action.node();
+        let result = self.try_action(&action);
+        let result = result.map_err(|error| format!("{action}: {error}"));
+        let kind = match result.clone() {
             Ok(()) => NoticeKind::Acted { action },
-            Err(error) => {
-                let text = format!("{action}: {error}");
-                NoticeKind::Impossible { text }
-            }
+            Err(text) => NoticeKind::Impossible { text },
         };
         self.env.notice(node, kind);
         self.show_to_watcher();
-        node
+        result
     }
 
     /// Injects a random fault, and schedules its end and the next fault of its kind.
