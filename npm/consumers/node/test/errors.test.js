@@ -81,7 +81,8 @@ test("options, versions, elements and bytes of other types are refused", () => {
   const odd = [undefined, null, 1, "x", [], new Map(), () => {}, Symbol("x")];
   const saved = set.encode();
   const { message: unknown } = refusal(() => OrSet.decode(saved, { exclusive: true }));
-  assert.match(unknown, /no field `exclusive`; expected one of autoPrune/);
+  assert.match(unknown, /no field `exclusive`; remove it/);
+  assert.match(refusal(() => OrSet.decode(saved, { prune: 1 })).message, /no field `prune`; expected one of autoPrune/);
   for (const value of odd) {
     assert.equal(refusal(() => new OrSet(value)).code, "bad-argument");
     assert.equal(refusal(() => new GCounter(value)).code, "bad-argument");
