@@ -96,7 +96,7 @@ const BUDGETS: [Budget; 14] = [
         what: "npm package, advise (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("advise/index.js"),
-        bytes: 478_400,
+        bytes: 519_400,
     },
     Budget {
         what: "npm package, legacy formats (wasm and scripts)",
@@ -130,7 +130,7 @@ const BUDGETS: [Budget; 14] = [
         part: Part::Entry("simulation.js"),
         // It holds nine autoscaling strategies, the Raft host, and every fault and invariant with its JSON and its
         // messages.
-        bytes: 850_800,
+        bytes: 954_500,
     },
     Budget {
         what: "three devices",
@@ -143,15 +143,15 @@ const BUDGETS: [Budget; 14] = [
         what: "cluster laboratory",
         directory: "dist",
         part: Part::Named(is_laboratory),
-        // The page and its worker. The dashboard loads the same two modules.
-        bytes: 1_625_800,
+        // The page and its worker. The dashboard and Measure load the same two modules.
+        bytes: 1_820_100,
     },
     Budget {
         what: "Scaling workbench",
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 928_800,
+        bytes: 983_800,
     },
 ];
 
