@@ -1,4 +1,4 @@
-// Makes the pictures of the site: the dashboard for README.md, each subject for the manual, and the three devices.
+// Makes the pictures of the site: the dashboard and Measure for README.md, each subject for the manual, and the three devices.
 //
 //   cargo xtask build && cd web/e2e && npm ci && npm run picture
 import { chromium, expect } from "@playwright/test";
@@ -24,6 +24,12 @@ await dashboard.advanceTo(MOMENT);
 await dashboard.page.mouse.move(0, 0);
 await save(dashboard.page, "docs/laboratory.webp");
 await dashboard.page.close();
+
+const measure = await newPage(1366, 720);
+await measure.goto(`${origin}/measure.html`);
+await expect(measure.getByText(/Every invariant held in all/)).toBeVisible({ timeout: 120_000 });
+await save(measure, "docs/measure.webp");
+await measure.close();
 
 for (const colorScheme of ["light", "dark"]) {
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, colorScheme });

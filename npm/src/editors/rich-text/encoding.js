@@ -1,5 +1,5 @@
 // Converts single nodes and marks to attributes of a text, and back. This is a stored format, which
-// docs/reference/javascript/editors.md describes.
+// documents/core/TEXT-FORMAT.md describes.
 
 import { Fragment, Mark } from "prosemirror-model";
 
