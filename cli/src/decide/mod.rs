@@ -52,7 +52,7 @@ pub(crate) fn run(arguments: &DecideArguments) -> Result<ExitCode, Failure> {
         Some(path) => load(path)?,
         None => Saved::default(),
     };
-    let outcome = answer_all(arguments, &policy, &mut saved.state);
+    let outcome = answer_all(arguments, &policy, &mut saved.memory);
     // What was decided before a bad line was decided, and is remembered.
     if let Some(path) = &arguments.state {
         atomic::write(path, &saved.write())?;

@@ -11,7 +11,7 @@
 //! let mut saved = Saved::<State>::read(r#"{"last_evaluation_micros": 5, "weather": "fine"}"#)?;
 //! assert_eq!(saved.unknown().collect::<Vec<_>>(), ["weather"]);
 //! // Replacing the state keeps the unknown fields.
-//! saved.state = State::new();
+//! saved.memory = State::new();
 //! assert!(saved.write().contains(r#""weather":"fine""#));
 //!
 //! let damaged = Saved::<State>::read(r#"{"guards": {"clock": "noon"}}"#).unwrap_err();
@@ -47,7 +47,7 @@ use super::quorate::is_retired_state;
 #[non_exhaustive]
 pub struct Saved<S> {
     /// The autoscaler's state, without the fields that this version does not recognize.
-    pub state: S,
+    pub memory: S,
     /// The fields that this version does not recognize.
     unknown: Vec<UnknownField>,
 }
@@ -77,7 +77,7 @@ impl<S: Serialize + DeserializeOwned> Saved<S> {
     /// Wraps state that has no unknown fields to preserve.
     pub const fn new(state: S) -> Self {
         Self {
-            state,
+            memory: state,
             unknown: Vec::new(),
         }
     }
@@ -128,7 +128,7 @@ impl<S: Serialize + DeserializeOwned> Saved<S> {
     }
 
     fn state_as_json(&self) -> Value {
-        serde_json::to_value(&self.state).expect("plain data has a JSON form")
+        serde_json::to_value(&self.memory).expect("plain data has a JSON form")
     }
 
     /// Adds to `self.unknown` every field that `tree` has and `recognized` lacks, recursively. `path` and `parent` both

@@ -82,7 +82,7 @@ fn what_a_newer_version_remembers_is_kept() {
         let added = add_everywhere(&mut tree, "");
         assert!(added > 5, "{name}");
         let saved = Saved::<State>::read(&tree.to_string()).unwrap();
-        assert_eq!(saved.state, state, "{name}");
+        assert_eq!(saved.memory, state, "{name}");
         assert_eq!(saved.unknown().count(), added, "{name}");
         assert_eq!(
             serde_json::from_str::<Value>(&saved.write()).unwrap(),
@@ -105,7 +105,7 @@ fn what_a_newer_controller_remembers_is_kept() {
     assert!(tree["open"].is_object(), "{tree}");
     let added = add_everywhere(&mut tree, "");
     let saved = Saved::<ControllerState>::read(&tree.to_string()).unwrap();
-    assert_eq!((saved.unknown().count(), &saved.state), (added, &state));
+    assert_eq!((saved.unknown().count(), &saved.memory), (added, &state));
     assert_eq!(serde_json::from_str::<Value>(&saved.write()).unwrap(), tree);
 }
 
@@ -118,7 +118,7 @@ fn what_is_forgotten_takes_its_fields_with_it() {
     unknown.sort_unstable();
     let entry = "strategy.hpa.recommendations[0].by";
     assert_eq!(unknown, ["guards.zone", "strategy.hpa.metric", entry]);
-    saved.state = State::new();
+    saved.memory = State::new();
     let tree: Value = serde_json::from_str(&saved.write()).unwrap();
     assert_eq!(
         (&tree["strategy"], &tree["guards"]["zone"]),
@@ -215,7 +215,7 @@ fn a_state_with_strange_numbers_is_answered() {
             let mut day = fleets::Day::new(random.next_u64());
             for now in [1_000, 2_000, 2_015].map(Micros::from_secs) {
                 let seen = day.observe(6, now);
-                let decision = decide(&policy, &mut saved.state, &seen, now);
+                let decision = decide(&policy, &mut saved.memory, &seen, now);
                 assert!(decision.target <= 100, "{name}: {decision}");
             }
         }

@@ -53,11 +53,11 @@ impl Autoscaler {
     ) -> Result<JsValue, QuorateError> {
         let now = moment(now, Micros::ZERO)?;
         let seen = observation(seen)?;
-        let mut state = self.saved.state.clone();
+        let mut state = self.saved.memory.clone();
         let decision = decide(&self.policy, &mut state, &seen, now);
         let answer = plain(&decision)?;
         let lines = explanation(&decision);
-        if let seconds @ 1.. = latest_time(&self.saved.state).since(now).as_secs() {
+        if let seconds @ 1.. = latest_time(&self.saved.memory).since(now).as_secs() {
             // The decision counts the time left from the latest time, and so understates the wait.
             let headline = format!(
                 "{decision} The clock has gone back {seconds} s, which prolongs cooldowns and windows. \
@@ -66,7 +66,7 @@ impl Autoscaler {
             lines.set(0, headline.into());
         }
         // A decision that cannot be shown was not made.
-        self.saved.state = state;
+        self.saved.memory = state;
         self.words.set(answer.unchecked_ref(), &lines);
         Ok(answer)
     }
@@ -89,7 +89,7 @@ impl Autoscaler {
             })
         };
         let time = fields.get("at_micros")?;
-        let at = match self.saved.state.last_evaluation() {
+        let at = match self.saved.memory.last_evaluation() {
             _ if !time.is_undefined() => Micros(argument::whole(&time, "change.at_micros")?),
             Some(last) => last,
             None => moment(&time, Micros::ZERO)?,
@@ -99,7 +99,7 @@ impl Autoscaler {
             to: nodes("to")?,
             at,
         };
-        self.saved.state.executed(&self.policy, change);
+        self.saved.memory.executed(&self.policy, change);
         Ok(())
     }
 

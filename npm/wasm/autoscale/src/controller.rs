@@ -58,7 +58,7 @@ impl ControllerCore {
         // Decisions reach JavaScript as events, so nothing reads the history.
         settings.history = 1;
         let saved = read_state(saved)?;
-        let controller = Controller::restore(policy, settings, saved.state.clone());
+        let controller = Controller::restore(policy, settings, saved.memory.clone());
         Ok(Self {
             controller: controller.map_err(|error| match error {
                 ControllerSettingsError::State(_) => {
@@ -152,7 +152,7 @@ impl ControllerCore {
 
     /// Returns the state as JSON text.
     pub fn save(&mut self) -> String {
-        self.saved.state = self.controller.save().clone();
+        self.saved.memory = self.controller.save().clone();
         self.saved.write()
     }
 }

@@ -42,12 +42,12 @@ fn the_upgrade_keeps_the_size_of_a_calm_and_of_a_noisy_fleet() {
     for (error, size) in [(0, 12), (0, 13), (6_000_000, 18), (6_000_000, 20)] {
         let mut saved = upgraded(error);
         let mut asked = Asked::new(Strategy::of_kind("quorate").unwrap(), 1, 100);
-        asked.state = saved.state;
+        asked.state = saved.memory;
         for second in (1_000..1_250).step_by(15) {
             let decision = asked.decide(&busy(size, 8_000 / i64::from(size)), second);
             assert_eq!(decision.target, size, "{error}, {second}: {decision}");
         }
-        saved.state = asked.state;
+        saved.memory = asked.state;
         assert_eq!(saved.unknown().count(), 0);
         assert!(!saved.write().contains("forecaster") && !saved.write().contains("penalty"));
     }
