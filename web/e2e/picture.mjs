@@ -25,7 +25,7 @@ await dashboard.page.mouse.move(0, 0);
 await save(dashboard.page, "docs/laboratory.webp");
 await dashboard.page.close();
 
-const measure = await newPage(1366, 720);
+const measure = await newPage(1366, 650);
 await measure.goto(`${origin}/measure.html`);
 await expect(measure.getByText(/Every invariant held in all/)).toBeVisible({ timeout: 120_000 });
 await save(measure, "docs/measure.webp");
