@@ -77,7 +77,7 @@ pub(super) const TOMBSTONES: Turn = Turn {
     speed_stop: 4,
     headline: "Your turn: prune at the right moment.\nn3 is offline, and has missed the removal.",
     text: "*Prune the tombstone without making n3 need the full state.*\n\
-           Use the switches on the cards, and “Prune anyway”, which prunes at once whether or not that is safe.",
+           Use the switches on the cards, and “Prune anyway”, which does not wait for the other nodes.",
     focus: "tombstone",
     judge: prunes_safely,
     solution: Solution::Play(&[
