@@ -1,6 +1,6 @@
 // Measures a set of strings in Quorate, Yjs, Loro and plain JavaScript, and prints a Markdown table.
 //
-//   node sets.js [--elements 100000] [--length 20] [LIBRARY...]
+//   node sets.js [--elements 100000] [--length 20] [--processes 3] [LIBRARY...]
 //
 // Build the npm package and run `npm ci` here first.
 
@@ -22,18 +22,24 @@ const SESSIONS = 400;
 const INCREMENTS = 100_000;
 
 const { values: options, positionals: chosen } = parseArgs({
-  options: { elements: { type: "string", default: "100000" }, length: { type: "string", default: "20" } },
+  options: {
+    elements: { type: "string", default: "100000" },
+    length: { type: "string", default: "20" },
+    processes: { type: "string", default: "3" },
+  },
   allowPositionals: true,
 });
-const [count, length] = [Number(options.elements), Number(options.length)];
-if (!(count >= 2 && length >= 10) || !chosen.every((name) => name in setLibraries)) {
-  console.error(`Usage: node sets.js [--elements N] [--length N] [${Object.keys(setLibraries).join(" | ")}]...`);
+const [count, length, processes] = [options.elements, options.length, options.processes].map(Number);
+if (!(count >= 2 && length >= 10 && processes >= 1) || !chosen.every((name) => name in setLibraries)) {
+  const names = Object.keys(setLibraries).join(" | ");
+  console.error(`Usage: node sets.js [--elements N] [--length N] [--processes N] [${names}]...`);
   process.exit(2);
 }
 if (process.send) process.send(measure(await setLibraries[chosen[0]]()));
 else {
   const libraries = chosen.length > 0 ? chosen : Object.keys(setLibraries);
-  await compare(`${count} strings of ${length} characters`, libraries, [`--elements=${count}`, `--length=${length}`]);
+  const sizes = [`--elements=${count}`, `--length=${length}`];
+  await compare(`${count} strings of ${length} characters`, libraries, sizes, processes);
 }
 
 /** @param {SetLibrary} library */

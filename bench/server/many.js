@@ -1,4 +1,4 @@
-// Opens many stored documents from Chromium, through a slow link. `docs/benchmarks/server.md` describes the method.
+// Opens many stored documents from Chromium, through a slow link. `bench/README.md` has the command.
 
 import { once } from "node:events";
 import { mkdtemp, readFile, rm } from "node:fs/promises";

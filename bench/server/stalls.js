@@ -1,4 +1,4 @@
-// Measures how long each kind of message occupies the server, and prints the table of docs/benchmarks/server.md.
+// Measures how long each kind of message occupies the server, and prints the table of docs/benchmarks/documents.md.
 // The argument selects the rows that contain it.
 
 import { once } from "node:events";

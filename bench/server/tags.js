@@ -1,4 +1,4 @@
-// The table of `npm/examples/tag-store` at one size. `docs/benchmarks/tag-store.md` describes the method.
+// The table of `npm/examples/tag-store` at one size. `bench/README.md` has the command.
 
 import assert from "node:assert/strict";
 

@@ -1,4 +1,4 @@
-// Measures `quorate-tags` beside Redis, on Linux. `docs/benchmarks/tag-store.md` has the command and the method.
+// Measures `quorate-tags` beside Redis, on Linux. `docs/benchmarks/tags.md` has the command and the method.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

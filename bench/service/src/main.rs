@@ -1,4 +1,4 @@
-//! Benchmarks of `quorate-node` in real processes. `docs/benchmarks/raft-node.md` has the method and the results.
+//! Benchmarks of `quorate-node` in real processes. `docs/benchmarks/raft.md` has the method and the results.
 
 mod client;
 #[path = "../../../node/examples/database/store.rs"]

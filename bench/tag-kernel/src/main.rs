@@ -1,4 +1,4 @@
-//! Measures `TagStore` without sockets or files. `docs/benchmarks/tag-store.md` has the command and the method.
+//! Measures `TagStore` without sockets or files. `bench/README.md` has the command.
 
 mod node;
 
