@@ -1,4 +1,4 @@
-// Makes the pictures of the site: the dashboard and Measure for README.md, each subject for the manual, and the three devices.
+// Makes the pictures of the dashboard and Measure for README.md, of each subject, and of the three devices.
 //
 //   cargo xtask build && cd web/e2e && npm ci && npm run picture
 import { chromium, expect } from "@playwright/test";

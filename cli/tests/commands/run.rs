@@ -243,7 +243,8 @@ fn a_recorded_scenario_asks_for_its_trace() {
 #[test]
 fn what_a_run_leaves_out_of_its_file_is_reported() {
     // The first time is in milliseconds by mistake, so no node leads yet.
-    let scenario = r#"{"version": 6, "until": 3000000, "laboratory": "t=1&rule=one_vote_per_term", "actions": [
+    let scenario = r#"{"version": 6, "name": "Skipped", "seed": 1, "until": 3000000, "voters": 3,
+        "laboratory": "t=1&rule=one_vote_per_term", "actions": [
         {"at": 2000, "do": "crash", "node": "leader"},
         {"at": 2000000, "do": "crash", "node": 1},
         {"at": 2500000, "do": "crash", "node": 1}]}"#;

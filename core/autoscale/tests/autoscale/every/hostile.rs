@@ -39,6 +39,7 @@ fn the_largest_and_the_smallest_numbers_are_answered() {
     let times = [Micros::ZERO, Micros(1), Micros::from_secs(1), Micros::MAX];
     for (name, policy) in policies::all() {
         let mut state = State::new();
+        let mut largest = 0;
         for value in values {
             let fleets = [
                 vec![],
@@ -53,9 +54,10 @@ fn the_largest_and_the_smallest_numbers_are_answered() {
                 for now in times.into_iter().chain(times.into_iter().rev()) {
                     let decision = decide(&policy, &mut state, &observation, now);
                     let target = decision.target;
-                    // The default maximum keeps a fleet from growing, and does not shrink it.
+                    // The default maximum rises to the largest size that the fleet has had.
+                    largest = decision.current.max(largest);
                     let bounds = policy.bounds();
-                    let allowed = bounds.min_nodes()..=bounds.max_nodes().max(decision.current);
+                    let allowed = bounds.min_nodes()..=bounds.max_nodes().max(largest);
                     assert!(allowed.contains(&target), "{name}: {decision}");
                     assert!(!decision.steps().is_empty());
                     assert!(decision.what_would_change_it().ends_with('.'));
