@@ -55,10 +55,12 @@ impl Consensus {
             Finding::of(id, words)
         });
         ledger.check(Invariant::StateMachineSafety, broken);
+        // Changes can be appended before the snapshot is applied. They build on its membership, not on the applied one.
+        let membership = self.membership_at(index).clone();
         let host = self.host_mut(id);
         host.log = Tail::at(index);
         host.changes.clear();
-        host.made.clear();
+        host.made = [(index, membership)].into();
         host.executed_index = index;
         // What was accepted beyond it is overtaken: a log that has the snapshot's entry is kept.
         let promises = &mut host.promises;
