@@ -244,6 +244,8 @@ fn a_recorded_scenario_asks_for_its_trace() {
 fn what_a_run_leaves_out_of_its_file_is_reported() {
     // The first time is in milliseconds by mistake, so no node leads yet.
     let scenario = r#"{"version": 6, "name": "Skipped", "seed": 1, "until": 3000000, "voters": 3,
+        "load": {"kind": "constant", "requests_per_second": 100},
+        "autoscale": {"strategy": {"kind": "threshold"}, "guards": {"bounds": {"min_nodes": 3}}},
         "laboratory": "t=1&rule=one_vote_per_term", "actions": [
         {"at": 2000, "do": "crash", "node": "leader"},
         {"at": 2000000, "do": "crash", "node": 1},
