@@ -91,7 +91,12 @@ test("presence counts against its sender's memory, not its document's", async (t
   const server = await serve(t, { authorize, limits: { totalBytes: 2 << 20 } });
   const writer = await enter(t, server, "/board", { token: "ada:1" });
   const eve = await admitted(t, server, "/board", "eve:1");
-  for (let count = 0; count < 25; count++) eve.send(presence([`eve${count}`, 1, "x".repeat(100_000)]));
+  const state = "x".repeat(100_000);
+  for (let count = 0; count < 25; count++) {
+    eve.send(presence([`eve${count}`, 1, state]));
+    // States that wait in the writer's queue would count against the writer.
+    await Promise.race([sees(writer, `eve${count}`, state), eve.closed]);
+  }
   assert.equal(await eve.closed, 1013);
   await save(writer, "still here");
   assert.deepEqual(writer.statuses.all, ["connecting", "open"]);
