@@ -75,7 +75,7 @@ pub(crate) enum Applied {
         node: NodeId,
         /// Whether it had been a member before.
         returns: bool,
-        /// Whether it brought events of a replica that was already closed.
+        /// Whether it had been closed.
         reopens: bool,
     },
     /// An autoscaler issued orders for the platform.
@@ -236,13 +236,10 @@ impl StateMachine {
             return Applied::Nothing;
         };
         let applied = match &entry {
-            quorate_crdt::Entry::Readmit { replica, seen } => Applied::Admitted {
+            quorate_crdt::Entry::Readmit { replica, .. } => Applied::Admitted {
                 node: replica.node,
                 returns: self.table.member(*replica).is_some(),
-                reopens: self
-                    .table
-                    .closed()
-                    .any(|(closed, at)| seen.get(closed) > at),
+                reopens: self.table.closed_at(*replica).is_some(),
             },
             _ => Applied::Replicas,
         };

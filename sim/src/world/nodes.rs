@@ -11,6 +11,16 @@ use crate::node::{Node, Process};
 pub(crate) struct Nodes(Vec<Node>);
 
 impl Nodes {
+    /// Returns whether every other running replica lacks some event that the replica of node `id` has.
+    pub(super) fn has_unshared_events(&self, id: NodeId) -> bool {
+        let seen = |node: &Node| {
+            let store = node.replica.as_ref()?.store();
+            Some(store.table().expand(store.context()))
+        };
+        let others = self.iter().filter(|node| node.id != id);
+        seen(&self[id]).is_some_and(|own| others.filter_map(seen).all(|other| !other.covers(&own)))
+    }
+
     /// Iterates over the nodes in order of ID.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Node> {
         self.0.iter()

@@ -286,7 +286,7 @@ impl World {
                 if returns {
                     env.situations.insert(Situation::ReplicaReadmitted);
                 }
-                if reopens {
+                if reopens && nodes.has_unshared_events(node) {
                     env.situations.insert(Situation::ReplicaReopened);
                 }
                 self.feed_replica(id);

@@ -39,16 +39,16 @@ fn long_runs_are_clean_and_reach_the_rare_situations() {
 #[test]
 fn a_closed_replica_returns_with_the_only_copy_of_a_write() {
     let scenario = r#"{
-        "version": 6, "name": "Reopened", "seed": 1, "until": 90000000, "voters": 3,
+        "version": 6, "name": "Reopened", "seed": 1, "until": 120000000, "voters": 3,
         "load": {"kind": "constant", "requests_per_second": 100},
         "autoscale": {"strategy": {"kind": "threshold"}, "guards": {"bounds": {"min_nodes": 3, "max_nodes": 3}}},
-        "sets": {"fence_after": 5000000},
+        "sets": {"fence_after": 20000000},
         "actions": [
             {"at": 5000000, "do": "partition", "groups": [[1, 2], [3]]},
             {"at": 6000000, "do": "add", "node": 3, "element": "milk"},
             {"at": 7000000, "do": "crash", "node": 3},
-            {"at": 8000000, "do": "partition", "groups": []},
-            {"at": 50000000, "do": "restart", "node": 3}
+            {"at": 8000000, "do": "heal"},
+            {"at": 90000000, "do": "restart", "node": 3}
         ]
     }"#;
     let (outcome, situations) = explore(&Scenario::parse(scenario).unwrap(), Mutant::NONE).unwrap();
