@@ -18,9 +18,12 @@ const running = new Set();
 process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 process.on("SIGTERM", () => process.exit(1));
 
+/** Ports count up, because one that was given out can still be unused. */
+let nextPort = randomInt(10_000, 30_000);
+
 /** Below the range that the system gives to outgoing connections, so that it stays free during a restart. */
 export async function freePort() {
-  const port = randomInt(10_000, 32_000);
+  const port = nextPort++;
   const server = createServer().listen(port, "127.0.0.1");
   return once(server, "listening").then(() => once(server.close(), "close").then(() => port), freePort);
 }
