@@ -341,6 +341,9 @@ impl Lab {
         action: Action<action::Target>,
         is_kept: &dyn Fn(&TimedAction) -> bool,
     ) -> Result<(), ActionError> {
+        // Other events can be due at the time of the latest one. They come before the action, and may rule it out.
+        let latest = self.world.time_for_action(&action)? - Micros(1);
+        while self.step_once(latest) {}
         let at = self.world.time_for_action(&action)?;
         let (now, events) = (self.world.now(), self.world.events());
         self.forget_after(now, events);

@@ -73,9 +73,10 @@ impl ActionList {
         Ok(resolved)
     }
 
-    /// Inserts an action after all others that have the same time.
-    pub(super) fn insert(&mut self, at: Micros, action: Action<Target>) {
+    /// Inserts an action after all others that have the same time, and returns its index.
+    pub(super) fn insert(&mut self, at: Micros, action: Action<Target>) -> usize {
         let index = self.all.partition_point(|timed| timed.at <= at);
         self.all.insert(index, TimedAction { at, action });
+        index
     }
 }

@@ -291,8 +291,9 @@ impl World {
     /// Like [`act`](Self::act), for an action that may name a node by its role.
     pub(crate) fn act_on(&mut self, action: Action<Target>) -> Result<(), ActionError> {
         let at = self.time_for_action(&action)?;
-        self.actions.insert(at, action);
-        self.step();
+        let index = self.actions.insert(at, action);
+        // Other events can be due before the action.
+        while self.actions.done <= index && self.step() {}
         Ok(())
     }
 

@@ -277,3 +277,23 @@ fn memory_for_going_back_is_bounded() {
     while ample.continue_seek(1_000) == Progress::Paused {}
     assert_eq!((tight.events(), tight.digest()), (10_000, ample.digest()));
 }
+
+#[test]
+fn an_action_takes_effect_at_once_between_two_events_of_one_instant() {
+    let mut lab = Lab::new(Scenario::quiet("One instant", 3), None).unwrap();
+    lab.advance(Micros::from_secs(2), u64::MAX);
+    loop {
+        lab.step_forward();
+        let mut ahead = lab.fork();
+        ahead.step_forward();
+        if ahead.now() == lab.now() {
+            break;
+        }
+    }
+    let crash = Action::Crash { node: NodeId(2) };
+    let mut world = lab.world().clone();
+    world.act(crash.clone()).unwrap();
+    lab.act(crash).unwrap();
+    assert_eq!((world.running(), lab.world().running()), (2, 2));
+    assert_eq!(lab.digest(), world.digest());
+}

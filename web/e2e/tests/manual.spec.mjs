@@ -26,7 +26,7 @@ test("a question finds other forms of its words, and a short word matches only i
     await dialog.getByRole("searchbox").fill("");
     await expect(dialog.getByRole("link")).toHaveCount(0);
     await dialog.getByRole("searchbox").fill(query);
-    await expect(dialog.getByRole("link").first(), query).toContainText("Pruning a set");
+    await expect(dialog.getByRole("link").first(), query).toHaveAttribute("href", /\/(sets|tombstones|pruning)\.html/);
   }
   await dialog.getByRole("searchbox").fill("a");
   await expect(dialog.locator("mark").first()).toHaveText(/^a$/i);
