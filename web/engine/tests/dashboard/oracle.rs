@@ -283,7 +283,15 @@ impl Truth {
                 && numbers[1] == ticks
                 && ticks >= 3;
         }
-        let connected = self.0.nodes.iter().filter(|it| !self.is_away(it.id));
+        // The last node is alone once all others are cut off. The ring shows it as connected, so its ballot counts.
+        let is_last = |id: NodeId| {
+            let mut shown = view.nodes.iter().filter(|node| {
+                !matches!(node.condition, Condition::CutOff | Condition::CutOffServing)
+            });
+            shown.next().is_some_and(|node| node.id == id) && shown.next().is_none()
+        };
+        let nodes = self.0.nodes.iter();
+        let connected = nodes.filter(|it| !self.is_away(it.id) || is_last(it.id));
         let (candidates, votes): (Vec<_>, Vec<_>) = connected
             .filter_map(|node| Some((node.id, node.raft.as_ref()?.votes? as usize)))
             .unzip();
