@@ -291,11 +291,13 @@ fn load_fell(facts: &Facts) -> Sentence {
         let decision = &order.view.decision;
         decision.target < decision.current && order.outcome != DecisionOutcome::Completed
     });
+    // That order need not be the latest, because a new leader can add nodes meanwhile.
+    let draining = facts.ids(|node| node.process == ProcessState::Draining);
     let detail = if facts.nodes.len() <= settings.min_nodes {
         format!("The fleet is at its minimum of {}.", settings.min_nodes)
     } else if facts.leader.is_none() {
         "Only a leader can remove nodes.".into()
-    } else if silent.is_empty() || is_shrinking {
+    } else if silent.is_empty() || is_shrinking || !draining.is_empty() {
         let limit = percent(settings.cpu_down);
         format!("Below {limit} CPU, the leader removes one node at a time.")
     } else {
