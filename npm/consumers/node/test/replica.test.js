@@ -80,21 +80,24 @@ test("with 10,000 idle objects, all five members together send under 1 kB in a r
 });
 
 test("an edit is neither durable nor sent before its own write is reported", async () => {
-  const tags = new TagReplica({ node: 1, members: [1, 2] });
+  // The time stands still, because a sync round would send a message too.
+  const now = 1e15;
+  const tags = new TagReplica({ node: 1, members: [1, 2], syncInterval: 60e6 }, now);
+  const step = (input) => tags.step(input, now);
   const durable = [];
   tags.add("a", "first");
   tags.whenDurable().then(() => durable.push("first"));
   assert.equal(tags.nextDeadline, 0);
-  const first = tags.step({ do: "tick" });
+  const first = step({ do: "tick" });
   tags.add("a", "second");
   tags.whenDurable().then(() => durable.push("second"));
-  assert.deepEqual([first.send, tags.step({ do: "tick" })], [[], { send: [], changed: [] }]);
+  assert.deepEqual([first.send, step({ do: "tick" })], [[], { send: [], changed: [] }]);
 
-  const second = tags.step({ do: "persisted", io: first.persist.io });
+  const second = step({ do: "persisted", io: first.persist.io });
   await new Promise(setImmediate);
   assert.deepEqual([durable, first.persist.replaces, second.persist.replaces], [["first"], true, false]);
-  assert.throws(() => tags.step({ do: "persisted", io: first.persist.io }), { code: "bad-argument" });
-  assert.ok(tags.step({ do: "persisted", io: second.persist.io }).send.length > 0);
+  assert.throws(() => step({ do: "persisted", io: first.persist.io }), { code: "bad-argument" });
+  assert.ok(step({ do: "persisted", io: second.persist.io }).send.length > 0);
   await tags.whenDurable();
   await new Promise(setImmediate);
   assert.deepEqual(durable, ["first", "second"]);
