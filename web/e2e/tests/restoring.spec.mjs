@@ -28,14 +28,18 @@ test("a reload keeps the other branch, and Back returns to the one before it", a
   await lab.pause();
   const isCrashed = (node) => expect(lab.node(node)).toHaveAccessibleName(/crashed/i);
   for (const node of ["n1", "n2", "n4"]) {
+    const scenario = () => page.url().split("&")[0];
+    const before = scenario();
     await lab.node(node).click();
     await page.keyboard.press("c");
     await isCrashed(node);
+    await expect.poll(scenario).not.toBe(before);
+    const crashed = page.url();
     await page.keyboard.press(",");
     await page.keyboard.press(",");
     await expect(lab.node(node)).not.toHaveAccessibleName(/crashed/i);
-    // The address has caught up once it has this node's selection.
-    await expect(page).toHaveURL(new RegExp(`select=${node}`));
+    // The address follows with a delay, and must have left the moment of the crash.
+    await expect(page).not.toHaveURL(crashed);
   }
   await page.reload();
   await button(page, "Other branch").click();
