@@ -61,7 +61,26 @@ pub enum Input {
     /// Starts an election now, beginning with the pre-vote if that is enabled. A leader ignores it.
     Campaign,
     /// Tells a follower that the leader is gone, so that the follower may vote at once. Other roles ignore this input.
+    /// To report a closed connection, use [`Input::Disconnected`], which also starts the election.
     ForgetLeader,
+    /// Reports that your last connection to `peer` has closed, as it does when the peer's process dies. If `peer` is
+    /// the leader, this node starts a pre-vote without waiting for its election timeout.
+    ///
+    /// Report the close of every peer in every role, after the last message that arrived on the connection. Do not
+    /// report a connection that you closed yourself. You may repeat the report whenever a message has no connection to
+    /// travel on. This input is never rejected.
+    ///
+    /// A leader that the other nodes still hear stays in office. The node waits for its timeout as usual:
+    ///
+    /// - without [pre-vote](super::Config::pre_vote) or [check-quorum](super::Config::check_quorum), or with
+    ///   [leases](super::ReadPolicy::Lease),
+    /// - if so many connections closed within one heartbeat interval that no quorum is left,
+    /// - if the connection to this leader has already closed in this term, within the last ten election timeouts, or
+    /// - after three early elections in quick succession. The node then allows one per election timeout.
+    Disconnected {
+        /// The node at the other end of the connection.
+        peer: NodeId,
+    },
     /// Tells an idle leader to suspend the timers of the whole group until there is new work.
     Quiesce,
     /// Reports that the write `io` and all earlier writes are durable.
@@ -101,12 +120,14 @@ pub enum Input {
 
 impl Input {
     /// Returns whether this input restarts the timers that [`Input::Quiesce`] suspended. Ticks, `Quiesce`, and the
-    /// host's reports about local storage and the state machine do not.
+    /// host's reports about local storage and the state machine do not. `Disconnected` does only if it names the leader,
+    /// which its handler checks.
     pub(super) fn wakes_node(&self) -> bool {
         !matches!(
             self,
             Self::Tick
                 | Self::Quiesce
+                | Self::Disconnected { .. }
                 | Self::Persisted { .. }
                 | Self::Applied { .. }
                 | Self::SnapshotTaken { .. }
@@ -331,6 +352,10 @@ pub enum RoleChangeReason {
     ElectionTimeout,
     /// You requested an election with [`Input::Campaign`].
     CampaignRequested,
+    /// The connection to the leader closed, so the node did not wait for its timeout. See [`Input::Disconnected`].
+    LeaderDisconnected,
+    /// The node ended an early pre-vote, because so many other connections closed too that no quorum was left.
+    QuorumDisconnected,
     /// A quorum granted the node's pre-vote.
     PreVoteWon,
     /// A quorum voted for the node.

@@ -118,6 +118,8 @@ impl Raft {
             last_term: self.log.last_term(),
         });
         campaign.votes.record(self.config.id, Verdict::Granted);
+        campaign.early_until =
+            (reason == RoleChangeReason::LeaderDisconnected).then_some(campaign.repeat_at);
         self.clear_leader();
         self.change_role(RoleState::PreCandidate(campaign), reason);
         self.election_timer = self.new_election_timer();
@@ -173,12 +175,13 @@ impl Raft {
     }
 
     /// Tallies the replies so far, and changes the role if they decide the election or the pre-vote.
-    fn conclude_election(&mut self) {
+    pub(super) fn conclude_election(&mut self) {
         let Some(campaign) = self.role_state.campaign() else {
             return;
         };
         match (campaign.votes.tally(self.counted_membership()), self.role()) {
             (Tally::Open, _) => {}
+            (Tally::Won, Role::PreCandidate) if self.awaits_possible_rival() => {}
             (Tally::Won, Role::PreCandidate) => {
                 self.become_candidate(Cause::Election, RoleChangeReason::PreVoteWon);
             }

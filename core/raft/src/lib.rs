@@ -138,7 +138,8 @@ extern crate alloc;
 //
 // - Data structures: `quorum`, `membership`, `progress`, `entry` and `log`.
 // - The protocol: `validation` (checks each input before any state changes), `receive`, `role`, `election`, `voting`,
-//   `requests`, `yielding`, `follower`, `applied`, `storage`, `compaction`, `reads`, `quiesce` and `leader`.
+//   `requests`, `yielding`, `disconnection`, `follower`, `applied`, `storage`, `compaction`, `reads`, `quiesce` and
+//   `leader`.
 // - Inputs and outputs: `config`, `limits`, `effects`, `message`, `snapshot`, `error` and `encoding`.
 //
 // In a group of three, each entry takes about a dozen very short steps, so call overhead matters. The common path of
@@ -149,6 +150,7 @@ pub mod audit;
 mod bugs;
 mod compaction;
 mod config;
+mod disconnection;
 mod effects;
 mod election;
 mod encoding;
@@ -201,6 +203,7 @@ pub use progress::{Inflight, Progress, ProgressState};
 pub use snapshot::{Snapshot, SnapshotContent, SnapshotOutcome};
 pub use voting::VoteDecision;
 
+use self::disconnection::Disconnections;
 use self::election::ElectionTimer;
 use self::limits::TERM_AND_INDEX_LIMIT;
 use self::membership::History;
@@ -252,6 +255,7 @@ pub struct Raft {
     election_timer: ElectionTimer,
     /// The rivals that this node has yielded to, since the term began or since the node last had a leader.
     yielded_to: Vec<NodeId>,
+    disconnections: Disconnections,
     /// With lease reads, a restarted node ignores vote requests until this time. The node may have acknowledged a
     /// heartbeat just before the restart, and the leader's lease relies on the node not voting yet.
     no_votes_until: Micros,
@@ -345,6 +349,7 @@ impl Raft {
             leader: None,
             term_leader: None,
             yielded_to: Vec::new(),
+            disconnections: Disconnections::default(),
             no_votes_until,
             is_quiesced: false,
             storage: Storage::restored(&hard_state, log.last_index()),
@@ -459,6 +464,7 @@ impl Raft {
             Input::TransferLeadership { to } => self.transfer_leadership(to),
             Input::Campaign => self.campaign(RoleChangeReason::CampaignRequested),
             Input::ForgetLeader => self.forget_leader(),
+            Input::Disconnected { peer } => self.disconnected(peer),
             Input::Quiesce => self.quiesce(),
             Input::SnapshotTaken { index } => self.snapshot_taken(index),
             Input::Compact { index } => self.compact(index),
@@ -595,10 +601,10 @@ impl Raft {
         }
         match &self.role_state {
             RoleState::Leader(leadership) => Some(leadership.next_deadline(&self.config)),
-            // The repeats end before the election timer can expire.
-            _ if self.is_electable() => {
-                (self.repeat_deadline()).or(Some(self.election_timer.deadline()))
-            }
+            // The early phase of a pre-vote ends with the first repeat, and both end before the timer can expire.
+            _ if self.is_electable() => (self.early_deadline())
+                .or(self.repeat_deadline())
+                .or(Some(self.election_timer.deadline())),
             _ => None,
         }
     }
@@ -612,6 +618,7 @@ impl Raft {
         } else if self.now >= self.election_timer.deadline() && self.is_electable() {
             self.campaign(RoleChangeReason::ElectionTimeout);
         } else {
+            self.end_early_phase_if_due();
             self.repeat_request_if_due();
         }
     }

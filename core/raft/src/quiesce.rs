@@ -6,7 +6,7 @@
 //!
 //! The cost is that a failed leader is detected late: one election timeout after the next input wakes a follower. An
 //! application that uses quiescence should detect failures by other means, and report them with
-//! [`Input::ForgetLeader`](super::Input).
+//! [`Input::Disconnected`](super::Input).
 
 use super::Raft;
 use super::error::StepError;

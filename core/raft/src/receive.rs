@@ -148,7 +148,7 @@ impl Raft {
     }
 
     /// Compares the term of a validated message with this node's, and dispatches the message.
-    fn receive_validated(&mut self, message: &Message) {
+    pub(super) fn receive_validated(&mut self, message: &Message) {
         let Message {
             from,
             term,
@@ -161,7 +161,7 @@ impl Raft {
         {
             // `Some(None)` is a vote or pre-vote request that this node ignores. Such a request must not raise the term
             // either, because a higher term would depose the leader.
-            Some(None) => return,
+            Some(None) => return self.keep_ignored_request(message),
             verdict => verdict.flatten(),
         };
         if term > self.term && !matches!(body, Body::PreVote { .. }) {

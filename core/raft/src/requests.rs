@@ -17,6 +17,7 @@ impl Raft {
         Campaign {
             request,
             repeat_at: self.now + self.config.heartbeat_interval,
+            early_until: None,
             votes: Votes::default(),
         }
     }

@@ -44,6 +44,8 @@ pub(super) struct Campaign {
     pub(super) request: Body,
     /// The earliest time of the next repeat.
     pub(super) repeat_at: Micros,
+    /// If a closed connection started this pre-vote, the time until which the node waits for possible rivals.
+    pub(super) early_until: Option<Micros>,
     pub(super) votes: Votes,
 }
 

@@ -53,9 +53,10 @@ impl Raft {
             Input::SnapshotSent { to: peer, .. } | Input::Unreachable { peer } => {
                 self.validate_peer_report(*peer)
             }
-            // Ticks need no validation, and only a follower acts on `ForgetLeader`. The frequent inputs are validated
-            // by their own handlers.
+            // Ticks and closes need no validation, and only a follower acts on `ForgetLeader`. The frequent inputs are
+            // validated by their own handlers.
             Input::Tick
+            | Input::Disconnected { .. }
             | Input::ForgetLeader
             | Input::Receive(_)
             | Input::Persisted { .. }

@@ -70,7 +70,12 @@ export type RaftInput =
   /** The sending of a snapshot has ended. */
   | { do: "snapshot_sent"; to: number; arrived: boolean }
   /** Messages to `peer` get lost. */
-  | { do: "unreachable"; peer: number };
+  | { do: "unreachable"; peer: number }
+  /**
+   * Your last connection to `peer` has closed. Report this for every peer, unless you closed the connection yourself.
+   * If `peer` is the leader, an election starts without waiting for the timeout.
+   */
+  | { do: "disconnected"; peer: number };
 
 /** The nodes to add in each role, and the nodes to remove. */
 export interface RaftMemberChange {

@@ -582,6 +582,8 @@ fn describe_role_change(reason: RoleChangeReason) -> String {
         }
         RoleChangeReason::ElectionTimeout => "its election timeout expired",
         RoleChangeReason::CampaignRequested => "an election was requested",
+        RoleChangeReason::LeaderDisconnected => "the connection to its leader closed",
+        RoleChangeReason::QuorumDisconnected => "its connections to other voters closed too",
         RoleChangeReason::PreVoteWon => "it won the pre-vote",
         RoleChangeReason::ElectionWon => "it was elected",
         RoleChangeReason::ElectionLost => "it lost the election",

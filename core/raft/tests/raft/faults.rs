@@ -11,7 +11,8 @@ pub(crate) fn act(cluster: &mut Cluster, random: &mut Random) {
     let id = *pick(&ids, random).unwrap();
     let up = cluster.node(id).raft.is_some();
     match random.below(1_000) {
-        0..550 => {
+        0..4 => close_connections(cluster, random, id),
+        4..550 => {
             if let Some(message) = take_any(cluster, random) {
                 cluster.deliver(message);
             }
@@ -49,6 +50,18 @@ pub(crate) fn act(cluster: &mut Cluster, random: &mut Random) {
         }
         995..998 => cluster.cut.clear(),
         _ => {}
+    }
+}
+
+/// Most nodes see their connection to `peer` close, or to their leader, whether or not that node is running.
+fn close_connections(cluster: &mut Cluster, random: &mut Random, peer: NodeId) {
+    let is_leader_meant = random.chance(700);
+    for id in cluster.ids() {
+        if cluster.is_up(id) && random.chance(800) {
+            let leader = cluster.raft(id).leader().filter(|_| is_leader_meant);
+            let peer = leader.unwrap_or(peer);
+            cluster.input(id, Input::Disconnected { peer }).unwrap();
+        }
     }
 }
 

@@ -11,6 +11,7 @@
 pub use std::prelude::v1::test;
 
 mod changing;
+mod disconnections;
 mod elections;
 mod faults;
 mod hostile;

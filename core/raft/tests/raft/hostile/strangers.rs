@@ -268,6 +268,9 @@ fn own_input(random: &mut Random, raft: &Raft, last_io: u64) -> Input {
             index: raft.snapshot().position.index,
         },
         9 => Input::ForgetLeader,
+        10 => Input::Disconnected {
+            peer: NodeId(1 + random.below(6)),
+        },
         _ => Input::Tick,
     }
 }
