@@ -79,7 +79,7 @@ impl Raft {
         self.record_close(peer);
         if is_leader_lost {
             self.leader_disconnected();
-        } else if self.is_early_pre_candidate() {
+        } else if self.early_deadline().is_some() {
             if self.is_quorum_disconnected() {
                 self.step_down(RoleChangeReason::QuorumDisconnected);
             } else {
@@ -138,10 +138,6 @@ impl Raft {
     /// reads on that promise.
     fn elects_early(&self) -> bool {
         self.config.pre_vote && self.config.check_quorum && self.config.reads == ReadPolicy::Quorum
-    }
-
-    fn is_early_pre_candidate(&self) -> bool {
-        self.early_deadline().is_some()
     }
 
     fn leader_disconnected(&mut self) {

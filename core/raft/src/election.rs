@@ -1,4 +1,4 @@
-//! Elections: the election timer, pre-votes, votes, and the transitions between terms and roles.
+//! Elections: pre-votes, votes, and the transitions between terms and roles.
 //!
 //! **Pre-vote.** A partitioned node that keeps starting elections would return with a high term and depose a healthy
 //! leader. So a node first asks whether it *would* win ([`Body::PreVote`]), which changes no term and no vote. Granting
@@ -28,36 +28,7 @@ use super::message::{Body, Cause, Message, Verdict};
 use super::quorum::Tally;
 use super::role::RoleState;
 use super::yielding::Rank;
-use crate::{Micros, NodeId, Random};
-
-/// The timer that starts an election when a node has not heard from a leader.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct ElectionTimer {
-    /// The time of the last reset.
-    pub(super) started: Micros,
-    /// The timeout. It is drawn at random for every election, so that split votes do not repeat.
-    pub(super) timeout: Micros,
-}
-
-impl ElectionTimer {
-    /// Starts a timer with a random timeout in `election_timeout..2 * election_timeout`.
-    pub(super) fn with_random_timeout(
-        now: Micros,
-        election_timeout: Micros,
-        random: &mut Random,
-    ) -> Self {
-        let timeout = election_timeout + Micros(random.below(election_timeout.0));
-        Self {
-            started: now,
-            timeout,
-        }
-    }
-
-    /// Returns the time at which the timer expires.
-    pub(super) fn deadline(&self) -> Micros {
-        self.started + self.timeout
-    }
-}
+use crate::{Micros, NodeId};
 
 impl Raft {
     /// Returns whether this node may campaign. The module documentation gives the rules.
@@ -118,8 +89,11 @@ impl Raft {
             last_term: self.log.last_term(),
         });
         campaign.votes.record(self.config.id, Verdict::Granted);
-        campaign.early_until =
-            (reason == RoleChangeReason::LeaderDisconnected).then_some(campaign.repeat_at);
+        if reason == RoleChangeReason::LeaderDisconnected {
+            // The wait must end well before the nodes that have yielded to this one campaign again.
+            let latest = self.now + Micros(self.config.election_timeout.0 / 3);
+            campaign.early_until = Some(campaign.repeat_at.min(latest));
+        }
         self.clear_leader();
         self.change_role(RoleState::PreCandidate(campaign), reason);
         self.election_timer = self.new_election_timer();
@@ -156,7 +130,7 @@ impl Raft {
             cause,
         });
         self.change_role(RoleState::Candidate(campaign), reason);
-        self.election_timer = self.new_election_timer();
+        self.election_timer = self.new_candidate_timer();
         self.ask_voters();
         if self.injects(Bug::VotesBeforeStoring) {
             self.count_own_vote();
@@ -307,6 +281,7 @@ impl Raft {
         if self.leader != Some(leader) {
             self.leader = Some(leader);
             self.term_leader = Some(leader);
+            self.timeout_doublings = 0;
             self.yielded_to.clear();
             // The winner had the shortest timeout, so the others are left with long ones. Keeping those would slow down
             // the next failover.
@@ -328,9 +303,5 @@ impl Raft {
         if self.leader.take().is_some() {
             self.abandon_forwarded_reads();
         }
-    }
-
-    pub(super) fn new_election_timer(&mut self) -> ElectionTimer {
-        ElectionTimer::with_random_timeout(self.now, self.config.election_timeout, &mut self.random)
     }
 }

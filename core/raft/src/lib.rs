@@ -138,8 +138,8 @@ extern crate alloc;
 //
 // - Data structures: `quorum`, `membership`, `progress`, `entry` and `log`.
 // - The protocol: `validation` (checks each input before any state changes), `receive`, `role`, `election`, `voting`,
-//   `requests`, `yielding`, `disconnection`, `follower`, `applied`, `storage`, `compaction`, `reads`, `quiesce` and
-//   `leader`.
+//   `timer`, `requests`, `yielding`, `disconnection`, `follower`, `applied`, `storage`, `compaction`, `reads`,
+//   `quiesce` and `leader`.
 // - Inputs and outputs: `config`, `limits`, `effects`, `message`, `snapshot`, `error` and `encoding`.
 //
 // In a group of three, each entry takes about a dozen very short steps, so call overhead matters. The common path of
@@ -175,6 +175,7 @@ pub mod roster;
 pub mod sessions;
 mod snapshot;
 mod storage;
+mod timer;
 mod validation;
 mod voting;
 mod yielding;
@@ -204,12 +205,12 @@ pub use snapshot::{Snapshot, SnapshotContent, SnapshotOutcome};
 pub use voting::VoteDecision;
 
 use self::disconnection::Disconnections;
-use self::election::ElectionTimer;
 use self::limits::TERM_AND_INDEX_LIMIT;
 use self::membership::History;
 use self::reads::LocalReads;
 use self::role::RoleState;
 use self::storage::Storage;
+use self::timer::ElectionTimer;
 
 /// One node of a Raft group.
 ///
@@ -255,6 +256,10 @@ pub struct Raft {
     election_timer: ElectionTimer,
     /// The rivals that this node has yielded to, since the term began or since the node last had a leader.
     yielded_to: Vec<NodeId>,
+    /// False only in the benchmark that measures what yielding gains.
+    may_yield: bool,
+    /// How often this node's timeout as a candidate has been doubled since it last followed a leader.
+    timeout_doublings: u32,
     disconnections: Disconnections,
     /// With lease reads, a restarted node ignores vote requests until this time. The node may have acknowledged a
     /// heartbeat just before the restart, and the leader's lease relies on the node not voting yet.
@@ -349,6 +354,8 @@ impl Raft {
             leader: None,
             term_leader: None,
             yielded_to: Vec::new(),
+            may_yield: true,
+            timeout_doublings: 0,
             disconnections: Disconnections::default(),
             no_votes_until,
             is_quiesced: false,
@@ -601,7 +608,7 @@ impl Raft {
         }
         match &self.role_state {
             RoleState::Leader(leadership) => Some(leadership.next_deadline(&self.config)),
-            // The early phase of a pre-vote ends with the first repeat, and both end before the timer can expire.
+            // The early phase of a pre-vote ends by the first repeat, and both end before the timer can expire.
             _ if self.is_electable() => (self.early_deadline())
                 .or(self.repeat_deadline())
                 .or(Some(self.election_timer.deadline())),
@@ -616,7 +623,7 @@ impl Raft {
         if let RoleState::Leader(_) = self.role_state {
             self.tick_as_leader();
         } else if self.now >= self.election_timer.deadline() && self.is_electable() {
-            self.campaign(RoleChangeReason::ElectionTimeout);
+            self.election_timer_expired();
         } else {
             self.end_early_phase_if_due();
             self.repeat_request_if_due();

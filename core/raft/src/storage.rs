@@ -276,7 +276,11 @@ impl Raft {
     #[inline(always)]
     pub(super) fn persisted(&mut self, io: u64) {
         let was_installing = self.storage.is_installing();
+        let was_writing_vote = self.is_writing_vote();
         self.storage.persisted(io, &mut self.effects.send);
+        if was_writing_vote && !self.is_writing_vote() {
+            self.vote_written();
+        }
         if was_installing && !self.storage.is_installing() {
             self.snapshot_installed();
         }

@@ -130,14 +130,14 @@ fn a_node_that_notices_last_votes_instead_of_campaigning() {
 }
 
 #[test]
-fn a_silent_voter_with_a_higher_id_delays_the_election_by_one_heartbeat_or_until_it_is_reported() {
+fn a_silent_voter_with_a_higher_id_delays_the_election_briefly_or_until_it_is_reported() {
     for is_reported in [false, true] {
         // This heartbeat interval is too long for a repeat, so the wait needs a deadline of its own.
         let interval = Micros::from_millis(100);
         let mut cluster = led(5, |config| config.heartbeat_interval = interval);
         cluster.crash(n(5), 0);
         kill(&mut cluster, n(1));
-        cluster.run(interval - Micros(1));
+        cluster.run(Micros(ELECTION.0 / 3 - 1));
         assert_eq!(cluster.leaders(), []);
         if is_reported {
             close(&mut cluster, n(4), n(5));

@@ -18,6 +18,7 @@ mod hostile;
 mod lost_disks;
 mod messages;
 mod operating;
+mod patterns;
 pub mod platforms;
 mod random;
 mod replication;

@@ -154,11 +154,90 @@ fn both_rivals_grant_and_a_node_yields_again_only_after_it_had_a_leader() {
 }
 
 #[test]
-fn followers_draw_new_timeouts_for_a_new_leader() {
-    let timeout = |cluster: &Cluster| {
-        let raft = cluster.raft(n(1));
-        raft.election_deadline().unwrap() - raft.election_started().unwrap()
+fn a_node_does_not_yield_to_the_candidate_or_the_leader_of_its_term() {
+    let vote = Body::Vote {
+        last_index: 1,
+        last_term: 1,
+        cause: Cause::Election,
     };
+    for (from_n2, n3_has_led, yields) in [
+        (vote.clone(), false, false),
+        (heartbeat(), false, false),
+        (vote, true, true),
+    ] {
+        let mut cluster = Cluster::with_disks(vec![disk(3, &[1]); 3]);
+        cluster.forge(n(2), n(1), 3, from_n2);
+        if n3_has_led {
+            cluster.forge(n(3), n(1), 3, heartbeat());
+        }
+        cross(&mut cluster);
+        assert_eq!(yielded_to(&cluster, n(1)).is_some(), yields);
+    }
+}
+
+fn timeout_of(cluster: &Cluster, id: NodeId) -> Micros {
+    let raft = cluster.raft(id);
+    raft.election_deadline().unwrap() - raft.election_started().unwrap()
+}
+
+/// Lets the timer of n1 expire, and loses its vote requests. Returns its timeout as a candidate.
+fn stand_in_vain(cluster: &mut Cluster) -> Micros {
+    cluster.now = cluster.raft(n(1)).election_deadline().unwrap();
+    cluster.input(n(1), Input::Tick).unwrap();
+    while cluster.raft(n(1)).role() != Role::Candidate {
+        let message = cluster.wire.pop_front().unwrap();
+        cluster.deliver(message);
+    }
+    cluster.wire.clear();
+    timeout_of(cluster, n(1))
+}
+
+#[test]
+fn a_node_that_has_yielded_campaigns_again_within_the_shortest_timeout() {
+    let mut cluster = Cluster::new(3);
+    cross(&mut cluster);
+    assert!((Micros(ELECTION.0 * 3 / 4)..ELECTION).contains(&timeout_of(&cluster, n(1))));
+}
+
+#[test]
+fn with_pre_vote_a_candidate_doubles_its_timeout_twice_until_it_hears_a_leader() {
+    for (pre_vote, factors) in [(true, [1, 2, 4, 4]), (false, [1; 4])] {
+        let mut cluster = Cluster::with(3, 0, |config| config.pre_vote = pre_vote);
+        for _ in 0..2 {
+            for least in factors.map(|factor| ELECTION.times(factor)) {
+                assert!((least..least.times(2)).contains(&stand_in_vain(&mut cluster)));
+            }
+            cluster.forge(n(2), n(1), cluster.raft(n(1)).term(), heartbeat());
+            cluster.wire.clear();
+        }
+    }
+}
+
+#[test]
+fn the_timers_of_a_candidate_and_a_voter_start_when_their_votes_are_durable() {
+    let mut cluster = Cluster::new(3);
+    for id in [n(1), n(2)] {
+        cluster.node(id).has_slow_disk = true;
+    }
+    cluster.isolate(n(3));
+    cluster.campaign(n(1));
+    for (id, role) in [(n(1), Role::Candidate), (n(2), Role::Follower)] {
+        cluster.now = cluster.now + ELECTION.times(2);
+        cluster.input(id, Input::Tick).unwrap();
+        assert_eq!(cluster.raft(id).role(), role);
+        assert!(cluster.raft(id).election_deadline() > Some(cluster.now));
+        cluster.now = cluster.now + HEARTBEAT;
+        cluster.sync(id);
+        assert_eq!(cluster.raft(id).election_started(), Some(cluster.now));
+        assert!(cluster.raft(id).next_deadline() >= Some(cluster.now + HEARTBEAT));
+        cluster.settle();
+    }
+    assert_eq!(cluster.leaders(), [n(1)]);
+}
+
+#[test]
+fn followers_draw_new_timeouts_for_a_new_leader() {
+    let timeout = |cluster: &Cluster| timeout_of(cluster, n(1));
     let mut cluster = Cluster::new(3);
     let first = timeout(&cluster);
     cluster.elect(n(2));
