@@ -91,6 +91,28 @@ impl Model {
         .expect("the guards and the interval are unchanged")
     }
 
+    /// Returns `policy` with this fleet's maximum, unless it has a maximum of its own.
+    ///
+    /// Otherwise the default maximum would stop the policy at 100 nodes, and that would look like its score.
+    #[doc(hidden)]
+    pub fn with_room(&self, policy: &Policy) -> Policy {
+        let own = policy.bounds();
+        if own.has_max_nodes() || self.bounds.max_nodes() <= own.max_nodes() {
+            return policy.clone();
+        }
+        let bounds = Bounds::new(own.min_nodes(), self.bounds.max_nodes());
+        let guards = policy
+            .guards()
+            .with_bounds(bounds.expect("the maximum has grown"));
+        let guards = guards.expect("the minimum is unchanged");
+        Policy::with_interval(
+            policy.strategy().clone(),
+            guards,
+            policy.evaluation_interval(),
+        )
+        .expect("the maximum does not decide whether a policy is valid")
+    }
+
     /// Refuses a model that could not be played.
     pub(super) fn check(&self) -> Result<(), ModelError> {
         if self.peak_nodes == 0 || self.peak_nodes > MAX_NODES {

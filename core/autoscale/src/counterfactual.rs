@@ -24,7 +24,7 @@ use crate::Micros;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct CounterfactualSearch<'a> {
     pub(super) policy: &'a Policy,
-    /// The autoscaler's state before `evaluation` updated it.
+    /// The autoscaler's state before `evaluation` updated it, with its times on the clock of `now`.
     pub(super) state_before: &'a State,
     pub(super) observation: &'a Observation,
     pub(super) now: Micros,

@@ -7,7 +7,7 @@
 use core::fmt;
 
 use super::policy::{StrategyRecord, StrategyRule};
-use super::{Action, Counterfactual, Fleet, GuardReason, GuardRecord};
+use super::{Action, Corrections, Counterfactual, Fleet, GuardReason, GuardRecord};
 use crate::Micros;
 
 /// An autoscaler's decision: the number of nodes that the fleet should have, with the reasons for it.
@@ -82,6 +82,12 @@ impl fmt::Display for BindingRule {
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Chain {
+    /// The faults in the input that were corrected first.
+    #[cfg_attr(
+        feature = "serde",
+        serde(default, skip_serializing_if = "Corrections::is_empty")
+    )]
+    pub corrections: Corrections,
     /// The node counts and resource usage, aggregated from the samples.
     pub fleet: Fleet,
     /// The strategy's proposed size, with every intermediate number.

@@ -3,7 +3,8 @@
 use super::ordered::CurrentSize;
 use super::policy::Input;
 use super::{
-    Chain, Evaluation, Fleet, GuardInput, Observation, Policy, State, StrategyRecord, validity,
+    Chain, Corrections, Evaluation, Fleet, GuardInput, Observation, Policy, State, StrategyRecord,
+    validity,
 };
 use crate::Micros;
 
@@ -22,7 +23,7 @@ pub fn evaluate(
         state,
         observation,
         now,
-        |state, input, size, record| {
+        |state, input, size, record, corrections| {
             let guards = policy.guards.apply(&mut state.guards, input);
             state.record_evaluation(input.current, guards.target(), now);
             let bounds = state.guards.bounds(policy.bounds(), input.current);
@@ -30,6 +31,7 @@ pub fn evaluate(
                 current: input.current,
                 target: guards.target(),
                 chain: Chain {
+                    corrections,
                     fleet: *input.fleet,
                     strategy: size.adjust_record(record, bounds),
                     guards,
@@ -43,7 +45,7 @@ pub fn evaluate(
 ///
 /// Use it to replay long traces, where building the records takes longer than some strategies do.
 pub fn target(policy: &Policy, state: &mut State, observation: &Observation, now: Micros) -> u32 {
-    propose_then(policy, state, observation, now, |state, input, _, _| {
+    propose_then(policy, state, observation, now, |state, input, _, _, _| {
         let target = policy.guards.target(&mut state.guards, input);
         state.record_evaluation(input.current, target, now);
         target
@@ -57,10 +59,20 @@ fn propose_then<T>(
     state: &mut State,
     observation: &Observation,
     now: Micros,
-    apply_guards: impl FnOnce(&mut State, &GuardInput<'_>, CurrentSize, StrategyRecord) -> T,
+    apply_guards: impl FnOnce(
+        &mut State,
+        &GuardInput<'_>,
+        CurrentSize,
+        StrategyRecord,
+        Corrections,
+    ) -> T,
 ) -> T {
     state.fix_time_unit_of_initial_change(policy, now);
-    let screened = validity::screen(observation, policy, now);
+    let mut corrections = Corrections {
+        clock_step: state.follow_clock(policy, now),
+        ..Corrections::default()
+    };
+    let screened = validity::screen(observation, policy, now, &mut corrections);
     let observation = &*screened;
     let fleet = Fleet::of(observation);
     // `ordered` is the requested fleet size, like `spec.replicas` in Kubernetes. If it is zero although the autoscaler
@@ -94,5 +106,5 @@ fn propose_then<T>(
         proposed: size.adjust(record.nodes(), bounds),
         now,
     };
-    apply_guards(state, &input, size, record)
+    apply_guards(state, &input, size, record, corrections)
 }

@@ -173,9 +173,18 @@ impl Decision {
 }
 
 impl fmt::Display for Decision {
-    /// Writes one line with the measurements, the action and, if it is not obvious, the rule that decided:
-    /// `CPU is at 91%, above the 80% limit: adding 2 nodes (4 to 6).`
+    /// Writes one line: the summary, and a sentence for each fault in the input.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.write_summary(f)?;
+        let mut sentences = self.chain.corrections.sentences();
+        sentences.try_for_each(|sentence| write!(f, " {sentence}"))
+    }
+}
+
+impl Decision {
+    /// Writes the measurements, the action and, if it is not obvious, the rule that decided:
+    /// `CPU is at 91%, above the 80% limit: adding 2 nodes (4 to 6).`
+    fn write_summary(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut measurements = self.chain.strategy.evidence();
         if let Some(first) = measurements.get_mut(..1) {
             first.make_ascii_uppercase();

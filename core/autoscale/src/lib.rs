@@ -70,6 +70,7 @@ mod action;
 mod bugs;
 mod change;
 mod checked;
+mod clock;
 mod counterfactual;
 mod decision;
 mod evaluate;
@@ -115,6 +116,7 @@ pub use policy::{
 pub use saved::{Saved, SavedError};
 pub use state::State;
 pub use text::{Step, StepName};
+pub use validity::Corrections;
 
 use self::counterfactual::CounterfactualSearch;
 
@@ -124,8 +126,8 @@ use self::counterfactual::CounterfactualSearch;
 /// [`State::executed`]. Cooldowns and budgets count only reported changes, so a decision that you
 /// discard blocks nothing. [`Policy::next_evaluation`] tells you when to call again.
 ///
-/// If the clock goes backwards, a cooldown lasts longer, never shorter. A sample taken after `now`
-/// counts as stale.
+/// If the clock goes back by more than a minute, every wait continues from the new time. A sample
+/// that is dated more than a minute after `now` counts as stale. [`Corrections`] records both.
 ///
 /// One evaluation takes O(n) time for n samples. Finding the counterfactual takes up to a few hundred more evaluations.
 /// Use [`evaluate`] if you do not need a counterfactual.
@@ -154,7 +156,8 @@ pub fn decide(
     observation: &Observation,
     now: Micros,
 ) -> Decision {
-    let state_before = state.clone();
+    let mut state_before = state.clone();
+    state_before.follow_clock(policy, now);
     let evaluation = evaluate(policy, state, observation, now);
     let counterfactual = CounterfactualSearch {
         policy,

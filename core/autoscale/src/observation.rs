@@ -68,7 +68,7 @@ pub struct NodeSample {
     )]
     pub state_since: Option<Micros>,
     /// The time at which the metrics were read. `None` means the time of the decision. Metrics count as stale if this
-    /// time is in the future, or is older than both 15 minutes and the policy's evaluation interval.
+    /// time is more than a minute ahead, or is older than both 15 minutes and the policy's evaluation interval.
     #[cfg_attr(
         feature = "serde",
         serde(

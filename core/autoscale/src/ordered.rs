@@ -30,7 +30,7 @@
 
 use super::policy::{SizeDoubt, SizeRecord, StrategyRecord};
 use super::{Bounds, Fleet, Observation};
-use crate::Micros;
+use crate::{Micros, clock};
 
 /// The time after which a differing node count is accepted as the requested size.
 const SETTLE_TIME: Micros = Micros::from_secs(900);
@@ -65,6 +65,10 @@ impl Ordered {
         if current != target {
             self.asked = Some(target);
         }
+    }
+
+    pub(super) fn set_back(&mut self, step: Micros) {
+        clock::set_back(&mut self.differs_since, step);
     }
 
     /// Returns whether the requested size is above zero and the last target was not zero.

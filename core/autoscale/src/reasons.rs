@@ -99,6 +99,15 @@ impl StrategyRule {
             Self::Quorate(QuorateRule::TooEarly) => {
                 "the load has not been measured for long enough"
             }
+            Self::Quorate(QuorateRule::Outage) => {
+                "the load during and just after an outage does not show the demand"
+            }
+            Self::Quorate(QuorateRule::Estimate) => {
+                "the ready nodes are full, and may be hiding more demand"
+            }
+            Self::Quorate(QuorateRule::Queue) => {
+                "no node is removed while the queue is long or growing"
+            }
             Self::Quorate(QuorateRule::Wait) => "the load may rise again",
             Self::Hpa(HpaRule::IncompleteMetric) => "nodes without a sample are counted cautiously",
             Self::Hpa(HpaRule::Tolerance) => "the difference is within the tolerance",

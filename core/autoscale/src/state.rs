@@ -9,7 +9,7 @@ use core::mem::discriminant;
 use super::ordered::Ordered;
 use super::policy::StrategyState;
 use super::{Executed, GuardState, Policy};
-use crate::Micros;
+use crate::{Micros, clock};
 
 /// The data that an autoscaler keeps between decisions, such as cooldowns and load history.
 ///
@@ -31,6 +31,12 @@ use crate::Micros;
 pub struct State {
     /// The last size change that the host reported.
     last_action: Option<Executed>,
+    /// The time with which `last_action` was reported, if a step of the clock has moved it since.
+    #[cfg_attr(
+        feature = "serde",
+        serde(rename = "reported_at_micros", skip_serializing_if = "Option::is_none")
+    )]
+    reported_at: Option<Micros>,
     /// The time of the last evaluation.
     #[cfg_attr(feature = "serde", serde(rename = "last_evaluation_micros"))]
     last_evaluation: Option<Micros>,
@@ -74,13 +80,15 @@ impl State {
         // Ignore a repeated report. Some hosts report the fleet's last resize before every decision. Counting each
         // report would keep restarting the cooldown, and the fleet would never scale again.
         let repeated = self.last_action.filter(|last| {
+            let has_same_time = last.at == change.at || self.reported_at == Some(change.at);
             (last.from, last.to) == (change.from, change.to)
-                && (last.at == change.at || may_be_earlier_change)
+                && (has_same_time || may_be_earlier_change)
         });
         if let Some(last) = repeated {
             return self.inform_new_parts(policy, last);
         }
         self.last_action = Some(change);
+        self.reported_at = None;
         policy.strategy.executed(&mut self.strategy, change);
         self.guards.executed(&policy.guards, change);
     }
@@ -141,6 +149,31 @@ impl State {
             *self = Self::new();
             self.executed(policy, Executed { at, ..change });
         }
+    }
+
+    /// Moves every stored time back if the clock has stepped back to `now`, and returns the step.
+    #[inline]
+    pub(super) fn follow_clock(&mut self, policy: &Policy, now: Micros) -> Option<Micros> {
+        let last_change = self.last_action.map(|change| change.at);
+        let latest = self.last_evaluation.max(last_change)?;
+        let step = clock::step_back(latest.max(self.guards.clock()), now)?;
+        self.set_back(policy, step);
+        Some(step)
+    }
+
+    #[cold]
+    fn set_back(&mut self, policy: &Policy, step: Micros) {
+        if let Some(change) = &mut self.last_action {
+            // A host that reports its last change before every decision keeps the old time. That is still a repeat.
+            self.reported_at.get_or_insert(change.at);
+            change.at = change.at - step;
+        }
+        clock::set_back(&mut self.last_evaluation, step);
+        if let Some(ordered) = &mut self.ordered {
+            ordered.set_back(step);
+        }
+        self.strategy.set_back(step);
+        self.guards.set_back(&policy.guards, step);
     }
 
     /// Sets the requested size after a cancelled resize. With `None`, the next observation determines it.

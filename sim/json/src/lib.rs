@@ -21,6 +21,7 @@ mod policy;
 mod reader;
 pub mod sweep;
 pub mod tagged;
+mod units;
 
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
@@ -28,6 +29,7 @@ use serde_json::{Map, Value};
 pub use field_error::{Fault, FieldError};
 pub use policy::{policy, policy_text, policy_tree};
 pub use reader::Reader;
+pub use units::{check_unit, check_units};
 
 /// Parses `text` into an untyped `serde_json::Value`.
 ///

@@ -142,6 +142,9 @@ impl Study {
         let max_nodes = own.map_or(room, |own| own.subject.policy.bounds().max_nodes());
         for mut it in resolved {
             it.subject.limit_to(max_nodes);
+            if inputs.max_nodes.is_some() {
+                it.subject.policy = model.with_room(&it.subject.policy);
+            }
             if it.subject.is_built_in {
                 it.subject.policy = model.configured(&it.subject.policy);
             }

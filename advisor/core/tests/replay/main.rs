@@ -9,6 +9,7 @@ mod bounds;
 mod contenders;
 mod events;
 mod flash_day;
+mod generated;
 mod harm;
 mod model;
 mod pods;

@@ -164,7 +164,7 @@ fn read_all(text: &str, size: NodeSize) -> Result<Vec<Found>, CloudError> {
 fn policy_file(text: &str) -> Result<Found, CloudError> {
     Ok(Found {
         format: "Quorate policy",
-        policy: read_policy(text)?,
+        policy: policy_file::read_stored_policy(text)?,
         identity: Identity::deployment(""),
         sources: Vec::new(),
         mappings: Vec::new(),

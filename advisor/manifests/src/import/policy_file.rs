@@ -1,6 +1,8 @@
 //! Reads a policy in Quorate's own JSON format, with errors that point at their cause.
 
 use quorate_autoscale::Policy;
+use quorate_json::FieldError;
+use serde_json::Value;
 
 use crate::yaml::{self, Node, split_mark};
 use crate::{CloudError, CloudFault, Place, YamlFault};
@@ -9,8 +11,23 @@ use crate::{CloudError, CloudFault, Place, YamlFault};
 ///
 /// # Errors
 ///
-/// Fails if the text is not JSON, repeats a field, or is not a valid policy.
+/// Fails if the text is not JSON, repeats a field, is not a valid policy, or has a duration in milliseconds.
 pub fn read_policy(text: &str) -> Result<Policy, CloudError> {
+    read_with(text, |tree| {
+        quorate_json::check_units(&tree)?;
+        quorate_json::policy(tree)
+    })
+}
+
+/// Reads a policy file with any durations. A stored link to the workbench can hold such a file, and must still open.
+pub(super) fn read_stored_policy(text: &str) -> Result<Policy, CloudError> {
+    read_with(text, quorate_json::policy)
+}
+
+fn read_with(
+    text: &str,
+    read: fn(Value) -> Result<Policy, FieldError>,
+) -> Result<Policy, CloudError> {
     let (_, text) = split_mark(text);
     let tree = serde_json::from_str(text).map_err(|error| {
         let place = Place {
@@ -26,7 +43,7 @@ pub fn read_policy(text: &str) -> Result<Policy, CloudError> {
         }
         documents => documents.unwrap_or_default(),
     };
-    quorate_json::policy(tree).map_err(|error| {
+    read(tree).map_err(|error| {
         let place = documents.first().map(|root| place_of(root, &error.path));
         CloudError::saying(place.unwrap_or(Place::START), &error)
     })

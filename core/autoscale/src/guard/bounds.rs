@@ -60,6 +60,11 @@ impl Bounds {
         }
     }
 
+    /// Returns whether a maximum was set. Otherwise [`Bounds::max_nodes`] is the default.
+    pub const fn has_max_nodes(self) -> bool {
+        self.max_nodes.is_some()
+    }
+
     /// Raises the default maximum to `nodes`. A maximum that was set stays.
     #[inline]
     pub(super) fn for_size(self, nodes: u32) -> Self {

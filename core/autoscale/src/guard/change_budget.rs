@@ -15,7 +15,7 @@ use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::bugs::InjectedBugs;
 use crate::checked::checked;
-use crate::{Action, Bug, Executed};
+use crate::{Action, Bug, Executed, clock};
 
 /// The maximum number of windows. It is limited because each evaluation scans the log once per window.
 const MAX_WINDOWS: usize = 8;
@@ -345,6 +345,11 @@ impl ChangeLog {
             }
         }
         None
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        clock::set_back(self.changes.iter_mut().map(|change| &mut change.at), step);
     }
 }
 

@@ -308,6 +308,17 @@ impl Spending {
             CostPeriod::Day => self.day,
         }
     }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros, utc_at_zero: Micros) {
+        self.draining_since = self.draining_since - step;
+        if let Some(until) = &mut self.until {
+            let (from, to) = (*until + utc_at_zero, *until - step + utc_at_zero);
+            self.hour.move_to(from, to, HOUR);
+            self.day.move_to(from, to, DAY);
+            *until = *until - step;
+        }
+    }
 }
 
 /// The usage in one billing period.
@@ -322,6 +333,19 @@ struct Account {
 }
 
 impl Account {
+    /// Follows a step of the clock from `from` to `to`, keeping the mean number of nodes in the period so far.
+    ///
+    /// An empty account would allow the whole budget again. The unchanged one could hold a whole day's usage just after
+    /// midnight, and shrink the fleet for the rest of the day.
+    fn move_to(&mut self, from: Micros, to: Micros, length: u64) {
+        let (before, after) = (from.0 % length, to.0 % length);
+        let usage = u128::from(self.node_micros) * u128::from(after) / u128::from(before.max(1));
+        *self = Self {
+            period: to.0 / length,
+            node_micros: u64::try_from(usage).unwrap_or(u64::MAX),
+        };
+    }
+
     /// Adds the usage of `nodes` nodes from `from` to `to`, counting only the part in the period that contains `to`.
     fn add(&mut self, nodes: u32, from: Micros, to: Micros, length: u64) {
         let period = to.0 / length;

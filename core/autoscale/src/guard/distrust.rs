@@ -316,6 +316,11 @@ impl Readings {
             };
         }
     }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        self.since = self.since - step;
+    }
 }
 
 /// Hashes the fresh metrics with FNV-1a over 64-bit words. A collision does little harm: it hides a single change, so

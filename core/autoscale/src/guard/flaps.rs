@@ -15,7 +15,7 @@ use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;
-use crate::{Action, Bug, Executed};
+use crate::{Action, Bug, Executed, clock};
 
 /// The largest valid `max_flaps`. A larger budget would hardly limit anything.
 const MAX_FLAPS: u32 = 64;
@@ -194,6 +194,12 @@ impl FlapLog {
             direction,
             at: change.at,
         });
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        let last = self.last.as_mut().map(|last| &mut last.at);
+        clock::set_back(self.flaps.iter_mut().chain(last), step);
     }
 }
 

@@ -34,8 +34,11 @@
 //! # Time
 //!
 //! [`GuardState`] keeps the latest time it has seen. If the clock goes backwards, time stands still for the guards, so
-//! no limit ends early. Freeze windows and billing periods use UTC. If your clock is not Unix time, set
-//! [`GuardSettings::utc_at_zero`] to the Unix time at which your clock read zero.
+//! no limit ends early. After a step back by more than a minute, [`decide`](crate::decide) moves the stored times back
+//! too, so that no limit lasts until the clock has caught up.
+//!
+//! Freeze windows and billing periods use UTC. If your clock is not Unix time, set [`GuardSettings::utc_at_zero`] to the
+//! Unix time at which your clock read zero.
 //!
 //! # Choosing types
 //!

@@ -19,7 +19,7 @@ use crate::{Bounds, Bug, Executed};
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct GuardState {
-    /// The latest time that the guards have seen. It never decreases.
+    /// The latest time that the guards have seen. Only [`GuardState::set_back`] lowers it.
     clock: Micros,
     /// The recent size changes, for the limit on nodes added and removed per time window.
     pub(super) changes: ChangeLog,
@@ -88,6 +88,20 @@ impl GuardState {
         {
             self.changes.executed(change);
         }
+    }
+
+    /// Returns the latest time that the guards have seen.
+    pub(crate) const fn clock(&self) -> Micros {
+        self.clock
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, guards: &Guards, step: Micros) {
+        self.clock = self.clock - step;
+        self.changes.set_back(step);
+        self.spending.set_back(step, guards.settings().utc_at_zero);
+        self.readings.set_back(step);
+        self.flaps.set_back(step);
     }
 
     /// Advances the guards' clock to `now` and returns the clock's time. The clock never goes backwards, because

@@ -33,6 +33,7 @@ pub mod wpa;
 #[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
 mod double;
 mod input;
+mod limits;
 mod record;
 mod signal;
 mod state;

@@ -8,6 +8,7 @@ use super::nomad::NomadState;
 use super::quorate::QuorateState;
 use super::step_scaling::StepScalingState;
 use super::wpa::WpaState;
+use crate::Micros;
 
 /// The state of the active strategy.
 ///
@@ -52,6 +53,21 @@ macro_rules! state_accessor {
 }
 
 impl StrategyState {
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, step: Micros) {
+        match self {
+            Self::None => {}
+            Self::Quorate(state) => state.set_back(step),
+            Self::Hpa(state) => state.set_back(step),
+            Self::Kpa(state) => state.set_back(step),
+            Self::Nomad(state) => state.set_back(step),
+            Self::Wpa(state) => state.set_back(step),
+            Self::StepScaling(state) => state.set_back(step),
+            Self::Keda(state) => state.set_back(step),
+            Self::ApplicationScaling(state) => state.set_back(step),
+        }
+    }
+
     state_accessor!(quorate, Quorate, QuorateState);
     state_accessor!(hpa, Hpa, HpaState);
     state_accessor!(kpa, Kpa, KpaState);

@@ -261,12 +261,12 @@ fn the_cooldown_begins_with_the_execution_and_not_with_the_decision() {
 }
 
 #[test]
-fn a_clock_that_goes_backwards_prolongs_the_cooldown() {
+fn a_clock_that_is_slightly_behind_prolongs_the_cooldown() {
     let mut state = State::new();
     execute(&mut state, 1_000);
     let hot = Observation::new(fleet(4, 990, 500, 0)).unwrap();
     for now in [
-        Micros::ZERO,
+        Micros::from_secs(940),
         Micros::from_secs(999),
         Micros::from_secs(1_000),
     ] {

@@ -48,20 +48,13 @@ fn a_negative_or_old_sample_is_no_low_load() {
 }
 
 #[test]
-fn negative_work_is_ignored_but_a_custom_metric_can_be_negative() {
+fn negative_work_is_ignored() {
     let with = |name: &str, value| {
         let metrics = BTreeMap::from([(MetricName::new(name).unwrap(), Metric::Fresh(value))]);
         Observation::with_metrics(silent(10).into_parts().0, metrics).unwrap()
     };
     assert_eq!(lowest("quorate", |_| with("served", -1)), 10);
     assert!(lowest("quorate", |_| with("served", 0)) < 10);
-
-    let metrics = json!([{"signal": {"fleet": "lead"}, "watermarks": {"low": 400, "high": 700}}]);
-    let policy = json!({"strategy": {"kind": "wpa", "metrics": metrics}});
-    let mut asked = with_defaults("wpa");
-    asked.policy = serde_json::from_value(policy).unwrap();
-    let record = asked.first(&with("lead", -5_000)).chain.strategy;
-    assert!(record.evidence().contains("-5"), "{}", record.evidence());
 }
 
 #[test]

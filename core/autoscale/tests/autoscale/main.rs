@@ -27,6 +27,8 @@ pub mod nomad;
 pub mod ordered;
 pub mod quorate_strategy;
 #[cfg(feature = "serde")]
+pub mod rules;
+#[cfg(feature = "serde")]
 pub mod saved;
 #[cfg(feature = "serde")]
 pub mod step_scaling;

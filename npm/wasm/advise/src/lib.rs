@@ -10,6 +10,7 @@ use quorate_traces::{Choices, LoadUnit, Trace};
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::plain::plain;
+use quorate_wasm::policy::optional_setting;
 use quorate_wasm::trace;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -95,7 +96,8 @@ fn inputs(options: &Fields<'_>) -> Result<Inputs, QuorateError> {
     inputs.cpu_limit_milli = thousandths(options, "cpu_limit")?;
     inputs.slo_utilization =
         whole("slo_percent")?.map(|percent| u32::try_from(percent * 10).unwrap_or(u32::MAX));
-    inputs.start_up = whole("start_up_micros")?.map(Micros);
+    inputs.start_up =
+        optional_setting(&options.get("start_up_micros")?, "start_up_micros")?.map(Micros);
     inputs.request_duration = whole("request_duration_micros")?.map(Micros);
     inputs.overload_budget = whole("overload_budget_micros")?.map(Micros);
     let metrics = options.get("metrics")?;

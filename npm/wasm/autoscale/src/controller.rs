@@ -17,7 +17,7 @@ use super::observation::observation;
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::plain::plain;
-use quorate_wasm::policy::policy;
+use quorate_wasm::policy::{optional_setting, policy};
 use quorate_wasm::record::{record, set};
 
 const SETTINGS: [&str; 7] = [
@@ -234,7 +234,7 @@ fn read_settings(value: &JsValue) -> Result<ControllerSettings, QuorateError> {
     let mut numbers = [None; SETTINGS.len()];
     for (number, name) in numbers.iter_mut().zip(SETTINGS) {
         let path = format!("options.settings.{name}");
-        *number = argument::optional_whole(&fields.get(name)?, &path)?;
+        *number = optional_setting(&fields.get(name)?, &path)?;
     }
     let [drain, report, settle, backoff, cap, jitter, seed] = numbers;
     settings.drain_timeout = drain.map(Micros).or(settings.drain_timeout);

@@ -40,7 +40,7 @@ pub fn replay(
         Fields::of(fleet, "fleet", &FLEET)?;
         let text = stringify(fleet, "fleet").map_err(QuorateError::bad_argument)?;
         model = tree(&text)
-            .and_then(|tree| json::read(&tree))
+            .and_then(|tree| json::check_units(&tree).and_then(|()| json::read(&tree)))
             .map_err(|error| QuorateError::bad_argument(error.within("fleet").to_string()))?;
     }
     let contenders = contenders(policies, model)?;
@@ -65,6 +65,7 @@ fn contenders(policies: &JsValue, model: Model) -> Result<Vec<(String, Policy)>,
     let mut contenders: Vec<(String, Policy)> = Vec::new();
     for (at, value) in Array::from(policies).iter().enumerate() {
         let mut policy = policy(&value, &format!("policies[{at}]"))?;
+        policy = model.with_room(&policy);
         if value.is_string() {
             policy = model.configured(&policy);
         }

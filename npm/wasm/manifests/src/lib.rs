@@ -6,6 +6,7 @@ use quorate_manifests::hpa::{
     self, Identity, MetricIdentifier, MetricSource, NodeSize, ObjectReference,
 };
 use quorate_manifests::{CloudFault, Exported, Note, Quantity, ec2, vmss};
+use quorate_wasm::policy::optional_setting;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -143,8 +144,7 @@ pub fn write_manifest(
     let fields = Fields::of(options, "options", &known)?;
     let system = argument::text(&fields.get("to")?, "options.to")?;
     let name = argument::text(&fields.get("name")?, "options.name")?;
-    let start_up =
-        argument::optional_whole(&fields.get("start_up_micros")?, "options.start_up_micros")?;
+    let start_up = optional_setting(&fields.get("start_up_micros")?, "options.start_up_micros")?;
     let start_up = start_up.map_or(Micros::from_secs(120), Micros);
     let Exported { text, notes } = match system.as_str() {
         "hpa" => {

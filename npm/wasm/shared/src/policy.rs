@@ -4,7 +4,7 @@ use quorate_autoscale::{Guards, Policy, Strategy};
 use quorate_json as json;
 use wasm_bindgen::JsValue;
 
-use crate::argument::shown;
+use crate::argument::{optional_whole, shown};
 use crate::error::{Code, QuorateError};
 use crate::json::stringify;
 use crate::tree::tree;
@@ -24,6 +24,14 @@ pub fn policy(value: &JsValue, name: &str) -> Result<Policy, QuorateError> {
     }
     let text = stringify(value, name).map_err(refuse)?;
     tree(&text)
-        .and_then(json::policy)
+        .and_then(|tree| json::check_units(&tree).and_then(|()| json::policy(tree)))
         .map_err(|error| refuse(error.within(name).to_string()))
+}
+
+/// Reads a whole number among the options of scaling, whose `path` tells whether it is in microseconds.
+pub fn optional_setting(value: &JsValue, path: &str) -> Result<Option<u64>, QuorateError> {
+    let number = optional_whole(value, path)?;
+    json::check_unit(path, number.unwrap_or(0))
+        .map_err(|error| QuorateError::bad_argument(error.within(path).to_string()))?;
+    Ok(number)
 }

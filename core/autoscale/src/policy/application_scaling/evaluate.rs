@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::record::{AlarmRecord, ApplicationScalingRecord, ApplicationScalingRule as Rule};
 use super::settings::{ApplicationScaling, Steps, TargetTracking};
 use crate::policy::Input;
-use crate::{Executed, Micros, Signal};
+use crate::{Executed, Micros, Signal, clock};
 
 /// The period of an alarm, and the time after which a firing alarm invokes its policy again.
 const MINUTE: Micros = Micros::from_secs(60);
@@ -81,6 +81,15 @@ impl ApplicationScalingState {
                     policy.added = policy.added.saturating_add(to - from);
                 }
             }
+        }
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, step: Micros) {
+        for policy in &mut self.policies {
+            let cooldowns = [&mut policy.scaled_out, &mut policy.scaled_in];
+            let times = policy.breaches.iter_mut().chain(cooldowns);
+            clock::set_back(times.flatten(), step);
         }
     }
 }

@@ -9,7 +9,7 @@
 
 use alloc::vec::Vec;
 
-use crate::Micros;
+use crate::{Micros, clock};
 
 /// A completed change of the replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,6 +94,11 @@ impl EventLog {
             return None;
         }
         (0..self.entries.len()).min_by_key(|&slot| self.entries[slot].at)
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        clock::set_back(self.entries.iter_mut().map(|event| &mut event.at), step);
     }
 }
 

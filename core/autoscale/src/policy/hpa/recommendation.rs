@@ -13,7 +13,7 @@
 
 use alloc::vec::Vec;
 
-use crate::Micros;
+use crate::{Micros, clock};
 
 /// A recommended replica count with its timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,6 +123,11 @@ impl RecommendationLog {
             return None;
         }
         (0..self.entries.len()).min_by_key(|&slot| self.entries[slot].at)
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        clock::set_back(self.entries.iter_mut().map(|entry| &mut entry.at), step);
     }
 }
 

@@ -86,6 +86,15 @@ impl HpaState {
     fn is_disabled(&self) -> bool {
         self.conditions.scaling_active == Some(ScalingActive::ScalingDisabled)
     }
+
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, step: Micros) {
+        if let Some(recommendations) = &mut self.recommendations {
+            recommendations.set_back(step);
+        }
+        self.events.up.set_back(step);
+        self.events.down.set_back(step);
+    }
 }
 
 /// The case that decided the replica count in one evaluation.

@@ -13,7 +13,7 @@ use super::record::{KedaRecord, KedaRule};
 use super::settings::{Keda, Pause, fleet_metric_name};
 use crate::hpa::{Course, HpaMetric, HpaState, MetricRecord, Tolerance};
 use crate::policy::Input;
-use crate::{Bounds, Executed, Micros};
+use crate::{Bounds, Executed, Micros, clock};
 
 /// The state that a [`Keda`] strategy keeps between evaluations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -75,6 +75,17 @@ impl KedaState {
         if !self.by_operator {
             self.hpa.executed(&keda.hpa, change);
         }
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, step: Micros) {
+        self.hpa.set_back(step);
+        let times = [
+            &mut self.created,
+            &mut self.last_poll,
+            &mut self.last_active,
+        ];
+        clock::set_back(times.into_iter().flatten(), step);
     }
 }
 

@@ -243,6 +243,15 @@ impl AverageWindow {
     fn duration_of(&self, buckets: u64) -> Micros {
         self.granularity.times(buckets)
     }
+
+    /// Moves every sample back by this many buckets. Forgets the samples if some would then be before time zero.
+    pub(super) fn set_back(&mut self, buckets: u64) {
+        let written = self.written.filter(|(first, _)| *first >= buckets);
+        self.written = written.map(|(first, last)| (first - buckets, last - buckets));
+        // Each sample must stay in the slot of its bucket's new number.
+        let slots = self.slot_of(buckets);
+        self.buckets.rotate_left(slots);
+    }
 }
 
 /// Returns the weight of the newest bucket in a window of `count` buckets.

@@ -15,9 +15,9 @@
 use libm::{ceil, floor};
 
 use super::DelayWindow;
-use crate::Micros;
 use crate::policy::double::{from_i64, to_i32, to_pods};
 use crate::text::impl_display;
+use crate::{Micros, clock};
 
 /// The unvalidated parameters of a [`Decider`], as in Knative's `DeciderSpec`.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -124,6 +124,14 @@ impl State {
         } else if self.panic_since.is_some_and(|at| at + stable_window < now) {
             self.panic_since = None;
             self.max_panic_pods = 0;
+        }
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        clock::set_back(&mut self.panic_since, step);
+        if let Some(delay) = &mut self.delay {
+            delay.set_back(step);
         }
     }
 }

@@ -62,6 +62,14 @@ impl DelayWindow {
         }
         self.maxima.front().map_or(pods, |&(_, largest)| largest)
     }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        let buckets = step.0.div_ceil(TICK_INTERVAL.0);
+        for (bucket, _) in &mut self.maxima {
+            *bucket = bucket.saturating_sub(buckets);
+        }
+    }
 }
 
 #[cfg(test)]

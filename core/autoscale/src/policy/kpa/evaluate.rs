@@ -9,10 +9,10 @@ use libm::floor;
 use super::record::{KpaRecord, Reading, Sleep};
 use super::{Activity, AverageWindow, Kpa, Load, State, ZeroDecision};
 use crate::Bug;
-use crate::Micros;
 use crate::policy::Input;
 use crate::policy::double::{from_i64, to_i64};
 use crate::policy::signal::Seen;
+use crate::{Micros, clock};
 
 /// The maximum number of buckets in an [`AverageWindow`].
 const MAX_BUCKETS: u64 = 3_600;
@@ -29,6 +29,26 @@ pub(crate) struct KpaState {
     /// The progress of scaling to or from zero. `None` until the first evaluation that has both load data and a minimum
     /// fleet size of zero.
     activity: Option<Activity>,
+}
+
+impl KpaState {
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, step: Micros) {
+        if let Some(decider) = &mut self.decider {
+            decider.set_back(step);
+        }
+        if let Some(windows) = &mut self.windows {
+            // All three move by whole buckets, so that no bucket is filled twice or left out.
+            let granularity = windows.stable.granularity();
+            let buckets = step.0.div_ceil(granularity.0);
+            windows.stable.set_back(buckets);
+            windows.panic.set_back(buckets);
+            clock::set_back(&mut windows.covered, granularity.times(buckets));
+        }
+        if let Some(activity) = &mut self.activity {
+            activity.set_back(step);
+        }
+    }
 }
 
 /// The two windows over which the load is averaged: the long stable window and the short panic window.

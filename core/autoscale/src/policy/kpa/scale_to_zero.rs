@@ -6,7 +6,7 @@
 //!
 //! Source: `handleScaleToZero` in Knative's `pkg/reconciler/autoscaling/kpa/scaler.go`.
 
-use crate::Micros;
+use crate::{Micros, clock};
 
 /// The settings for removing the last pod when there is no load. The defaults are Knative's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,6 +64,19 @@ pub(crate) enum Activity {
         /// confirmed.
         buffered_since: Option<Micros>,
     },
+}
+
+impl Activity {
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        match self {
+            Self::Activating { since } | Self::Active { since } => *since = *since - step,
+            Self::Inactive {
+                since,
+                buffered_since,
+            } => clock::set_back(buffered_since.iter_mut().chain([since]), step),
+        }
+    }
 }
 
 /// The next step in scaling an idle workload to zero, such as keeping the last pod for longer.

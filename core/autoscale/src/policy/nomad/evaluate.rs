@@ -13,7 +13,7 @@ use super::{
 use crate::Micros;
 use crate::policy::Input;
 use crate::policy::double::from_i64;
-use crate::{Bug, Executed};
+use crate::{Bug, Executed, clock};
 
 /// The maximum number of samples stored per check. Older ones are dropped.
 const MAX_SAMPLES: usize = 64;
@@ -48,6 +48,14 @@ impl NomadState {
         self.handler.granted();
         self.handler
             .succeeded(direction, nomad.cooldowns(), change.at);
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, step: Micros) {
+        self.handler.set_back(step);
+        for series in &mut self.series {
+            clock::set_back(&mut series.at, step);
+        }
     }
 }
 

@@ -146,4 +146,11 @@ impl Handler {
         };
         self.next = None;
     }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        if let HandlerState::Cooldown { until } = &mut self.state {
+            *until = *until - step;
+        }
+    }
 }

@@ -5,8 +5,8 @@
 //! mistaken for low load.
 
 use super::{QuorateSettings, Tick};
-use crate::Micros;
 use crate::fixed::{micro, scaled, signed};
+use crate::{Micros, clock};
 
 /// The utilization, per mille, above which a fleet without a queue metric may be hiding demand.
 const NEARLY_SATURATED: u32 = 950;
@@ -27,6 +27,8 @@ pub(super) struct Meter {
     spacing: Option<Micros>,
     age: Micros,
     idle: Micros,
+    /// The evaluations of an empty fleet since the last measurement.
+    skipped: u8,
 }
 
 /// One measurement, as the later stages see it.
@@ -39,6 +41,8 @@ pub(super) struct Sample {
     pub(super) horizon: Micros,
     /// The work that arrived, in micro-nodes.
     pub(super) demand: i64,
+    /// The part of `demand` that was measured, and not estimated.
+    pub(super) measured: i64,
     /// The queued work in micro-nodes, or zero if it is unknown.
     pub(super) queue: i64,
     /// Whether `demand` is an estimate for a saturated fleet.
@@ -50,8 +54,8 @@ pub(super) struct Sample {
     pub(super) age: Micros,
     /// The part of `age` that this measurement added.
     pub(super) step: Micros,
-    /// The measured time since there was last any work.
-    pub(super) idle: Micros,
+    /// The measured time since there was last any work, or `None` if there is some now.
+    pub(super) idle: Option<Micros>,
 }
 
 impl Sample {
@@ -62,6 +66,17 @@ impl Sample {
 }
 
 impl Meter {
+    pub(super) fn set_back(&mut self, step: Micros) {
+        clock::set_back(&mut self.at, step);
+    }
+
+    /// Counts an evaluation that measures nothing. Returns how many there have been in a row, if the queue was empty
+    /// before them.
+    pub(super) fn skip_after_empty_queue(&mut self) -> Option<u8> {
+        self.skipped = self.skipped.saturating_add(1);
+        (self.queue == Some(0)).then_some(self.skipped)
+    }
+
     /// Measures the interval that ends at `now`.
     pub(super) fn measure(
         &mut self,
@@ -108,19 +123,25 @@ impl Meter {
             } else {
                 Micros::ZERO
             },
+            skipped: 0,
         };
         Sample {
             now,
             interval,
             horizon,
             demand,
+            measured: if queue.is_some() {
+                demand
+            } else {
+                served.min(demand)
+            },
             queue: micro(queue.unwrap_or(0)),
             is_estimate: queue.is_none() && unserved > 0,
             is_first,
             follows_gap: elapsed > usual.times(2),
             age: self.age,
             step,
-            idle: self.idle,
+            idle: is_idle.then_some(self.idle),
         }
     }
 }

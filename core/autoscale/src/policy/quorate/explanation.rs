@@ -35,15 +35,28 @@ impl QuorateRecord {
     /// Returns a short description of the measurements behind the proposed size.
     pub fn evidence(&self) -> String {
         let Band { lower, upper, .. } = self.band;
-        match self.rule {
+        let load = match self.rule {
+            QuorateRule::NoData if self.nodes == 0 => {
+                String::from("`backlog` is missing, but was 0 a moment ago")
+            }
             QuorateRule::NoData => String::from(NO_DATA),
             QuorateRule::Demand
             | QuorateRule::Forecast
             | QuorateRule::Ramp
             | QuorateRule::Backlog => self.cause(),
             _ if upper == 0 => self.cause(),
+            QuorateRule::Outage if self.ready < self.current => {
+                format!("only {} of {} nodes are ready", self.ready, self.current)
+            }
             _ if lower < upper => format!("the load calls for {lower} to {upper} nodes"),
             _ => format!("the load calls for {}", Nodes(upper.into())),
+        };
+        match self.uncounted_jobs_milli {
+            Some(jobs) => format!(
+                "{load}, apart from a queue of {}, which needs `node_throughput` or `backlog` to count",
+                Milli(jobs)
+            ),
+            None => load,
         }
     }
 
@@ -67,7 +80,7 @@ impl QuorateRecord {
                 self.in_nodes(self.forecast.error)
             ),
             QuorateRule::Ramp => format!(
-                "{load}, is rising by {} within {horizon}, and needs {} if that rise doubles",
+                "{load}, is rising by {} within {horizon}, and needs {} if that rise continues",
                 self.in_nodes(self.band.rise),
                 self.band.lower
             ),
@@ -155,6 +168,7 @@ impl QuorateRule {
     const fn step(self) -> StepName {
         match self {
             Self::NoData | Self::MissingData | Self::Demand => StepName::Demand,
+            Self::Outage | Self::Estimate | Self::Queue => StepName::Demand,
             Self::Forecast => StepName::Forecast,
             Self::Ramp | Self::Backlog | Self::Band | Self::Spare | Self::Idle => StepName::Band,
             Self::Hold | Self::TooEarly | Self::Wait => StepName::Stabilized,
@@ -175,6 +189,9 @@ impl_display!(QuorateRule {
     Wait => "the wait before a scale-in",
     Spare => "the upper edge of the band",
     Idle => "the lack of work",
+    Outage => "an outage",
+    Estimate => "the estimated demand",
+    Queue => "the queue",
 });
 
 impl_display!(Pattern {

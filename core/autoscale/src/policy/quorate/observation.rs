@@ -24,6 +24,9 @@ pub const SERVED: &str = "served";
 /// The name of the fleet-wide metric for queued work, in thousandths of what one node can do in the interval.
 pub const BACKLOG: &str = "backlog";
 
+/// The number of evaluations for which an empty fleet stays empty although its `backlog` is missing.
+const BLIND_EVALUATIONS: u8 = 4;
+
 impl Quorate {
     /// Evaluates the strategy on the observed fleet. Takes O(1) time, because `input.fleet` already holds the totals.
     pub(crate) fn evaluate_input(
@@ -32,8 +35,21 @@ impl Quorate {
         input: &Input<'_>,
     ) -> QuorateRecord {
         let fleet = input.fleet;
+        let has_backlog = input.observation.metric(BACKLOG).fresh().is_some();
+        let allows_none = input.bounds.min_nodes() == 0;
+        let without_data =
+            |nodes| QuorateRecord::without_data(input.current, fleet.ready, nodes, input.now);
+        // One failed query is no reason to start a node, which would then run for 15 minutes.
+        if input.current == 0
+            && allows_none
+            && !has_backlog
+            && let Some(..=BLIND_EVALUATIONS) = state.meter.skip_after_empty_queue()
+        {
+            return without_data(0);
+        }
         let Some(served) = served(input.observation, fleet) else {
-            return QuorateRecord::without_data(input.current, fleet.ready, input.now);
+            // An empty fleet without metrics would never notice new work.
+            return without_data(input.current.max(1));
         };
         let queue_milli = if input.bugs.injects(Bug::QuorateIgnoresQueue) {
             None
@@ -52,8 +68,9 @@ impl Quorate {
             is_partial: !served.is_complete
                 && !input.bugs.injects(Bug::QuorateScalesInOnPartialData),
             // An empty fleet has no CPU usage and no queues of its own, so nothing else could wake it.
-            may_be_empty: input.bounds.min_nodes() == 0
-                && input.observation.metric(BACKLOG).fresh().is_some(),
+            may_be_empty: allows_none && has_backlog,
+            unready: fleet.unready,
+            jobs_milli: fleet.queue_total.value(),
             bugs: input.bugs,
         };
         let record = self.run_stages(state, &tick, context, input.now);

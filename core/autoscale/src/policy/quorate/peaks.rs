@@ -1,10 +1,9 @@
-//! The peak demand of the recent past, in a few buckets.
+//! The recent peaks of an amount, such as the demand, in a few buckets.
 //!
 //! Times are ages, as the module `demand` defines them, so the last measurements before a gap still count as recent.
 
 use alloc::collections::VecDeque;
 
-use super::demand::Sample;
 use crate::Micros;
 
 /// The number of buckets that cover a window. A peak stays in the window for up to one bucket longer than it should.
@@ -23,21 +22,19 @@ pub(super) struct Peaks(VecDeque<Bucket>);
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Bucket {
     pub(super) from: Micros,
-    /// The highest demand, in micro-nodes.
+    /// The highest amount.
     pub(super) peak: i64,
 }
 
 impl Peaks {
-    /// Records `sample`, and keeps enough buckets to look back by `window`.
-    pub(super) fn record(&mut self, sample: &Sample, window: Micros) {
+    /// Records the `amount` that was measured at `age`, and keeps enough buckets to look back by `window`.
+    pub(super) fn record(&mut self, age: Micros, amount: i64, window: Micros) {
         let length = Micros(window.0.div_ceil(BUCKETS_PER_WINDOW));
         match self.0.back_mut() {
-            Some(open) if sample.age < open.from + length => {
-                open.peak = open.peak.max(sample.demand);
-            }
+            Some(open) if age < open.from + length => open.peak = open.peak.max(amount),
             _ => self.0.push_back(Bucket {
-                from: sample.age,
-                peak: sample.demand,
+                from: age,
+                peak: amount,
             }),
         }
         while self.0.len() > MAX_BUCKETS {
@@ -45,7 +42,7 @@ impl Peaks {
         }
     }
 
-    /// Returns the highest demand within the `window` that ends at `age`. If evaluations are rare, it reaches back to
+    /// Returns the highest amount within the `window` that ends at `age`. If evaluations are rare, it reaches back to
     /// the previous one, so a single low measurement never lowers the result.
     pub(super) fn within(&self, window: Micros, age: Micros) -> i64 {
         let start = self
@@ -53,6 +50,12 @@ impl Peaks {
             .map_or(Micros::ZERO, |bucket| bucket.from);
         let buckets = self.0.iter().filter(|bucket| bucket.from >= start);
         buckets.map(|bucket| bucket.peak).max().unwrap_or(0)
+    }
+
+    /// Returns the highest amount in the buckets that began at least `span` before `age`.
+    pub(super) fn earlier_than(&self, span: Micros, age: Micros) -> Option<i64> {
+        let buckets = self.0.iter().filter(|bucket| bucket.from + span <= age);
+        buckets.map(|bucket| bucket.peak).max()
     }
 
     /// Returns the newest bucket that began at least `span` before `age`.

@@ -78,6 +78,11 @@ impl Profile {
         Some(Expected { now, peak })
     }
 
+    /// Counts the measurements of the open slot for the time that the clock now shows.
+    pub(super) const fn set_back(&mut self, period: Period, step: Micros) {
+        self.open_slot = self.open_slot.saturating_sub(step.0 / period.slot_length.0);
+    }
+
     fn close_slot(&mut self, period: Period, age: Micros) {
         let Some(mean) = self.sum.checked_div(self.samples.into()) else {
             return;

@@ -20,6 +20,9 @@ pub struct QuorateRecord {
     pub served_milli: i64,
     /// The work queued at the end of the interval, in thousandths of a node, or `None` if unknown.
     pub queue_milli: Option<i64>,
+    /// The length of a long or growing queue whose work is unknown, in thousandths of a job. It forbids a scale-in.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub uncounted_jobs_milli: Option<i64>,
     /// The number of nodes that serve requests.
     pub ready: u32,
     /// The requested number of nodes at the time of the evaluation.
@@ -89,16 +92,23 @@ pub enum QuorateRule {
     Spare,
     /// There has been no work for some time, so the fleet may be empty.
     Idle,
+    /// A scale-in was blocked because many nodes are not ready, or were not until recently.
+    Outage,
+    /// A scale-in was blocked because the ready nodes are full, so the demand is only an estimate.
+    Estimate,
+    /// A scale-in was blocked by a long or growing queue whose work is unknown.
+    Queue,
 }
 
 impl QuorateRecord {
-    /// Creates the record of an evaluation that has no load data and keeps the current size.
-    pub(super) fn without_data(current: u32, ready: u32, now: Micros) -> Self {
+    /// Creates the record of an evaluation that has no load data, and proposes `nodes`.
+    pub(super) fn without_data(current: u32, ready: u32, nodes: u32, now: Micros) -> Self {
         Self {
             at: now,
             sight: Sight::Nothing,
             served_milli: 0,
             queue_milli: None,
+            uncounted_jobs_milli: None,
             ready,
             current,
             demand: 0,
@@ -106,8 +116,7 @@ impl QuorateRecord {
             slo_utilization: 0,
             band: Band::default(),
             held: 0,
-            // An empty fleet without metrics would never notice new work.
-            nodes: current.max(1),
+            nodes,
             rule: QuorateRule::NoData,
         }
     }

@@ -8,7 +8,7 @@ use super::record::{PolicyRecord, StepScalingRecord};
 use super::{AlarmState, Capacity, Group, StepPolicy, StepScaling, WarmUp};
 use crate::Micros;
 use crate::policy::Input;
-use crate::{Bug, Executed};
+use crate::{Bug, Executed, clock};
 
 /// The state that a [`StepScaling`] strategy keeps between evaluations. Its size depends only on the settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -33,6 +33,12 @@ impl StepScalingState {
         self.warm_up
             .terminated(change.from.saturating_sub(change.to));
         self.last_change = Some(change.at);
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, step: Micros) {
+        self.warm_up.set_back(step);
+        clock::set_back(&mut self.last_change, step);
     }
 }
 

@@ -12,7 +12,7 @@
 use alloc::collections::VecDeque;
 
 use super::{Adjusted, Adjustment};
-use crate::Micros;
+use crate::{Micros, clock};
 
 /// The instance counts of an Auto Scaling group: desired, in service, warming up and terminating.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -197,5 +197,10 @@ impl WarmUp {
         self.until
             .iter()
             .fold(0, |sum, &(_, instances)| sum.saturating_add(instances))
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(super) fn set_back(&mut self, step: Micros) {
+        clock::set_back(self.until.iter_mut().map(|(until, _)| until), step);
     }
 }

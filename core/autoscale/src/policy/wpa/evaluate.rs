@@ -11,7 +11,7 @@ use super::{
 };
 use crate::bugs::InjectedBugs;
 use crate::policy::Input;
-use crate::{Bug, Executed};
+use crate::{Bug, Executed, Micros, clock};
 
 /// The state that a [`Wpa`] strategy keeps between evaluations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -26,6 +26,17 @@ impl WpaState {
     /// directions.
     pub(crate) const fn executed(&mut self, change: Executed) {
         self.status.last_scale = Some(change.at);
+    }
+
+    /// Moves every stored time back by `step`.
+    pub(crate) fn set_back(&mut self, step: Micros) {
+        let status = &mut self.status;
+        let times = [
+            &mut status.last_scale,
+            &mut status.above_since,
+            &mut status.below_since,
+        ];
+        clock::set_back(times.into_iter().flatten(), step);
     }
 }
 

@@ -79,7 +79,7 @@ fn the_future_is_not_believed(subject: Subject) -> Finding {
         let observation = Observation::new(vec![sample]).unwrap();
         evaluate(&policy, &mut State::new(), &observation, secs(100)).target
     };
-    let (now, later) = (seen(secs(100)), seen(Micros(secs(100).0 + 1)));
+    let (now, later) = (seen(secs(160)), seen(Micros(secs(160).0 + 1)));
     ensure((now, later) == (9, 10), || {
         format!("{now} of ten now, {later} from later")
     })

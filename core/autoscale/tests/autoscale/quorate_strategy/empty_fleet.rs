@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use quorate::Random;
 use quorate::autoscale::{Metric, MetricName, NodeState, Observation, Strategy};
 
 use crate::fleet::{Asked, nodes};
@@ -48,10 +49,31 @@ fn a_node_stays_unless_the_bounds_allow_none_and_a_backlog_could_wake_the_fleet(
 }
 
 #[test]
-fn an_empty_fleet_gets_a_node_when_its_metric_fails() {
-    let mut asked = with_minimum(0);
-    sizes(&mut asked, Metric::Fresh(0));
-    assert_eq!(asked.decide(&idle(0, Metric::Absent), 3_600).target, 1);
+fn an_empty_fleet_gets_a_node_only_when_its_metric_keeps_failing() {
+    for seed in 0..quorate_testing::scaled(200) {
+        let (mut asked, mut random) = (with_minimum(0), Random::new(seed));
+        let mut failures = 0;
+        for evaluation in 0..200 {
+            let has_failed = evaluation > 0 && random.chance(500);
+            failures = if has_failed { failures + 1 } else { 0 };
+            let backlog = if has_failed {
+                Metric::Absent
+            } else {
+                Metric::Fresh(0)
+            };
+            let decision = asked.decide(&idle(0, backlog), 15 * evaluation);
+            assert_eq!(
+                decision.target,
+                u32::from(failures > 4),
+                "{seed}: {decision}"
+            );
+        }
+    }
+}
+
+#[test]
+fn an_empty_fleet_that_has_never_reported_a_backlog_gets_a_node_at_once() {
+    assert_eq!(with_minimum(0).first(&idle(0, Metric::Absent)).target, 1);
 }
 
 #[test]

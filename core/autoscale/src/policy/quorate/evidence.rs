@@ -1,0 +1,100 @@
+//! Decides whether the evidence is complete enough to remove nodes.
+//!
+//! The demand is measured as the work that the ready nodes did. In each case below, more work may be waiting or failing
+//! than they show. A low demand then says nothing about the nodes that the service needs, so none is removed.
+
+use super::demand::Sample;
+use super::peaks::Peaks;
+use super::{Context, QuorateRule, Tick};
+use crate::Micros;
+
+/// An outage is the loss of more than one in this many nodes.
+const OUTAGE_DIVISOR: u32 = 4;
+/// The longest queue of a node that keeps up with its work, in thousandths of a job.
+const SHORT_QUEUE: i64 = 5_000;
+/// The length of the two windows whose longest queues are compared.
+const QUEUE_WINDOW: Micros = Micros::from_secs(120);
+
+/// What is remembered of the fleet's readiness, and of its queues.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", serde(default))]
+pub(super) struct Evidence {
+    /// The number of the requested nodes that have been ready together.
+    reached: Option<u32>,
+    /// The age of the last measurement during an outage.
+    outage_at: Option<Micros>,
+    /// The recent lengths of a queue whose work is unknown, in thousandths of a job.
+    queue: Peaks,
+}
+
+/// What an evaluation cannot see.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Doubt {
+    /// The rule that forbids a scale-in, if any.
+    pub(super) rule: Option<QuorateRule>,
+    /// The length of a long or growing queue whose work is unknown, in thousandths of a job.
+    pub(super) jobs_milli: Option<i64>,
+}
+
+impl Evidence {
+    /// Records one measurement, and returns what it cannot show. An outage casts doubt for `hold` after its end.
+    pub(super) fn judge(
+        &mut self,
+        sample: &Sample,
+        tick: &Tick,
+        context: Context,
+        hold: Micros,
+    ) -> Doubt {
+        if self.is_outage(tick, context.unready) {
+            self.outage_at = Some(sample.age);
+        }
+        // Traffic returns later than the nodes do, and the recent peak is that of the outage.
+        self.outage_at.take_if(|at| sample.age.since(*at) > hold);
+        let jobs_milli = self.uncounted_jobs(sample, tick, context.jobs_milli);
+        let rules = [
+            (self.outage_at.is_some(), QuorateRule::Outage),
+            (context.is_partial, QuorateRule::MissingData),
+            (jobs_milli.is_some(), QuorateRule::Queue),
+            (sample.is_estimate, QuorateRule::Estimate),
+        ];
+        let first = rules.into_iter().find(|(applies, _)| *applies);
+        Doubt {
+            rule: first.map(|(_, rule)| rule),
+            jobs_milli,
+        }
+    }
+
+    /// Returns whether many nodes are unready, or have stopped being ready.
+    ///
+    /// A node that has yet to start is no loss. If it counted, an order that the platform cannot fill, such as one
+    /// above a quota, would keep the whole fleet for ever.
+    fn is_outage(&mut self, tick: &Tick, unready: u32) -> bool {
+        // Without a history, any requested node may have been ready before.
+        let earlier = self.reached.unwrap_or(tick.current);
+        let reached = earlier.max(tick.ready).min(tick.current);
+        self.reached = Some(reached);
+        // The new nodes of a rolling update can be unready while all requested nodes serve.
+        let failing = unready.min(tick.current.saturating_sub(tick.ready));
+        reached.saturating_sub(tick.ready) > reached / OUTAGE_DIVISOR
+            || failing > tick.current / OUTAGE_DIVISOR
+    }
+
+    /// Returns the length of the queue if it is long or growing, and the demand does not include it.
+    ///
+    /// A long queue counts even while it shrinks. Workers that wait for I/O use little CPU, so nothing would bring
+    /// back the nodes that were removed before it was empty.
+    fn uncounted_jobs(&mut self, sample: &Sample, tick: &Tick, jobs: Option<i64>) -> Option<i64> {
+        let Some(jobs) = jobs.filter(|_| tick.queue_milli.is_none()) else {
+            self.queue = Peaks::default();
+            return None;
+        };
+        self.queue.record(sample.age, jobs, QUEUE_WINDOW.times(2));
+        let is_long = jobs > SHORT_QUEUE.saturating_mul(tick.ready.into());
+        let is_growing = self
+            .queue
+            .earlier_than(QUEUE_WINDOW, sample.age)
+            .is_some_and(|earlier| jobs > earlier);
+        (is_long || is_growing).then_some(jobs)
+    }
+}
