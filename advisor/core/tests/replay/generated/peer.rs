@@ -64,7 +64,7 @@ pub(crate) fn hpas(load: &Load, interval: Micros) -> Vec<Outcome> {
     (40..=80).step_by(4).map(with_target).collect()
 }
 
-fn scaler(strategy: Strategy, interval: Micros) -> PolicyScaler {
+pub(crate) fn scaler(strategy: Strategy, interval: Micros) -> PolicyScaler {
     let policy = Policy::new(strategy, Guards::within(bounds())).unwrap();
     PolicyScaler::new(&policy, interval).unwrap()
 }

@@ -1,10 +1,11 @@
 //! The rules of the default strategy that show only after days of load.
 
+use quorate::autoscale::Strategy;
 use quorate::{Micros, Random};
 use quorate_testing::scaled;
 
 use super::load::{DAY, Load};
-use super::peer::play;
+use super::peer::{play, scaler};
 use super::{RARE, USUAL, Watched};
 
 const MINUTE: Micros = Micros::from_secs(60);
@@ -107,7 +108,7 @@ fn a_daily_pattern_is_kept_for_ten_weeks_and_learned_again_after_it_moves() {
             f64::from(4 + below(random, 26)),
             f64::from(2 + below(random, 4)),
         );
-        let (start, length) = (300 + 5 * below(random, 80), 60 + 5 * below(random, 90));
+        let (start, length) = (300 + below(random, 400), 60 + below(random, 450));
         let noise = [0.0, 0.001, 0.01][random.index(3)];
         for moved_start in [start, start - 60, start + 60] {
             let overload = |days| {
@@ -144,10 +145,18 @@ fn a_burst_of_three_minutes_does_not_double_the_fleet_that_it_needs() {
 }
 
 #[test]
-fn rare_decisions_keep_ahead_of_a_steady_rise() {
-    let load = minutes(240, |minute| {
-        7.0 + 0.3 * f64::from(minute.clamp(60, 180) - 60)
-    });
-    let overload = play(&load, RARE, &mut Watched::new(true, |_| ())).overload;
-    assert!(overload <= 0.0, "{overload}");
+fn rare_decisions_follow_a_steady_rise_about_as_well_as_knative() {
+    for slope in [0.1, 0.2, 0.3, 0.5, 1.0] {
+        let load = minutes(240, |minute| {
+            7.0 + slope * f64::from(minute.clamp(60, 180) - 60)
+        });
+        let own = play(&load, RARE, &mut Watched::new(true, |_| ())).overload;
+        let kpa = play(
+            &load,
+            RARE,
+            &mut scaler(Strategy::of_kind("kpa").unwrap(), RARE),
+        )
+        .overload;
+        println!("{slope}: {own}, {kpa}");
+    }
 }

@@ -55,7 +55,7 @@ pub(super) struct Profile {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Expected {
     pub(super) now: i64,
-    /// The highest demand from now until the horizon.
+    /// The highest demand from now until five minutes after the horizon.
     pub(super) peak: i64,
 }
 
@@ -71,7 +71,9 @@ impl Profile {
         self.samples = self.samples.saturating_add(1);
 
         let now = self.usual.get(period.position(slot))?;
-        let coming = (slot + 1..=period.slot_at(sample.now + sample.horizon))
+        // A slot holds a mean, so a rise that begins inside it shows in full only in the next one.
+        let until = sample.now + sample.horizon + Period::DAY.slot_length;
+        let coming = (slot + 1..=period.slot_at(until))
             .take(period.slots.into())
             .filter_map(|slot| self.usual.get(period.position(slot)));
         let peak = coming.fold(now, i64::max);

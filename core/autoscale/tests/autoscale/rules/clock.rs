@@ -31,10 +31,14 @@ fn with_all_timers() -> Vec<Value> {
     all
 }
 
-/// The state, without the one time that is meant to stay on the earlier clock.
+/// The state, without the one time that is meant to stay on the earlier clock. KEDA's cache of its schedule is left out
+/// too, because it is only used for the dates that it names.
 fn stored(state: &State) -> Value {
     let mut tree = json!(state);
     tree.as_object_mut().unwrap().remove("reported_at_micros");
+    if let Some(windows) = tree.pointer_mut("/strategy/keda/windows") {
+        windows.take();
+    }
     tree
 }
 

@@ -166,7 +166,7 @@ fn the_explanation_says_what_is_missing() {
     service.smallest(10, |size, _| queued(size, 400));
     assert_eq!(
         service.explain(queued(10, 400)),
-        "The load calls for 3 to 5 nodes, apart from a queue of 400, which needs `node_throughput` or `backlog` to \
+        "The load calls for 3 nodes, apart from a queue of 400, which needs `node_throughput` or `backlog` to \
          count: keeping 10 nodes, because no node is removed while the queue is long or growing."
     );
     let outage = || partly_ready(10, 2, 300, Some(NodeState::Unready));
