@@ -585,8 +585,8 @@ fn a_reading_from_the_future_is_not_acted_on() {
         }
         nodes
     };
-    assert_eq!(decide_first(sampled(500)).action, Action::Out);
-    let later = decide_first(sampled(501));
+    assert_eq!(decide_first(sampled(560)).action, Action::Out);
+    let later = decide_first(sampled(561));
     assert_eq!(
         (later.action, later.binding),
         (Action::None, by(ThresholdRule::MissingData))

@@ -74,12 +74,12 @@ fn a_ramp_is_covered_in_advance_but_a_step_is_not_extrapolated() {
 }
 
 #[test]
-fn a_ramp_at_most_doubles_the_fleet() {
+fn a_ramp_adds_at_most_half_of_the_demand() {
     let settings = QuorateSettings {
         start_up: Micros::from_secs(3_600),
         ..QuorateSettings::default()
     };
     let mut asked = Asked::with(settings);
     let [.., last] = [4_000, 5_000, 6_000, 7_000, 8_000].map(|load| asked.tick(load, 0, 11));
-    assert_eq!((last.nodes, last.rule), (21, QuorateRule::Ramp));
+    assert_eq!((last.nodes, last.rule), (16, QuorateRule::Ramp));
 }
