@@ -33,6 +33,7 @@ export interface RaftConfig {
   checkQuorum?: boolean;
   /**
    * Enables lease reads, with this maximum clock drift in parts per million. By default a quorum confirms each read.
+   * If you pass your own `now`, that clock must keep running while the computer sleeps.
    */
   leaseDrift?: number;
   /** Whether a follower forwards proposals to the leader. `true` by default. */

@@ -55,11 +55,12 @@ pub(super) fn read(config: &JsValue) -> Result<(Config, Founding), QuorateError>
     };
     let id = NodeId(argument::whole(&fields.get("id")?, "config.id")?);
     let defaults = Config::new(id);
-    let time =
-        |key: &'static str, default: Micros| number(key).map(|it| it.map_or(default, Micros));
+    let time = |key: &'static str, default: Micros, least: u64| {
+        number(key)?.map_or(Ok(default), |given| duration(key, given, least))
+    };
     let settings = Config {
-        election_timeout: time("electionTimeout", defaults.election_timeout)?,
-        heartbeat_interval: time("heartbeatInterval", defaults.heartbeat_interval)?,
+        election_timeout: time("electionTimeout", defaults.election_timeout, 10_000)?,
+        heartbeat_interval: time("heartbeatInterval", defaults.heartbeat_interval, 1_000)?,
         max_append_entries: size("maxAppendEntries", defaults.max_append_entries)?,
         max_append_bytes: number("maxAppendBytes")?.unwrap_or(defaults.max_append_bytes),
         max_inflight_appends: size("maxInflightAppends", defaults.max_inflight_appends)?,
@@ -91,6 +92,17 @@ pub(super) fn read(config: &JsValue) -> Result<(Config, Founding), QuorateError>
     };
     let applied = number("applied")?.unwrap_or(0);
     Ok((settings, Founding { group, applied }))
+}
+
+/// Refuses a duration below `least`, which is too short for JavaScript's timers and so must mean milliseconds.
+fn duration(key: &str, given: u64, least: u64) -> Result<Micros, QuorateError> {
+    if (1..least).contains(&given) {
+        let meant = given * 1_000;
+        return Err(QuorateError::bad_argument(format!(
+            "config.{key} is in microseconds, and must be at least {least}: for {given} ms, pass {meant}"
+        )));
+    }
+    Ok(Micros(given))
 }
 
 /// A list of nodes, empty if it is left out.
