@@ -13,23 +13,26 @@ import { post } from "./clients.js";
 
 export const FOUNDERS = [1, 2, 3];
 /** Not the temporary directory, which may be in memory, where fsync does nothing. */
-const ROOT = fileURLToPath(new URL("../target", import.meta.url));
+export const ROOT = fileURLToPath(new URL("../target", import.meta.url));
 
 export class Cluster {
   #processes = new Map();
   #launch;
   #ports;
   secret = randomUUID();
+  founders = FOUNDERS;
 
   /**
    * `launch(cluster, id)` returns the process of a node.
    *
    * @param {(cluster: Cluster, id: number) => import("node:child_process").ChildProcess} launch
+   * @param {number} size The number of founders. One more node can join.
    */
-  static async start(launch) {
-    const cluster = new Cluster(launch, await freePorts(8));
-    for (const id of FOUNDERS) cluster.spawn(id);
-    for (const id of FOUNDERS) await cluster.read(id);
+  static async start(launch, size = FOUNDERS.length) {
+    const cluster = new Cluster(launch, await freePorts(2 * size + 2));
+    cluster.founders = Array.from({ length: size }, (_, at) => at + 1);
+    for (const id of cluster.founders) cluster.spawn(id);
+    for (const id of cluster.founders) await cluster.read(id);
     return cluster;
   }
 
@@ -109,13 +112,13 @@ export class Cluster {
  * @param {boolean} streams
  */
 export function raftNode(cluster, id, streams) {
-  const others = FOUNDERS.filter((peer) => peer !== id);
+  const others = cluster.founders.filter((peer) => peer !== id);
   const peers = others.map((peer) => [peer, `ws://127.0.0.1:${cluster.peerPort(peer)}`]);
   const options = {
     id,
     peers: Object.fromEntries(peers),
-    founds: FOUNDERS.includes(id) && !cluster.hasStarted(id),
-    join: !FOUNDERS.includes(id),
+    founds: cluster.founders.includes(id) && !cluster.hasStarted(id),
+    join: !cluster.founders.includes(id) && !cluster.hasStarted(id),
     port: cluster.peerPort(id),
     dir: join(cluster.directory, `${id}`),
     secret: cluster.secret,

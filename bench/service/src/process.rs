@@ -59,7 +59,7 @@ impl Server {
         Ok(Self(child))
     }
 
-    pub(crate) fn etcd(at: usize, all: &[Addresses], root: &Path) -> Result<Self> {
+    pub(crate) fn etcd(at: usize, all: &[Addresses], root: &Path, flags: &[&str]) -> Result<Self> {
         let member = |at: usize| format!("node{at}=http://{}", all[at].peers);
         let members: Vec<_> = (0..all.len()).map(member).collect();
         let Addresses { clients, peers } = &all[at];
@@ -76,9 +76,19 @@ impl Server {
                 "--logger=zap".into(),
                 "--log-level=error".into(),
             ])
+            .args(flags)
             .spawn();
         let child = child.map_err(|error| format!("cannot start `etcd` ({error}): add it to PATH"));
         Ok(Self(child?))
+    }
+
+    /// Sends `SIGKILL`, without waiting for the process to end.
+    pub(crate) fn kill(&mut self) -> Result<()> {
+        Ok(self.0.kill()?)
+    }
+
+    pub(crate) fn wait(&mut self) -> Result<()> {
+        Ok(self.0.wait().map(drop)?)
     }
 
     /// Gives a Quorate server a command, and waits until it is done.

@@ -31,7 +31,7 @@ pub(crate) async fn run() -> Result<()> {
     let quorate = |at| Server::quorate("memory", "create", at, ours, NODES, root.path());
     let mut clusters = [
         Cluster::start(ours, quorate).await?,
-        Cluster::start(theirs, |at| Server::etcd(at, theirs, root.path())).await?,
+        Cluster::start(theirs, |at| Server::etcd(at, theirs, root.path(), &[])).await?,
     ];
     for cluster in &mut clusters {
         cluster.round(16, 0, WARM_UP).await?;
