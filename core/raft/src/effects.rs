@@ -120,8 +120,8 @@ pub enum Input {
 
 impl Input {
     /// Returns whether this input restarts the timers that [`Input::Quiesce`] suspended. Ticks, `Quiesce`, and the
-    /// host's reports about local storage and the state machine do not. `Disconnected` does only if it names the leader,
-    /// which its handler checks.
+    /// host's reports about local storage and the state machine do not. `Disconnected` does only if it names the
+    /// leader, which its handler checks.
     pub(super) fn wakes_node(&self) -> bool {
         !matches!(
             self,
