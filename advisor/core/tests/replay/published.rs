@@ -261,19 +261,21 @@ fn the_policy_decides_alike_behind_observations_and_guards() {
     }
 }
 
-/// The limits for the default model: the minutes of overload, the billed node-hours and the flips.
-const LIMITS: [(&str, [u64; 3]); 5] = [
-    ("nab_elb_request_count_8c0756", [1_100, 4_300, 200]),
-    ("nab_grok_asg_anomaly", [137, 13_800, 43]),
-    ("worldcup98_requests_per_minute", [148, 6_900, 222]),
-    ("nab_Twitter_volume_AAPL", [409, 1_550, 280]),
-    ("nab_nyc_taxi", [2_230, 112_500, 80]),
+/// The scores of version 0.8.0 with the default model: the minutes of overload, the node-hours above the oracle's, and
+/// the flips.
+const BEFORE: [(&str, [f64; 3]); 5] = [
+    ("nab_elb_request_count_8c0756", [596.0, 2_192.0, 170.0]),
+    ("nab_grok_asg_anomaly", [112.0, 1_767.0, 40.0]),
+    ("worldcup98_requests_per_minute", [139.0, 626.0, 213.0]),
+    ("nab_Twitter_volume_AAPL", [383.0, 64.0, 206.0]),
+    ("nab_nyc_taxi", [1_442.0, 9_805.0, 37.0]),
 ];
 
 #[test]
-fn the_default_strategy_stays_within_its_limits_on_every_trace() {
+fn no_score_of_the_default_strategy_is_a_tenth_worse_on_average() {
     let interval = Micros::from_secs(15);
-    for (name, limits) in sampled(LIMITS) {
+    let mut means = [1.0; 3];
+    for (name, before) in BEFORE {
         let trace = traces::read(&directory(), &format!("{name}.csv"))
             .unwrap()
             .unwrap();
@@ -282,19 +284,17 @@ fn the_default_strategy_stays_within_its_limits_on_every_trace() {
             (0..parts).map(move |part| count * (part + 1) / parts - count * part / parts)
         };
         let counts = trace.rows().iter().flat_map(|row| spread(row.count_milli));
-        let (peak, mut scaler) = (
-            trace.peak_milli().div_ceil(parts),
-            quorate(QuorateSettings::default()),
-        );
+        let peak = trace.peak_milli().div_ceil(parts);
+        let mut scaler = quorate(QuorateSettings::default());
         let score = replay(Model::default(), peak, interval, counts, &mut scaler).unwrap();
-        let billed_hours = u64::try_from(score.billed_time / 3_600_000_000).unwrap();
-        let found = [score.minutes(), billed_hours, score.flips];
-        assert!(
-            found
-                .iter()
-                .zip(limits)
-                .all(|(value, limit)| *value <= limit),
-            "{name}: {found:?}"
-        );
+        let waste = (score.billed_time - score.oracle_billed_time) / 3_600_000_000;
+        let found = [score.minutes().into(), waste, score.flips.into()];
+        for ((mean, found), before) in means.iter_mut().zip(found).zip(before) {
+            let ratio = f64::from(u32::try_from(found).unwrap()) / before;
+            // One trace must not pay for the others.
+            assert!(ratio <= 1.25, "{name}: {found} against {before}");
+            *mean *= ratio.powf(0.2);
+        }
     }
+    assert!(means.iter().all(|mean| *mean <= 1.1), "{means:?}");
 }

@@ -12,7 +12,7 @@ use quorate_advisor::{Scaler, Tick};
 use quorate_testing::is_full;
 
 use self::load::Load;
-use self::peer::Ratios;
+use self::peer::{Outcome, Ratios};
 
 const USUAL: Micros = Micros::from_secs(15);
 const RARE: Micros = Micros::from_secs(300);
@@ -49,6 +49,13 @@ impl<F: FnMut(&QuorateRecord)> Scaler for Watched<F> {
     }
 }
 
+/// A generated load, and the results of the HPAs on it.
+struct Case {
+    seed: u64,
+    load: Load,
+    hpas: Vec<Outcome>,
+}
+
 /// The ratios to the peers over many loads.
 #[derive(Debug)]
 struct Summary {
@@ -57,25 +64,38 @@ struct Summary {
     worst_fleet: f64,
 }
 
-/// Compares the strategy with its peer on the loads of `seeds`, and prints the worst of them.
-fn compare(seeds: &[u64], interval: Micros, sees_queue: bool) -> Summary {
-    let ratios = seeds.iter().map(|seed| {
-        let load = Load::generate(*seed);
-        let own = peer::play(&load, interval, &mut Watched::new(sees_queue, |_| ()));
-        let ratios = Ratios::of(&load, own, &peer::hpas(&load, interval));
-        (ratios, format!("seed {seed}: {}", load.parts.join(", ")))
+/// Returns the loads of the benchmark, on which the strategy was not tuned. Replaying one under eleven HPAs takes most
+/// of a second, so a quick run has only the first few.
+fn cases(interval: Micros) -> Vec<Case> {
+    let case = |seed| {
+        let load = Load::generate(seed);
+        let hpas = peer::hpas(&load, interval);
+        Case { seed, load, hpas }
+    };
+    let count = if is_full() { 300 } else { 6 };
+    (1_000..1_000 + count).map(case).collect()
+}
+
+/// Compares the strategy with its peer in each case, and prints the worst of them.
+fn compare(cases: &[Case], interval: Micros, sees_queue: bool) -> Summary {
+    let ratios = cases.iter().map(|case| {
+        let own = peer::play(&case.load, interval, &mut Watched::new(sees_queue, |_| ()));
+        Ratios::of(&case.load, own, &case.hpas)
     });
     let ratios: Vec<_> = ratios.collect();
-    let setting = format!("every {interval} s, queue {sees_queue}");
+    let setting = format!("every {} s, queue {sees_queue}", interval.as_secs());
     let worst = |name: &str, ratio: fn(&Ratios) -> f64| {
-        let order =
-            |a: &&(Ratios, String), b: &&(Ratios, String)| ratio(&a.0).total_cmp(&ratio(&b.0));
-        let (worst, load) = ratios.iter().max_by(order).unwrap();
-        println!("{setting}: {name} is at most {:.2} ({load})", ratio(worst));
-        ratio(worst)
+        let values = ratios.iter().map(ratio).zip(cases);
+        let (worst, case) = values.max_by(|a, b| a.0.total_cmp(&b.0)).unwrap();
+        let parts = case.load.parts.join(", ");
+        println!(
+            "{setting}: {name} is at most {worst:.2} (seed {}: {parts})",
+            case.seed
+        );
+        worst
     };
-    let count = f64::from(u32::try_from(seeds.len()).unwrap());
-    let mean_cost = (ratios.iter().map(|(it, _)| it.cost.ln()).sum::<f64>() / count).exp();
+    let count = f64::from(u32::try_from(cases.len()).unwrap());
+    let mean_cost = (ratios.iter().map(|it| it.cost.ln()).sum::<f64>() / count).exp();
     println!("{setting}: the geometric mean of the cost is {mean_cost:.2}");
     worst("the fleet over the peak's need", |it| it.need);
     Summary {
@@ -85,24 +105,19 @@ fn compare(seeds: &[u64], interval: Micros, sees_queue: bool) -> Summary {
     }
 }
 
-/// The seeds of the benchmark, which the strategy was not tuned on. A replay under eleven HPAs takes a second, so a
-/// quick run has only the first few.
-fn seeds() -> Vec<u64> {
-    (1_000..if is_full() { 1_300 } else { 1_006 }).collect()
-}
-
 #[test]
 fn the_cost_and_the_largest_fleet_are_bounded() {
-    let summary = compare(&seeds(), USUAL, true);
+    let cases = cases(USUAL);
+    let with_cpu_alone = compare(&cases, USUAL, false);
+    let summary = compare(&cases, USUAL, true);
     assert!(summary.mean_cost <= 0.88, "{summary:?}");
     assert!(summary.worst_cost <= 1.2, "{summary:?}");
     assert!(summary.worst_fleet <= 1.5, "{summary:?}");
+    assert!(with_cpu_alone.mean_cost < 1.0, "{with_cpu_alone:?}");
 }
 
 #[test]
-fn less_information_keeps_the_mean_cost_below_the_peers() {
-    for (interval, sees_queue) in [(USUAL, false), (RARE, true)] {
-        let summary = compare(&seeds(), interval, sees_queue);
-        assert!(summary.mean_cost < 1.0, "{summary:?}");
-    }
+fn rare_decisions_cost_less_than_the_peer_on_average() {
+    let summary = compare(&cases(RARE), RARE, true);
+    assert!(summary.mean_cost < 1.0, "{summary:?}");
 }

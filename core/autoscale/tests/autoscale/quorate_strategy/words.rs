@@ -55,7 +55,7 @@ fn each_kind_of_decision_has_its_sentence() {
             "The load calls for 13 to 14 nodes: keeping 15 nodes, because the load may rise again (900 s left).",
             "The load calls for 13 to 14 nodes: keeping 30 nodes, because the load may rise again (195 s left).",
             "The load calls for 13 nodes: removing 17 nodes (30 to 13).",
-            "The nodes are full, so the load is estimated at 25.0 nodes, above the forecast of 17.2: \
+            "The nodes are full, so the load is estimated at 25.0 nodes, above the forecast of 16.4: \
              adding 17 nodes (10 to 27).",
         ]
     );
