@@ -342,6 +342,8 @@ export interface Decision {
   binding: BindingRule;
   /** The steps of the calculation: the observed fleet, the proposal of the strategy, and the guards. */
   chain: {
+    /** The faults in the input that were corrected first. Absent if there were none. */
+    corrections?: { clock_step_micros: number | null; sample_ahead_micros: number | null; negative: string[] };
     fleet: {
       samples: { fresh: number; stale: number; absent: number };
       ready: number;

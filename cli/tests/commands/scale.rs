@@ -213,6 +213,22 @@ fn a_manifest_or_a_file_is_a_policy() {
 }
 
 #[test]
+fn a_policy_file_without_a_maximum_can_grow_to_the_given_one() {
+    let policy = file("unbounded.json", r#"{"strategy": {"kind": "quorate"}}"#);
+    let fleet = ["--peak-nodes", "240", "--max-nodes", "1000", "--json"];
+    let ran = quorate(&[&["scale", FLASH_DAY, "--policy", &policy], &fleet[..]].concat());
+    let value: serde_json::Value = serde_json::from_str(&ran.stdout).unwrap();
+    assert!(value["policies"][0]["largest_fleet"].as_u64() >= Some(240));
+}
+
+#[test]
+fn a_duration_in_milliseconds_is_refused() {
+    let policy = r#"{"strategy": {"kind": "threshold", "cooldown_micros": 300000}}"#;
+    let message = refusal(&["scale", FLASH_DAY, "--policy", &file("hasty.json", policy)]);
+    assert!(message.ends_with("write 300000000"), "{message}");
+}
+
+#[test]
 fn a_sweep_counts_the_original_policy_apart() {
     let rows = "time,requests\n08:00,600\n08:01,900\n08:02,1500\n";
     let load = file("short-sweep.csv", rows);

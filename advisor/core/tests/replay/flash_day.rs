@@ -29,8 +29,8 @@ fn play(trace: &Trace, scaler: &mut dyn Scaler) -> Score {
 
 /// Minutes, node-hours, flips, actions.
 const EXPECTED: [(&str, [u64; 4]); CONTENDERS.len()] = [
-    ("Quorate, half the cover", [20, 278, 1, 42]),
-    ("Quorate default", [10, 285, 1, 43]),
+    ("Quorate, half the cover", [20, 274, 1, 43]),
+    ("Quorate default", [10, 281, 1, 44]),
     ("threshold", [35, 587, 0, 94]),
     ("hpa, CPU 70", [30, 254, 1, 33]),
     ("hpa, requests 70", [20, 254, 0, 30]),

@@ -51,8 +51,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "WC whole",
         6_113,
         [
-            "281/6714/144",
-            "105/6877/184",
+            "238/6751/213",
+            "95/6917/246",
             "215/9516/71",
             "416/6707/197",
             "283/6767/188",
@@ -66,8 +66,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "WC-A",
         1_784,
         [
-            "90/1916/66",
-            "43/1951/85",
+            "79/1927/92",
+            "42/1962/115",
             "77/2358/47",
             "107/1911/88",
             "70/1924/81",
@@ -81,8 +81,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "WC-B",
         4_329,
         [
-            "171/4802/77",
-            "57/4930/91",
+            "152/4828/124",
+            "52/4959/133",
             "139/7154/24",
             "309/4796/109",
             "213/4842/107",
@@ -96,8 +96,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "AAPL",
         1_458,
         [
-            "730/1580/165",
-            "715/1590/170",
+            "700/1589/172",
+            "695/1600/187",
             "870/2175/128",
             "1025/1480/178",
             "970/1464/196",
@@ -111,8 +111,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "AAPL8",
         3_812,
         [
-            "1955/6288/357",
-            "1720/6544/368",
+            "1950/6263/343",
+            "1705/6484/343",
             "6075/9898/1120",
             "12435/4081/3459",
             "11635/3846/3523",
@@ -126,8 +126,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "taxi",
         102_203,
         [
-            "665/109970/15",
-            "90/113252/26",
+            "80/110937/31",
+            "25/114152/42",
             "3890/145425/0",
             "5390/113852/6",
             "3130/114836/16",
@@ -141,8 +141,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "elb",
         1_748,
         [
-            "945/4491/93",
-            "765/4726/83",
+            "900/4563/102",
+            "735/4795/98",
             "2290/3855/689",
             "7775/1964/1521",
             "9130/1602/2232",
@@ -180,9 +180,9 @@ fn the_other_scores_are_as_published() {
     assert_eq!(shares.tau_over.to_string(), "64.19");
 
     let score = default_on("elb");
-    assert_eq!((score.actions, whole_percent(&score)), (636, 135));
+    assert_eq!((score.actions, whole_percent(&score)), (685, 138));
     let score = default_on("WC-B");
-    assert_eq!((score.actions, whole_percent(&score)), (1_218, 12));
+    assert_eq!((score.actions, whole_percent(&score)), (1_318, 12));
     // The elastic speed-up, a geometric mean of four ratios, is above one.
     let [own, other] = [score.elasticity, shares].map(|it| {
         let four = [it.theta_under, it.theta_over, it.tau_under, it.tau_over];
@@ -210,20 +210,20 @@ fn decisions_at_the_end_of_a_tick_are_dearer_for_everyone() {
     let others = ["threshold", "hpa, CPU 70", "kpa"];
     let others = others.map(|name| axes(&mut *contender(name, "WC whole")));
     assert_eq!(others, [(246, 9_809), (639, 6_690), (385, 6_638)]);
-    assert_eq!(axes(&mut quorate(looking_further)), (205, 6_886));
+    assert_eq!(axes(&mut quorate(looking_further)), (136, 6_997));
 }
 
 #[test]
 fn start_up_times_matter_as_published() {
     let rows = [
-        (30, [(183, 8_997), (207, 6_726), (77, 6_783), (48, 6_858)]),
+        (30, [(183, 8_997), (207, 6_726), (77, 6_783), (52, 6_852)]),
         (
             300,
-            [(316, 10_414), (1_052, 6_657), (800, 6_557), (374, 6_892)],
+            [(316, 10_414), (1_052, 6_657), (800, 6_557), (182, 7_140)],
         ),
         (
             600,
-            [(480, 11_517), (1_858, 6_595), (1_891, 6_431), (817, 6_907)],
+            [(480, 11_517), (1_858, 6_595), (1_891, 6_431), (263, 7_287)],
         ),
     ];
     for (seconds, expected) in sampled(rows) {

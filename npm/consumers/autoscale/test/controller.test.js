@@ -224,15 +224,15 @@ test("`stop` returns draining nodes to service, and does not wait for an observa
 
 test("it runs on the system clock, and can be stopped from a listener", async () => {
   let evaluations = 0;
-  const policy = { strategy: { kind: "threshold" }, evaluation_interval_micros: 1000 };
+  const policy = { strategy: { kind: "threshold" }, evaluation_interval_micros: SECOND };
   const controller = new Controller(policy, {
     provider: { observe: () => ({ nodes: [{ cpu: 500 }] }) },
     executor: { scaleTo: assert.fail },
-    onEvent: () => ++evaluations === 3 && controller.stop(),
+    onEvent: () => ++evaluations === 2 && controller.stop(),
   });
   controller.start();
   await controller.stopped;
-  assert.equal(evaluations, 3);
+  assert.equal(evaluations, 2);
 });
 
 test("invalid options are rejected by name", () => {

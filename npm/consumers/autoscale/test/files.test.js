@@ -77,6 +77,31 @@ test("the fleet of a replay can be another one, and policies of one kind get num
   }
 });
 
+test("a policy without a maximum of its own can use the whole fleet", async () => {
+  await init();
+  const limited = { strategy: { kind: "quorate" }, guards: { bounds: { max_nodes: 150 } } };
+  const fleet = { peak_nodes: 240, bounds: { max_nodes: 1000 } };
+  const reports = replay(await flashDay(), ["quorate", { strategy: { kind: "hpa" } }, limited], fleet);
+  const [named, written, own] = reports.map((report) => report.largest_fleet);
+  assert.ok(named >= 240 && written >= 240, `${named} and ${written}`);
+  assert.equal(own, 150);
+});
+
+test("durations in milliseconds are refused with the right value", async () => {
+  await Promise.all([init(), manifests.init()]);
+  const trace = await flashDay();
+  const hasty = { strategy: { kind: "threshold", cooldown_micros: 300_000 } };
+  const fleet = { provider: { observe: assert.fail }, executor: { scaleTo: assert.fail } };
+  for (const call of [
+    () => new Autoscaler(hasty),
+    () => new autoscale.Controller("hpa", { ...fleet, settings: { report_timeout_micros: 300_000 } }),
+    () => replay(trace, ["hpa"], { start_up_micros: 300_000 }),
+    () => writeManifest("step_scaling", { to: "ec2", name: "web", start_up_micros: 300_000 }),
+  ]) {
+    assert.match(refusal(call).message, /_micros: 300000 microseconds .* write 300000000$/);
+  }
+});
+
 test("what a file leaves open is asked for, and said beside its bytes", async () => {
   await init();
   const table = (content, said) => ({ name: "load.csv", bytes: new TextEncoder().encode(content), ...said });

@@ -111,7 +111,8 @@ fn the_cost_and_the_largest_fleet_are_bounded() {
     let with_cpu_alone = compare(&cases, USUAL, false);
     let summary = compare(&cases, USUAL, true);
     assert!(summary.mean_cost <= 0.88, "{summary:?}");
-    assert!(summary.worst_cost <= 1.2, "{summary:?}");
+    // The minimum headroom can add a fourth node to a constant load that fits on three.
+    assert!(summary.worst_cost < 1.34, "{summary:?}");
     assert!(summary.worst_fleet <= 1.5, "{summary:?}");
     assert!(with_cpu_alone.mean_cost < 1.0, "{with_cpu_alone:?}");
 }
