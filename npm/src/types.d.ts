@@ -56,6 +56,7 @@ export interface DecodeOptions {
   /**
    * Changes the limit on tombstones, or turns automatic pruning off with `false`. It is not part of the saved state.
    * By default, a set keeps 10,000, and a counter or a register 256 plus four for each replica ID.
+   * Only with `false` do the states and updates of a set name its removed elements.
    */
   autoPrune?: boolean | AutoPruneOptions;
 }

@@ -62,6 +62,9 @@ use crate::Micros;
 /// These limits count and prune only what was written under IDs from [`ReplicaId::fresh`]. An ID that you chose can be
 /// reused by mistake, and a sync needs that ID's tombstones to detect it. The type's `set_auto_prune` sets one limit
 /// for all IDs, or turns automatic pruning off. [`prune`](Self::prune) also prunes by age or by causal stability.
+///
+/// The saved states and the updates of a set or a map name no removed element or key, even before it is pruned. Only
+/// `set_auto_prune(None)` keeps those names in them.
 pub trait Replicated: Layout {
     /// Returns the underlying event store.
     fn store(&self) -> &Store;

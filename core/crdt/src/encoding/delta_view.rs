@@ -18,6 +18,8 @@ pub(super) struct DeltaView<'a> {
     pub(super) live: LiveEvents<'a>,
     /// The tombstones.
     pub(super) tombstones: Vec<&'a Tombstone>,
+    /// The store that the tombstones are borrowed from, unless they are those of a delta.
+    pub(super) store: Option<&'a Store>,
 }
 
 impl<'a> DeltaView<'a> {
@@ -30,6 +32,7 @@ impl<'a> DeltaView<'a> {
             upto: &delta.upto,
             live: LiveEvents::of(delta.live.iter().map(Live::from)),
             tombstones: delta.tombstones.iter().collect(),
+            store: None,
         }
     }
 
@@ -50,6 +53,7 @@ impl<'a> DeltaView<'a> {
             upto: context,
             live: LiveEvents::of(store.live_beyond(since)),
             tombstones: store.tombstones_beyond(since).collect(),
+            store: Some(store),
         })
     }
 }

@@ -50,7 +50,7 @@ use migrations::version_1;
 use paths::DecodedPaths;
 use replicas::{DecodedTable, ReplicaTable, put_counters};
 use times::TimeBase;
-use tombstones::{Preceding, put_tombstones, read_tombstones};
+use tombstones::{Journal, Preceding, put_tombstones, read_tombstones};
 
 use super::text::Texts;
 use super::{
@@ -133,7 +133,11 @@ impl Store {
             } else {
                 ID_USABLE
             }]);
-            put_state_and_history(out, table, self.context(), live, horizon, &tombstones);
+            let journal = Journal {
+                tombstones: &tombstones,
+                store: Some(self),
+            };
+            put_state_and_history(out, table, self.context(), live, horizon, journal);
         });
         codec::mark_text(frame, !self.texts.is_empty())
     }
@@ -420,7 +424,11 @@ impl FullState {
         let live = LiveEvents::List(self.live.iter().map(Live::from).collect());
         let tombstones: Vec<&Tombstone> = self.tombstones.iter().collect();
         let table = replica_table_of(&[&self.context, &self.horizon], &live);
-        put_state_and_history(out, table, &self.context, &live, &self.horizon, &tombstones);
+        let journal = Journal {
+            tombstones: &tombstones,
+            store: None,
+        };
+        put_state_and_history(out, table, &self.context, &live, &self.horizon, journal);
     }
 }
 
@@ -464,7 +472,11 @@ fn replica_table_of(vectors: &[&VersionVector], live: &LiveEvents<'_>) -> Replic
 /// on.
 fn put_delta_body(out: &mut Vec<u8>, view: &DeltaView<'_>) -> (ReplicaTable, TimeBase) {
     let (since, upto) = (&*view.since, view.upto);
-    let (live, tombstones) = (&view.live, &view.tombstones);
+    let live = &view.live;
+    let journal = Journal {
+        tombstones: &view.tombstones,
+        store: view.store,
+    };
     put_replica(out, view.sender);
     put_varint(out, view.epoch.0);
     let mut table = replica_table_of(&[upto, since], live);
@@ -473,7 +485,7 @@ fn put_delta_body(out: &mut Vec<u8>, view: &DeltaView<'_>) -> (ReplicaTable, Tim
     put_counters(out, &table, since, &VersionVector::new());
     put_counters(out, &table, upto, since);
     put_live(out, &table, since, &mut time_base, live);
-    put_tombstone_section(out, &mut table, since, &mut time_base, live, tombstones);
+    put_tombstone_section(out, &mut table, since, &mut time_base, live, journal);
     (table, time_base)
 }
 
@@ -497,12 +509,12 @@ fn put_state_and_history(
     context: &VersionVector,
     live: &LiveEvents<'_>,
     horizon: &VersionVector,
-    tombstones: &[&Tombstone],
+    journal: Journal<'_>,
 ) {
     let mut time_base = TimeBase::default();
     put_state(out, &table, context, &mut time_base, live);
     put_counters(out, &table, horizon, &VersionVector::new());
-    put_tombstone_section(out, &mut table, horizon, &mut time_base, live, tombstones);
+    put_tombstone_section(out, &mut table, horizon, &mut time_base, live, journal);
 }
 
 /// Reads what [`put_state_and_history`] wrote. Returns the live events, which borrow from `paths`, and a full state
@@ -540,20 +552,15 @@ fn put_tombstone_section(
     since: &VersionVector,
     time_base: &mut TimeBase,
     live: &LiveEvents<'_>,
-    tombstones: &[&Tombstone],
+    journal: Journal<'_>,
 ) {
-    let dots = tombstones
+    let dots = journal
+        .tombstones
         .iter()
         .flat_map(|tombstone| tombstone.removes.iter().chain([&tombstone.dot]));
     table.add_extras(dots.map(|dot| dot.replica));
     table.put_extras(out);
-    put_tombstones(
-        out,
-        table,
-        &Preceding { live, since },
-        time_base,
-        tombstones,
-    );
+    put_tombstones(out, table, &Preceding { live, since }, time_base, journal);
 }
 
 fn read_tombstone_section(

@@ -38,7 +38,10 @@ impl Store {
             epoch: self.epoch(),
             context: self.context().clone(),
             live: self.live_events(),
-            tombstones: self.tombstones_beyond(&horizon).cloned().collect(),
+            tombstones: self
+                .tombstones_beyond(&horizon)
+                .map(|it| self.export_tombstone(it))
+                .collect(),
             horizon,
         };
         Some(Answer {
@@ -90,7 +93,7 @@ impl Store {
         for tombstone in self.tombstones_beyond(since) {
             if tombstone.dot.replica.is_random() {
                 omitted += 1;
-                omitted_bytes += tombstone.path.as_bytes().len();
+                omitted_bytes += self.revealed_path(tombstone).as_bytes().len();
                 omitted_bytes += DOT_BYTES * (1 + tombstone.removes.len());
             }
         }

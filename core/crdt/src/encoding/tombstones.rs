@@ -20,7 +20,7 @@ use crate::codec::{DecodeError, Reader, put_varint};
 use crate::collections::integers::narrow;
 use crate::event::live_list::LiveList;
 use crate::path::order::order_of;
-use crate::{Dot, Path, PathRef, Removes, Tombstone, VersionVector};
+use crate::{Dot, Path, PathRef, Removes, Store, Tombstone, VersionVector};
 
 /// The earlier parts of a message, which the encoding of the tombstones refers to.
 pub(super) struct Preceding<'a> {
@@ -30,18 +30,27 @@ pub(super) struct Preceding<'a> {
     pub(super) since: &'a VersionVector,
 }
 
-/// Writes tombstones that are sorted by dot.
+/// The tombstones to write, sorted by dot.
+#[derive(Clone, Copy)]
+pub(super) struct Journal<'a> {
+    pub(super) tombstones: &'a [&'a Tombstone],
+    /// The store that they are borrowed from, which decides how much of each path is revealed. `None` for copies.
+    pub(super) store: Option<&'a Store>,
+}
+
+/// Writes tombstones.
 pub(super) fn put_tombstones(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
     preceding: &Preceding<'_>,
     time_base: &mut TimeBase,
-    tombstones: &[&Tombstone],
+    journal: Journal<'_>,
 ) {
+    let tombstones = journal.tombstones;
     put_varint(out, tombstones.len() as u64);
     put_padded(out, tombstones.len(), |out| {
         if !tombstones.is_empty() {
-            put_tombstone_paths(out, &preceding.live.paths(), tombstones);
+            put_tombstone_paths(out, &preceding.live.paths(), journal);
             put_sorted_dots(out, table, preceding.since, tombstones);
             let times = tombstones
                 .iter()
@@ -84,10 +93,14 @@ pub(super) fn read_tombstones(
 ///
 /// 1. The *new paths*, which are those that `live` lacks.
 /// 2. For each tombstone, an index into the concatenation of `live` and the new paths.
-fn put_tombstone_paths(out: &mut Vec<u8>, live: &[&[u8]], tombstones: &[&Tombstone]) {
+fn put_tombstone_paths(out: &mut Vec<u8>, live: &[&[u8]], journal: Journal<'_>) {
+    let Journal { tombstones, store } = journal;
     let paths: Vec<&[u8]> = tombstones
         .iter()
-        .map(|tombstone| tombstone.path.as_bytes())
+        .map(|tombstone| match store {
+            Some(store) => store.revealed_path(tombstone).as_bytes(),
+            None => tombstone.path.as_bytes(),
+        })
         .collect();
     let mut new_paths: Vec<&[u8]> = Vec::new();
     let mut choices = vec![0; tombstones.len()];

@@ -57,7 +57,7 @@ pub struct Event {
 pub struct Tombstone {
     /// The ID of the event that left this tombstone.
     pub dot: Dot,
-    /// The path of the event that left this tombstone.
+    /// The path of the event that left this tombstone, or a path above it that does not name the removed data.
     pub path: Path,
     /// The IDs of the removed or superseded events. Never empty.
     pub removes: Removes,

@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use super::tombstone_or_set::timestamp_key;
 use super::{Timestamp, TombstoneOrSet};
 use crate::Micros;
-use crate::{Dot, OrSet, Path, ReplicaId, Replicated, StoreError};
+use crate::{Dot, OrSet, PathRef, ReplicaId, Replicated, StoreError};
 
 /// A set exported as the classic OR-Set of Quorate's predecessor (called `seed`), with the number of removals that the
 /// export could not express.
@@ -18,7 +18,7 @@ use crate::{Dot, OrSet, Path, ReplicaId, Replicated, StoreError};
 pub struct SeedExport {
     /// The exported classic OR-Set.
     pub set: TombstoneOrSet,
-    /// The number of removed adds that have no tombstone in the export, because `clear` does not name elements.
+    /// The number of removed adds that have no tombstone in the export, because their removal does not name the element.
     pub unnamed: usize,
 }
 
@@ -53,8 +53,9 @@ impl OrSet<String> {
     /// `zero` is the wall-clock time at which your clock read [`Micros::ZERO`].
     ///
     /// Replace the classic set with the export, instead of merging them. The export omits the version vector, pruned
-    /// tombstones, and removals by [`clear`](Self::clear), which name no element. A classic set that still has such a
-    /// tag would keep the element.
+    /// tombstones, and removals that name no element. A classic set that still has such a tag would keep the element.
+    /// A removal names its element only if every replica has called [`set_auto_prune(None)`](Self::set_auto_prune),
+    /// and [`clear`](Self::clear) never does.
     pub fn to_seed(&self, zero: Timestamp) -> SeedExport {
         let mut export = SeedExport {
             set: TombstoneOrSet::new(),
@@ -67,7 +68,7 @@ impl OrSet<String> {
         }
         for tombstone in self.store().tombstones() {
             let at = zero.plus(tombstone.at);
-            match element_of(&tombstone.path) {
+            match element_of(self.store().revealed_path(tombstone)) {
                 Some(element) => {
                     for dot in tombstone.removes.iter().copied() {
                         export.put_removed(&element, dot, at);
@@ -99,6 +100,6 @@ impl SeedExport {
 }
 
 /// The element that a record names; `None` for the root, where everything was removed.
-fn element_of(path: &Path) -> Option<String> {
+fn element_of(path: PathRef<'_>) -> Option<String> {
     String::from_utf8(path.last()?).ok()
 }

@@ -28,6 +28,13 @@ pub(crate) enum AutoPrune {
     Limit(usize),
 }
 
+impl AutoPrune {
+    /// Whether the paths of a type with this default rule are a user's elements or keys.
+    pub(crate) fn has_names(self) -> bool {
+        matches!(self, Self::Collection)
+    }
+}
+
 impl Store {
     pub(crate) fn auto_prune(&self) -> AutoPrune {
         self.auto_prune

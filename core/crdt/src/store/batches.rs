@@ -103,7 +103,7 @@ impl Store {
             let row = self.tombstones.above(replica, from);
             tombstones.extend(
                 row.take_while(|tombstone| tombstone.dot.counter <= last)
-                    .cloned(),
+                    .map(|tombstone| self.export_tombstone(tombstone)),
             );
             let events = self
                 .live

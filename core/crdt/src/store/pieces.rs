@@ -224,7 +224,7 @@ impl Cutter {
                 delta.tombstones.extend(
                     tombstones
                         .take_while(|it| fits(it.dot, tombstones::bytes(it)))
-                        .cloned(),
+                        .map(|it| self.snapshot.export_tombstone(it)),
                 );
             }
             if *last_handled > from {

@@ -64,6 +64,7 @@ impl Store {
         let mut result = Self::new(replica);
         result.bugs = self.bugs;
         result.auto_prune = self.auto_prune;
+        result.concealment = self.concealment;
         result.apply_full_events(theirs)?;
         // A tombstone in `others_delta` can remove a value that is live in `theirs`. If an ID was reused, the tombstone
         // may have meant another event with the same dot, so the removal cannot be trusted. The final loop therefore

@@ -180,14 +180,6 @@ impl Tombstones {
     }
 }
 
-impl PartialEq for Tombstones {
-    fn eq(&self, other: &Self) -> bool {
-        self.len() == other.len() && self.iter().eq(other.iter())
-    }
-}
-
-impl Eq for Tombstones {}
-
 /// Returns the size of a tombstone in bytes.
 pub(super) fn bytes(tombstone: &Tombstone) -> usize {
     let dots = match tombstone.removes.len() {

@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::position::{At, Group, Position, mix};
-use super::spans::Span;
+use super::spans::{Span, Spans};
 use crate::Dot;
 
 /// The positions and dots of up to 255 bytes of text. The limit keeps every search within a run short.
@@ -112,6 +112,20 @@ impl Run {
             first,
             last: first.wrapping_add(more),
         }
+    }
+
+    /// The parts of this run whose dots are in `spans`, given its text.
+    pub fn within(&self, text: &[u8], spans: &Spans) -> Vec<Piece> {
+        let (mut pieces, mut start) = (Vec::new(), 0);
+        for offset in 0..=self.chars {
+            if offset == self.chars || !spans.has(self.dot_at(offset)) {
+                if start < offset {
+                    pieces.push(self.slice(text, start, offset).into());
+                }
+                start = offset.saturating_add(1);
+            }
+        }
+        pieces
     }
 
     /// The same positions under the dots from `first` on.

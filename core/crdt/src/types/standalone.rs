@@ -31,7 +31,7 @@ macro_rules! impl_standalone {
             }
 
             /// Replaces the [default limit](crate::Replicated#pruning) on tombstones. `None` turns automatic pruning
-            /// off. The setting is not saved.
+            /// off, and makes a set or a map save and send the names of what was removed. The setting is not saved.
             ///
             /// An edit or a merge that leaves more than `max_tombstones` prunes the oldest, until seven eighths of that
             /// number remain. Unlike the default, this limit also applies to replica IDs that you chose yourself.
@@ -39,11 +39,20 @@ macro_rules! impl_standalone {
                 use $crate::store::AutoPrune;
                 let rule = max_tombstones.map_or(AutoPrune::Off, AutoPrune::Limit);
                 self.store.set_auto_prune(rule);
+                Self::conceal_removals(&mut self.store, max_tombstones.is_some());
             }
 
             fn with_default_limit(mut store: $crate::Store) -> Self {
                 store.set_auto_prune($crate::store::AutoPrune::$rule);
+                Self::conceal_removals(&mut store, true);
                 Self::from_store(store)
+            }
+
+            fn conceal_removals(store: &mut $crate::Store, is_wanted: bool) {
+                // A counter's tombstone needs its path, by which a receiver checks that the author owns the row.
+                if $crate::store::AutoPrune::$rule.has_names() {
+                    store.conceal_removals(is_wanted.then_some($crate::store::to_root));
+                }
             }
         }
 

@@ -48,6 +48,6 @@ pub use tags::{
 pub use value::Value;
 
 pub(crate) use layout::is_stamped;
-pub(crate) use place::object_at;
+pub(crate) use place::{object_at, removal_path};
 pub(crate) use query::{Search, Steps, matches};
 pub(crate) use rehearsal::{Rehearsal, Written};

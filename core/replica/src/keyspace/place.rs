@@ -12,6 +12,13 @@ pub(crate) fn object_at(mut path: PathRef<'_>) -> Option<PathRef<'_>> {
     (!is_reserved(&path.take_segment()?)).then_some(object)
 }
 
+/// What a tombstone reveals of a path: its object, without the tag, the element or the field.
+///
+/// A feed reports the object of each tombstone, and a keyspace refuses a tombstone at the root.
+pub(crate) fn removal_path(path: PathRef<'_>) -> PathRef<'_> {
+    object_at(path).unwrap_or(path)
+}
+
 /// The last segment of a path, if the path is that of a tag.
 pub(super) fn tag_at(mut path: PathRef<'_>) -> Option<PathRef<'_>> {
     let is_tag = !is_reserved(&path.take_segment()?)

@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 use quorate_base::Micros;
 use quorate_crdt::{
     ApplyError, Delta, EnterError, Entry, Epoch, Event, FullState, MergeReport, PartialState,
-    PruneCertificate, PruneReport, ReadmitError, ReplicaId, StoreError, Table, VersionVector,
+    PruneCertificate, PruneReport, ReadmitError, ReplicaId, Store, StoreError, Table,
+    VersionVector,
 };
 
 use super::Envelope;
@@ -148,4 +149,23 @@ pub enum ReplicaError {
         /// The sequence number of the latest write request.
         last: u64,
     },
+}
+
+impl Change {
+    /// Takes removed data out of the change that `store` has just made. A peer may not know of a removal yet, and one
+    /// of version 0.8.0 names what it has removed.
+    pub(super) fn conceal_removals(&mut self, store: &Store) {
+        match self {
+            Self::Event(event) if event.payload.is_none() => {
+                if let Some(tombstone) = event.tombstone() {
+                    event.path = store.revealed_path(&tombstone).to_path();
+                }
+            }
+            Self::Delta(delta) => store.conceal_merged(&mut delta.live, &mut delta.tombstones),
+            Self::Full(full) | Self::Partial(PartialState { listed: full, .. }) => {
+                store.conceal_merged(&mut full.live, &mut full.tombstones);
+            }
+            _ => {}
+        }
+    }
 }

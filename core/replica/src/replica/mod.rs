@@ -218,6 +218,8 @@ impl Replica {
     /// Pass new random bytes on every start. The replica keeps its [ID](Self::id) and its membership, but writes under
     /// a random *session* ID, so its writes cannot collide with any that the state has lost. It accepts writes at once,
     /// and gets the lost ones back from its peers. Each session that writes adds an entry to the version vector.
+    ///
+    /// A removal is sent and stored with the key of its object, and without the removed tag, element or field.
     pub fn restart(
         config: ReplicaConfig,
         mut durable: Store,
@@ -228,6 +230,7 @@ impl Replica {
         let entropy = [random, now.0.to_le_bytes()];
         let hash = quorate_base::codec::hash(entropy.as_flattened());
         durable.begin_session(ReplicaId::random_session_number(hash));
+        durable.conceal_removals(Some(keyspace::removal_path));
         Self::start(config, durable, now)
     }
 
@@ -235,6 +238,8 @@ impl Replica {
     ///
     /// `session` counts the earlier starts of this replica, and must never repeat. `None` simulates a peer of 0.7.0
     /// that writes under the store's own ID. Such a replica loses writes if its store is from a backup.
+    ///
+    /// Its tombstones keep the names of removed elements, so that a page can show them.
     #[doc(hidden)]
     pub fn simulated(
         config: ReplicaConfig,
@@ -493,7 +498,8 @@ impl Replica {
     }
 
     /// Asks for a change to be made durable. Changes of one step share one number.
-    fn persist(&mut self, change: Change) {
+    fn persist(&mut self, mut change: Change) {
+        change.conceal_removals(&self.store);
         let persist = self.effects.persist.get_or_insert_with(|| {
             self.last_io += 1;
             Persist {

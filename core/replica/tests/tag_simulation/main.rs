@@ -9,5 +9,6 @@
 
 pub use std::prelude::v1::test;
 
+mod removed_names;
 pub mod tag_replicas;
 pub mod tags;

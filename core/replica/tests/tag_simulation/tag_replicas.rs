@@ -6,9 +6,13 @@
 use std::collections::BTreeSet;
 use std::mem;
 
-use quorate::crdt::{PruneOptions, ReplicaConfig, TagReplica, TagReplicaError, TagWrite};
+use quorate::crdt::{
+    ChangeLog, PruneOptions, ReplicaConfig, SyncMessage, TagReplica, TagReplicaError, TagWrite,
+};
 use quorate::{Micros, NodeId, Random};
 use quorate_testing::sweep;
+
+use super::removed_names::{check_message, check_state};
 
 const START: Micros = Micros::from_secs(1_800_000_000);
 const STEP: Micros = Micros::from_millis(20);
@@ -112,12 +116,16 @@ impl World {
         let effects = member.replica.take_effects();
         assert_eq!(effects.alarm, None);
         if let Some(write) = effects.write {
+            if write.replaces {
+                check_state(&ChangeLog::read(&write.bytes).unwrap().store);
+            }
             assert!(member.write.replace(write).is_none(), "two writes overlap");
         }
         for change in effects.changed {
             member.flip((change.object, change.tag), change.is_present);
         }
         for (to, bytes) in effects.send {
+            check_message(&bytes);
             self.bytes_sent += bytes.len();
             self.network.push((self.ids[at], to, bytes));
         }
@@ -246,6 +254,32 @@ impl Member {
         };
         assert!(has_changed, "the change was reported twice");
     }
+}
+
+#[test]
+fn a_late_message_does_not_put_a_removed_tag_into_the_file() {
+    let mut world = World::new(1, 3, 100);
+    world.settle(3, None);
+    let (object, tag) = ("object".to_owned(), "private".to_owned());
+    let added = world.members[0]
+        .replica
+        .add(world.now, object.clone(), tag.clone());
+    added.unwrap();
+    world.members[0].note((object.clone(), tag.clone()), true);
+    world.settle(3, Some(NodeId(2)));
+    // The second member sends its state with a new tag, before it has heard of the removal.
+    world.add(1, "other".into());
+    world.collect(1);
+    world.finish_write(1);
+    world.network.clear();
+    let state = ChangeLog::read(&world.members[1].file).unwrap().store;
+    let late = SyncMessage::Full(state.full_state()).encode();
+    world.remove(0, (object, tag.clone()));
+    world.settle(5, Some(NodeId(1)));
+    world.deliver((NodeId(1), NodeId(2), late));
+    world.finish_write(2);
+    assert_eq!(world.members[2].mirror.len(), 1);
+    assert!(!String::from_utf8_lossy(&world.members[2].file).contains(&tag));
 }
 
 fn tags_of(replica: &TagReplica) -> BTreeSet<Tag> {

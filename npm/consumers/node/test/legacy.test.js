@@ -29,7 +29,7 @@ test("the copies of a legacy set are merged and imported", () => {
 });
 
 test("exports carry removals with their times, and count what `clear` removed", () => {
-  const set = new OrSet({ node: 1 });
+  const set = new OrSet({ node: 1, autoPrune: false });
   for (const element of ["milk", "eggs", "tea"]) set.add(element);
   const before = legacy.exportSet(set.encode());
   set.remove("milk", Date.UTC(2025, 0, 15) * 1000);

@@ -43,7 +43,9 @@ pub fn import_set(json: &JsValue, options: &JsValue, random: u64) -> Result<Vec<
 /// Converts a saved `OrSet` to a set in the legacy format.
 #[wasm_bindgen(js_name = exportSet)]
 pub fn export_set(saved: &JsValue) -> Result<JsValue, QuorateError> {
-    let set = OrSet::<String>::load_as_saved(&argument::bytes(saved, "saved")?)?;
+    let mut set = OrSet::<String>::load_as_saved(&argument::bytes(saved, "saved")?)?;
+    // The export has every name that the saved state has.
+    set.set_auto_prune(None);
     let export = set.to_seed(Timestamp::UNIX_EPOCH);
     Ok(record(&[
         ("json", text(export.set.to_json()).into()),

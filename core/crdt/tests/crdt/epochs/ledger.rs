@@ -155,7 +155,13 @@ impl Ledger {
             "a record is there twice"
         );
         for (dot, kept) in &tombstones {
-            let made = self.events[dot].tombstone();
+            let mut made = self.events[dot].tombstone();
+            // Once its own event is gone, a tombstone may have only the key of its object.
+            if let Some(made) = made.as_mut().filter(|_| store.get(*dot).is_none())
+                && kept.path.segments().eq(made.path.segments().take(1))
+            {
+                made.path = kept.path.clone();
+            }
             assert_eq!(Some(*kept), made.as_ref(), "a record is not what was made");
             assert!(
                 store.context().contains(*dot),

@@ -212,6 +212,8 @@ fn a_removal_that_names_another_event_is_noticed() {
     let (saved, mut server) = saved();
     let [mut left, mut right] = under_one_id(&saved, ["stove", "rope"]);
     sync(&mut left, &mut server).unwrap();
+    // Only then does a removal name its element.
+    server.set_auto_prune(None);
     server.remove(Micros(15), "stove").unwrap();
     let error = tell(&mut server, &mut right).unwrap_err();
     assert!(is_reuse(&error), "{error}");

@@ -7,7 +7,9 @@ use quorate::{Micros, NodeId};
 use super::{MINUTE, morning, test};
 
 fn set(node: u64) -> OrSet<String> {
-    OrSet::new(ReplicaId::first(NodeId(node)))
+    let mut set = OrSet::new(ReplicaId::first(NodeId(node)));
+    set.set_auto_prune(None);
+    set
 }
 
 fn text(element: &str) -> String {

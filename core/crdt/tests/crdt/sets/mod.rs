@@ -17,6 +17,7 @@ mod limits;
 mod merge;
 mod parts;
 mod pruning;
+mod removed_names;
 mod replica;
 mod smaller;
 mod superseded;

@@ -98,7 +98,7 @@ impl TagStore {
         }
         // A transfer that was requested earlier could write a deleted value to the new log.
         if self.fill.is_idle() && self.log.begin_erasure() {
-            // Tombstones have the keys, the tag names and the elements of sets.
+            // Tombstones have the keys of objects.
             let everything = PruneOptions {
                 max_tombstones: 0,
                 ..PruneOptions::default()

@@ -14,6 +14,7 @@ mod network;
 mod operator;
 mod readers;
 mod released;
+mod removed_tags;
 mod replicas;
 mod transfers;
 mod wire;

@@ -1,6 +1,7 @@
 //! The kinds of message, which are the steps of a transfer, read as the format's documentation describes them.
 
 use quorate::codec::Reader;
+use quorate::crdt::Delta;
 
 /// The parts of an envelope, in the order of their numbers.
 pub(super) const KINDS: [&str; 10] = [
@@ -21,6 +22,11 @@ pub(super) type Part = (usize, Vec<u8>);
 pub(super) fn kinds_of(bytes: &[u8]) -> Vec<&'static str> {
     let parts = split(bytes).1;
     parts.iter().map(|(kind, _)| KINDS[*kind]).collect()
+}
+
+pub(super) fn deltas_of(envelope: &[u8]) -> impl Iterator<Item = Delta> {
+    let frames = fields_of(envelope, "delta");
+    frames.map(|fields| Delta::decode(Reader::new(&fields).bytes().unwrap()).unwrap())
 }
 
 /// Returns an envelope with other parts.

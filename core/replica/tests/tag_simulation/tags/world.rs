@@ -7,13 +7,14 @@ use quorate::crdt::{Alarm, ClusterConfig, ReplicaConfig, TagStore, TagStoreError
 use quorate::{Micros, Random};
 use quorate_testing::{note, op};
 
+use super::super::removed_names::check_delta;
 use super::clients::{Clients, Reader};
 use super::disk::Disk;
 use super::feeds::Follower;
 use super::ledger::{Ledger, registry};
 use super::network::Network;
 use super::operator::Intruder;
-use super::wire::{KINDS, kinds_of};
+use super::wire::{KINDS, deltas_of, kinds_of};
 use super::{START, YEAR, id, version};
 
 /// Runs one seed, and panics at a violation.
@@ -292,6 +293,7 @@ impl World {
                 continue;
             }
             let is_stranger = node.excluded == Some(from);
+            deltas_of(&bytes).for_each(|delta| check_delta(&delta));
             match op!(
                 node.store,
                 receive(node.clock + self.elapsed, id(from).node, &bytes)

@@ -213,7 +213,13 @@ impl Group {
         for persist in &unwritten {
             host.write(persist);
         }
-        let (disk, store) = (&host.disk, host.replica.store());
+        let (mut disk, store) = (&host.disk, host.replica.store());
+        // A replica with a session leaves removed names out of what it compares, as it would after reading the disk.
+        let reopened;
+        if store.author() != store.replica() {
+            reopened = Replica::restart(host.config.clone(), disk.clone(), Micros::ZERO, [0; 8]);
+            disk = reopened.store();
+        }
         assert_eq!(disk, store, "not what was written down");
         for Persist { io, .. } in unwritten {
             // This step can prune too, and then asks for another write.

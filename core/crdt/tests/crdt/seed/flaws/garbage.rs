@@ -168,6 +168,8 @@ fn prunings_after(rounds: u64, removals: u64, max_tombstones: usize) -> Vec<usiz
         [0; 8],
     );
     let mut source = ours(2);
+    // A keyspace takes the element for a key, and refuses a tombstone without one.
+    source.set_auto_prune(None);
     let mut prunings = vec![];
     for round in 0..rounds {
         let since = source.context().clone();

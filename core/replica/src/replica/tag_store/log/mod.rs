@@ -108,7 +108,8 @@ impl Log {
     }
 
     pub(super) fn fork(bytes: &[u8], name: &str) -> Result<Vec<u8>, TagStoreError> {
-        let (mut header, store, whole) = format::read(bytes)?;
+        let (mut header, mut store, whole) = format::read(bytes)?;
+        store.conceal_removals(Some(crate::keyspace::removal_path));
         // No peer will supply what is missing, as it would after a restore.
         if whole < bytes.len() {
             return Err(TagStoreError::TornBackup { whole });
