@@ -22,19 +22,22 @@ pub(super) fn full_update(doc: &Doc) -> Vec<u8> {
 
 /// Encodes what a replica lacks as a delta, a partial state or a full state, and passes all but the partial state,
 /// which is packed already, through `pack`. Returns `None` if the replica lacks nothing.
+///
+/// The result names only the removed keys that have an event within the version `known`.
 pub(super) fn response(
     doc: &Doc,
     theirs: &Greeting,
+    known: &VersionVector,
     accepts_partial: bool,
     pack: &dyn Fn(Vec<u8>) -> Vec<u8>,
 ) -> Option<Vec<u8>> {
     let store = doc.store();
     store.needs_response(theirs).then_some(())?;
     let has_delta = store.delta_base(theirs).is_some_and(|since| {
-        since.covers(store.horizon()) && since.covers(&horizon_for(doc, since))
+        since.covers(store.horizon()) && since.covers(&horizon_for(doc, known))
     });
     if !has_delta {
-        if accepts_partial && let Some(partial) = partial::encode(doc, &theirs.context) {
+        if accepts_partial && let Some(partial) = partial::encode(doc, &theirs.context, known) {
             return Some(partial);
         }
         if let Some(full) = pruned_state(doc) {

@@ -3,10 +3,11 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use quorate_crdt::{Greeting, Replicated, VersionVector};
+use quorate_crdt::{Greeting, ReplicaId, Replicated, VersionVector};
 
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
+use super::hidden::{Reader, deleter_flags};
 use super::message::{DECLINED, HELLO, PRESENCE, PROBE, STORED, weight};
 use super::offer;
 use super::outbox::{CHUNK_BYTES, Outbox};
@@ -132,10 +133,13 @@ pub(super) struct Link {
     /// Who the participants that arrive here belong to, and their weight.
     pub(super) owner: Option<u64>,
     pub(super) presence_weight: usize,
+    pub(super) reader: Reader,
+    /// The replica ID whose deletions this side can undo. A server sends it the edits that they hide.
+    pub(super) deleter: Option<ReplicaId>,
 }
 
 impl Link {
-    pub(super) fn new(id: LinkId, options: LinkOptions) -> Self {
+    pub(super) fn new(id: LinkId, options: LinkOptions, deleter: Option<ReplicaId>) -> Self {
         Self {
             id,
             options,
@@ -159,6 +163,8 @@ impl Link {
             has_left: false,
             owner: None,
             presence_weight: 0,
+            reader: Reader::default(),
+            deleter,
         }
     }
 
@@ -187,6 +193,9 @@ impl Link {
         earlier: &VersionVector,
         revision: u64,
     ) {
+        if self.reader.held_since.is_some() {
+            return;
+        }
         // The handshake will carry it.
         let is_large = || delta.is_none_or(|outgoing| weight(&outgoing.delta) > CHUNK_BYTES);
         let role = self.options.role;
@@ -209,7 +218,9 @@ impl Link {
     /// Sends a sync request.
     pub(super) fn request(&mut self, doc: &Doc) {
         self.offer(doc);
-        self.outbox.push(doc, HELLO, doc.greeting().encode());
+        let flags = deleter_flags(self.deleter.filter(|_| self.options.role == Role::Client));
+        self.outbox
+            .push(doc, HELLO, doc.greeting().encode_with_features(flags));
         if self.awaits != Awaits::VersionAfterReconcile {
             self.awaits = Awaits::Version;
         }
@@ -251,9 +262,16 @@ impl Link {
         self.request(doc);
     }
 
-    /// Sends what a replica with this version lacks.
-    pub(super) fn answer(&mut self, doc: &Doc, theirs: &Greeting) {
-        self.is_unverified |= self.outbox.push_response(doc, theirs);
+    /// Sends what a replica with this version lacks. With `is_new_reader`, its version is no proof that it knows a key.
+    pub(super) fn answer(&mut self, doc: &Doc, theirs: &Greeting, is_new_reader: bool) {
+        self.is_unverified |= self.outbox.push_response(doc, theirs, is_new_reader);
+    }
+
+    /// Sends what has happened since a version, without any removed key.
+    pub(super) fn send_without_keys(&mut self, doc: &Doc, since: VersionVector) {
+        let mut theirs = doc.greeting();
+        theirs.context = self.outbox.take_lag().unwrap_or(since);
+        self.answer(doc, &theirs, true);
     }
 
     /// Asks for a sync if the other side's version has something that has not arrived, or is equal with different

@@ -59,6 +59,7 @@ impl SyncedDoc {
         Ok(copies::response(
             &self.doc,
             &theirs,
+            &theirs.context,
             accepts_partial,
             &|bytes| bytes,
         ))

@@ -45,6 +45,7 @@ mod copies;
 mod deletion;
 mod error;
 mod event;
+mod hidden;
 mod history;
 mod identity;
 mod limits;
@@ -82,7 +83,7 @@ use quorate_crdt::{
     LoadError, PruneOptions, PruneTrigger, ReplicaId, Replicated, Update, VersionVector,
 };
 
-use super::doc::Doc;
+use super::doc::{Doc, Place};
 use event::Source;
 use history::History;
 use link::Link;
@@ -149,6 +150,8 @@ pub struct SyncedDoc {
     links: Vec<Link>,
     writers: Vec<Writer>,
     histories: Vec<History>,
+    /// The replica ID under which a history has last recorded the deletion of a container.
+    deleter: Option<ReplicaId>,
 }
 
 impl SyncedDoc {
@@ -209,6 +212,7 @@ impl SyncedDoc {
             links: Vec::new(),
             writers: Vec::new(),
             histories: Vec::new(),
+            deleter: None,
         }
     }
 
@@ -360,7 +364,8 @@ impl SyncedDoc {
         if self.is_in_step || self.published.1 == self.doc.revision() {
             return;
         }
-        self.publish(source);
+        self.keep_swept();
+        let hidden = self.publish(source);
         let (undo, origin) = (
             (!self.histories.is_empty()).then(|| self.doc.undone()),
             source.origin,
@@ -368,6 +373,9 @@ impl SyncedDoc {
         self.report_step(origin);
         if let Some(undo) = undo {
             self.remember(now, origin, &undo);
+        }
+        if !hidden.is_empty() {
+            self.release_held(now, &hidden);
         }
         self.prune();
     }
@@ -389,19 +397,21 @@ impl SyncedDoc {
         }
     }
 
-    /// Passes what is new to listeners and to every link except its source.
-    fn publish(&mut self, source: Source) {
+    /// Passes what is new to listeners and to every link except its source. Returns the deleted containers that must
+    /// be swept before some of the links get it.
+    fn publish(&mut self, source: Source) -> Vec<Place> {
         let mut earlier = core::mem::take(&mut self.published.0);
-        self.send_since(&earlier, source);
+        let hidden = self.send_since(&earlier, source);
         earlier.clone_from(self.doc.context());
         self.published = (earlier, self.doc.revision());
+        hidden
     }
 
-    fn send_since(&mut self, earlier: &VersionVector, source: Source) {
+    fn send_since(&mut self, earlier: &VersionVector, source: Source) -> Vec<Place> {
         let is_target = |link: &Link| Some(link.id) != source.link;
         let is_reported = self.reports.updates;
         if !is_reported && !self.links.iter().any(is_target) || earlier == self.doc.context() {
-            return;
+            return Vec::new();
         }
         // Below the pruning horizon, each link works out what to send.
         let is_needed = is_reported || earlier.covers(self.doc.store().horizon());
@@ -411,6 +421,10 @@ impl SyncedDoc {
                 bytes: message::encode_update(update),
                 origin: source.origin,
             });
+        }
+        let places = self.places_hiding_since(earlier, update.as_ref());
+        if !places.is_empty() {
+            return self.relay_hidden(earlier, places, &is_target);
         }
         let mut targets = self.links.iter().filter(|link| is_target(link));
         let texts = targets
@@ -428,5 +442,6 @@ impl SyncedDoc {
         for link in self.links.iter_mut().filter(|link| is_target(link)) {
             link.relay(delta.as_ref(), earlier, self.doc.revision());
         }
+        Vec::new()
     }
 }

@@ -33,12 +33,13 @@ pub(super) struct Remainder {
 }
 
 /// Encodes the partial state for a replica with the version `theirs`, unless a delta or a full state serves it better.
-pub(super) fn encode(doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
+/// It names only the removed keys that have an event within the version `known`.
+pub(super) fn encode(doc: &Doc, theirs: &VersionVector, known: &VersionVector) -> Option<Vec<u8>> {
     let store = doc.store();
     if theirs.is_empty() || store.table().is_managed() {
         return None;
     }
-    let horizon = horizon_for(doc, theirs);
+    let horizon = horizon_for(doc, known);
     if theirs.covers(&horizon) {
         return None;
     }

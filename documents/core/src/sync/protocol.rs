@@ -25,7 +25,7 @@ impl SyncedDoc {
     pub fn connect(&mut self, options: LinkOptions) -> LinkId {
         self.finish_template();
         let id = LinkId(self.next_id());
-        self.links.push(Link::new(id, options));
+        self.links.push(Link::new(id, options, self.deleter));
         id
     }
 
@@ -173,8 +173,8 @@ impl SyncedDoc {
             link.outbox.uses_stream = offered == Some(true);
         }
         match kind {
-            HELLO => self.on_request(index, content)?,
-            VERSION => self.on_version(index, content)?,
+            HELLO => self.on_request(now, index, content)?,
+            VERSION => self.on_version(now, index, content)?,
             // It is not even decoded, so its size costs nothing.
             UPDATE if link.ignores_updates(doc) => link.note_update(Received::is_answer(content)),
             UPDATE => {
@@ -219,21 +219,23 @@ impl SyncedDoc {
         Ok(())
     }
 
-    fn read_version(&self, version: &[u8]) -> Result<Greeting, SyncError> {
-        let theirs = Greeting::decode(version)?;
+    /// Decodes a version and its flags.
+    fn read_version(&self, version: &[u8]) -> Result<(Greeting, u64), SyncError> {
+        let (theirs, flags) = Greeting::decode_with_features(version)?;
         self.check_not_deleted(&theirs.context)?;
-        Ok(theirs)
+        Ok((theirs, flags))
     }
 
-    fn on_request(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
-        let theirs = self.read_version(version)?;
+    fn on_request(&mut self, now: Micros, index: usize, version: &[u8]) -> Result<(), SyncError> {
+        let (theirs, flags) = self.read_version(version)?;
+        let has_swept = self.sweep_for_request(now, index, &theirs, flags);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
             link.outbox.drop_updates();
             link.outbox.drop_versions();
         }
-        link.answer(doc, &theirs);
+        link.answer(doc, &theirs, has_swept);
         link.answered = Some(hash(version));
         link.offer(doc);
         link.outbox.push(doc, VERSION, doc.greeting().encode());
@@ -245,14 +247,15 @@ impl SyncedDoc {
         Ok(())
     }
 
-    fn on_version(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
-        let theirs = self.read_version(version)?;
+    fn on_version(&mut self, now: Micros, index: usize, version: &[u8]) -> Result<(), SyncError> {
+        let (theirs, flags) = self.read_version(version)?;
+        let has_swept = self.sweep_for_request(now, index, &theirs, flags);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let is_shared = link.options.role == Role::Broadcast;
         // When both sides start at once, this version was just answered. A peer notices if that was lost. On a shared
         // channel, an equal version can be another member's.
-        if link.answered.take() != Some(hash(version)) || is_shared {
-            link.answer(doc, &theirs);
+        if link.answered.take() != Some(hash(version)) || is_shared || has_swept {
+            link.answer(doc, &theirs, has_swept);
         }
         self.events.push_back(Event::Heard(link.id));
         if matches!(link.awaits, Awaits::Everything(_)) {
@@ -270,7 +273,7 @@ impl SyncedDoc {
     }
 
     fn on_probe(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
-        let theirs = self.read_version(version)?;
+        let (theirs, _) = self.read_version(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         link.compare(doc, &theirs)?;
         let kind = if link.options.is_read_only && !doc.context().covers(&theirs.context) {

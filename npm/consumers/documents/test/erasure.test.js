@@ -9,7 +9,7 @@ import "fake-indexeddb/auto";
 import { Doc, init, shared } from "quorate";
 import { storeInBrowser } from "quorate/indexeddb";
 
-import { defer, enter, save, serve } from "../hosts.js";
+import { defer, enter, save, serve, visit } from "../hosts.js";
 import { Postgres } from "../postgres.js";
 import { storagesOn } from "../storages.js";
 
@@ -168,3 +168,27 @@ test("redo restores an import whose keys were erased", () => {
   history.redo();
   assert.deepEqual(doc.toJSON(), contents);
 });
+
+for (const [kind, storage] of Object.entries(storagesOn(database))) {
+  test(`with ${kind}, a new client gets no hidden edit, and the deleter's undo keeps it`, async (t) => {
+    const server = await serve(t, (await storage(t)).options);
+    const deleter = await enter(t, server, "/roster");
+    await save(deleter, KEY, shared.map());
+    const offline = Doc.load(deleter.doc.encode());
+    offline.map("m").map(KEY).set("note", HIDDEN);
+    const history = deleter.doc.keepHistory();
+    deleter.doc.map("m").delete(KEY);
+    await deleter.connection.saved;
+    const early = await enter(t, server, "/roster");
+    await visit(t, server, "/roster", { doc: offline }).connection.saved;
+
+    for (const reader of [early, await enter(t, server, "/roster")]) {
+      await save(reader, "seen");
+      const copy = Buffer.from(reader.doc.deltaSince());
+      assert.deepEqual([copy.includes(KEY), copy.includes(HIDDEN)], [false, false]);
+    }
+    await save(deleter, "seen");
+    history.undo();
+    assert.deepEqual(deleter.doc.toJSON().m[KEY], { note: HIDDEN });
+  });
+}

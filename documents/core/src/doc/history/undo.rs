@@ -11,6 +11,7 @@ use quorate_crdt::{Dot, Live, Path, PathRef};
 
 use crate::doc::containers::counter::label::{Label, is_row};
 use crate::doc::containers::counter::sums::amount_of;
+use crate::doc::containers::text::marks::undo::SurroundingMarks;
 use crate::doc::containers::text::text_diff::TextDiff;
 use crate::doc::notes::{ALL, NONE, Note, events, net};
 use crate::doc::paths::layout::{self, Held, is_container};
@@ -21,11 +22,12 @@ use crate::doc::{Cursor, Doc, DocBug, DocError, Place, RegisterWrite as _};
 #[derive(Clone, Debug, Default)]
 pub struct Undo {
     /// Sorted by path.
-    notes: Vec<Note>,
+    pub(super) notes: Vec<Note>,
     /// Concurrent values that the step left at the paths where it removed something, sorted.
     bystanders: Vec<Dot>,
     /// The ends of the blocks that the step added to rich texts.
     new_blocks: Vec<Cursor>,
+    surrounding_marks: SurroundingMarks,
 }
 
 impl Undo {
@@ -90,7 +92,7 @@ impl Doc {
 
     /// Reverts the edits that `undo` recorded.
     ///
-    /// A value that was overwritten or deleted since stays as it is. A container that the step created is removed
+    /// A value or a format that was overwritten or deleted since stays as it is. A container that the step created is removed
     /// only if it is empty afterwards, but redoing a deletion deletes the whole container again. What the step added to
     /// a counter is removed.
     ///
@@ -112,9 +114,10 @@ impl Doc {
                 marked.push(removed.dot);
             }
         }
-        let mut superseded = Vec::new();
+        let (mut superseded, mut reversals) = (Vec::new(), Vec::new());
         for notes in paths().filter(|notes| notes[0].is_in_text()) {
             self.list_superseded_marks(notes, &mut superseded);
+            reversals.push((notes, self.begin_reversals(notes, &undo.surrounding_marks)));
         }
         // Paths at which the removed events may come back.
         let mut free = Vec::new();
@@ -148,6 +151,9 @@ impl Doc {
                 break;
             }
             waiting = blocked;
+        }
+        for (notes, reversals) in reversals {
+            self.finish_reversals(now, notes, reversals)?;
         }
         for notes in free {
             self.mark_unless_replaced(notes)?;
@@ -190,6 +196,7 @@ impl Doc {
                 self.list_bystanders(notes, &mut undo.bystanders);
             } else {
                 self.list_new_blocks(notes, &mut undo.new_blocks);
+                self.list_surrounding_marks(notes, &mut undo.surrounding_marks);
             }
         }
         undo.bystanders = sorted_dots(undo.bystanders);

@@ -76,6 +76,12 @@ impl Doc {
         })
     }
 
+    /// Whether an entry has no value, and the creation of such a container in it was undone.
+    pub(in crate::doc) fn is_undone(&self, entry: &Path, shape: Shape) -> bool {
+        value_at(&self.store, &register_path(entry.as_ref())).is_none()
+            && self.markers(entry).contains(&Label::Undone(shape))
+    }
+
     pub(in crate::doc) fn mark_undone(
         &mut self,
         entry: &Path,

@@ -3,9 +3,11 @@
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::{Live, Path, PathRef};
+use quorate_crdt::{Live, Path, PathRef, Tombstone, VersionVector};
 
 use crate::doc::containers::counter::label::Label;
+use crate::doc::history::swept::SWEEP_TIME;
+use crate::doc::migrations::is_repair;
 use crate::doc::paths::ancestors::Ancestors;
 use crate::doc::paths::layout::{MOVE, item_entry, parent, register_path};
 use crate::doc::{Doc, DocError, Held, Place, RegisterWrite as _, Shape};
@@ -39,6 +41,60 @@ impl Doc {
         }
         self.untracked(|doc| doc.sweep_marks(now))?;
         Ok(self.revision != revision)
+    }
+
+    /// Returns the outermost deleted containers in which an edit among `events` is hidden.
+    pub(crate) fn places_hiding(&self, events: &mut dyn Iterator<Item = Live<'_>>) -> Vec<Place> {
+        let (mut ancestors, mut places) = (Ancestors::default(), Vec::new());
+        let is_edit =
+            |&live: &Live<'_>| !is_repair(live) && !Label::of(live).is_some_and(Label::is_marker);
+        for live in events.filter(is_edit) {
+            let Some(place) = Place::of(live) else {
+                continue;
+            };
+            ancestors.first_failing(&place, &mut |entry, shape| {
+                let container = || Place::in_entry(entry, shape);
+                // A container whose creation was undone waits for edits that show it again.
+                let is_kept = self.names_container(entry, shape) || self.is_undone(entry, shape);
+                if !is_kept && places.last() != Some(&container()) {
+                    places.push(container());
+                }
+                is_kept
+            });
+        }
+        places
+    }
+
+    /// The same for the edits that a replica with this version lacks.
+    pub(crate) fn places_hiding_from(&self, version: &VersionVector) -> Vec<Place> {
+        if version.is_empty() {
+            return self.places_hiding(&mut self.contents(&Path::root()));
+        }
+        self.places_hiding(&mut self.store.events_since(version).live.iter().map(Live::from))
+    }
+
+    /// Returns the tombstones of the deletions that have removed a container, or one around it.
+    pub(crate) fn deletions_of(&self, place: &Place) -> Vec<&Tombstone> {
+        let register = register_path(parent(place.path.as_ref(), 1));
+        let tombstones = self.store.tombstones();
+        tombstones
+            .filter(|it| it.at != SWEEP_TIME && register.is_under(&it.path))
+            .collect()
+    }
+
+    /// Deletes the edits in these deleted containers. Unlike [`sweep`](Self::sweep), it changes nothing else.
+    pub(crate) fn sweep_hidden(&mut self, places: &[Place]) -> Result<(), DocError> {
+        for place in places {
+            let entry = parent(place.path.as_ref(), 1).to_path();
+            // The entry's own markers lie among the rows of a counter.
+            let is_hidden = |live: Live<'_>| {
+                place.owns(live)
+                    && !(place.shape == Shape::Counter
+                        && Label::of(live).is_some_and(Label::is_marker))
+            };
+            self.untracked(|doc| doc.record(SWEEP_TIME, &entry, None, &is_hidden))?;
+        }
+        Ok(())
     }
 
     /// The outermost containers that have events, but that their entries no longer name.

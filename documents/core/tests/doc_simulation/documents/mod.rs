@@ -120,6 +120,11 @@ fn a_server_that_has_pruned_removes_no_stored_event_under_a_reused_id() {
 }
 
 #[test]
+fn an_undo_of_several_steps_can_restore_marks_after_it_has_written_one() {
+    one_server(499, None).0.unwrap();
+}
+
+#[test]
 fn two_sessions_with_one_id_can_make_the_same_event() {
     many_servers(2_897, None).0.unwrap();
 }

@@ -15,6 +15,7 @@ use super::marks::model::Model;
 use super::mirror;
 use super::network::{ALL, CHUNK, LAST_CHUNK};
 use super::oracle::{Call, Oracle, Property, Verdict, Witness};
+use super::peers::Wire;
 use super::users::Users;
 
 pub(super) struct Session {
@@ -294,6 +295,9 @@ impl Session {
             check_encoding(doc, self.random.index(3), oracle)?;
             check_saving(&self.doc, oracle)?;
         }
+        if is_final {
+            check_new_reader(&self.doc, oracle)?;
+        }
         if is_final || self.random.chance(300) {
             self.doc.check_invariants();
         }
@@ -346,6 +350,21 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
             reloaded.to_json().text
         )
     })
+}
+
+/// Serves a copy of a document to an empty client, which must get its contents and none of its hidden edits.
+fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
+    let mut server = SyncedDoc::load(&synced.encode(), 1).expect("its own bytes");
+    let mut reader = SyncedDoc::new(2);
+    let wire = Wire::to_server(&mut reader, &mut server);
+    wire.run(&mut reader, &mut server).expect("valid messages");
+    // A top-level container is listed while it has hidden edits.
+    let [shown, expected] =
+        [&reader, synced].map(|it| mirror::normalized(&mirror::parse(&it.doc().to_json())));
+    Property::Convergence.require(shown == expected, || {
+        "a new reader has other contents".into()
+    })?;
+    oracle.check_new_reader(reader.doc())
 }
 
 /// Checks that a saved document has the same contents.

@@ -14,6 +14,7 @@ mod counter_recovery;
 mod counter_restores;
 mod counters;
 mod exact_events;
+mod hidden_edits;
 mod histories;
 mod link_limits;
 mod links;

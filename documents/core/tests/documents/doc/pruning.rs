@@ -255,6 +255,13 @@ fn check(seed: u64) {
         assert_eq!(pruned.shown(), kept.shown(), "seed {seed}, step {time}");
     }
 
+    // The last sync with the reader may sweep hidden edits, which is an edit too.
+    for run in [&mut kept, &mut pruned] {
+        (1..WRITERS).for_each(|from| run.pull(0, from));
+        run.pull(WRITERS, 0);
+        run.collect_updates();
+    }
+
     // This replica receives the same edits in another order.
     let mut observer = SyncedDoc::new(!seed);
     while !kept.updates.is_empty() {
@@ -266,7 +273,6 @@ fn check(seed: u64) {
     observer.check_invariants();
     let expected = vec![shown(&observer); REPLICAS];
     for mut run in [kept, pruned] {
-        (1..WRITERS).for_each(|from| run.pull(0, from));
         (1..REPLICAS).for_each(|to| run.pull(to, 0));
         assert_eq!(run.shown(), expected, "seed {seed}");
         run.sessions

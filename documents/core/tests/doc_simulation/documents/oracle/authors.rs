@@ -111,7 +111,10 @@ impl Ledger {
         self.check_additions(edit, after, added)
     }
 
-    /// Undo removes only what its session wrote, and restores only what its session removed.
+    /// Undo removes only what its session wrote, and restores only what its session removed, or a sweep.
+    ///
+    /// It may also write and collect marks of an attribute that its session has changed in that text. The model in
+    /// `documents/doc/marks/undo.rs` checks their effect on each character.
     pub(super) fn check_undo(
         &mut self,
         before: &View,
@@ -127,6 +130,7 @@ impl Ledger {
             let change = &self.changes[change];
             change.session == session && matches!(change.kind, Kind::Edit | Kind::Undo)
         };
+        let is_sweep = |change: ChangeId| self.changes[change].kind == Kind::Other;
         // The copies of a write that have its time.
         let copies = |id: WriteId| {
             let all = self.copies[self.records[id].original]
@@ -134,6 +138,18 @@ impl Ledger {
                 .map(|&copy| &self.records[copy]);
             let time = self.write(id).time;
             all.filter(move |copy| copy.write.time == time)
+        };
+        let is_reformatted = |id: WriteId| {
+            let write = self.write(id);
+            let is_earlier_own = |change: ChangeId| change != own && is_own(change);
+            let is_touched = |&other: &WriteId| {
+                let record = &self.records[other];
+                let mut removals = record.removed_by.iter();
+                record.write.attribute().0 == write.attribute().0
+                    && (is_earlier_own(record.change)
+                        || removals.any(|&it| is_earlier_own(it) || is_sweep(it)))
+            };
+            write.content == Content::Mark && self.marks[&write.owner].iter().any(is_touched)
         };
         // Whether this change repeats the session's deletion of the container in an entry.
         let is_deleted_again = |entry| {
@@ -176,14 +192,19 @@ impl Ledger {
             } else {
                 copies(id).any(|copy| is_own(copy.change))
                     || self.records[id].repeated_by.iter().copied().any(is_own)
+                    || is_reformatted(id)
             };
             Property::OwnUndo.require(is_right, || {
                 format!("change {own} undid {:?}", self.write(id))
             })?;
         }
         for &id in &self.changes[own].added {
-            let was_removed = copies(id).any(|copy| copy.removed_by.iter().copied().any(is_own));
-            Property::OwnUndo.require(was_removed || self.write(id).is_marker(), || {
+            let was_removed =
+                copies(id).any(|copy| copy.removed_by.iter().any(|&it| is_own(it) || is_sweep(it)));
+            let is_new = self.copies[self.records[id].original][0] == id;
+            let is_right =
+                was_removed || self.write(id).is_marker() || is_new && is_reformatted(id);
+            Property::OwnUndo.require(is_right, || {
                 format!("change {own} restored {:?}", self.write(id))
             })?;
         }

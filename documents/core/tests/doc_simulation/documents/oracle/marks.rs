@@ -69,12 +69,7 @@ impl Ledger {
                     start -= 1;
                 }
                 let units = doc.mark_range(&edit.target, write.dot).expect("it is held");
-                let index = |units| {
-                    (0..=model.0.len())
-                        .find(|&end| model.units(0..end) >= units)
-                        .unwrap()
-                };
-                let covered = index(units.start)..index(units.end);
+                let covered = index_at(&model, units.start)..index_at(&model, units.end);
                 if may_flatten {
                     has_flattened |= covered != range;
                     (start, range) = (covered.start, covered.clone());
@@ -91,6 +86,39 @@ impl Ledger {
             self.intents.insert(self.records[id].original, intent);
         }
         Ok(has_flattened)
+    }
+
+    /// Records the marks that an undo has written for the first time. Returns whether there are any.
+    pub(super) fn enter_corrections(&mut self, doc: &Doc, after: &View, own: ChangeId) -> bool {
+        let mut has_any = false;
+        for &id in &self.changes[own].added {
+            let (write, original) = (self.write(id), self.records[id].original);
+            if write.content != Content::Mark || self.intents.contains_key(&original) {
+                continue;
+            }
+            let model = Model::of(doc, &text_at(write.owner.as_bytes()));
+            let units = doc.mark_range(&write.owner, write.dot).expect("it is held");
+            let covered = index_at(&model, units.start)..index_at(&model, units.end);
+            // An undo of several steps can restore further marks afterwards.
+            let is_earlier = |other: WriteId| {
+                self.records[other].change != own || self.write(other).dot < write.dot
+            };
+            let kept = self.marks[&write.owner]
+                .iter()
+                .filter(|&&other| is_earlier(other) && after.holds(other));
+            let intent = Intent {
+                parts: [
+                    0..covered.start,
+                    covered.clone(),
+                    covered.end..model.0.len(),
+                ]
+                .map(|part| model.string(part)),
+                overwrites: kept.map(|&other| self.records[other].original).collect(),
+            };
+            self.intents.insert(original, intent);
+            has_any = true;
+        }
+        has_any
     }
 
     fn intent(&self, id: WriteId) -> &Intent {
@@ -199,6 +227,13 @@ impl Oracle {
         }
         Ok(())
     }
+}
+
+/// The number of characters in so many UTF-16 code units.
+fn index_at(model: &Model, units: usize) -> usize {
+    (0..=model.0.len())
+        .find(|&end| model.units(0..end) >= units)
+        .unwrap()
 }
 
 fn text_at(path: &[u8]) -> Place {

@@ -9,6 +9,7 @@ mod authors;
 mod contents;
 mod counters;
 mod durability;
+mod hidden;
 mod ledger;
 mod marks;
 mod merges;
@@ -52,7 +53,8 @@ pub(super) enum Property {
     Liveness,
     /// Only the edits of a read-only client are declined, and none of them is stored.
     Access,
-    /// After an erasure, no deleted key, value or text is in a store or is sent to a new client.
+    /// After an erasure, no deleted key, value or text is in a store or is sent to a new client. No new client
+    /// is sent a hidden edit.
     Erasure,
     /// No assertion fails.
     Invariants,
@@ -72,7 +74,7 @@ pub(super) enum Call<'a> {
     Edit(&'a Edit),
     UndoOrRedo,
     Reconcile,
-    /// Any other call. It may merge, but makes no event.
+    /// Any other call. It may merge, and sweep hidden edits.
     Other,
 }
 
@@ -160,10 +162,20 @@ impl Oracle {
                     self.reached.insert("marks flattened");
                 }
             }
-            Call::UndoOrRedo => ledger.check_undo(before, &after, own)?,
+            Call::UndoOrRedo => {
+                ledger.check_undo(before, &after, own)?;
+                if let Some(own) = own
+                    && ledger.enter_corrections(doc, &after, own)
+                {
+                    self.reached.insert("formatting corrected by undo");
+                }
+            }
             Call::Reconcile => ledger.check_reconciliation(before, &after)?,
             Call::Other => {
-                Property::Intention.require(own.is_none(), || "a merge made an event".into())?;
+                if let Some(own) = own {
+                    ledger.enter_sweep(before, &after, own)?;
+                    self.reached.insert("hidden edits swept");
+                }
             }
         }
         ledger

@@ -6,6 +6,7 @@ mod interrupted;
 mod lines;
 mod malformed;
 pub(super) mod model;
+mod undo;
 
 use quorate::codec::{hash, hash_with_seed};
 use quorate::crdt::doc::FormattedOp;

@@ -14,6 +14,7 @@ mod history;
 mod index;
 mod lines;
 mod mark;
+pub(in crate::doc) mod undo;
 mod view;
 mod write;
 

@@ -77,7 +77,7 @@ impl<'a> View<'a> {
     }
 
     /// Divides a range wherever a mark starts or ends. Only `is_complete` keeps the marks that cancel each other.
-    fn divide(self, range: &Range<usize>, is_complete: bool) -> Vec<Segment> {
+    pub(super) fn divide(self, range: &Range<usize>, is_complete: bool) -> Vec<Segment> {
         let mut segments = Vec::new();
         if range.is_empty() {
             return segments;
@@ -228,6 +228,28 @@ impl Segment {
             attributes.set(&mark.name, &mark.value);
         }
         attributes
+    }
+
+    /// Whether a mark or a copy of it covers these characters, even if it is overwritten.
+    pub(super) fn is_covered_by(&self, mark: &Mark) -> bool {
+        let mut covering = self.counting.iter().chain(&self.overwritten);
+        covering.any(|other| other.id == mark.id)
+    }
+
+    /// The same characters with only some of the counting marks.
+    pub(super) fn filtered(&self, keeps: &dyn Fn(&Mark) -> bool) -> Self {
+        let mut counting = self.counting.clone();
+        counting.retain(|mark| keeps(mark));
+        Self {
+            range: self.range.clone(),
+            counting,
+            overwritten: Vec::new(),
+        }
+    }
+
+    /// Whether no mark counts here.
+    pub(super) fn is_bare(&self) -> bool {
+        self.counting.is_empty()
     }
 
     /// Whether an attribute belongs to this line end or embed alone.

@@ -180,7 +180,7 @@ impl Formatter<'_> {
     }
 
     /// Gives a range a value. Returns the ID of the new mark, unless it needs none.
-    fn set(
+    pub(super) fn set(
         &mut self,
         range: &Range<usize>,
         name: &str,

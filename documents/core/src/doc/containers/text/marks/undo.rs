@@ -1,0 +1,275 @@
+//! Undo of formatting, character by character.
+//!
+//! Undo removes the marks that a step added, and stores those again that it removed. That is exact until another user
+//! formats the same text: their marks do not overwrite one that returns, and their edits may have collected one that the
+//! step had covered. So undo then compares each character with what it should show, and writes marks where they differ.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use quorate_base::Micros;
+use quorate_crdt::internal::path::ByPath;
+use quorate_crdt::text::Parts;
+use quorate_crdt::{Path, ReplicaId};
+
+use super::index::MarkIndex;
+use super::key_of;
+use super::mark::Mark;
+use super::view::Segment;
+use crate::doc::containers::text::text_diff::TextDiff;
+use crate::doc::notes::Note;
+use crate::doc::{Cursor, Doc, DocError, Place};
+
+/// The marks that overlapped those of a step when it ended, under their text and name.
+#[derive(Clone, Debug, Default)]
+pub(in crate::doc) struct SurroundingMarks(ByPath<MarkIndex>);
+
+/// The reversal of what one step did to one attribute of a text.
+pub(in crate::doc) struct Reversal {
+    text: Path,
+    /// The step's marks with the first start and the last end.
+    first: Arc<Mark>,
+    last: Arc<Mark>,
+    added: Vec<Arc<Mark>>,
+    /// The marks before the step, after it, and when the undo began.
+    before: MarkIndex,
+    after: MarkIndex,
+    current: MarkIndex,
+}
+
+/// Characters that show a wrong value, and the mark whose value they should show.
+struct Correction {
+    range: Range<usize>,
+    like: Option<Arc<Mark>>,
+}
+
+impl Doc {
+    /// Call this at the end of a step, with its notes of one text.
+    pub(in crate::doc) fn list_surrounding_marks(
+        &self,
+        notes: &[Note],
+        surrounding: &mut SurroundingMarks,
+    ) {
+        let text = &notes[0].event.path;
+        for (mark, _) in marks_of(notes) {
+            let index = surrounding
+                .0
+                .get_or_insert(key_of(text, &mark.name).as_ref());
+            for other in &self.marks.of(text).overlapping(&mark.start, &mark.end) {
+                if other.name == mark.name {
+                    index.insert(other);
+                }
+            }
+        }
+    }
+
+    /// Call this before undo changes anything, with the step's notes of one text.
+    pub(in crate::doc) fn begin_reversals(
+        &mut self,
+        notes: &[Note],
+        surrounding: &SurroundingMarks,
+    ) -> Vec<Reversal> {
+        let (text, mut reversals) = (&notes[0].event.path, Vec::new());
+        let mut by_name = ByPath::<Option<usize>>::default();
+        for (mark, is_added) in marks_of(notes) {
+            let key = key_of(text, &mark.name);
+            let index = *by_name.get_or_insert(key.as_ref()).get_or_insert_with(|| {
+                let after = surrounding.0.get(&key).unwrap_or(MarkIndex::EMPTY);
+                reversals.push(Reversal::new(text, &mark, after));
+                reversals.len() - 1
+            });
+            reversals[index].include(mark, is_added);
+        }
+        for reversal in &mut reversals {
+            self.marks.index_by_name();
+            let named = self.marks.named(&key_of(text, &reversal.first.name));
+            let (start, end) = reversal.bounds();
+            for mark in &named.overlapping(start, end) {
+                reversal.current.insert(mark);
+            }
+        }
+        reversals
+    }
+
+    /// Call this after undo has reverted the characters and the marks of the same notes.
+    pub(in crate::doc) fn finish_reversals(
+        &mut self,
+        now: Micros,
+        notes: &[Note],
+        reversals: Vec<Reversal>,
+    ) -> Result<(), DocError> {
+        let text = &notes[0].event.path;
+        // Undo restores nothing in a deleted container.
+        if reversals.is_empty()
+            || !Place::around(text.as_ref()).is_some_and(|it| self.can_show(&it))
+        {
+            return Ok(());
+        }
+        let (characters, mut restored) = (self.store.texts.visible(text), Vec::new());
+        for (run, bytes) in TextDiff::of(&mut notes.iter()).removed.iter() {
+            let mut parts = Parts::of(run, bytes);
+            while let Some(part) = parts.next_in(characters) {
+                if let Some(present) = &part.present {
+                    let start = characters.index(part.gap);
+                    restored.push(start..start + present.run.len());
+                }
+            }
+        }
+        for reversal in reversals {
+            self.correct(now, reversal, &restored)?;
+        }
+        Ok(())
+    }
+
+    fn correct(
+        &mut self,
+        now: Micros,
+        mut reversal: Reversal,
+        restored: &[Range<usize>],
+    ) -> Result<(), DocError> {
+        // A block that stays for another user's text has kept its attributes on purpose.
+        for mark in &reversal.added {
+            if self.has_mark(&reversal.text, mark.id) {
+                reversal.before.insert(mark);
+            }
+        }
+        let name = &reversal.first.name;
+        for Correction { range, like } in self.corrections(&reversal, restored) {
+            let mut formatter = self.formatter(now, &reversal.text);
+            match &like {
+                Some(mark) if mark.is_isolated => {
+                    for index in range {
+                        formatter.set(&(index..index + 1), name, &mark.value, true)?;
+                    }
+                }
+                _ => drop(formatter.set(&range, name, value_of(like.as_ref()), false)?),
+            }
+        }
+        Ok(())
+    }
+
+    /// `restored` has the characters that undo has brought back, in order.
+    fn corrections(&self, reversal: &Reversal, restored: &[Range<usize>]) -> Vec<Correction> {
+        let view = self.view(&reversal.text);
+        let (start, end) = reversal.bounds();
+        let range = start.index(view.characters)..end.index(view.characters);
+        let reverted = self
+            .marks
+            .named(&key_of(&reversal.text, &reversal.first.name));
+        let lists = [
+            &reversal.before,
+            &reversal.after,
+            &reversal.current,
+            reverted,
+        ]
+        .map(|marks| view.with(marks).divide(&range, true));
+        let mut rests = lists.each_ref().map(Vec::as_slice);
+        let (mut corrections, mut start) = (Vec::<Correction>::new(), range.start);
+        while let [Some(before), Some(after), Some(current), Some(reverted)] =
+            rests.map(<[Segment]>::first)
+        {
+            let ends = [before, after, current, reverted].map(|segment| segment.range.end);
+            // Restored characters showed nothing that another user could have changed, so their marks alone decide.
+            let next = restored.get(restored.partition_point(|it| it.end <= start));
+            let is_restored = next.is_some_and(|it| it.start <= start);
+            let edge = next.map_or(range.end, |it| if is_restored { it.end } else { it.start });
+            let end = ends.into_iter().fold(edge, usize::min);
+            let like = reversal.wanted([before, after, current], self.store.replica());
+            if !is_restored && value_of(like.as_ref()) != value_of(reverted.shown().first()) {
+                match corrections.last_mut() {
+                    Some(last) if last.is_continued_by(start, like.as_ref()) => {
+                        last.range.end = end;
+                    }
+                    _ => corrections.push(Correction {
+                        range: start..end,
+                        like,
+                    }),
+                }
+            }
+            for rest in &mut rests {
+                *rest = &rest[usize::from(rest[0].range.end == end)..];
+            }
+            start = end;
+        }
+        corrections
+    }
+}
+
+impl Reversal {
+    fn new(text: &Path, mark: &Arc<Mark>, after: &MarkIndex) -> Self {
+        Self {
+            text: text.clone(),
+            first: Arc::clone(mark),
+            last: Arc::clone(mark),
+            added: Vec::new(),
+            before: after.clone(),
+            after: after.clone(),
+            current: MarkIndex::default(),
+        }
+    }
+
+    fn include(&mut self, mark: Arc<Mark>, is_added: bool) {
+        if mark.start.precedes(&self.first.start) {
+            self.first = Arc::clone(&mark);
+        }
+        if self.last.end.precedes(&mark.end) {
+            self.last = Arc::clone(&mark);
+        }
+        if is_added {
+            self.before.remove(&mark);
+            self.added.push(mark);
+        } else {
+            self.before.insert(&mark);
+        }
+    }
+
+    fn bounds(&self) -> (&Cursor, &Cursor) {
+        (&self.first.start, &self.last.end)
+    }
+
+    /// The mark whose value a character should show after the undo.
+    fn wanted(&self, [before, after, current]: [&Segment; 3], own: ReplicaId) -> Option<Arc<Mark>> {
+        let shown = current.shown().pop();
+        // The character has been formatted again, so its value is not the step's to change.
+        if value_of(shown.as_ref()) != value_of(after.shown().first()) {
+            return shown;
+        }
+        // Another user may have set the same value, or one that lost to the step's. As in a map, that edit stays.
+        let others =
+            current.filtered(&|mark| mark.dot.replica != own && !after.is_covered_by(mark));
+        if others.is_bare() {
+            return before.shown().pop();
+        }
+        let is_of_step = after.shown().iter().any(|mark| !before.is_covered_by(mark));
+        if is_of_step {
+            others.shown().pop()
+        } else {
+            shown
+        }
+    }
+}
+
+impl Correction {
+    fn is_continued_by(&self, start: usize, like: Option<&Arc<Mark>>) -> bool {
+        let is_isolated = |mark: Option<&Arc<Mark>>| mark.is_some_and(|mark| mark.is_isolated);
+        self.range.end == start
+            && value_of(self.like.as_ref()) == value_of(like)
+            && is_isolated(self.like.as_ref()) == is_isolated(like)
+    }
+}
+
+fn value_of(mark: Option<&Arc<Mark>>) -> &str {
+    mark.map_or(super::attributes::NULL, |mark| &mark.value)
+}
+
+/// The marks among the notes of one text, each with whether it was added.
+fn marks_of(notes: &[Note]) -> impl Iterator<Item = (Arc<Mark>, bool)> {
+    let marks = notes.iter().filter(|note| note.is_mark());
+    marks.filter_map(|note| {
+        Some((
+            Mark::decode(&note.event.path, (&note.event).into())?,
+            note.is_added,
+        ))
+    })
+}

@@ -1,0 +1,253 @@
+//! An edit in a deleted record reaches no new reader, and the deleter's undo still shows it.
+
+use quorate::crdt::sync::{HistoryId, HistoryOptions, LinkOptions, Origin, Role, SyncedDoc};
+use quorate_testing::sweep;
+
+use super::marks::deltas;
+use super::marks::model::attribute;
+use super::peers::{Steps, Wire, at, shown, sync};
+use super::{test, *};
+
+const SECRET: &str = "~secret~";
+
+fn record() -> Place {
+    within(&place("map", Shape::Map), SECRET, Shape::Map)
+}
+
+/// Makes a random edit in the record. Edits meet under a few keys, in containers of every kind.
+fn edit_record(doc: &mut SyncedDoc, time: u64, random: &mut Random) {
+    let [list, text, set, votes, inner] = [
+        ("list", Shape::List),
+        ("text", Shape::Text),
+        ("set", Shape::Set),
+        ("votes", Shape::Counter),
+        ("inner", Shape::Map),
+    ]
+    .map(|(key, shape)| within(&record(), key, shape));
+    let json = format!("\"{SECRET}{time}\"");
+    let (key, value) = (Key::Name(["a", "b"][random.index(2)]), Held::Json(&json));
+    doc.step(time, |doc, now| {
+        let length = doc.len(&text);
+        let index = random.index(length + 1);
+        match random.below(10) {
+            0 => doc.put(now, &record(), key, value),
+            1 => doc.put(now, &inner, key, value),
+            2 => doc.remove(now, &record(), key).map(drop),
+            3 => doc.insert(now, &list, 0, value).map(drop),
+            4 => doc.add(now, &set, &json),
+            5 => doc.increment(now, &votes, 3),
+            6 => doc.delete_text(now, &text, index, (length - index).min(3)),
+            7 if index < length => {
+                doc.format_text(now, &text, index, length - index, &attribute("link", &json))
+            }
+            _ => doc.insert_text(now, &text, index, SECRET),
+        }
+    });
+}
+
+fn has_secret(doc: &SyncedDoc) -> bool {
+    String::from_utf8_lossy(&doc.doc().encode()).contains(SECRET)
+}
+
+struct Client {
+    doc: SyncedDoc,
+    wire: Wire,
+}
+
+impl Client {
+    fn join(mut doc: SyncedDoc, server: &mut SyncedDoc) -> Self {
+        let wire = Wire::to_server(&mut doc, server);
+        let mut client = Self { doc, wire };
+        client.run(server);
+        client
+    }
+
+    fn run(&mut self, server: &mut SyncedDoc) {
+        self.wire.run(&mut self.doc, server).unwrap();
+        self.doc.check_invariants();
+        assert_eq!(self.doc.doc().context(), server.doc().context());
+    }
+
+    fn leave(mut self, server: &mut SyncedDoc) -> SyncedDoc {
+        self.doc.disconnect(self.wire.left);
+        server.disconnect(self.wire.right);
+        self.doc
+    }
+}
+
+/// A server at which a client has deleted the record, and a replica that has edited it while offline.
+struct Scene {
+    server: SyncedDoc,
+    deleter: Client,
+    history: HistoryId,
+    offline: SyncedDoc,
+}
+
+impl Scene {
+    fn new(seed: u64) -> Self {
+        let random = &mut Random::new(seed);
+        let [mut server, mut deleter, mut offline] = [1, 2, 3].map(SyncedDoc::new);
+        // Above a kilobyte, a reader that has data gets a partial state instead of a full one.
+        deleter.set(
+            1,
+            "kept",
+            &format!("\"{}\"", "x".repeat(random.index(2_000))),
+        );
+        deleter.set_in(1, SECRET, "role", "1");
+        (2..random.below(12)).for_each(|time| edit_record(&mut deleter, time, random));
+        sync(&mut deleter, &mut offline);
+        let history = deleter.keep_history(HistoryOptions::default());
+        let mut deleter = Client::join(deleter, &mut server);
+        offline.set_in(20, SECRET, "role", "2");
+        (21..21 + random.below(12)).for_each(|time| edit_record(&mut offline, time, random));
+        if random.chance(500) {
+            deleter.doc.delete(40, SECRET);
+        } else {
+            deleter
+                .doc
+                .step(40, |doc, now| doc.clear(now, &place("map", Shape::Map)));
+        }
+        deleter.run(&mut server);
+        Self {
+            server,
+            deleter,
+            history,
+            offline,
+        }
+    }
+}
+
+/// Checks that undo, redo and undo give what they give if no server takes part.
+fn check_undo(seed: u64, mut deleter: Client, server: &mut SyncedDoc) {
+    let Scene {
+        deleter: Client { doc: mut twin, .. },
+        mut offline,
+        history,
+        ..
+    } = Scene::new(seed);
+    sync(&mut twin, &mut offline);
+    for revert in [SyncedDoc::undo, SyncedDoc::redo, SyncedDoc::undo] {
+        for doc in [&mut twin, &mut deleter.doc] {
+            assert_eq!(revert(doc, at(50), history, Origin::NONE), Ok(true));
+        }
+        deleter.run(server);
+        assert_eq!(shown(server), shown(&twin));
+        assert_eq!(deltas(server.doc()), deltas(twin.doc()));
+    }
+    assert_eq!(shown(server)["map"][SECRET]["role"], 2);
+}
+
+#[test]
+fn a_reader_that_joins_after_the_upload_gets_nothing_and_the_deleter_keeps_all() {
+    sweep(600, |seed| {
+        let Scene {
+            mut server,
+            mut deleter,
+            offline,
+            ..
+        } = Scene::new(seed);
+        Client::join(offline, &mut server);
+        deleter.run(&mut server);
+        assert!(has_secret(&server), "nobody has asked yet");
+        for reader in [4, 5] {
+            assert!(!has_secret(
+                &Client::join(SyncedDoc::new(reader), &mut server).doc
+            ));
+        }
+        deleter.run(&mut server);
+        check_undo(seed, deleter, &mut server);
+    });
+}
+
+#[test]
+fn a_reader_that_joined_after_the_deletion_gets_nothing_of_a_later_upload() {
+    sweep(600, |seed| {
+        let Scene {
+            mut server,
+            mut deleter,
+            offline,
+            ..
+        } = Scene::new(seed);
+        let mut reader = Client::join(SyncedDoc::new(4), &mut server);
+        if seed % 2 == 0 {
+            Client::join(offline, &mut server);
+            reader.run(&mut server);
+        } else {
+            let away = reader.leave(&mut server);
+            Client::join(offline, &mut server);
+            reader = Client::join(away, &mut server);
+        }
+        assert!(!has_secret(&reader.doc));
+        deleter.run(&mut server);
+        check_undo(seed, deleter, &mut server);
+    });
+}
+
+#[test]
+fn a_deleter_that_reconnects_gets_the_edits_for_its_undo() {
+    sweep(100, |seed| {
+        let Scene {
+            mut server,
+            deleter,
+            offline,
+            ..
+        } = Scene::new(seed);
+        let away = deleter.leave(&mut server);
+        Client::join(offline, &mut server).leave(&mut server);
+        let deleter = Client::join(away, &mut server);
+        check_undo(seed, deleter, &mut server);
+    });
+}
+
+#[test]
+fn a_new_peer_gets_nothing() {
+    let Scene {
+        deleter,
+        mut offline,
+        history,
+        ..
+    } = Scene::new(1);
+    let (mut deleter, mut reader) = (deleter.doc, SyncedDoc::new(4));
+    sync(&mut deleter, &mut offline);
+    let wire = Wire::new(&mut reader, &mut deleter, [LinkOptions::new(Role::Peer); 2]);
+    wire.run(&mut reader, &mut deleter).unwrap();
+    assert_eq!(shown(&reader), shown(&deleter));
+    assert!(!has_secret(&reader));
+    deleter.undo(at(50), history, Origin::NONE).unwrap();
+    assert_eq!(shown(&deleter)["map"][SECRET]["role"], 2);
+}
+
+#[test]
+fn undo_does_not_bring_back_what_a_program_has_swept() {
+    let Scene {
+        mut server,
+        mut deleter,
+        offline,
+        history,
+    } = Scene::new(2);
+    Client::join(offline, &mut server);
+    deleter.run(&mut server);
+    server.step(45, Doc::sweep);
+    deleter.run(&mut server);
+    deleter.doc.undo(at(50), history, Origin::NONE).unwrap();
+    assert_eq!(shown(&deleter.doc)["map"][SECRET]["role"], 1);
+}
+
+#[test]
+fn a_new_reader_leaves_an_undone_container_open_for_offline_edits() {
+    let [mut server, mut creator, mut offline] = [1, 2, 3].map(SyncedDoc::new);
+    let history = creator.keep_history(HistoryOptions::default());
+    let inner = within(&record(), "inner", Shape::Map);
+    creator.step(1, |doc, now| {
+        doc.put(now, &inner, Key::Name("a"), Held::Json("1"))
+    });
+    sync(&mut creator, &mut offline);
+    offline.step(2, |doc, now| {
+        doc.put(now, &inner, Key::Name("b"), Held::Json("2"))
+    });
+    creator.undo(at(3), history, Origin::NONE).unwrap();
+    for doc in [creator, SyncedDoc::new(4), offline] {
+        Client::join(doc, &mut server);
+    }
+    assert_eq!(json_at(server.doc(), &inner), serde_json::json!({ "b": 2 }));
+}
