@@ -34,12 +34,16 @@ const MOST_EARLY = 8;
 const LONGEST_TEXT = 512 << 10;
 /** The kinds of message whose replies wait for the store: a sync request, a full state request and a probe. */
 const QUESTIONS = [1, 4, 9];
+const FOREIGN_ORIGIN = "the token is wrong, and this page's cookie does not count: list its origin in the server's origins";
+
+/** @typedef {{ name: string, prefix?: string }} Route */
 
 export class Client {
   #socket;
   /** The name of the document, quoted for messages. */
   #name;
   #prefix;
+  #find;
   #context;
   #permit;
   /** Complete once the token is accepted. @type {Partial<ClientInfo> & { id: string, name: string }} */
@@ -69,21 +73,23 @@ export class Client {
 
   /**
    * @param {import("./socket.js").Transport} socket
-   * @param {{ name: string, prefix?: string, address?: string, headers: Headers }} request
+   * @param {Route & { find?: () => Promise<Route>, address?: string, headers: Headers, isForeign?: boolean }} request
+   *   `find` returns the route of the stored document, if that can differ.
    * @param {Context} context
    */
-  constructor(socket, { name, prefix, address, headers }, context) {
+  constructor(socket, { name, prefix, find, address, headers, isForeign }, context) {
     const { authorizer, warn } = context;
     this.#socket = socket;
     this.#name = JSON.stringify(name);
     this.#prefix = prefix;
+    this.#find = find;
     this.#context = context;
     this.#info = { id: randomUUID(), name, address };
     this.#permit = new Permit({
-      authorize: (token) => authorizer.check({ token, name, headers }),
+      authorize: (token) => authorizer.check({ token, name: this.#info.name, headers }),
       askForToken: () => socket.sendText(RENEW),
       renewed: () => this.#setOwner(),
-      refuse: (code, reason) => this.#refuse(code, reason),
+      refuse: (code, reason) => this.#refuse(code, isForeign && code === REFUSED ? FOREIGN_ORIGIN : reason),
       failed: (problem) => {
         const advice = "The client will retry. To refuse it permanently, deny access instead of throwing.";
         warn(`options.${authorizer.option} threw for ${this.#name}: ${problem}. ${advice}`);
@@ -171,7 +177,9 @@ export class Client {
 
   /** @param {string} token */
   async #admit(token) {
-    const grant = await this.#permit.open(token);
+    // `authorize` must decide about the document that is served, so the search comes first.
+    if (this.#find) await this.#find().then((route) => this.#follow(route), (error) => this.#refuse(...closeForStorage(error)));
+    const grant = !this.#isRefused && (await this.#permit.open(token));
     if (!grant) return;
     const access = grant.access === "write" ? "write" : "read";
     this.#info = Object.freeze({ ...this.#info, user: grant.user, access });
@@ -188,6 +196,13 @@ export class Client {
     // The edits of a client that has closed its socket in the meantime still count.
     if (!this.#isRefused) this.#guard(() => this.#start(lease));
     if (this.#isRefused || this.#isGone) await this.#leave();
+  }
+
+  /** @param {Route} route */
+  #follow({ name, prefix }) {
+    this.#name = JSON.stringify(name);
+    this.#prefix = prefix;
+    this.#info.name = name;
   }
 
   /**

@@ -10,6 +10,7 @@ import { DirectoryLog, loadJournal } from "../sync/directory-log.js";
 import { messageOf, storageAdvice } from "../sync/failures.js";
 import { Writer } from "../sync/writer.js";
 import { adoptRecord, deleteStored } from "./deletion-records.js";
+import { StoredBasePath } from "./directory-base-path.js";
 import { settle, statusOf, writeRecords } from "./directory-deletions.js";
 import { NAME_FILE, directoryOf, exists, ifMissing, nameOf } from "./directory-names.js";
 import { DirectoryQueues } from "./directory-queue.js";
@@ -33,8 +34,10 @@ export function directoryStorage(dir, warn) {
   const contested = new Set();
   const hasJournal = (/** @type {string} */ path) => exists(path, JOURNAL);
   const queues = new DirectoryQueues({ root, merge, list: (prefix) => namesIn(root, prefix, hasJournal, () => {}) });
+  const basePath = new StoredBasePath(root);
   return {
     queues,
+    basePath,
     async open(name, doc, { fill, onError }) {
       const path = await directoryOf(root, name);
       const directory = await Directory.open(path).catch((error) => {
@@ -42,6 +45,7 @@ export function directoryStorage(dir, warn) {
         throw error;
       });
       contested.delete(path);
+      await basePath.save();
       const status = await prepare(directory, name, fill).catch(async (error) => {
         await directory.close();
         throw error;
@@ -57,6 +61,11 @@ export function directoryStorage(dir, warn) {
     async read(name, doc) {
       const path = await directoryOf(root, name);
       return (await readInto(doc, path)) ? { prefix: await readPrefix(path) } : undefined;
+    },
+    async find(name) {
+      const path = await directoryOf(root, name);
+      const { exists: isStored, deletions } = await statusOf(path);
+      return isStored || deletions.length > 0 ? { prefix: await readPrefix(path) } : undefined;
     },
     list: (prefix) => namesIn(root, prefix, hasJournal, warn),
     listDeleted: (prefix) => namesIn(root, prefix, async (path) => (await statusOf(path)).deletions.length > 0, warn),

@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
  * @typedef {object} Handshake
  * @property {string} url
  * @property {import("node:http").IncomingHttpHeaders} headers
+ * @property {boolean} [isForeign] Whether credentials were removed, because another site's page has sent them.
  * @property {string} [address]
  */
 

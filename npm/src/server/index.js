@@ -16,10 +16,12 @@ import { NO_COPY } from "./creation.js";
 import { Endpoints, requireUpgrade } from "./endpoints.js";
 import { Followers } from "./follow/followers.js";
 import { Handshakes } from "./handshakes.js";
+import { locate } from "./locate.js";
 import { createMetrics } from "./metrics.js";
-import { Router, checkName, pathOf } from "./names.js";
+import { DEFAULT_BASE_PATH, Router, checkName, pathOf, prefixOf } from "./names.js";
 import { openStorage } from "./open-storage.js";
 import { checkFollowArguments, checkFollowerName, checkOptions, checkSelector, withDefaults } from "./options.js";
+import { Origins } from "./origins.js";
 import { Rooms } from "./rooms.js";
 import { Seats } from "./seats.js";
 import { SharedSocket } from "./shared-socket.js";
@@ -61,17 +63,30 @@ export async function serveDocuments(options) {
   const storage = await openStorage(options, warn);
   let metrics, ownHttp;
   try {
+    const basePath = await settleBasePath(options, storage);
     if (options.metrics) metrics = await createMetrics(options.metrics);
     if (!options.server && !options.noServer) {
       ownHttp = tls ? createSecureServer(tls) : createPlainServer();
       await once(ownHttp.listen(port, host), "listening");
     }
-    return new DocumentServer(options, { storage, metrics, ownHttp, warn });
+    return new DocumentServer(options, { storage, basePath, metrics, ownHttp, warn });
   } catch (error) {
     metrics?.close();
     await storage.close();
     throw error;
   }
+}
+
+/**
+ * Returns the base path in the options, or else the one with which the storage was last served.
+ *
+ * @param {ServeOptions & { [DEFAULT_BASE_PATH]?: string }} options
+ * @param {import("./storage.js").Storage} storage
+ */
+async function settleBasePath(options, { basePath: stored }) {
+  if (options.basePath === undefined) return (await stored?.read()) ?? options[DEFAULT_BASE_PATH];
+  stored?.record(prefixOf(options.basePath.split("/")));
+  return options.basePath;
 }
 
 class DocumentServer {
@@ -81,6 +96,8 @@ class DocumentServer {
   #followers;
   #endpoints;
   #router;
+  #isBasePathGiven;
+  #origins;
   /** @type {import("./client.js").Context} */
   #context;
   #upgrader;
@@ -102,11 +119,12 @@ class DocumentServer {
    * @param {ServeOptions} options
    * @param {object} parts
    * @param {import("./storage.js").Storage} parts.storage
+   * @param {string} [parts.basePath]
    * @param {import("./metrics.js").Metrics} [parts.metrics]
    * @param {import("node:http").Server} [parts.ownHttp] The HTTP server, if it was created for this server.
    * @param {(text: string) => void} parts.warn
    */
-  constructor(options, { storage, metrics, ownHttp, warn }) {
+  constructor(options, { storage, basePath, metrics, ownHttp, warn }) {
     const { server, onCreate, onEvent } = options;
     const limits = withDefaults(options.limits);
     const rooms = new Rooms(storage, { warn, onCreate, onStored: metrics?.stored });
@@ -122,7 +140,10 @@ class DocumentServer {
     this.#storage = storage;
     this.#followers = new Followers(storage.queues, { warn, onCall: metrics?.called });
     this.#endpoints = new Endpoints(storage, rooms, metrics, warn);
-    this.#router = new Router(options.basePath);
+    this.#router = new Router(basePath);
+    this.#isBasePathGiven = options.basePath !== undefined;
+    // Without `authorize`, nothing reads the headers.
+    this.#origins = options.authorize && new Origins(options.origins ?? [], warn);
     const recordBytes = limits.documentsPerSocket > 1 ? HEADER_BYTES : 0;
     this.#upgrader = new WebSocketServer({
       noServer: true,
@@ -186,7 +207,8 @@ class DocumentServer {
       // Each channel has its own rate limit. That of the socket is their sum, with room for opening them all.
       const rate = isShared ? (messagesPerSecond + OPENING_RECORDS) * documentsPerSocket : messagesPerSecond;
       const wrapped = new Socket(webSocket, socket, rate);
-      const handshake = { url, headers: request.headers, address: request.socket?.remoteAddress };
+      const { headers, isForeign } = this.#origins?.screen(request.headers) ?? { headers: request.headers };
+      const handshake = { url, headers, isForeign, address: request.socket?.remoteAddress };
       const ended = isShared ? this.#share(wrapped, handshake) : this.#welcome(wrapped, handshake, this.#context);
       this.#sockets.add(wrapped);
       webSocket.on("close", () => {
@@ -340,10 +362,11 @@ class DocumentServer {
    * @param {import("./client.js").Context} context
    * @returns {() => void} Forgets the client.
    */
-  #welcome(socket, { url, headers, address }, context) {
+  #welcome(socket, { url, headers, isForeign, address }, context) {
     const route = this.#router.route(url);
     if (!("problem" in route)) {
-      const client = new Client(socket, { ...route, headers, address }, context);
+      const find = this.#isBasePathGiven ? undefined : () => locate(this.#storage, url, route);
+      const client = new Client(socket, { ...route, find, headers, isForeign, address }, context);
       this.#clients.add(client);
       return () => void this.#clients.delete(client);
     }

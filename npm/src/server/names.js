@@ -3,6 +3,11 @@
 import { QuorateError } from "../error.js";
 
 const LONGEST_NAME_BYTES = 1_024;
+/** The most segments of a base path that `splitsOf` tries. Each costs a look at the storage. */
+const LONGEST_BASE = 4;
+
+/** The option by which `quorate-server` sets the base path for a storage that has recorded none. */
+export const DEFAULT_BASE_PATH = Symbol("default basePath");
 
 /**
  * The document that a request asks for, or why there is none. `prefix` is the part of the path before the name, in a
@@ -71,8 +76,31 @@ export class Router {
     const problem = problemOfName(name);
     if (problem) return { problem };
     if (this.#base) return { name };
-    return { name, prefix: `/${canonical(segments.slice(0, start)).map(encodeURIComponent).join("/")}` };
+    return { name, prefix: prefixOf(segments.slice(0, start)) };
   }
+}
+
+/**
+ * The ways to divide a path into a prefix and a valid name, starting with the longest name.
+ *
+ * @param {string} url
+ */
+export function splitsOf(url) {
+  const segments = segmentsOf(url);
+  const starts = [...segments.keys()].filter((start) => start <= LONGEST_BASE || start === segments.length - 1);
+  return starts.flatMap((start) => {
+    const name = decode(segments.slice(start).join("/"));
+    return name === undefined || problemOfName(name) ? [] : [{ name, prefix: prefixOf(segments.slice(0, start)) }];
+  });
+}
+
+/**
+ * The canonical spelling of the segments before a name.
+ *
+ * @param {string[]} segments
+ */
+export function prefixOf(segments) {
+  return `/${canonical(segments).map(encodeURIComponent).join("/")}`;
 }
 
 /**

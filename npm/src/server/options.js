@@ -2,6 +2,8 @@
 
 import { QuorateError } from "../error.js";
 import { SHORTEST_TOKEN } from "./access.js";
+import { DEFAULT_BASE_PATH } from "./names.js";
+import { originOf } from "./origins.js";
 
 /**
  * Each limit applies to one process.
@@ -61,7 +63,10 @@ import { SHORTEST_TOKEN } from "./access.js";
  * @property {(doc: import("../doc/doc.js").Doc<any>, name: string) => unknown} [onCreate] Fills a new document, and
  *   may return a promise. The edits of exactly one call are stored, before any client sees the document.
  * @property {string} [basePath] Serves only the paths below this one, such as `/sync`, and uses the whole remaining
- *   path as the document's name. Without it, the name is the last segment of the path.
+ *   path as the document's name. The default is the one with which the directory was last served. Without any, the
+ *   name of a new document is the last segment of the path.
+ * @property {readonly string[]} [origins] Your pages on other hosts, such as `https://app.example.org`. `authorize` gets
+ *   the headers `cookie` and `authorization` only from these, from the server's own host, and from outside browsers.
  * @property {string} [host] `127.0.0.1` by default, which other machines cannot reach.
  * @property {number} [port] 8080 by default. With 0, the system picks one.
  * @property {{ cert: string | Buffer, key: string | Buffer }} [tls] For `wss:`.
@@ -89,6 +94,7 @@ const KNOWN_OPTIONS = {
   authorize: true,
   onCreate: true,
   basePath: true,
+  origins: true,
   host: true,
   port: true,
   tls: true,
@@ -125,7 +131,7 @@ export function withDefaults(limits) {
 
 /** @param {ServeOptions} options */
 export function checkOptions(options) {
-  const { dir, postgres, token, authorize, basePath, server, noServer, limits } = options;
+  const { dir, postgres, token, authorize, basePath, origins = [], server, noServer, limits } = options;
   checkNames("options", options, KNOWN_OPTIONS);
   checkNames("options.limits", limits ?? {}, DEFAULT_LIMITS);
   const hasStorage = postgres || (typeof dir === "string" && dir !== "");
@@ -136,6 +142,8 @@ export function checkOptions(options) {
   expect(!(token && authorize), "pass either options.token or options.authorize, not both");
   const isPath = typeof basePath === "string" && /^\/[^?#]*$/.test(basePath);
   expect(isPath || basePath === undefined, 'options.basePath must be a path such as "/sync" or "/"');
+  const areOrigins = Array.isArray(origins) && origins.every(originOf);
+  expect(areOrigins, 'options.origins must be an array of origins such as "https://app.example.org", without wildcards');
   expect(!(server && noServer), "pass either options.server or options.noServer, not both");
   for (const hook of /** @type {const} */ (["authorize", "onCreate", "onEvent"])) {
     expect(["function", "undefined"].includes(typeof options[hook]), `options.${hook} must be a function`);
@@ -148,7 +156,8 @@ export function checkOptions(options) {
   const isCount = perSocket >= 1 && (Number.isInteger(perSocket) || perSocket === Infinity);
   expect(isCount, "options.limits.documentsPerSocket must be a positive integer");
   // Without it, only the last segment names a document, so a channel could reach one that belongs to another path.
-  expect(perSocket === 1 || basePath, 'options.limits.documentsPerSocket needs options.basePath, such as "/sync"');
+  const hasBasePath = basePath || DEFAULT_BASE_PATH in options;
+  expect(perSocket === 1 || hasBasePath, 'options.limits.documentsPerSocket needs options.basePath, such as "/sync"');
 }
 
 /**

@@ -12,6 +12,8 @@
  *   links of `doc` send nothing that reveals it.
  * @property {(name: string, doc: Doc) => Promise<{ prefix?: string } | undefined>} read Loads a document without
  *   changing the storage, even if a server has it open. Resolves with `undefined` if it does not exist.
+ * @property {(name: string) => Promise<{ prefix?: string } | undefined>} find Resolves with `undefined` unless a name
+ *   has a document or a deletion record. It loads and changes nothing.
  * @property {(prefix: string) => AsyncIterable<string>} list The names that start with `prefix`, in UTF-8 byte order.
  * @property {(prefix: string) => AsyncIterable<string>} listDeleted Like `list`, for the names with deletion records.
  * @property {(name: string) => Promise<Status>} status Changes nothing.
@@ -24,6 +26,8 @@
  *   keeps this one from opening a document.
  * @property {() => Promise<void>} close Call it after all stores have closed.
  * @property {import("./follow/queue.js").Queues} queues What each follower has yet to handle.
+ * @property {{ read(): Promise<string | undefined>, record(path: string): void }} [basePath] The base path with which a
+ *   directory was last served. A recorded one is written before the next document opens.
  * @property {Peers} [peers] Present if other processes can use the storage at the same time.
  */
 

@@ -7,6 +7,7 @@ import { pathToFileURL } from "node:url";
 import { messageOf } from "../../sync/failures.js";
 import { SHORTEST_TOKEN, comparerOf } from "../access.js";
 import { directoryStorage } from "../directory-storage.js";
+import { DEFAULT_BASE_PATH } from "../names.js";
 import { importOptional } from "../optional.js";
 import { numberOf, storageOf, usage } from "./settings.js";
 
@@ -36,6 +37,7 @@ export async function serve(settings) {
   const { serveDocuments } = await import("../index.js");
   const server = await serveDocuments({
     ...options,
+    ...{ [DEFAULT_BASE_PATH]: "/" },
     warn: (text) => log("warn", text),
     onEvent: ({ type, name, ...fields }) => log("info", `client ${type}`, { document: name, ...fields }),
   });
@@ -62,9 +64,9 @@ export async function serve(settings) {
  * @returns {Promise<ServeOptions>}
  */
 async function optionsOf(settings, { authorize, onCreate }) {
-  const { host = "127.0.0.1", "base-path": basePath = "/", "tls-cert": cert, "tls-key": key, metrics = "0" } = settings;
+  const { host = "127.0.0.1", "base-path": basePath, "tls-cert": cert, "tls-key": key, metrics = "0" } = settings;
   if (!cert !== !key) throw usage("pass both --tls-cert and --tls-key");
-  if (!basePath.startsWith("/")) throw usage("--base-path must start with /");
+  if (basePath && !basePath.startsWith("/")) throw usage("--base-path must start with /");
   if (!/^(1|true|0|false)$/i.test(metrics)) throw usage("QUORATE_METRICS must be true or false");
   if (authorize && (settings.token || settings["read-token"])) {
     throw usage("the hook authorize replaces the fixed tokens; unset QUORATE_TOKEN and QUORATE_READ_TOKEN");
@@ -76,6 +78,7 @@ async function optionsOf(settings, { authorize, onCreate }) {
     host,
     port: numberOf(settings, "port"),
     basePath,
+    origins: settings.origins?.split(",").map((origin) => origin.trim()),
     tls: cert && key ? { cert: await readFile(cert), key: await readFile(key) } : undefined,
     metrics: /1|true/i.test(metrics),
     limits: {

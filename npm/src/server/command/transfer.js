@@ -88,7 +88,10 @@ function copyName(name, source, target, tally) {
     const found = await reading;
     if (!found) return;
     if (!target) await print(name, doc);
-    if (!target || (await mergeDocument(target, name, { doc, prefix: found.prefix, deletions }))) tally.copied++;
+    // With this prefix, a server of the target finds the document at the same path, even without a base path.
+    const basePath = await source.basePath?.read();
+    const prefix = found.prefix ?? (basePath === "/" ? undefined : basePath);
+    if (!target || (await mergeDocument(target, name, { doc, prefix, deletions }))) tally.copied++;
     else tally.noteSkipped(`${quoted} was skipped, because it was deleted permanently`);
   });
 }

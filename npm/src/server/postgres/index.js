@@ -159,6 +159,12 @@ class PostgresStorage {
     return entry && (await readOnce(doc, this.#tables, entry.id)) ? { prefix: entry.prefix ?? undefined } : undefined;
   }
 
+  /** @type {Storage["find"]} */
+  async find(name) {
+    const { entry, deletions } = await this.#tables.find(name, { hasDeletions: this.#hasDeletions });
+    return entry || deletions.length > 0 ? { prefix: entry?.prefix ?? undefined } : undefined;
+  }
+
   /** @type {Storage["list"]} */
   list(prefix) {
     return this.#tables.names(prefix, "documents");

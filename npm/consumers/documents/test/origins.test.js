@@ -1,0 +1,79 @@
+// A cookie counts only from the server's own pages, and from the listed ones.
+
+import assert from "node:assert/strict";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { before, test } from "node:test";
+
+import { init } from "quorate";
+import { WebSocket } from "ws";
+
+import { start } from "../command.js";
+import { enter, scratch, serve } from "../hosts.js";
+
+before(() => init());
+
+const APP = "https://app.example.org";
+const authorize = ({ token, headers }) => (token === "valid" || headers.cookie || headers.authorization ? "write" : "none");
+
+/** The options of a client whose handshake has these headers. */
+function sending(headers) {
+  return {
+    WebSocket: class extends WebSocket {
+      constructor(url) {
+        super(url, { headers });
+      }
+    },
+  };
+}
+
+test("credentials that a browser adds count only from the server's host or a listed origin", async (t) => {
+  const server = await serve(t, { authorize, origins: [`${APP}/`, "capacitor://localhost"] });
+  const trusted = [
+    {},
+    { origin: `http://127.0.0.1:${server.port}` },
+    { origin: "http://127.0.0.1:5173" },
+    { origin: "https://notes.example.org", host: "Notes.example.org:443" },
+    { origin: "https://notes.example.org", "x-forwarded-host": "notes.example.org, inner" },
+    { origin: APP },
+    { origin: "capacitor://localhost" },
+  ];
+  const foreign = ["https://example.org", `${APP}.example.net`, `${APP}:8443`, "http://app.example.org", "null", ""];
+  for (const credential of [{ cookie: "session=1" }, { authorization: "Basic YTpi" }]) {
+    for (const headers of trusted) await enter(t, server, "/trip", sending({ ...credential, ...headers }));
+    for (const origin of foreign) {
+      const entering = enter(t, server, "/trip", sending({ ...credential, origin }));
+      await assert.rejects(entering, { code: "refused", message: /list its origin/ }, origin);
+    }
+  }
+  const reported = server.warnings.all.map((text) => JSON.parse(text.match(/a page of (".*") has/)[1]));
+  assert.deepEqual(reported, foreign);
+});
+
+test("a token works from any site", async (t) => {
+  const server = await serve(t, { authorize });
+  const client = await enter(t, server, "/trip", { token: "valid", ...sending({ origin: APP, cookie: "theme=dark" }) });
+  assert.equal(client.connection.isReadOnly, false);
+});
+
+test("a shared socket of another site has no cookie either", async (t) => {
+  const server = await serve(t, { authorize, basePath: "/", limits: { documentsPerSocket: 5 } });
+  const options = { sharedSocket: `ws://127.0.0.1:${server.port}/`, ...sending({ origin: APP, cookie: "session=1" }) };
+  await assert.rejects(enter(t, server, "/trip", options), { code: "refused" });
+});
+
+test("a list with anything but origins is refused", async (t) => {
+  for (const origins of [APP, ["*"], ["https://*.example.org"], ["app.example.org"], [`${APP}/page`], ["null"], [1]]) {
+    await assert.rejects(serve(t, { authorize, origins }), { code: "bad-argument", message: /options.origins/ });
+  }
+});
+
+test("the command takes the list as a flag", async (t) => {
+  const dir = await scratch(t);
+  await writeFile(join(dir, "hooks.mjs"), `export const authorize = ${authorize};`);
+  const flags = ["--dir", dir, "--hooks", join(dir, "hooks.mjs"), "--origins", `https://example.net, ${APP}`];
+  const server = await start(t, flags);
+  await enter(t, server, "/trip", sending({ cookie: "session=1", origin: APP }));
+  const foreign = sending({ cookie: "session=1", origin: "https://example.org" });
+  await assert.rejects(enter(t, server, "/trip", foreign), { code: "refused" });
+});

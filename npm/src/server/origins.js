@@ -1,0 +1,81 @@
+// Keeps another site from using a visitor's cookie.
+//
+// A browser lets any page open a WebSocket to any server, and adds the credentials that it has for that server. Only the
+// header `Origin` tells whose page it is. A token is safe, because another site's page does not have it.
+
+/** @typedef {import("node:http").IncomingHttpHeaders} Headers */
+
+/** A client can send any origin, so only this many are remembered and reported. */
+const MOST_REPORTED = 100;
+
+/**
+ * Returns an origin as browsers send it, or `undefined` if the text is anything else, such as a URL with a path.
+ *
+ * @param {unknown} text
+ */
+export function originOf(text) {
+  if (typeof text !== "string" || !URL.canParse(text)) return undefined;
+  // `URL.origin` is "null" for the schemes of apps and browser extensions.
+  const { protocol, host, href } = new URL(text);
+  const origin = `${protocol}//${host}`;
+  return host && !host.includes("*") && [origin, `${origin}/`].includes(href) ? origin : undefined;
+}
+
+export class Origins {
+  #listed;
+  #warn;
+  /** @type {Set<string>} */
+  #reported = new Set();
+
+  /**
+   * @param {readonly string[]} listed
+   * @param {(text: string) => void} warn
+   */
+  constructor(listed, warn) {
+    this.#listed = new Set(listed.map(originOf));
+    this.#warn = warn;
+  }
+
+  /**
+   * Returns the headers of a handshake without the credentials that a browser adds by itself, if they come from the
+   * page of another site.
+   *
+   * @param {Headers} headers
+   * @returns {{ headers: Headers, isForeign?: boolean }}
+   */
+  screen(headers) {
+    const { cookie, authorization, ...others } = headers;
+    // Only a browser adds credentials that the caller does not have, and it always sends an origin.
+    if ((cookie ?? authorization) === undefined || headers.origin === undefined) return { headers };
+    if (this.#isTrusted(originOf(headers.origin), headers)) return { headers };
+    this.#report(headers.origin.slice(0, 200));
+    return { headers: others, isForeign: true };
+  }
+
+  /**
+   * @param {string | undefined} origin
+   * @param {Headers} headers
+   */
+  #isTrusted(origin, headers) {
+    if (origin === undefined) return false;
+    // A page cannot set either header. Ports are ignored, because all ports of a host get its cookies anyway.
+    const hosts = [headers.host, `${headers["x-forwarded-host"] ?? ""}`.split(",")[0]];
+    const isOwn = (host = "") => hostNameOf(`http://${host.trim()}`) === hostNameOf(origin);
+    return this.#listed.has(origin) || hosts.some(isOwn);
+  }
+
+  /** @param {string} origin */
+  #report(origin) {
+    if (this.#reported.has(origin) || this.#reported.size >= MOST_REPORTED) return;
+    this.#reported.add(origin);
+    this.#warn(
+      `a page of ${JSON.stringify(origin)} has connected, and authorize did not get its cookie or authorization header. ` +
+        "If that page is yours and signs in with one of them, add it to options.origins, or to --origins.",
+    );
+  }
+}
+
+/** @param {string} url */
+function hostNameOf(url) {
+  return URL.canParse(url) ? new URL(url).hostname : undefined;
+}
