@@ -4,16 +4,25 @@
 // The copy decides nothing: it follows the local edits and the reports of merges. It is made only once a set has had
 // more lookups than it has elements, so making it never costs much more than those lookups did.
 
-/** @typedef {{ lookups: number, elements?: Set<string> | undefined }} Cache */
-
 /** Reading the size of a set takes a call too, so it is read once in this many lookups. */
 const LOOKUPS_PER_CHECK = 64;
 
 /** Older engines lack it. @type {((this: string) => boolean) | undefined} */
 const isWellFormed = Object(String.prototype).isWellFormed;
 
-/** @type {WeakMap<object, Cache>} */
-const caches = new WeakMap();
+/** The property that holds a set's cache. A proxy of the set finds a property, but not the set's entry in a `WeakMap`. */
+const CACHE = Symbol("lookups");
+
+/**
+ * Returns a function that gives a new cache. State libraries wrap or freeze the objects that they reach through a
+ * property, but not what a function returns.
+ *
+ * @returns {() => { lookups: number, elements?: Set<string> | undefined }}
+ */
+function newCache() {
+  const cache = { lookups: 0 };
+  return () => cache;
+}
 
 /**
  * How each method that changes a set changes the copy. Returning `false` discards the copy.
@@ -47,14 +56,18 @@ export function cachingMethods(prototype) {
 
 /** @param {(element: string) => boolean} lookUp */
 function caching(lookUp) {
-  /** @this {{ size: number, values(): string[] }} @param {string} element */
+  /** @this {{ size: number, values(): string[], [CACHE]?: ReturnType<typeof newCache> }} @param {string} element */
   return function has(element) {
-    let cache = caches.get(this);
+    const cache = this[CACHE]?.();
     if (cache?.elements?.has(element)) return true;
     // Anything but a well-formed string is an error, which the module reports.
     if (cache?.elements && typeof element === "string" && isWellFormed?.call(element)) return false;
     const isFound = lookUp.call(this, element);
-    if (!cache) caches.set(this, (cache = { lookups: 0 }));
+    if (!cache) {
+      // A frozen set takes no property, and stays without a cache.
+      Reflect.defineProperty(this, CACHE, { value: newCache(), configurable: true, writable: true });
+      return isFound;
+    }
     cache.lookups += 1;
     const isWorthIt = !cache.elements && cache.lookups % LOOKUPS_PER_CHECK === 0 && cache.lookups > this.size;
     if (isWorthIt) cache.elements = new Set(this.values());
@@ -64,11 +77,13 @@ function caching(lookUp) {
 
 /** @param {Function} method @param {(typeof UPDATES)[string]} update */
 function updating(method, update) {
-  /** @this {object} @param {unknown} argument @param {unknown} now */
+  /** @this {{ [CACHE]?: ReturnType<typeof newCache> }} @param {unknown} argument @param {unknown} now */
   return function (argument, now) {
     const result = method.call(this, argument, now);
-    const elements = caches.get(this)?.elements;
-    if (elements && update(elements, argument, result) === false) caches.delete(this);
+    const cache = this[CACHE]?.();
+    if (cache?.elements && update(cache.elements, argument, result) === false) {
+      Object.assign(cache, { lookups: 0, elements: undefined });
+    }
     return result;
   };
 }

@@ -156,13 +156,13 @@ test("a set is iterable, and returns every string unchanged", () => {
 test("`merge` passes its time to automatic pruning", () => {
   const source = new OrSet({ node: 1 });
   const elements = Array.from({ length: 9 }, (_, index) => `${index}`);
-  for (const method of ["add", "remove"]) for (const element of elements) source[method](element, 1_000);
+  for (const method of ["add", "remove"]) for (const element of elements) source[method](element, 1e6);
   const tombstonesAfter = (now) => {
-    const set = new OrSet({ node: 2, autoPrune: { maxTombstones: 8, retention: 500 } });
+    const set = new OrSet({ node: 2, autoPrune: { maxTombstones: 8, retention: 5e6 } });
     set.merge(source, now);
     return set.tombstoneCount;
   };
-  assert.deepEqual([tombstonesAfter(1_001), tombstonesAfter(2_000)], [7, 0]);
+  assert.deepEqual([tombstonesAfter(2e6), tombstonesAfter(7e6)], [7, 0]);
 });
 
 test("a PN-counter goes below zero, and beyond what a number holds", () => {

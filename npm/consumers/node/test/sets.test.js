@@ -144,3 +144,41 @@ test("JSON has the elements of a set and the value of a counter, and neither can
   counter.increment(Number.MAX_SAFE_INTEGER);
   assert.throws(() => JSON.stringify(counter), { code: "number-too-large" });
 });
+
+test("only `autoPrune: false` saves and sends the name of a removed element", () => {
+  const hasName = (bytes) => Buffer.from(bytes).includes("private");
+  const withRemoval = (autoPrune) => {
+    const set = new OrSet({ node: 1, autoPrune });
+    set.add("private");
+    set.remove("private");
+    return set;
+  };
+  const named = withRemoval(false).encode();
+  for (const autoPrune of [undefined, true, { maxTombstones: 5 }, false]) {
+    for (const set of [withRemoval(autoPrune), OrSet.decode(named, { autoPrune })]) {
+      const expected = autoPrune === false;
+      assert.deepEqual([set.encode(), set.deltaSince().bytes].map(hasName), [expected, expected]);
+      assert.equal(set.tombstoneCount, 1);
+    }
+  }
+});
+
+test("a set and its proxies agree on `has`, whichever of them makes an edit", () => {
+  const deep = (target) =>
+    new Proxy(target, {
+      get(object, key, receiver) {
+        const value = Reflect.get(object, key, receiver);
+        return typeof value === "object" && value !== null ? deep(value) : value;
+      },
+    });
+  const set = new OrSet({ node: 1 });
+  const handles = [new Proxy(set, {}), deep(set), set];
+  for (const editor of handles) {
+    for (const method of ["add", "remove"]) {
+      for (let lookup = 0; lookup < 200; lookup++) for (const handle of handles) handle.has("milk");
+      editor[method]("milk");
+      for (const handle of handles) assert.equal(handle.has("milk"), method === "add");
+    }
+  }
+  assert.deepEqual(Object.getOwnPropertySymbols({ ...set }), []);
+});

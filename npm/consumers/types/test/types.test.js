@@ -35,7 +35,7 @@ const program = `
   const bytes: Uint8Array = doc.encode();
   new OrSet({ node: 1 }).apply(new OrSet({ node: 2 }).deltaSince().bytes);
   const value: bigint = new GCounter({ node: 1 }).value;
-  const imported = OrSet.decode(legacy.importSet("{}", { node: 1 }), { autoPrune: { retention: 1 } });
+  const imported = OrSet.decode(legacy.importSet("{}", { node: 1 }), { autoPrune: { retention: 1e6 } });
   const tombstones: number = imported.tombstoneCount + doc.tombstoneCount;
   const batch: string = legacy.writeBatch(legacy.readBatch(bytes));
   const counter: string = legacy.writePnCounter(legacy.readPnCounter("{}"));

@@ -10,7 +10,7 @@ use wasm_bindgen::{JsCast, JsValue};
 
 use super::observation::observation;
 use quorate_wasm::argument::{self, Fields};
-use quorate_wasm::clock::moment;
+use quorate_wasm::clock::{self, moment};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::json::stringify;
 use quorate_wasm::plain::plain;
@@ -90,7 +90,7 @@ impl Autoscaler {
         };
         let time = fields.get("at_micros")?;
         let at = match self.saved.memory.last_evaluation() {
-            _ if !time.is_undefined() => Micros(argument::whole(&time, "change.at_micros")?),
+            _ if !time.is_undefined() => clock::time(&time, "change.at_micros")?,
             Some(last) => last,
             None => moment(&time, Micros::ZERO)?,
         };

@@ -36,8 +36,9 @@ impl TagReplica {
         #[wasm_bindgen(unchecked_param_type = "TagReplicaOptions")] options: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
     ) -> Result<TagReplica, QuorateError> {
-        let given_time = argument::optional_whole(now, "now")?.map(Micros);
-        let inner = options::open(options, given_time.unwrap_or_else(clock))?;
+        let time = moment(now, Micros::ZERO)?;
+        let given_time = (!now.is_undefined()).then_some(time);
+        let inner = options::open(options, time)?;
         Ok(Self { inner, given_time })
     }
 

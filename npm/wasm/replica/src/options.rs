@@ -4,13 +4,14 @@ use js_sys::Array;
 use quorate_base::{Micros, NodeId};
 use quorate_replica::{ReplicaConfig, TagReplica};
 use quorate_wasm::argument::{self, Fields};
+use quorate_wasm::clock::duration;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::random::random_bytes;
 use wasm_bindgen::{JsCast, JsValue};
 
 const KNOWN: [&str; 5] = ["node", "members", "saved", "syncInterval", "maxTombstones"];
 /// A shorter interval was probably meant as milliseconds.
-const SHORTEST_INTERVAL: u64 = 10_000;
+const SHORTEST_INTERVAL: Micros = Micros::from_millis(10);
 
 pub(crate) fn open(options: &JsValue, now: Micros) -> Result<TagReplica, QuorateError> {
     let fields = Fields::of(options, "options", &KNOWN)?;
@@ -25,12 +26,16 @@ pub(crate) fn open(options: &JsValue, now: Micros) -> Result<TagReplica, Quorate
 
 fn config(fields: Fields<'_>) -> Result<ReplicaConfig, QuorateError> {
     let mut config = ReplicaConfig::default();
-    let interval = argument::optional_whole(&fields.get("syncInterval")?, "options.syncInterval")?;
-    if interval.is_some_and(|interval| interval < SHORTEST_INTERVAL) {
+    let interval = duration(
+        &fields.get("syncInterval")?,
+        "options.syncInterval",
+        SHORTEST_INTERVAL,
+    )?;
+    if interval == Some(Micros::ZERO) {
         let message = "options.syncInterval is in microseconds, and must be at least 10000";
         return Err(QuorateError::bad_argument(message));
     }
-    config.sync_interval = interval.map_or(config.sync_interval, Micros);
+    config.sync_interval = interval.unwrap_or(config.sync_interval);
     let limit = argument::optional_whole(&fields.get("maxTombstones")?, "options.maxTombstones")?;
     if let Some(limit) = limit {
         config.prune.max_tombstones = usize::try_from(limit).unwrap_or(usize::MAX);

@@ -5,9 +5,14 @@ use quorate_crdt::{PruneOptions, PruneReport, VersionVector};
 use wasm_bindgen::JsValue;
 
 use quorate_wasm::argument::{Fields, field, one_of, optional_flag, optional_whole};
-use quorate_wasm::clock::moment;
+use quorate_wasm::clock::{duration, moment};
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
+
+/// A shorter age of tombstones was meant as milliseconds.
+const SHORTEST_AGE: Micros = Micros::from_secs(1);
+/// An earlier time, in January 1970, comes from a program's own clock. That may count in any unit.
+const EARLIEST_DATE: Micros = Micros::from_secs(1_000_000);
 
 /// The report as a plain object.
 pub(crate) fn show(report: &PruneReport) -> Result<JsValue, QuorateError> {
@@ -37,8 +42,14 @@ pub fn options(
     ];
     let fields = Fields::of(value, "options", &known)?;
     let threshold = fields.get("stabilityThreshold")?;
-    if let Some(age) = optional_whole(&threshold, "options.stabilityThreshold")? {
-        options.stability_threshold = Micros(age);
+    let now = moment(&fields.get("now")?, Micros::ZERO)?;
+    let least = if now < EARLIEST_DATE {
+        Micros::ZERO
+    } else {
+        SHORTEST_AGE
+    };
+    if let Some(age) = duration(&threshold, "options.stabilityThreshold", least)? {
+        options.stability_threshold = age;
     }
     let tombstones = fields.get("maxTombstones")?;
     if let Some(number) = optional_whole(&tombstones, "options.maxTombstones")? {
@@ -53,7 +64,7 @@ pub fn options(
         let has_other_criteria = !threshold.is_undefined() || !tombstones.is_undefined();
         options = only_stable(&only, options.frontier, has_other_criteria)?;
     }
-    Ok((moment(&fields.get("now")?, Micros::ZERO)?, options))
+    Ok((now, options))
 }
 
 /// Reads the option `only`, which selects tombstones by the frontier alone.
@@ -99,8 +110,9 @@ pub(crate) fn automatic(all_options: &JsValue) -> Result<AutoPrune, QuorateError
     if let Some(number) = optional_whole(&tombstones, "options.autoPrune.maxTombstones")? {
         options.max_tombstones = usize::try_from(number).unwrap_or(usize::MAX);
     }
-    if let Some(age) = optional_whole(&fields.get("retention")?, "options.autoPrune.retention")? {
-        options.retention = Micros(age);
+    let retention = fields.get("retention")?;
+    if let Some(age) = duration(&retention, "options.autoPrune.retention", SHORTEST_AGE)? {
+        options.retention = age;
     }
     Ok(AutoPrune::Limits(options))
 }
