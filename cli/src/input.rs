@@ -101,10 +101,30 @@ pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
 
 /// Reads a file in UTF-8 or UTF-16.
 pub(crate) fn text(path: &Path, limit: Limit) -> Result<String, Failure> {
+    text_and_form(path, limit).map(|(text, _)| text)
+}
+
+/// How the bytes of a file differ from its text, which matters to a diff.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Form {
+    Plain,
+    /// UTF-8 after a byte order mark.
+    Marked,
+    Utf16,
+}
+
+/// Like [`text`], and also returns the form of the file.
+pub(crate) fn text_and_form(path: &Path, limit: Limit) -> Result<(String, Form), Failure> {
     let read = || {
         let file = File::open(path)?;
         limit.check(file.metadata()?.len())?;
-        decoded(&limit.read(file)?, decode)
+        let bytes = limit.read(file)?;
+        let form = match Encoding::of(&bytes) {
+            Encoding::Utf8 if bytes.starts_with("\u{feff}".as_bytes()) => Form::Marked,
+            Encoding::Utf8 => Form::Plain,
+            _ => Form::Utf16,
+        };
+        Ok((decoded(&bytes, decode)?, form))
     };
     read().map_err(|error| Failure::Unreadable(path.into(), error))
 }

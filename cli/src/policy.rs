@@ -41,7 +41,7 @@ pub(crate) fn find(text: &str, size: NodeSize) -> Result<Named, Failure> {
     if !path.exists() {
         return Err(Failure::UnknownPolicy(text.to_owned()));
     }
-    let content = input::text(path, Limit::POLICY)?;
+    let (content, form) = input::text_and_form(path, Limit::POLICY)?;
     let stem = path.file_stem().map(|stem| stem.to_string_lossy());
     let own = chosen.and_then(|chosen| chosen.rsplit('/').next());
     let name = own.map_or_else(|| stem.unwrap_or_default().into(), str::to_owned);
@@ -53,6 +53,10 @@ pub(crate) fn find(text: &str, size: NodeSize) -> Result<Named, Failure> {
     let option = |autoscaler: &str| format!("--policy {file}#{autoscaler}");
     let mut named = of_manifest(path, &content, chosen, size, option)?;
     named.subject.name.clone_from(&name);
+    // The mark is part of the first line, so a diff without it would not apply.
+    if let (Some(manifest), input::Form::Marked) = (&mut named.subject.manifest, form) {
+        manifest.text.insert(0, '\u{feff}');
+    }
     Ok(Named { name, ..named })
 }
 

@@ -47,14 +47,12 @@ pub struct Imported {
     pub manifest: Option<Manifest>,
     entry: Entry,
     encoding: Encoding,
-    has_mark: bool,
 }
 
 impl Imported {
     /// Encodes a changed text as the file was encoded.
     pub fn encode(&self, text: &str) -> Vec<u8> {
-        let mark = if self.has_mark { BYTE_ORDER_MARK } else { "" };
-        encoded(&[mark, text].concat(), self.encoding)
+        encoded(text, self.encoding)
     }
 }
 
@@ -178,12 +176,14 @@ impl Text {
                 workload: workload.map(|other| other.id.clone()),
                 ..Entry::new(name, &description, origin, &subject.policy)
             };
+            // The mark is part of the first line, so a diff without it would not apply.
+            let mark = if self.has_mark { BYTE_ORDER_MARK } else { "" };
             Imported {
                 found,
-                manifest: (!names.is_empty()).then(|| Manifest::new(file, text, chosen)),
+                manifest: (!names.is_empty())
+                    .then(|| Manifest::new(file, [mark, text].concat(), chosen)),
                 entry,
                 encoding: self.encoding,
-                has_mark: self.has_mark,
             }
         };
         all.into_iter().map(import).collect()

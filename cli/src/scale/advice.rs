@@ -15,6 +15,7 @@ use super::table::Table;
 use super::{AdviseArguments, Outcome, compare_all, namespace, words};
 use crate::atomic;
 use crate::failure::Failure;
+use crate::input;
 use crate::progress::Progress;
 
 /// Tunes the policies, prints the advice for the first, and writes the files that were asked for.
@@ -55,6 +56,7 @@ pub(crate) fn advise(arguments: &AdviseArguments) -> Result<ExitCode, Failure> {
     let advice = outcome.findings.advice.as_ref();
     let advice = advice.expect("the tuning was asked for advice");
     let code = outcome.publish(common, &Text(&outcome, advice))?;
+    note_utf_16(advice, &prepared);
     for (path, offer) in [
         (&arguments.write_cheapest, Some(&advice.cheapest)),
         (&arguments.write_safest, Some(&advice.safest)),
@@ -65,6 +67,31 @@ pub(crate) fn advise(arguments: &AdviseArguments) -> Result<ExitCode, Failure> {
         }
     }
     Ok(code)
+}
+
+/// `git apply` and `patch` take a file in UTF-16 for binary.
+fn note_utf_16(advice: &Advice, prepared: &Prepared) {
+    let Some(manifest) = &prepared.subjects[0].manifest else {
+        return;
+    };
+    let path = Path::new(&manifest.path);
+    // Reading a pipe again would wait for another writer.
+    let is_utf_16 = || {
+        path.is_file()
+            && matches!(
+                input::text_and_form(path, input::Limit::POLICY),
+                Ok((_, input::Form::Utf16))
+            )
+    };
+    if let Some((kind, proposal)) = advice.proposals().next()
+        && proposal.diff.is_some()
+        && is_utf_16()
+    {
+        eprintln!(
+            "note: {} is in UTF-16, to which no diff applies; use --write-{kind} FILE, which writes UTF-8",
+            manifest.path
+        );
+    }
 }
 
 /// Writes the changed manifest, or the changed policy as JSON if the user gave one.

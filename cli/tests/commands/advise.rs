@@ -86,6 +86,28 @@ fn the_written_manifest_gives_the_promised_numbers() {
 }
 
 #[test]
+fn the_diff_keeps_a_byte_order_mark_and_a_note_explains_utf_16() {
+    // The line that changes is near enough to the first for the diff to show that.
+    let text = "\u{feff}spec:\n  triggers: [{type: prometheus, metadata: {query: sum(rate(http_requests_total[1m])), \
+        threshold: '20'}}]\n  scaleTargetRef: {name: web}\n  minReplicaCount: 2\n  maxReplicaCount: 60\n\
+        apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: web}\n"
+        .replace("sum(rate(http_requests_total[1m]))", "'sum(rate(http_requests_total[1m]))'");
+    let (load, path) = (recording(), file("marked-advice.yaml", &text));
+    let command = ["advise", &load, "--policy", &path, "--cpu-limit=1"];
+    let ran = quorate(&command);
+    assert!(ran.stdout.contains("@@\n \u{feff}spec:\n-"), "{ran:?}");
+    assert!(!ran.stderr.contains("UTF-16"), "{ran:?}");
+
+    let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    fs::write(&path, bytes).unwrap();
+    let ran = quorate(&command);
+    assert!(
+        ran.stderr.contains("no diff applies; use --write-"),
+        "{ran:?}"
+    );
+}
+
+#[test]
 fn without_a_declared_ceiling_it_names_the_load_test_and_writes_nothing() {
     let (load, old) = (recording(), file("undeclared.yaml", SCALED_OBJECT));
     let new = file("undeclared-new.yaml", "");

@@ -19,6 +19,8 @@ mod inspect_raft;
 mod lincheck;
 mod manual;
 mod measure;
+#[cfg(unix)]
+mod output_files;
 mod package;
 mod pipes;
 mod prometheus;

@@ -14,6 +14,9 @@ const MANIFEST_FIELDS: [&str; 5] = [
 /// The top-level fields of a policy file.
 const POLICY_FIELDS: [&str; 3] = ["strategy", "guards", "evaluation_interval_micros"];
 
+const OPENSHIFT: &str = "this is an OpenShift template; render it with \
+    `oc process --local -f FILE -o yaml > rendered.yaml`, and use that file";
+
 /// Formats without a reader: a text that identifies one, its name, and the closest strategy.
 const UNSUPPORTED: [(&str, &str, &str); 4] = [
     ("resource \"", "a Terraform configuration", "step_scaling"),
@@ -93,10 +96,21 @@ pub(super) fn is_hcl(text: &str) -> bool {
     })
 }
 
+/// Whether a document has the kind `Template`, and lists its resources under `objects`.
+fn is_openshift_template(text: &str) -> bool {
+    let Ok(documents) = yaml::documents(text) else {
+        return text.contains("template.openshift.io");
+    };
+    documents
+        .iter()
+        .any(|it| it.text_at(&["kind"]) == Some("Template") && it.field("objects").is_some())
+}
+
 /// The error for a well-formed file without a supported autoscaler.
 pub(super) fn no_autoscaler(text: &str) -> CloudError {
-    let message = if let Some((_, name, kind)) =
-        UNSUPPORTED.iter().find(|(mark, ..)| text.contains(mark))
+    let message = if is_openshift_template(text) {
+        OPENSHIFT.to_owned()
+    } else if let Some((_, name, kind)) = UNSUPPORTED.iter().find(|(mark, ..)| text.contains(mark))
     {
         format!(
             "this is {name}, which cannot be imported; write its settings in a policy file that starts from \
@@ -126,6 +140,8 @@ pub(super) fn blame_template(text: &str, error: CloudError) -> CloudError {
             "[[",
             "this is a Nomad Pack or Levant template; render it first, as with `nomad-pack render`",
         )
+    } else if is_openshift_template(text) {
+        ("${{", OPENSHIFT)
     } else {
         (
             "{{",

@@ -318,6 +318,18 @@ fn errors_give_the_line_and_the_remedy() {
             "nomad-pack render",
         ),
         ("resource \"a\" \"b\" {}".to_owned(), 1, "Terraform"),
+        (
+            "apiVersion: v1\nkind: Template\nobjects:\n- kind: ScaledJob\n  max: ${{MAX}}\n"
+                .to_owned(),
+            1,
+            "oc process",
+        ),
+        (
+            "apiVersion: template.openshift.io/v1\nkind: Template\nobjects: [{ max: ${{MAX}} }]\n"
+                .to_owned(),
+            3,
+            "oc process",
+        ),
         ("job \"a\" {\n".repeat(100), 65, "nested"),
     ] {
         let error = read(&text).unwrap_err();
