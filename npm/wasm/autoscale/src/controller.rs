@@ -266,7 +266,7 @@ fn read_state(value: &JsValue) -> Result<Saved<ControllerState>, QuorateError> {
 }
 
 fn time(now: &JsValue) -> Result<Micros, QuorateError> {
-    argument::whole(now, "the result of clock.now()").map(Micros)
+    quorate_wasm::clock::time(now, "the result of clock.now()")
 }
 
 #[expect(
