@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::Options;
+use quorate_host::{OnDivergence, Options};
 
 /// The settings of a [`Node`](crate::Node). Pass them on every start.
 ///
@@ -39,6 +39,7 @@ pub struct Config {
     max_requests: Option<usize>,
     pub(crate) restore_up_to: Option<u64>,
     resets_time: bool,
+    divergence: OnDivergence,
 }
 
 impl Config {
@@ -65,6 +66,7 @@ impl Config {
             max_requests: None,
             restore_up_to: None,
             resets_time: false,
+            divergence: OnDivergence::default(),
         }
     }
 
@@ -143,6 +145,15 @@ impl Config {
         self
     }
 
+    /// Sets what the node does if a majority of the voters agrees on another reply to a command than its own.
+    ///
+    /// By default, it stops with [`Stop::Diverged`](crate::Stop::Diverged), and starts again only if a replay of its log
+    /// gives the majority's reply. With [`OnDivergence::Warn`], it logs an error, and keeps answering from its own state.
+    pub fn divergence(mut self, action: OnDivergence) -> Self {
+        self.divergence = action;
+        self
+    }
+
     /// Sets the permissions of the files that the node writes, including backups. The default is `0o600`.
     ///
     /// With `0o640`, a backup job in the same Unix group can read them, and can enter the directories that the node
@@ -152,7 +163,8 @@ impl Config {
         self
     }
 
-    /// Sets how long a follower waits for its leader before it starts an election. The default is half a second.
+    /// Sets how long a follower waits for a silent leader before it starts an election. The default is half a second.
+    /// If the leader's connection closes, the follower does not wait.
     ///
     /// Use the same value on all nodes, and make it at least ten times the round trip between them.
     pub fn election_timeout(mut self, timeout: Duration) -> Self {
@@ -217,6 +229,7 @@ impl Config {
         options.version = self.version;
         options.snapshot_bytes = self.snapshot_bytes.unwrap_or(options.snapshot_bytes);
         options.resets_time = self.resets_time;
+        options.divergence = self.divergence;
         options.max_log_bytes = self.max_log_bytes.unwrap_or(options.max_log_bytes);
         options.max_requests = self.max_requests.unwrap_or(options.max_requests);
         match self.election_timeout {

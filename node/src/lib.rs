@@ -88,6 +88,7 @@ pub use node::{Node, SessionId};
 pub use quorate_base::{Micros, NodeId};
 pub use quorate_host::machine::{EncodingError, Snapshot, StateMachine, StateStore};
 pub use quorate_host::{
-    Context, Divergence, Follower, OpenError, Outdated, Refusal, Status, Stop, Uncertainty,
+    Context, Divergence, Follower, OnDivergence, OpenError, Outdated, Outvoted, Refusal, Status,
+    Stop, Uncertainty,
 };
 pub use quorate_raft::{Membership, Role};

@@ -72,12 +72,13 @@ impl Stored {
         Self::read_part(journal, backup, &Vec::from_iter(snapshots), up_to)
     }
 
-    /// Takes the application version from the [roster](crate::File::Roster) of a restore's source, for
-    /// [`Warning::Rollback`](crate::Warning::Rollback). A missing or damaged roster does not prevent a restore.
+    /// Reads the [roster](crate::File::Roster) of a restore's source, for [`Warning::Rollback`](crate::Warning::Rollback)
+    /// and [`OpenError::Diverged`]. A missing or damaged roster does not prevent a restore.
     #[must_use]
     pub fn with_source_roster(mut self, roster: Option<&[u8]>) -> Self {
         let roster = roster.and_then(|bytes| RosterFile::decode(bytes).ok());
         self.last_version = roster.as_ref().map_or(0, RosterFile::version);
+        self.outvoted = roster.and_then(|it| it.outvoted);
         self
     }
 
@@ -157,9 +158,11 @@ impl Stored {
     /// # Errors
     ///
     /// If the source holds no log, or lacks the state from which the log continues, or the store has other data.
+    /// Also if a majority has outvoted that state.
     pub fn into_new_group(mut self, options: &Options) -> Result<Self, OpenError> {
         self.check_empty()?;
         self.check_state()?;
+        self.check_outvoted(options)?;
         let log = &mut self.restored;
         if log.entries.is_empty() && log.snapshot.position.index == 0 {
             return Err(OpenError::NothingToRestore);
@@ -196,7 +199,7 @@ impl Stored {
             commit_index: position.index + log.entries.len() as u64,
         };
         self.snapshots.retain(|index| *index == position.index);
-        self.roster = None;
+        (self.roster, self.outvoted) = (None, None);
         self.is_new_group = true;
         Ok(self)
     }

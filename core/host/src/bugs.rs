@@ -52,6 +52,10 @@ pub enum Bug {
     /// A durable state is cleared before the journal names the snapshot that replaces it. A crash leaves the node with
     /// neither.
     ClearsBeforeJournal,
+    /// A node that a majority has outvoted does not record that. After a restart, it answers from its wrong state.
+    ForgetsDivergence,
+    /// A new group starts without one of its founders, which may have formed a group of its own.
+    StartsWithoutFounder,
 }
 
 impl Bug {
@@ -75,6 +79,8 @@ impl Bug {
         Self::ReservesNoDiskSpace,
         Self::ReadsBeforeLoading,
         Self::ClearsBeforeJournal,
+        Self::ForgetsDivergence,
+        Self::StartsWithoutFounder,
     ];
 }
 

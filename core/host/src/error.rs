@@ -6,6 +6,8 @@ use quorate_base::{Micros, NodeId};
 use quorate_raft::roster::Exclusion;
 use quorate_raft::{ConfigError, JournalError, MembershipError, StepError};
 
+use crate::outvoted::Outvoted;
+
 const REPLACE: &str = "remove this node from its group, and add one with a new ID";
 
 /// The group has committed a higher [application version](crate::Options::version) than this node has.
@@ -115,6 +117,9 @@ pub enum OpenError {
          data, import it with commands"
     )]
     StoreNotEmpty,
+    /// A majority has outvoted the node, and its snapshot or its durable state already has the wrong result.
+    #[error(transparent)]
+    Diverged(Outvoted),
 }
 
 /// The reason why a node has stopped.
@@ -154,6 +159,9 @@ pub enum Stop {
         "the restored state cannot be saved ({0}): fix that and restore again, or restore up to an earlier index"
     )]
     RestoreFailed(String),
+    /// A majority has outvoted the node, or the replay after a restart has given the wrong result again.
+    #[error(transparent)]
+    Diverged(Outvoted),
 }
 
 /// A problem that an operator should know about, although the node keeps running.
@@ -216,6 +224,12 @@ pub enum Warning {
          a restore", .0.0 / 1_000_000
     )]
     TimeAhead(Micros),
+    /// A write has outlasted this election timeout. It repeats at most once a minute.
+    #[error(
+        "a write to the disk has outlasted the election timeout of {} ms, which delays or prevents elections: use a \
+         faster disk, or raise the timeout", .0.as_millis()
+    )]
+    SlowDisk(Micros),
     /// A write has taken six election timeouts, and at least three seconds.
     #[error(
         "the disk or the store hangs; this node accepts no entries until it recovers, and gives up the lead \

@@ -48,7 +48,8 @@ pub enum Input {
         /// What the peer has presented.
         peer: Identity,
     },
-    /// A link was closed.
+    /// A link was closed. Report it at once, after its last frame: if it was the last link to the leader, the node
+    /// campaigns without waiting for its election timeout.
     Disconnected(LinkId),
     /// The send queue of a link has become too long, or short again. The node drops messages while it is too long.
     Congested {
@@ -149,7 +150,8 @@ pub enum Output {
         /// The reason, and whether the request may still take effect.
         error: RequestError,
     },
-    /// The state machines of this node and a peer differ.
+    /// The state machines of this node and a peer differ. If this node is outvoted, it
+    /// [usually stops](crate::Options::divergence). Keep performing its jobs until [`Output::Stopped`].
     Diverged(Divergence),
     /// Shows a message to the operator.
     Warning(Warning),

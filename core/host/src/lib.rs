@@ -73,7 +73,7 @@
 //! | name | contents |
 //! |---|---|
 //! | `journal` | Raft [records](quorate_raft::Record). Each write is synced and then sealed. |
-//! | `node.json` | The IDs of the node, its disk and its group, and the [roster](quorate_raft::roster). |
+//! | `node.json` | The IDs of the node, its disk and its group, the [roster](quorate_raft::roster), and a [divergence](Outvoted). |
 //! | `snapshot-INDEX` | The SHA-256 of the rest, the [session table](Replicated::encode), and the machine's state. |
 //!
 //! A file is replaced by writing a temporary file, syncing it, renaming it, and syncing the directory. A storage
@@ -105,6 +105,7 @@ mod journal;
 pub mod machine;
 mod node;
 mod options;
+mod outvoted;
 mod replicated;
 mod request;
 mod roster_file;
@@ -121,7 +122,8 @@ pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};
 pub use frame::{AuditKind, Frame, FrameError};
 pub use framing::Framing;
 pub use node::{Follower, Node, Status};
-pub use options::{Laboratory, Options};
+pub use options::{Laboratory, OnDivergence, Options};
+pub use outvoted::Outvoted;
 pub use replicated::{ApplyError, Context, Execution, Replicated};
 pub use request::{Change, Refusal, Request, RequestError, RequestId, Uncertainty};
 pub use stored::Stored;

@@ -5,6 +5,7 @@ use quorate_raft::Config;
 
 #[cfg(feature = "mutants")]
 use crate::bugs::Bug;
+use crate::frame::AuditKind;
 use crate::framing::Framing;
 
 /// The settings of a [`Node`](crate::Node).
@@ -27,6 +28,8 @@ pub struct Options {
     pub max_queued_bytes: usize,
     /// Whether the node compares digests of its results and snapshots with its peers, as it does by default.
     pub audits: bool,
+    /// What the node does if a majority has other digests. By default, it stops if its results differ.
+    pub divergence: OnDivergence,
     /// The version of the application, 0 by default. [`Status::version`](crate::Status::version) is that of the group.
     /// A node with a lower one stops.
     pub version: u32,
@@ -46,6 +49,21 @@ pub struct Options {
     /// The bug to inject into this node, for mutation tests.
     #[cfg(feature = "mutants")]
     pub injected_bug: Option<Bug>,
+}
+
+/// What a node does once a majority of the voters agrees on another result or snapshot than its own.
+///
+/// A node that has stopped for this reason runs again only if a replay of its log gives the majority's result.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum OnDivergence {
+    /// It stops if its results differ. Equal states can have different snapshots, so those are only reported.
+    #[default]
+    StopOnResults,
+    /// It also stops if its snapshot differs. `quorate-node` compares no snapshots.
+    Stop,
+    /// It reports the difference, and keeps answering from its own state.
+    Warn,
 }
 
 /// The settings of a node in `quorate-sim`. Such a node has no roster and proposes no checkpoints. It has a link to
@@ -78,6 +96,7 @@ impl Options {
             max_requests: 1 << 16,
             max_queued_bytes: 64 << 20,
             audits: true,
+            divergence: OnDivergence::default(),
             version: 0,
             resets_time: false,
             max_log_bytes: u64::MAX,
@@ -96,5 +115,15 @@ impl Options {
         self.raft.election_timeout = timeout;
         self.raft.heartbeat_interval = Micros(timeout.0.div_ceil(5));
         self
+    }
+
+    /// Returns whether the node stops if it is outvoted on a digest of this kind.
+    pub(crate) fn stops_on(&self, kind: AuditKind) -> bool {
+        self.audits
+            && match self.divergence {
+                OnDivergence::StopOnResults => kind == AuditKind::Result,
+                OnDivergence::Stop => true,
+                OnDivergence::Warn => false,
+            }
     }
 }

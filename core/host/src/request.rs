@@ -134,6 +134,16 @@ pub enum Refusal {
     /// The deadline passed while the node was waiting for a disk that hangs.
     #[error("the disk hangs, so nothing was done: send the request to another node")]
     DiskHangs,
+    /// The deadline passed while a new group was waiting for some of its founders.
+    #[error(
+        "the group has not started, so nothing was done: all founders must take part in its first start; start \
+         these with the same voters, and check their addresses: {}",
+        list(missing)
+    )]
+    MissingFounders {
+        /// The founders that have not taken part, as far as this node knows.
+        missing: Vec<NodeId>,
+    },
 }
 
 /// The reason why the outcome of a request is unknown.

@@ -13,6 +13,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use crate::announcement::Profile;
+use crate::outvoted::Outvoted;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct RosterFile {
@@ -30,6 +31,7 @@ pub(crate) struct RosterFile {
     pub(crate) commits_version: bool,
     /// Whether the last start had a durable state, so that the snapshot may have no file.
     pub(crate) has_durable_state: bool,
+    pub(crate) outvoted: Option<Outvoted>,
 }
 
 impl RosterFile {
@@ -65,6 +67,9 @@ impl RosterFile {
         }
         if self.has_durable_state {
             group.push_str(r#","durableState":true"#);
+        }
+        if let Some(outvoted) = self.outvoted {
+            group.extend([r#","outvoted":"#, &outvoted.to_json()]);
         }
         let identity = format!(r#""id":{id},"disk":"{disk:016x}"{group}"#);
         format!(
@@ -103,6 +108,9 @@ impl RosterFile {
             json.get(name)
                 .map(|id| hex(id).ok_or("the group ID is invalid"))
         });
+        let outvoted = json
+            .get("outvoted")
+            .map(|it| Outvoted::from_json(it).ok_or("the record of a divergence is invalid"));
         Ok(Self {
             id,
             disk,
@@ -115,6 +123,7 @@ impl RosterFile {
             has_log: has_log == Some(true),
             commits_version: json["commitsVersion"].as_bool() == Some(true),
             has_durable_state: json["durableState"].as_bool() == Some(true),
+            outvoted: outvoted.transpose()?,
         })
     }
 }
@@ -161,7 +170,7 @@ fn parse_disk(json: &Value) -> Option<Disk> {
     hex(json).map(|id| Disk::Known(DiskId(id)))
 }
 
-fn hex(json: &Value) -> Option<u64> {
+pub(crate) fn hex(json: &Value) -> Option<u64> {
     let digits = json.as_str().filter(|digits| digits.len() == 16)?;
     u64::from_str_radix(digits, 16).ok()
 }

@@ -7,6 +7,7 @@ use quorate_raft::Restored;
 
 use crate::entry::{founded_group, is_restored};
 use crate::error::OpenError;
+use crate::outvoted::Outvoted;
 use crate::roster_file::RosterFile;
 
 /// The checked contents of a node's directory. The default value is an empty directory.
@@ -25,6 +26,8 @@ pub struct Stored {
     pub(crate) has_data_without_bookmark: bool,
     /// The application version at which the directory last ran, or 0 if that is unknown.
     pub(crate) last_version: u32,
+    /// The difference for which the directory's node has stopped.
+    pub(crate) outvoted: Option<Outvoted>,
 }
 
 /// What a node does with the state that it finds at its start.
@@ -78,6 +81,7 @@ impl Stored {
         Ok(Self {
             restored,
             last_version: roster.as_ref().map_or(0, RosterFile::version),
+            outvoted: roster.as_ref().and_then(|it| it.outvoted),
             roster,
             snapshots,
             is_created: intact_bytes > 0,

@@ -37,6 +37,8 @@ pub struct Divergence {
     pub index: u64,
     /// The peer whose hash differs from this node's.
     pub peer: NodeId,
+    /// The peer's hash at that index.
+    pub hash: u64,
     /// Whether this node is outvoted: a quorum of the voters has the same hash as the peer, and has not differed from
     /// the peer before. The members of that quorum are not outvoted at this index or an earlier one, so a majority
     /// remains if the outvoted nodes stop.
@@ -125,6 +127,7 @@ impl Audit {
                 found.push(Divergence {
                     index,
                     peer,
+                    hash: other,
                     is_outvoted,
                 });
             }

@@ -302,15 +302,15 @@ impl<M> Node<M> {
     /// Returns the first difference between the replies of this node and a peer since the node started. Once a majority
     /// has outvoted this node, it returns that difference.
     ///
-    /// A difference means that `apply` is not deterministic, or that the nodes run different code. The node keeps
-    /// running.
+    /// A difference means that `apply` is not deterministic, or that the nodes run different code. A node that is
+    /// outvoted [stops](crate::Config::divergence).
     pub fn divergence(&self) -> Option<Divergence> {
         self.shared.lifecycle.borrow().divergence
     }
 
     /// Waits until the node has stopped and has released its directory and its port, and returns the reason.
     ///
-    /// A node stops by itself if its disk or its state machine fails, or if it is excluded from its group.
+    /// A node stops by itself if its disk or its state machine fails, or if it is outvoted or excluded from its group.
     pub async fn closed(&self) -> Stop {
         self.shared.closed().await
     }

@@ -16,9 +16,9 @@ use crate::start::{Mode, start};
 impl<M: StateMachine + Send + 'static> Node<M> {
     /// Starts a founder of a new group for the first time. Give every founder the same `voters`.
     ///
-    /// It creates the directory if necessary, and does not wait for the other founders. Use [`Node::open`] for every
-    /// later start. Never fall back from `open` to `create`: nodes that have lost their disks would found a second
-    /// group.
+    /// It creates the directory if necessary, and does not wait for the other founders. Commands and reads do: the group
+    /// serves them once all founders have taken part. Use [`Node::open`] for every later start, so that a node that has
+    /// lost its disk says so.
     ///
     /// # Errors
     ///
@@ -47,7 +47,8 @@ impl<M: StateMachine + Send + 'static> Node<M> {
     ///
     /// # Errors
     ///
-    /// If the directory is missing, empty, damaged, in use or another node's, or the address cannot be used.
+    /// If the directory is missing, empty, damaged, in use or another node's, or the address cannot be used. Also if a
+    /// majority has outvoted the node, and a replay of its log does not give the majority's reply.
     pub async fn open(config: Config) -> Result<Self, StartError> {
         Self::start(config, Mode::Open, Initial::Default(M::default)).await
     }

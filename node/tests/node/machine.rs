@@ -1,6 +1,6 @@
 //! State machines that are slow, panic, differ or are out of date.
 
-use quorate_node::{Error, Node, NodeId, Refusal, Role, StateMachine, Stop};
+use quorate_node::{Error, Node, NodeId, OnDivergence, Refusal, Role, StateMachine, Stop};
 use serde::{Deserialize, Serialize};
 
 use crate::support::{Command, Gate, Group, SHORT, Store, eventually, get, put, wait_for};
@@ -91,23 +91,39 @@ async fn different_replies_are_reported() {
     assert_eq!(node.divergence().unwrap().peer, NodeId(2));
 }
 
-#[tokio::test]
-async fn an_outvoted_node_writes_no_backup() {
-    #[derive(Default, Serialize, Deserialize)]
-    struct WrongStore(Store);
+#[derive(Default, Serialize, Deserialize)]
+struct WrongStore(Store);
 
-    impl StateMachine for WrongStore {
-        type Command = Command;
-        type Reply = Option<String>;
+impl StateMachine for WrongStore {
+    type Command = Command;
+    type Reply = Option<String>;
 
-        fn apply(&mut self, _: Command) -> Option<String> {
-            Some("wrong".into())
-        }
+    fn apply(&mut self, _: Command) -> Option<String> {
+        Some("wrong".into())
     }
+}
 
+#[tokio::test]
+async fn an_outvoted_node_stops_and_returns_only_with_correct_code() {
     let mut group = Group::new(3).await;
     group.close(3).await;
     let wrong = Node::<WrongStore>::open(group.config(3)).await.unwrap();
+    group.node(1).propose(put("a", "1")).await.unwrap();
+    let reason = eventually(wrong.closed()).await;
+    assert!(matches!(reason, Stop::Diverged(_)), "{reason}");
+    assert!(wrong.read_local(|_| ()).await.is_err());
+
+    let again = Node::<WrongStore>::open(group.config(3)).await;
+    assert_eq!(again.unwrap_err().to_string(), reason.to_string());
+    assert_eq!(get(&group.open(3).await, "a").await.as_deref(), Some("1"));
+}
+
+#[tokio::test]
+async fn an_outvoted_node_that_only_warns_writes_no_backup() {
+    let mut group = Group::new(3).await;
+    group.close(3).await;
+    let config = group.config(3).divergence(OnDivergence::Warn);
+    let wrong = Node::<WrongStore>::open(config).await.unwrap();
     let healthy = group.node(1);
     eventually(async {
         while healthy.divergence().is_none() || !wrong.divergence().is_some_and(|it| it.is_outvoted)

@@ -61,7 +61,8 @@ async fn a_refused_command_never_runs() {
     let voters = [1, 2].map(NodeId);
     let node = group.insert(Node::create(group.config(1), voters).await.unwrap());
     let error = node.with_timeout(SHORT).propose(put("a", "1")).await;
-    assert_eq!(error, Err(Refusal::NoLeader.into()));
+    let missing = vec![NodeId(2)];
+    assert_eq!(error, Err(Refusal::MissingFounders { missing }.into()));
     assert!(error.unwrap_err().had_no_effect());
 
     group.insert(Node::create(group.config(2), voters).await.unwrap());

@@ -1,5 +1,7 @@
 //! Which connections a node accepts, and how it recovers from broken ones.
 
+use std::time::Duration;
+
 use quorate_node::{Config, Node, NodeId};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -86,4 +88,22 @@ async fn the_secret_is_rotated_one_node_at_a_time() {
         }
     }
     assert_eq!(group.node(2).read(|it| it.written.len()).await, Ok(6));
+}
+
+#[tokio::test]
+async fn followers_that_never_time_out_replace_a_leader_whose_connections_close() {
+    let mut group = Group::empty();
+    for id in 1..=3 {
+        let timeout = Duration::from_secs(if id == 1 { 1 } else { 3_600 });
+        let config = group.config(id).election_timeout(timeout);
+        group.insert(Node::create(config, [1, 2, 3].map(NodeId)).await.unwrap());
+    }
+    for id in [2, 3] {
+        wait_for(&group.node(id), |it| it.connected.len() == 2).await;
+        group.node(id).propose(put("a", "1")).await.unwrap();
+    }
+    group.switch.isolate(Some(1));
+    group.node(2).propose(put("a", "2")).await.unwrap();
+    wait_for(&group.node(2), |it| it.leader > Some(NodeId(1))).await;
+    assert_eq!(get(&group.node(3), "a").await.as_deref(), Some("2"));
 }

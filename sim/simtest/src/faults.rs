@@ -10,19 +10,20 @@
 pub struct Faults {
     /// Processes are killed or drained, and restarted, also for upgrades and rollbacks. Their unsynced writes survive.
     pub crashes: bool,
-    /// One machine or all lose power. Unsynced writes are torn or lost, and so are unsynced renames.
+    /// One machine or all lose power. Unsynced writes are torn or lost, and so are unsynced renames. No link closes.
     pub power_failures: bool,
-    /// Links are reset, cut, or stalled or congested in one direction.
+    /// Links are reset, also all at once or again and again. They are cut, or stalled or congested in one direction.
     pub partitions: bool,
     /// Processes, their disks or their state machines stand still for a while. Snapshots may be slow, and one clock
     /// may jump.
     pub pauses: bool,
     /// Disks fill up, and syncs and reads fail. The data of a failed sync stays readable, but never becomes durable.
     pub disk_errors: bool,
-    /// A node of a group of three or more restarts with an empty disk, and is then replaced. At the end, the group may
-    /// be restored from a backup.
+    /// A node of a group of three or more restarts with an empty disk, or diverges, and is then replaced. At the end,
+    /// the group may be restored from a backup.
     pub lost_disks: bool,
     /// Members are replaced or demoted, leadership is transferred, and nodes and clients of an earlier group return.
+    /// A founder is given other voters, and a second process uses a member's ID.
     pub membership_changes: bool,
 }
 

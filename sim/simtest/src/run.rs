@@ -79,6 +79,14 @@ pub struct Coverage {
     pub throttles: usize,
     /// Snapshots for a member that had not caught up with the last one.
     pub repeated_transfers: usize,
+    /// Links that closed although both nodes were running.
+    pub broken_links: usize,
+    /// Founders that were first given other voters than the rest.
+    pub stray_founders: usize,
+    /// Nodes that stopped because a majority outvoted their results.
+    pub divergences: usize,
+    /// Those among them that ran again, after a replay with correct code.
+    pub repaired_divergences: usize,
 }
 
 /// A guarantee that the simulated nodes have broken. It is a bug in Quorate, whatever the state machine.

@@ -103,11 +103,12 @@ impl Node {
     pub(super) fn advance_machine(&mut self) -> Result<(), Outdated> {
         self.start_snapshot();
         let applier = &self.applier;
-        if !applier.is_idle() || self.snapshots.is_due() || applier.assigned >= applier.committed {
+        let committed = applier.committed.min(self.quarantine.limit());
+        if !applier.is_idle() || self.snapshots.is_due() || applier.assigned >= committed {
             return Ok(());
         }
         let (first, mut entries) = (applier.assigned + 1, Vec::new());
-        let waiting = BATCH_ENTRIES.min(applier.committed - applier.assigned);
+        let waiting = BATCH_ENTRIES.min(committed - applier.assigned);
         let mut last_index = applier.assigned + self.durable.size_batch(waiting);
         let is_routine = self.takes_routine_snapshots();
         for (index, entry) in self.raft.log().range(first..last_index + 1) {
@@ -157,7 +158,12 @@ impl Node {
                     self.durable.session_bytes = entry.session_bytes;
                     self.adopt_group(entry.group);
                     self.clock.observe(self.now, entry.time);
+                    self.check_replayed(entry.index, entry.digest);
                     self.audit(AuditKind::Result, entry.index, entry.digest);
+                    // If the peers' digests came first, this reply is known to be wrong.
+                    if self.is_stopped() {
+                        return;
+                    }
                     self.finish_entry(entry);
                 }
             }

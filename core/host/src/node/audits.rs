@@ -1,4 +1,4 @@
-//! Exchanges digests with the peers, and reports state machines that diverge.
+//! Exchanges digests with the peers, reports state machines that diverge, and stops one that is outvoted.
 
 use alloc::vec::Vec;
 
@@ -9,6 +9,7 @@ use super::Node;
 use crate::events::{Divergence, LinkId, Output};
 use crate::frame::{AuditKind, Frame};
 use crate::framing::Framing;
+use crate::outvoted::Outvoted;
 
 /// How long new digests are collected before they are sent.
 const INTERVAL: Micros = Micros::from_millis(200);
@@ -61,7 +62,11 @@ impl Node {
     }
 
     pub(super) fn compare(&mut self, kind: AuditKind, node: NodeId, digest: Digest) {
-        let audit = &mut self.audits.kinds[kind as usize];
+        // A frame has many digests, and an earlier one may have stopped the node.
+        if self.is_stopped() {
+            return;
+        }
+        let (audit, mut outvoted) = (&mut self.audits.kinds[kind as usize], None);
         for found in audit.record(self.raft.membership(), node, digest) {
             self.outputs.push_back(Output::Diverged(Divergence {
                 kind,
@@ -69,6 +74,13 @@ impl Node {
                 peer: found.peer,
                 is_outvoted: found.is_outvoted,
             }));
+            if found.is_outvoted && self.options.stops_on(kind) {
+                let (index, hash) = (found.index, found.hash);
+                outvoted = Some(Outvoted { kind, index, hash });
+            }
+        }
+        if let Some(outvoted) = outvoted {
+            self.quarantine(outvoted);
         }
     }
 

@@ -23,6 +23,9 @@ const ANNOUNCEMENT_INTERVAL: Micros = Micros::from_secs(2);
 /// A smaller skew may be a delay of the network. It is reported only once it has lasted for `LASTING_SKEW`.
 const OBVIOUS_SKEW: Micros = Micros::from_secs(60);
 const LASTING_SKEW: Micros = Micros::from_secs(10);
+/// Even an obvious skew must last this long. After a sleep of the machine, or another step of a clock that several
+/// nodes share, one of them reads the new time first.
+const STEP_GRACE: Micros = Micros::from_secs(1);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Clock {
@@ -33,6 +36,8 @@ pub(super) struct Clock {
     /// The time of the majority when this node was last connected to one.
     agreed: Reading,
     announced: Option<Reading>,
+    /// Since when the log's time is far ahead of the system clock, and whether that was reported.
+    behind_log_since: Option<Micros>,
     is_behind_log: bool,
 }
 
@@ -137,7 +142,12 @@ impl Node {
             return;
         }
         let duration = self.now.since(*clock.skewed_since.get_or_insert(self.now));
-        if !clock.is_reported && (skew > OBVIOUS_SKEW || duration > LASTING_SKEW) {
+        let patience = if skew > OBVIOUS_SKEW {
+            STEP_GRACE
+        } else {
+            LASTING_SKEW
+        };
+        if !clock.is_reported && duration > patience {
             clock.is_reported = true;
             let peer = link.sender.id;
             self.outputs
@@ -145,16 +155,29 @@ impl Node {
         }
     }
 
-    /// Warns once if the group's time is far ahead of this node's clock.
+    /// Forgets the skews that a step of this node's clock has ended, and warns once if the group's time is far ahead.
     pub(super) fn check_clock(&mut self) {
         let Some(own) = self.clock.system_time(self.now) else {
             return;
         };
-        let lead = self.clock.log.advanced_to(self.now).since(own);
+        for Link { clock, .. } in &mut self.peers.links {
+            let agrees = |it: Reading| skew(own, it.advanced_to(self.now)) <= TOLERANCE;
+            if clock.reading.is_some_and(agrees) {
+                (clock.skewed_since, clock.is_reported) = (None, false);
+            }
+        }
+        let clock = &mut self.clock;
+        let lead = clock.log.advanced_to(self.now).since(own);
         if lead <= TOLERANCE {
-            self.clock.is_behind_log = false;
-        } else if lead > OBVIOUS_SKEW && !self.clock.is_behind_log {
-            self.clock.is_behind_log = true;
+            (clock.behind_log_since, clock.is_behind_log) = (None, false);
+        } else if lead > OBVIOUS_SKEW
+            && !clock.is_behind_log
+            && self
+                .now
+                .since(*clock.behind_log_since.get_or_insert(self.now))
+                > STEP_GRACE
+        {
+            clock.is_behind_log = true;
             self.outputs
                 .push_back(Output::Warning(Warning::TimeAhead(lead)));
         }

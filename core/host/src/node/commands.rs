@@ -100,6 +100,11 @@ impl Commands {
         self.queue.push_back((request, command));
     }
 
+    /// Makes the node send everything again once it has a leader, even if that is the same one in the same term.
+    pub(super) fn await_leader(&mut self) {
+        self.sent_in_term = 0;
+    }
+
     /// Forgets the requests that have timed out.
     pub(super) fn retain_open(&mut self, requests: &Requests) {
         self.queue.retain(|(id, _)| requests.is_open(*id));

@@ -185,6 +185,8 @@ impl Node {
             // It must not keep a snapshot that this version may have misread, or what a failure has left behind.
             && !self.applier.is_restoring()
             && (!self.is_stopped() || self.durable.is_closed)
+            // A result that is in doubt must stay replayable.
+            && self.applier.assigned < self.quarantine.limit()
             // The commit would overtake a batch that the driver has not taken yet.
             && self.outputs.is_empty()
     }

@@ -1,7 +1,7 @@
 //! The group's random ID, and what its members know about each other: conditions, addresses and versions.
 //!
-//! A leader whose group has no ID proposes one. That is the first command of a new group. A group that Quorate 0.2.0 or
-//! earlier has stored gets its ID in the same way, later in its log.
+//! A leader whose group has no ID proposes one. That is the first command of a new group, and waits for all
+//! [founders](super::founders). A group that Quorate 0.2.0 or earlier has stored gets its ID later in its log.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -23,7 +23,7 @@ const REPORT_INTERVAL: Micros = Micros::from_millis(50);
 pub(super) struct Group {
     pub(super) id: Option<u64>,
     pub(super) profiles: Vec<Profile>,
-    /// Whether `id` or `profiles` differs from the roster file.
+    /// Whether `id`, `profiles` or the record of a divergence differs from the roster file.
     pub(super) has_changed: bool,
     /// Whether `id` or the hash of the founders does.
     pub(super) has_new_id: bool,
@@ -115,6 +115,7 @@ impl Node {
         if self.group.id.is_none()
             && self.raft.role() == Role::Leader
             && self.group.proposed_in_term != self.raft.term()
+            && self.missing_founders().is_empty()
         {
             let payload = encode_founding(self.group.candidate);
             if self.step(raft::Input::Propose { payload }).is_ok() {

@@ -11,6 +11,7 @@ mod catch_up;
 mod clock;
 mod commands;
 mod durable;
+mod founders;
 mod group;
 mod laboratory;
 mod members;
@@ -18,6 +19,7 @@ mod outbox;
 mod pacer;
 mod peers;
 mod pieces;
+mod quarantine;
 mod reads;
 mod requests;
 mod restoration;
@@ -50,6 +52,7 @@ use self::members::Pending;
 use self::outbox::Outbox;
 use self::pacer::Pacer;
 use self::peers::Peers;
+use self::quarantine::Quarantine;
 use self::reads::Reads;
 use self::requests::Requests;
 use self::restoration::Restoration;
@@ -100,6 +103,7 @@ pub struct Node {
     throttle: Throttle,
     transfers: Vec<Transfer>,
     audits: Audits,
+    quarantine: Quarantine,
     requests: Requests,
     commands: Commands,
     reads: Reads,
@@ -115,7 +119,7 @@ enum Phase {
 
 impl Node {
     /// Starts a new node. With `voters`, it founds a group, and every founder must be given the same voters. With none,
-    /// it waits to be added to an existing group.
+    /// it waits to be added to an existing group. A new group serves requests once all founders have taken part.
     ///
     /// # Errors
     ///
@@ -145,7 +149,8 @@ impl Node {
     ///
     /// # Errors
     ///
-    /// If the directory holds no node or another node, needs a newer application, or a setting is invalid.
+    /// If the directory holds no node or another node, needs a newer application, or has diverged, or a setting is
+    /// invalid.
     pub fn open(options: Options, stored: Stored, now: Micros) -> Result<Self, OpenError> {
         if !stored.is_created() {
             return Err(OpenError::NotCreated);
@@ -153,8 +158,10 @@ impl Node {
         Self::start(options, stored, now)
     }
 
-    fn start(options: Options, stored: Stored, now: Micros) -> Result<Self, OpenError> {
+    fn start(options: Options, mut stored: Stored, now: Micros) -> Result<Self, OpenError> {
         stored.check_state()?;
+        let outvoted = stored.check_outvoted(&options)?;
+        let quarantine = Quarantine::recover(outvoted, &mut stored.restored)?;
         let id = options.raft.id;
         let mut random = Random::new(options.seed);
         let (new_disk, mark, read) = (random.next_u64(), random.next_u64(), random.below(1 << 48));
@@ -221,6 +228,7 @@ impl Node {
             throttle: Throttle::default(),
             transfers: Vec::new(),
             audits: Audits::new(id),
+            quarantine,
             requests: Requests::default(),
             commands: Commands::new(mark),
             reads,
@@ -239,7 +247,8 @@ impl Node {
         Ok(node)
     }
 
-    /// Processes an event. `now` must come from a monotonic clock.
+    /// Processes an event. `now` must come from a monotonic clock. For lease reads, that clock must also run while the
+    /// machine sleeps.
     ///
     /// A stopped node refuses requests and ignores all other events.
     pub fn handle(&mut self, now: Micros, input: Input) {
@@ -251,13 +260,9 @@ impl Node {
                 request,
                 deadline,
             } => self.request(id, request, deadline),
-            _ if self.phase == Phase::Stopped => {}
+            _ if self.phase == Phase::Stopped => self.handle_stopped(input),
             Input::Connected { link, peer } => self.connect(link, peer),
-            Input::Disconnected(link) => {
-                self.dismiss(link, None);
-                self.remember_agreed_time();
-                self.forget_link(link);
-            }
+            Input::Disconnected(link) => self.lose_link(link),
             Input::Congested { link, is_congested } => self.peers.congest(link, is_congested),
             Input::Frame { link, frame } => self.receive_frame(link, frame),
             Input::SnapshotReceived {
@@ -391,6 +396,7 @@ impl Node {
             && self.storage.is_open
             && !self.applier.is_restoring()
             && !self.durable.is_behind(self.applier.restoring)
+            && self.leave_quarantine()
         {
             self.phase = Phase::Running;
             self.warn_of_rollback();
@@ -453,11 +459,16 @@ impl Node {
     }
 
     fn stop(&mut self, reason: Stop) {
-        self.phase = Phase::Stopped;
         self.durable.is_closed = reason == Stop::Closed;
+        self.halt();
+        self.outputs.push_back(Output::Stopped(reason));
+    }
+
+    /// Ends all work, without telling the driver yet.
+    fn halt(&mut self) {
+        self.phase = Phase::Stopped;
         self.fail_requests();
         self.send_digests();
-        self.outputs.push_back(Output::Stopped(reason));
     }
 }
 

@@ -163,7 +163,23 @@ impl Peers {
 }
 
 impl Node {
-    pub(super) fn forget_link(&mut self, link: LinkId) {
+    /// Processes a close that this node has not asked for. Only such a close can mean that the peer has died.
+    pub(super) fn lose_link(&mut self, link: LinkId) {
+        let sender = self.peers.sender(link);
+        self.dismiss(link, None);
+        self.remember_agreed_time();
+        self.forget_link(link);
+        // A peer that has another link is alive. If it is not, that link closes too.
+        if let Some(Sender { id: peer, .. }) = sender.filter(|it| !self.peers.is_connected(it.id)) {
+            let leader = self.raft.leader();
+            self.tell(raft::Input::Disconnected { peer });
+            if self.raft.leader() != leader {
+                self.commands.await_leader();
+            }
+        }
+    }
+
+    fn forget_link(&mut self, link: LinkId) {
         let Some(sender) = self.peers.sender(link) else {
             return;
         };
@@ -196,6 +212,11 @@ impl Node {
         let piece_bytes = self.options.piece_bytes;
         for message in self.outbox.take(hold_appends) {
             let (peer, outcome) = (message.to, SnapshotOutcome::Failed);
+            // An early election need not wait for a voter that has been down for long. The leader is left out, because
+            // this node may have closed that link itself.
+            if !self.peers.is_connected(peer) && self.raft.leader() != Some(peer) {
+                failures.push(raft::Input::Disconnected { peer });
+            }
             let link = self
                 .peers
                 .links

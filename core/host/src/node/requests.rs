@@ -96,7 +96,13 @@ impl Node {
         }
         self.requests.insert(id, deadline);
         let needs_entry = is_command(&request) || request == Request::Checkpoint;
-        if needs_entry && (self.delays_commands() || !self.requests.held.is_empty()) {
+        let is_held = if needs_entry {
+            self.delays_commands() || !self.requests.held.is_empty()
+        } else {
+            // The empty state of this group would hide the writes of a founder that has formed another.
+            request == Request::Read && self.is_founding() && self.awaits_group_id()
+        };
+        if is_held {
             self.requests.held_bytes += command_bytes(&request);
             self.requests.held.push((id, request));
         } else {
@@ -179,8 +185,7 @@ impl Node {
                 }
                 _ if self.stalls.is_hung() => Refusal::DiskHangs.into(),
                 _ if self.reads.local.contains(&id) => Refusal::NotLoaded.into(),
-                Some(leader) => Refusal::TimedOut { leader }.into(),
-                None => Refusal::NoLeader.into(),
+                _ => self.explain_wait().into(),
             };
             self.fail(id, error);
         }
@@ -196,6 +201,16 @@ impl Node {
             self.abandon_call();
             self.commands.retain_open(&self.requests);
             self.reads.retain_open(&self.requests);
+        }
+    }
+
+    /// Returns why the group has not served a request that was never sent.
+    pub(super) fn explain_wait(&self) -> Refusal {
+        let missing = self.missing_founders();
+        match self.raft.leader() {
+            _ if !missing.is_empty() => Refusal::MissingFounders { missing },
+            Some(leader) => Refusal::TimedOut { leader },
+            None => Refusal::NoLeader,
         }
     }
 

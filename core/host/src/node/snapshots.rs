@@ -214,8 +214,11 @@ impl Node {
             snapshots.due = Some(self.applier.applied);
         }
         // A frozen view of a database shows only what was committed.
-        let can_start =
-            |index: &mut u64| snapshots.saving.is_none() && !self.durable.is_behind(*index);
+        let can_start = |index: &mut u64| {
+            snapshots.saving.is_none()
+                && !self.durable.is_behind(*index)
+                && *index < self.quarantine.limit()
+        };
         if let Some(index) = snapshots.due.take_if(can_start) {
             self.save_snapshot(index);
         }

@@ -91,6 +91,15 @@ impl Storage {
         self.rewrite.is_some() || self.jobs.values().any(is_last_part)
     }
 
+    /// Forgets a job if it has saved the roster, and returns what it has saved.
+    pub(super) fn take_roster_job(&mut self, job: JobId) -> Option<RosterFile> {
+        let Some(Purpose::Open(saved) | Purpose::Roster(saved)) = self.jobs.remove(&job) else {
+            return None;
+        };
+        self.is_saving_roster = false;
+        Some(saved)
+    }
+
     pub(super) fn temporary_file(&mut self) -> File {
         self.counter += 1;
         File::Temporary(self.counter)
@@ -326,6 +335,7 @@ impl Node {
             has_log: true,
             commits_version: !self.version.is_derived,
             has_durable_state: self.durable.is_enabled,
+            outvoted: self.quarantine.record(),
         }
     }
 }

@@ -74,9 +74,14 @@ impl Node {
     ///
     /// The version can rise again once all members have been restarted.
     pub fn lower_version(&mut self, id: RequestId, version: u32, deadline: Micros) {
-        if self.open_request(id, deadline) {
-            self.submit_contents(&entry::lower_version(version), Waiter::Checkpoint(id));
+        if !self.open_request(id, deadline) {
+            return;
         }
+        // This entry would make a new group look like a stored one, which does not wait for its founders.
+        if self.is_founding() {
+            return self.fail(id, self.explain_wait().into());
+        }
+        self.submit_contents(&entry::lower_version(version), Waiter::Checkpoint(id));
     }
 
     pub(super) fn group_version(&self, members: &[NodeId]) -> u32 {

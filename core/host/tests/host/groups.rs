@@ -1,105 +1,10 @@
-//! Timing within a group: three nodes on links with a limited bandwidth, in simulated time.
-
-use std::collections::VecDeque;
+//! Timing within a group.
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::{
-    AuditKind, Frame, Framing, Input, LinkId, Options, Output, Request, RequestId, Task, Warning,
-};
+use quorate_host::{AuditKind, Framing, Input, Options, Output, Request, RequestId, Task, Warning};
 
 use crate::driver::{Driver, options};
-
-const BYTES_PER_MILLI: u64 = 100;
-
-/// The ID of a node is its position, and also the ID of each link to it.
-struct Group {
-    nodes: [Driver; 3],
-    /// The frames from one node to another, with their arrival times.
-    links: [[VecDeque<(Micros, Frame)>; 3]; 3],
-    sent_bytes: u64,
-    /// Decides by its sender whether a frame is lost.
-    loses: fn(usize, &Frame) -> bool,
-}
-
-impl Group {
-    /// Node 0 leads.
-    fn new(configure: impl Fn(&mut Options)) -> Self {
-        Self::connected(configure).led_by_node_0()
-    }
-
-    fn led_by_node_0(mut self) -> Self {
-        self.run(2_000);
-        self.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(0))));
-        self.run(100);
-        self
-    }
-
-    fn connected(configure: impl Fn(&mut Options)) -> Self {
-        Self::of([0, 1, 2].map(|id| {
-            let mut options = options(id);
-            configure(&mut options);
-            Driver::create(options, &[0, 1, 2])
-        }))
-    }
-
-    fn of(mut nodes: [Driver; 3]) -> Self {
-        for (own, other) in [(0, 1), (1, 0), (0, 2), (2, 0), (1, 2), (2, 1)] {
-            let (link, peer) = (LinkId(other as u64), nodes[other].node.identity());
-            nodes[own]
-                .node
-                .handle(Micros::ZERO, Input::Connected { link, peer });
-        }
-        Self {
-            nodes,
-            links: Default::default(),
-            sent_bytes: 0,
-            loses: |_, _| false,
-        }
-    }
-
-    /// Returns all outputs except frames.
-    fn run(&mut self, millis: u64) -> Vec<Output> {
-        let mut others = Vec::new();
-        for own in (0..millis).flat_map(|_| 0..3) {
-            let driver = &mut self.nodes[own];
-            driver.now = driver.now + Micros::from_millis(1);
-            for (link, from) in (0..).map(LinkId).zip(&mut self.links) {
-                let arrived = from[own].partition_point(|(at, _)| *at <= driver.now);
-                for (_, frame) in from[own].drain(..arrived) {
-                    driver.node.handle(driver.now, Input::Frame { link, frame });
-                }
-            }
-            for output in driver.settle() {
-                let Output::Send { link, frame } = output else {
-                    others.push(output);
-                    continue;
-                };
-                if (self.loses)(own, &frame) {
-                    continue;
-                }
-                let mut bytes = Vec::new();
-                frame.encode_into(&mut bytes);
-                assert_eq!(Frame::decode(frame.kind(), &bytes), Ok(Some(frame.clone())));
-                self.sent_bytes += bytes.len() as u64;
-                let queue = &mut self.links[own][usize::try_from(link.0).unwrap()];
-                let start = queue.back().map_or(driver.now, |(at, _)| *at);
-                queue.push_back((
-                    start + Micros(bytes.len() as u64 * 1_000 / BYTES_PER_MILLI),
-                    frame,
-                ));
-            }
-        }
-        others
-    }
-
-    fn write(&mut self, node: usize, count: usize) -> Vec<Output> {
-        let write = |_| {
-            self.nodes[node].enqueue(Request::Propose(vec![0; 100]));
-            self.run(50)
-        };
-        (0..count).flat_map(write).collect()
-    }
-}
+use crate::group::Group;
 
 #[test]
 fn a_large_command_on_a_slow_link_travels_once_and_causes_no_election() {
@@ -164,13 +69,62 @@ fn time_is_that_of_a_majority_and_keeps_passing_under_a_slower_clock() {
     }
     let seconds = |group: &Group| group.nodes.each_ref().map(|it| it.time.0 / 1_000_000);
     let is_skew = |it: &&Output| matches!(it, Output::Warning(Warning::ClockSkew { .. }));
-    assert_eq!(group.run(300).iter().filter(is_skew).count(), 6);
-    group.write(1, 1);
+    let mut outputs = group.run(300);
+    outputs.extend(group.write(1, 1));
     assert_eq!(seconds(&group), [5_000; 3]);
     group.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(2))));
-    group.run(3_000);
+    outputs.extend(group.run(3_000));
+    assert_eq!(outputs.iter().filter(is_skew).count(), 6);
     group.write(1, 1);
     assert_eq!(seconds(&group), [5_003; 3]);
+}
+
+#[test]
+fn a_step_of_a_shared_clock_causes_no_warning_whichever_node_reads_it_first() {
+    for order in [[0, 1, 2], [1, 0, 2], [2, 1, 0]] {
+        let mut group = Group::new(|_| {});
+        let mut outputs = Vec::new();
+        // The second step comes before the next regular announcement.
+        for hours in [1, 9, 17, 25] {
+            for node in order {
+                let driver = &mut group.nodes[node];
+                let time = driver.now + Micros::from_secs(hours * 3_600);
+                driver.node.set_clock(driver.now, time);
+                outputs.extend(group.write(node, 1));
+            }
+            outputs.extend(group.run(1_500));
+        }
+        outputs.retain(|it| matches!(it, Output::Warning(_)));
+        assert_eq!(outputs, [], "{order:?}");
+    }
+}
+
+#[test]
+fn a_write_that_outlasts_the_election_timeout_is_reported_once_a_minute() {
+    let timeout = Micros::from_millis(150);
+    let mut driver = Driver::leader(options(1).with_election_timeout(timeout));
+    // Returns whether a write that takes this long causes the warning. A paused process sees no time pass meanwhile.
+    let mut warns = |millis, is_paused, then_waits| {
+        driver.holds_jobs = true;
+        let Some(Output::Store(job)) = driver.request(Request::OpenSession).pop() else {
+            panic!("the node writes nothing");
+        };
+        let mut outputs = if is_paused {
+            driver.now = driver.now + Micros::from_millis(millis);
+            driver.settle()
+        } else {
+            driver.wait(Micros::from_millis(millis))
+        };
+        driver.holds_jobs = false;
+        outputs.extend(driver.handle(Input::Stored(job.id)));
+        outputs.extend(driver.wait(Micros::from_secs(then_waits)));
+        outputs.contains(&Output::Warning(Warning::SlowDisk(timeout)))
+    };
+    assert!(!warns(149, false, 1));
+    assert!(!warns(2_000, true, 1));
+    assert!(warns(151, false, 58));
+    assert!(!warns(151, false, 2));
+    assert!(warns(151, false, 0));
 }
 
 #[test]

@@ -4,9 +4,13 @@
 mod bookmarks;
 mod commits;
 mod directories;
+mod divergence;
 mod driver;
 #[cfg(feature = "machine")]
 mod evolution;
+mod failover;
+mod founders;
+mod group;
 mod groups;
 mod links;
 #[cfg(feature = "machine")]

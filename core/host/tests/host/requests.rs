@@ -6,6 +6,7 @@ use quorate_host::{
 };
 
 use crate::driver::{Driver, TIMEOUT, options};
+use crate::group::Group;
 
 fn propose() -> Request {
     Request::Propose(b"command".into())
@@ -18,7 +19,8 @@ fn failed(request: u64, error: impl Into<RequestError>) -> Output {
 
 #[test]
 fn without_a_leader_a_command_is_refused_at_its_deadline() {
-    let mut driver = Driver::create(options(1), &[1, 2, 3]);
+    let mut driver = Group::new(|_| {}).nodes[1].restart(options(1));
+    driver.settle();
     assert_eq!(driver.request(propose()), []);
     assert_eq!(driver.wait(Micros(TIMEOUT.0 - 1)), []);
     assert_eq!(driver.wait(Micros(1)), [failed(1, Refusal::NoLeader)]);

@@ -12,7 +12,7 @@ import { RaftNode } from "quorate/raft/node";
 import { Group } from "../group.js";
 import { Load } from "../load.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-6014f79b.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
 const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 const OPTIONS = { electionTimeout: 300_000, snapshotBytes: 20_000 };
 /** How many writes are answered between two steps. */
@@ -20,7 +20,7 @@ const WRITES = 60;
 /** A member runs this release unless it has the option `release`. */
 const CURRENT = {};
 
-/** Returns the option with which a member runs 0.7.0. That release founds a group with `open`. */
+/** Returns the option with which a member runs 0.8.0. */
 function unpack(t) {
   // The release must be able to import `ws`.
   const dir = mkdtempSync(join(fileURLToPath(new URL("..", import.meta.url)), "release-"));
@@ -53,7 +53,7 @@ test("a group of three founders is upgraded and rolled back without a lost write
   await roll(t, group, [CURRENT, old]);
 });
 
-test("a group that grew from one founder with a version is upgraded, and then commits it", LIMIT, async (t) => {
+test("a group that grew from one founder with a version is upgraded, and keeps that version", LIMIT, async (t) => {
   const old = unpack(t);
   const group = await Group.start(1, { ...OPTIONS, version: 2 }, old);
   t.after(() => group.stop());

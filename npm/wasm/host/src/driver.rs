@@ -164,6 +164,7 @@ impl Host {
                 let code = match reason {
                     Stop::Excluded(_) | Stop::Contradicted(_) => "excluded",
                     Stop::Outdated(_) => "outdated",
+                    Stop::Diverged(_) => "diverged",
                     Stop::RestoreFailed(_) => "snapshot-failed",
                     // The driver has asked for every other stop.
                     _ => return Ok(()),

@@ -21,11 +21,18 @@ pub(crate) fn of_open(error: OpenError, settings: &Settings) -> JsValue {
         OpenError::Outdated(_) => {
             return QuorateError::new(Code::Outdated, error.to_string()).into();
         }
+        OpenError::Diverged(_) => {
+            return QuorateError::new(Code::Diverged, error.to_string()).into();
+        }
         OpenError::NotCreated => format!(
             "options.{storage} holds no node: check that it is the right one. For the first start of a new group, \
              call {class}.create. To add this node to a running group, set `join: true`. If this node has lost its \
              disk, do not create it again: remove it from its group, and add one with a new ID; or restore a backup \
              if you have one and no majority is left"
+        ),
+        OpenError::AlreadyCreated if settings.joins() => format!(
+            "options.{storage} already holds a node: set `join: true` only for the first start, and remove it for \
+             every later one"
         ),
         OpenError::AlreadyCreated => format!(
             "options.{storage} already holds a node: call {class}.create only for the first start, and {class}.open \
@@ -43,7 +50,7 @@ pub(crate) fn of_open(error: OpenError, settings: &Settings) -> JsValue {
 pub(crate) fn of_request(error: &RequestError) -> (&'static str, String) {
     let code = match error {
         RequestError::Refused(refusal) => match refusal {
-            Refusal::NoLeader => "no-leader",
+            Refusal::NoLeader | Refusal::MissingFounders { .. } => "no-leader",
             Refusal::NotLeader(_) => "not-leader",
             Refusal::TimedOut { .. } | Refusal::QueueFull | Refusal::DiskHangs => "busy",
             Refusal::SnapshotFailed(_) => "snapshot-failed",

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::{File, Framing, Node, Options, Stored};
+use quorate_host::{File, Framing, Node, OnDivergence, Options, Stored};
 use quorate_wasm::raft::exact;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -18,12 +18,12 @@ export interface Settings {
   id: number;
   /** The founders of a new group. Without any, the node restarts from its directory. */
   founders: number[];
-  /** Whether a node without founders waits to be added, if its directory holds no node. */
+  /** Whether a node without founders is new, and waits to be added. */
   joins: boolean;
   seed: bigint;
   electionTimeout: number;
   snapshotBytes: number;
-  audits: boolean;
+  divergence: string;
   version: number;
   /** Whether the contents are those of another directory, from which this node founds a new group. */
   restores: boolean;
@@ -51,7 +51,7 @@ extern "C" {
     #[wasm_bindgen(method, getter)]
     fn founders(this: &Settings) -> Vec<f64>;
     #[wasm_bindgen(method, getter)]
-    fn joins(this: &Settings) -> bool;
+    pub(crate) fn joins(this: &Settings) -> bool;
     #[wasm_bindgen(method, getter)]
     fn seed(this: &Settings) -> u64;
     #[wasm_bindgen(method, getter, js_name = electionTimeout)]
@@ -59,7 +59,7 @@ extern "C" {
     #[wasm_bindgen(method, getter, js_name = snapshotBytes)]
     fn snapshot_bytes(this: &Settings) -> f64;
     #[wasm_bindgen(method, getter)]
-    fn audits(this: &Settings) -> bool;
+    fn divergence(this: &Settings) -> String;
     #[wasm_bindgen(method, getter)]
     fn version(this: &Settings) -> u32;
     #[wasm_bindgen(method, getter)]
@@ -100,7 +100,7 @@ impl Host {
             stored
                 .into_new_group(&options)
                 .and_then(|stored| Node::open(options, stored, now()))
-        } else if !founders.is_empty() || (settings.joins() && !stored.is_created()) {
+        } else if !founders.is_empty() || settings.joins() {
             Node::create(options, stored, &founders, now())
         } else {
             Node::open(options, stored, now())
@@ -128,7 +128,12 @@ fn options(settings: &Settings) -> Options {
     options.snapshot_bytes = whole(settings.snapshot_bytes());
     options.version = settings.version();
     options.resets_time = settings.reset_time();
-    options.audits = settings.audits();
+    match &*settings.divergence() {
+        "stop" => options.divergence = OnDivergence::Stop,
+        "warn" => options.divergence = OnDivergence::Warn,
+        "ignore" => options.audits = false,
+        _ => {}
+    }
     // `RaftNode` queues any number of requests, and only their timeouts end them.
     (options.max_requests, options.max_queued_bytes) = (usize::MAX, usize::MAX);
     options

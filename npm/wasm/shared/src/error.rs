@@ -71,6 +71,8 @@ pub enum Code {
     BadMessage,
     /// The data of a group needs a higher application version.
     Outdated,
+    /// A majority has outvoted the state machine of a node.
+    Diverged,
 }
 
 impl QuorateError {
@@ -133,6 +135,7 @@ impl Code {
             Self::Busy => "busy",
             Self::BadMessage => "bad-message",
             Self::Outdated => "outdated",
+            Self::Diverged => "diverged",
         }
     }
 }

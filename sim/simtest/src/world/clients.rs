@@ -141,7 +141,8 @@ impl World {
     fn open_request(&mut self, node: NodeId, caller: Caller) -> Option<(Life, RequestId, Micros)> {
         let id = RequestId(self.next_number());
         let deadline = self.now + self.delay(ELECTION_TIMEOUT.times(8));
-        let Some(process) = &mut self.server_mut(node).process else {
+        let is_served = !self.is_stray(node);
+        let Some(process) = self.server_mut(node).process.as_mut().filter(|_| is_served) else {
             self.abandon(caller);
             return None;
         };
@@ -155,6 +156,7 @@ impl World {
         requests: &[RequestId],
         replies: &[u8],
     ) -> Checked {
+        self.check_not_outvoted(life)?;
         let positions = decode_list(replies)?;
         if positions.len() != requests.len() {
             return Err(format!("{} got the wrong number of replies", life.node));
@@ -218,6 +220,9 @@ impl World {
     }
 
     fn finish_client(&mut self, number: usize, outcome: Outcome) -> Checked {
+        if let Outcome::Read(_) = outcome {
+            self.check_founders()?;
+        }
         let client = &mut self.clients[number];
         match (outcome, client.command) {
             (Outcome::Executed(position), Some(command)) => {

@@ -71,6 +71,30 @@ impl World {
         self.input(life, Input::Disconnected(link));
     }
 
+    /// A second process with a member's ID and an empty disk connects. The member must stay.
+    pub(super) fn meet_twin(&mut self, node: NodeId, member: NodeId) {
+        let Some(process) = self.server(node).process.as_ref().filter(|it| it.is_ready) else {
+            return;
+        };
+        if !self.nemesis.members.contains(&node) || !self.is_known_to_all(member) {
+            return;
+        }
+        let (life, disk) = (process.life, DiskId(0));
+        let peer = Identity {
+            id: member,
+            disk,
+            ..process.node.identity()
+        };
+        // A node that meets its own ID gives another warning.
+        if member != node {
+            let link = self.dead_end(life);
+            self.input(life, Input::Connected { link, peer });
+            let frame = Frame::Roster(vec![(member, Disk::Known(disk))]);
+            self.input(life, Input::Frame { link, frame });
+            self.input(life, Input::Disconnected(link));
+        }
+    }
+
     /// Clients of an earlier group continue their sessions, which were opened at the same indexes as this group's.
     pub(super) fn use_stale_sessions(&mut self, node: NodeId) {
         let process = self.server(node).process.as_ref();

@@ -209,7 +209,7 @@ impl World {
 
     fn apply(&mut self, life: Life, batch: &Batch) -> Checked {
         self.oracle.applying(batch);
-        let (framing, now) = (self.framing, self.now);
+        let (framing, now, error) = (self.framing, self.now, self.digest_error(life));
         let machine = &mut self.process(life).expect("it runs").machine;
         let (instance, first, mut commands) = (machine.instance, machine.executed, Vec::new());
         let report = machine.sessions.apply(batch, |list, context| {
@@ -223,7 +223,7 @@ impl World {
                 .map(|position| encode_item(framing, position))
                 .collect();
             let replies = framing.join(positions.iter().map(Vec::as_slice));
-            let digest = Some(hash(&replies));
+            let digest = Some(hash(&replies) ^ error);
             Ok(Execution { replies, digest })
         });
         machine.executed += commands.len();
@@ -233,7 +233,11 @@ impl World {
         for (position, (command, context)) in (first..).zip(commands) {
             self.oracle
                 .execute(instance, position, command, context.index)?;
+            if error != 0 {
+                self.oracle.executed_wrongly(instance, position);
+            }
             self.oracle.timed(position, context)?;
+            self.check_founders()?;
             self.check_time(context.time)?;
             self.check_release(life.node, position + 1)?;
         }

@@ -3,7 +3,11 @@
 mod ambush;
 mod clients;
 mod database;
+mod divergence;
 mod drawn;
+#[cfg(test)]
+mod failover;
+mod founders;
 mod leftovers;
 mod machine;
 mod mistakes;
@@ -128,6 +132,9 @@ impl World {
         };
         for _ in 0..setup.nodes {
             world.add_server();
+        }
+        if setup.faults.membership_changes && setup.nodes > 1 && world.random.chance(150) {
+            world.mislead_founder();
         }
         world.add_clients();
         world.after(ELECTION_TIMEOUT, Event::Dial);

@@ -9,6 +9,7 @@ use quorate_raft::{Role, Standing};
 use super::ambush::{Action, Ambush};
 use super::clients::Caller;
 use super::drawn::note_variant;
+use super::founders::Stray;
 use super::mistakes::Release;
 use super::process::Life;
 use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
@@ -44,6 +45,9 @@ pub(super) struct Nemesis {
     /// How many of a thousand actions are interrupted, and the next interruption.
     pub(super) ambush_permille: u32,
     pub(super) ambush: Option<Ambush>,
+    /// The operator's mistakes that have not been noticed yet. The members do not change meanwhile.
+    pub(super) stray: Option<Stray>,
+    pub(super) has_faulty_member: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -76,6 +80,11 @@ enum Fault {
     Demote,
     LocalRead,
     InvalidCommand,
+    Close,
+    CloseAll,
+    Flap,
+    Diverge,
+    Twin,
 }
 
 /// The second half of a fault.
@@ -86,13 +95,16 @@ pub(super) enum Repair {
     Decongest(Life, LinkId),
     /// The node restarts with an empty disk, at the worst moment: while the leader is down.
     SwapDisk(NodeId),
+    Flap(NodeId, NodeId, Micros),
+    Founder,
+    Diverged(NodeId),
 }
 
 impl Nemesis {
     pub(super) fn new(setup: Setup, random: &mut Random) -> Self {
         use Fault as F;
         let allowed = setup.faults;
-        let kinds: [(bool, &[Fault]); 10] = [
+        let kinds: [(bool, &[Fault]); 11] = [
             (true, &[F::LocalRead, F::InvalidCommand]),
             (allowed.crashes, &[F::Crash, F::Deploy, F::Drain]),
             (allowed.pauses && setup.nodes >= 3, &[F::WrongClock]),
@@ -102,12 +114,16 @@ impl Nemesis {
                 allowed.partitions,
                 &[F::Isolate, F::Cut, F::Stall, F::Congest],
             ),
+            (allowed.partitions, &[F::Close, F::CloseAll, F::Flap]),
             (allowed.pauses, &[F::Pause, F::SlowDisk, F::SlowMachine]),
             (
                 allowed.disk_errors,
                 &[F::FullDisk, F::SmallDisk, F::FailedSync, F::FailedRead],
             ),
-            (allowed.lost_disks && setup.nodes >= 3, &[F::LostDisk]),
+            (
+                allowed.lost_disks && setup.nodes >= 3,
+                &[F::LostDisk, F::Diverge],
+            ),
             (
                 allowed.membership_changes,
                 &[
@@ -115,6 +131,7 @@ impl Nemesis {
                     F::Demote,
                     F::Transfer,
                     F::Stranger,
+                    F::Twin,
                     F::StaleSessions,
                 ],
             ),
@@ -145,12 +162,14 @@ impl Nemesis {
             is_lowering: false,
             ambush_permille: [0, 200, 700][random.index(3)],
             ambush: None,
+            stray: None,
+            has_faulty_member: false,
             restores: allowed.lost_disks && setup.nodes >= 3 && random.chance(300),
         }
     }
 
     pub(super) fn is_idle(&self) -> bool {
-        self.changes.is_empty()
+        self.changes.is_empty() && self.stray.is_none() && !self.has_faulty_member
     }
 }
 
@@ -233,6 +252,11 @@ impl World {
             (Fault::Drain, _) => self.drain(node),
             (Fault::Demote, _) => self.demote(node),
             (Fault::InvalidCommand, _) => self.send_invalid_command(node),
+            (Fault::Close, _) => self.flap(node, other, Micros::ZERO),
+            (Fault::CloseAll, _) => self.break_links(|_| true),
+            (Fault::Flap, _) => self.flap(node, other, until),
+            (Fault::Diverge, _) => self.break_machine(node),
+            (Fault::Twin, _) => self.meet_twin(node, other),
         }
         self.after(self.nemesis.interval, Event::Fault);
     }
@@ -250,6 +274,9 @@ impl World {
                 let is_congested = false;
                 self.input(life, Input::Congested { link, is_congested });
             }
+            Repair::Flap(a, b, until) => self.flap(a, b, until),
+            Repair::Founder => self.correct_founder(),
+            Repair::Diverged(node) => self.replace_diverged(node),
             Repair::SwapDisk(node) => {
                 if let Some(leader) = self.leader().filter(|leader| *leader != node) {
                     self.kill(leader, ELECTION_TIMEOUT.times(10));
@@ -341,6 +368,13 @@ impl World {
         }
     }
 
+    /// Replaces a member that may never run again.
+    pub(super) fn replace_lost(&mut self, node: NodeId) {
+        self.server_mut(node).is_doomed = true;
+        let successor = self.add_successor();
+        self.nemesis.changes = [Change::Remove(node), Change::Voter(successor)].into();
+    }
+
     /// Takes a member's vote away, and gives it back.
     fn demote(&mut self, node: NodeId) {
         let members = &self.nemesis.members;
@@ -355,16 +389,14 @@ impl World {
         if self.nemesis.is_idle() && self.is_known_to_all(node) {
             self.isolate(laggard, until);
             self.at(until, Event::Repair(Repair::SwapDisk(node)));
-            self.server_mut(node).is_doomed = true;
-            let successor = self.add_successor();
-            self.nemesis.changes = [Change::Remove(node), Change::Voter(successor)].into();
+            self.replace_lost(node);
             // The operator waits for the swap.
             self.nemesis.is_changing = true;
         }
     }
 
     /// A member that has never heard of a disk cannot tell its loss from a first start.
-    fn is_known_to_all(&self, node: NodeId) -> bool {
+    pub(super) fn is_known_to_all(&self, node: NodeId) -> bool {
         let Some(process) = &self.server(node).process else {
             return false;
         };
@@ -383,6 +415,7 @@ impl World {
     }
 
     pub(super) fn lose_power(&mut self, node: NodeId, downtime: Micros) {
+        self.silence_links(node);
         self.kill(node, downtime);
         let mut random = Random::new(self.random.next_u64());
         self.coverage.lost_renames += self.server_mut(node).disk.lose_power(&mut random);

@@ -150,8 +150,42 @@ impl World {
             if self.random.chance(500) {
                 self.close_link(link);
             } else {
-                self.reset_link(link);
+                self.reset_link(link, ELECTION_TIMEOUT);
             }
+        }
+    }
+
+    /// Closes links between running nodes, as a proxy can. Both ends notice at once, and may dial again.
+    pub(super) fn break_links(&mut self, is_hit: impl Fn([NodeId; 2]) -> bool) {
+        let loses_packets = self.random.chance(500);
+        for link in self
+            .network
+            .open_links(|ends| is_hit(ends.map(|it| it.node)))
+        {
+            self.coverage.broken_links += 1;
+            if loses_packets {
+                self.reset_link(link, self.network_delay);
+            } else {
+                self.close_link(link);
+            }
+        }
+    }
+
+    /// Breaks the links between two nodes again and again.
+    pub(super) fn flap(&mut self, a: NodeId, b: NodeId, until: Micros) {
+        self.break_links(|ends| ends.contains(&a) && ends.contains(&b));
+        if self.now < until {
+            self.after(ELECTION_TIMEOUT, Event::Repair(Repair::Flap(a, b, until)));
+        }
+    }
+
+    /// A machine without power closes nothing. Its peers give up their links only after a long silence.
+    pub(super) fn silence_links(&mut self, node: NodeId) {
+        for link in self
+            .network
+            .open_links(|ends| ends.iter().any(|it| it.node == node))
+        {
+            self.reset_link(link, ELECTION_TIMEOUT.times(20));
         }
     }
 
@@ -177,16 +211,16 @@ impl World {
         self.stall(a, b, until);
         let joins = |ends: [Life; 2]| [[a, b], [b, a]].contains(&ends.map(|end| end.node));
         for link in self.network.open_links(joins) {
-            self.reset_link(link);
+            self.reset_link(link, ELECTION_TIMEOUT);
         }
     }
 
     /// Each end notices a reset in its own time, perhaps after the next link is up.
-    fn reset_link(&mut self, id: LinkId) {
+    fn reset_link(&mut self, id: LinkId, longest_delay: Micros) {
         let link = self.network.links.get_mut(&id).expect("links are kept");
         link.state = State::Reset;
         for end in link.ends {
-            self.after(ELECTION_TIMEOUT, Event::Packet(end, id, Packet::Close));
+            self.after(longest_delay, Event::Packet(end, id, Packet::Close));
         }
     }
 

@@ -49,6 +49,8 @@ struct Span {
     from: Option<Instance>,
     start: usize,
     end: usize,
+    /// The position of the first faulty execution that its state includes.
+    wrong_from: Option<usize>,
 }
 
 impl Oracle {
@@ -164,6 +166,14 @@ impl Oracle {
         }
     }
 
+    pub(super) fn executed_wrongly(&mut self, instance: Instance, position: usize) {
+        self.spans[instance].wrong_from.get_or_insert(position);
+    }
+
+    pub(super) fn is_wrong(&self, instance: Instance) -> bool {
+        self.spans[instance].wrong_from.is_some()
+    }
+
     pub(super) fn refused(&mut self, command: usize) -> Checked {
         match std::mem::replace(&mut self.fates[command], Fate::Refused) {
             Fate::Executed => Err(format!("command {command} was executed, and then refused")),
@@ -262,6 +272,7 @@ impl Oracle {
                 from,
                 start,
                 end,
+                ..
             },
         ) in self.spans.into_iter().enumerate()
         {
@@ -282,11 +293,15 @@ impl Oracle {
 
     fn add_span(&mut self, node: NodeId, from: Option<Instance>, start: usize) -> Instance {
         let end = start;
+        // A wrong state that a leader sends before it is outvoted is outside the model.
+        let origin = from.map(|it| &self.spans[it]).filter(|it| it.node == node);
+        let wrong_from = origin.and_then(|it| it.wrong_from).filter(|it| *it < start);
         self.spans.push(Span {
             node,
             from,
             start,
             end,
+            wrong_from,
         });
         self.spans.len() - 1
     }

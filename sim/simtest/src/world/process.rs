@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, VecDeque};
 
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
-    File, Input, JobId, Node, OpenError, Operation, Options, Output, RequestId, Stop, Stored,
+    File, Input, JobId, Node, OpenError, Operation, Options, Output, RequestId, Stop, Stored, Task,
     Warning,
 };
 use quorate_raft::{Role, StepError};
 
 use super::clients::{Caller, Outcome};
 use super::database::Database;
+use super::divergence::Defect;
 use super::drawn::{note_variant, op};
 use super::leftovers::Source;
 use super::machine::Machine;
@@ -32,6 +33,7 @@ pub(super) struct Server {
     pub(super) disk: Disk,
     pub(super) database: Database,
     pub(super) release: Release,
+    pub(super) defect: Defect,
     /// The value of `Oracle::observed` when it was set up.
     pub(super) observed: usize,
     pub(super) process: Option<Process>,
@@ -53,6 +55,7 @@ pub(super) struct Process {
     pub(super) node: Node,
     pub(super) machine: Machine,
     pub(super) is_ready: bool,
+    pub(super) is_outvoted: bool,
     pub(super) paused_until: Micros,
     /// The open requests and their deadlines.
     pub(super) requests: BTreeMap<RequestId, (Caller, Micros)>,
@@ -70,6 +73,17 @@ impl Process {
             note_variant(&input);
             op!(self.node, handle(now, input));
         }
+    }
+
+    /// Moves the deadline of the request that was queued last, and returns its ID.
+    #[cfg(test)]
+    pub(super) fn postpone_last_request(&mut self, until: Micros) -> RequestId {
+        let Some(Input::Request { id, deadline, .. }) = self.inbox.last_mut() else {
+            panic!("the last input is no request");
+        };
+        *deadline = until;
+        self.requests.entry(*id).and_modify(|it| it.1 = until);
+        *id
     }
 
     pub(super) fn has_handled(&self, request: RequestId) -> bool {
@@ -109,12 +123,7 @@ impl World {
             return Ok(());
         }
         let (options, now) = (self.options(id), self.now);
-        let founders: Vec<_> = (1..=self.setup.nodes as u64).map(NodeId).collect();
-        let voters = if founders.contains(&id) {
-            &founders[..]
-        } else {
-            &[]
-        };
+        let voters = self.voters_of(id);
         let server = self.server_mut(id);
         // A restore that was interrupted has left no journal behind, and is repeated.
         let source = server
@@ -140,13 +149,13 @@ impl World {
             if stored.is_created() {
                 Node::open(options, stored, now)
             } else {
-                Node::create(options, stored, voters, now)
+                Node::create(options, stored, &voters, now)
             }
         });
-        if let Err(OpenError::Outdated(_)) = started {
-            return self.undo_rollback(id);
-        }
-        let mut node = started.map_err(|error| format!("{id} cannot start: {error}"))?;
+        let mut node = match started {
+            Ok(node) => node,
+            Err(error) => return self.refused_start(id, &error),
+        };
         // Each process has another clock, and sometimes another address.
         op!(node, set_clock(now, self.correct_clock()));
         op!(node, advertise(self.random.below(2).to_string()));
@@ -163,6 +172,7 @@ impl World {
             node,
             machine,
             is_ready: false,
+            is_outvoted: false,
             paused_until: Micros::ZERO,
             requests: BTreeMap::new(),
             draining: None,
@@ -173,6 +183,17 @@ impl World {
         self.read_at_start(id, commit_index);
         self.at(now, Event::Wake(life));
         Ok(())
+    }
+
+    fn refused_start(&mut self, node: NodeId, error: &OpenError) -> Checked {
+        match error {
+            OpenError::Outdated(_) => self.undo_rollback(node),
+            OpenError::Diverged(_) => {
+                self.after(ELECTION_TIMEOUT.times(2), Event::Start(node));
+                self.stopped_as_diverged(node)
+            }
+            _ => Err(format!("{node} cannot start: {error}")),
+        }
     }
 
     /// Ends a node's process, and restarts it within `downtime`.
@@ -219,7 +240,9 @@ impl World {
             return Err(format!("a request to {} outlived its deadline", life.node));
         }
         let (raft, deadline) = (process.node.raft(), process.node.deadline());
-        if let (Role::Leader, term) = (raft.role(), raft.term()) {
+        if let (Role::Leader, term) = (raft.role(), raft.term())
+            && !self.is_stray(life.node)
+        {
             self.oracle.leads(life.node, term)?;
         }
         if deadline <= now {
@@ -259,12 +282,20 @@ impl World {
             .process(life)
             .expect("the process has just been polled");
         match output {
-            Output::Ready => process.is_ready = true,
+            Output::Ready => {
+                process.is_ready = true;
+                self.check_return(life)?;
+            }
             Output::Store(job) => {
                 process.jobs.insert(job.id, job.operations.into());
                 self.schedule_operation(life, job.id);
             }
-            Output::Task(task) => self.queue_task(life, task),
+            Output::Task(task) => {
+                if let Task::Read(_) = task {
+                    self.check_not_outvoted(life)?;
+                }
+                self.queue_task(life, task);
+            }
             Output::Send { link, frame } => self.send_frame(life, link, &frame)?,
             Output::SendSnapshot {
                 link,
@@ -280,26 +311,33 @@ impl World {
             Output::Failed { request, error } => {
                 self.finish(life, request, Outcome::Failed(error))?;
             }
-            Output::Warning(Warning::SnapshotFailed(_)) => self.coverage.failed_snapshots += 1,
-            Output::Warning(Warning::Backlog(_)) => self.coverage.backlogs += 1,
-            Output::Warning(Warning::DiskHangs) => self.coverage.hung_disks += 1,
-            Output::Warning(Warning::Throttled) => self.coverage.throttles += 1,
-            Output::Warning(Warning::SlowMember(_)) => self.coverage.repeated_transfers += 1,
-            Output::Warning(Warning::OtherGroup(_)) if self.coverage.restores > 0 => {}
-            Output::Warning(Warning::TimeAhead(_)) if self.nemesis.has_slow_clock => {}
-            Output::Warning(Warning::Rollback { own, previous, .. })
-                if (own, previous) == (Release::Old.version(), Release::New.version()) => {}
-            Output::Warning(warning) if is_expected(&warning) => {}
-            Output::Warning(warning) => return Err(format!("{} {warning}", life.node)),
-            Output::Diverged(found) => {
-                return Err(format!("{} has diverged from {}", life.node, found.peer));
-            }
+            Output::Warning(warning) => self.warned(life.node, &warning)?,
+            Output::Diverged(found) => self.check_divergence(life, found)?,
             Output::Stopped(reason) => {
                 if reason == Stop::Closed {
                     self.close_database(life)?;
                 }
                 self.stopped(life.node, &reason)?;
             }
+        }
+        Ok(())
+    }
+
+    fn warned(&mut self, node: NodeId, warning: &Warning) -> Checked {
+        let has_other_group = self.coverage.restores + self.coverage.stray_founders > 0;
+        match *warning {
+            Warning::SnapshotFailed(_) => self.coverage.failed_snapshots += 1,
+            Warning::Backlog(_) => self.coverage.backlogs += 1,
+            Warning::DiskHangs => self.coverage.hung_disks += 1,
+            Warning::Throttled => self.coverage.throttles += 1,
+            Warning::SlowMember(_) => self.coverage.repeated_transfers += 1,
+            Warning::SlowDisk(_) if self.server(node).disk_stalled_until > Micros::ZERO => {}
+            Warning::OtherGroup(_) if has_other_group => {}
+            Warning::TimeAhead(_) if self.nemesis.has_slow_clock => {}
+            Warning::Rollback { own, previous, .. }
+                if (own, previous) == (Release::Old.version(), Release::New.version()) => {}
+            _ if is_expected(warning) => {}
+            _ => return Err(format!("{node} {warning}")),
         }
         Ok(())
     }
@@ -316,6 +354,7 @@ impl World {
                     .as_ref()
                     .is_some_and(|it| it.draining.is_some()) => {}
             Stop::Outdated(_) => self.undo_rollback(node)?,
+            Stop::Diverged(_) => self.stopped_as_diverged(node)?,
             Stop::Excluded(_) if self.server(node).is_doomed => {
                 self.server_mut(node).is_retired = true;
             }

@@ -17,7 +17,11 @@ fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
         Ok(run) => run.coverage,
         Err(violation) => panic!("{violation}"),
     });
-    let situations: [(&str, Count); 19] = [
+    let situations: [(&str, Count); 23] = [
+        ("broken links", |it| it.broken_links),
+        ("stray founders", |it| it.stray_founders),
+        ("divergences", |it| it.divergences),
+        ("repaired divergences", |it| it.repaired_divergences),
         ("resumed states", |it| it.resumed_states),
         ("hung disks", |it| it.hung_disks),
         ("throttles", |it| it.throttles),
