@@ -5,6 +5,9 @@ import { readFile, readdir, writeFile } from "node:fs/promises";
 
 import { transform } from "esbuild";
 
+// This comes first, so that the library is minified too.
+import "./bundle.js";
+
 /** Where `loader.js` starts its part of a generated module. Bundlers read the comments in that part. */
 const LOADER = 'const form = "embedded";';
 

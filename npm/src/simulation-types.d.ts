@@ -455,12 +455,13 @@ export interface CheckMachineOptions<Command = any> {
   faults?: MachineFaults;
 }
 
-/** A `StateMachine` or a `StreamingStateMachine` of `quorate/raft/node`. */
+/** A `ManagedStateMachine`, a `StateMachine` or a `StreamingStateMachine` of `quorate/raft/node`. */
 export type CheckedMachine<Command = any> = {
   apply(command: Command, context?: any): unknown;
   usesContext?: boolean;
 } & (
-  | { snapshot(): Uint8Array; restore(state: Uint8Array): void }
+  | ({ state: any; restore?(state: Uint8Array): void } & ThisType<any>)
+  | { snapshot(): Uint8Array | Promise<Uint8Array>; restore(state: Uint8Array): void }
   | {
       snapshotStream(): Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>;
       /** The stream is a Node `Readable`. */

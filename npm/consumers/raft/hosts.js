@@ -26,7 +26,7 @@ class Member {
   constructor(id) {
     const settings = { id, founders: [1, 2], seed: BigInt(id), electionTimeout: 500_000, snapshotBytes: 1 << 20 };
     this.id = id;
-    this.host = new Host({ ...settings, audits: false, version: 0, restores: false }, { names: [] });
+    this.host = new Host({ ...settings, divergence: "ignore", version: 0, restores: false }, { names: [] });
   }
 
   /** Returns when the next turn is due, in milliseconds. */

@@ -1,5 +1,6 @@
 // Nodes in the process of the test, each with a counter.
 
+import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -55,7 +56,7 @@ export class Nodes {
     const all = {
       id,
       peers: Object.fromEntries(peers),
-      join: id > this.ports.length,
+      join: id > this.ports.length && !existsSync(options?.dir ?? this.path(id)),
       port: this.ports[id - 1] ?? 0,
       dir: this.path(id),
       secret: "the secret of this test",

@@ -38,18 +38,15 @@ self.onmessage = async ({ data: { job, isRunning } }) => {
 };
 
 // Raft. The log holds the controller's state, and the size of the simulated pool.
-/** @type {{ term: number, size: number, controller?: string }} */
-let pool = { term: 0, size: 2 };
 const machine = {
+  /** @type {{ term: number, size: number, controller?: string }} */
+  state: { term: 0, size: 2 },
   /** @param {{ term: number, size?: number, controller?: string }} change */
   apply(change) {
     // A deposed leader may still propose, and its proposal would reach the log through the new leader.
-    if (change.term < pool.term) throw new Error(`the leader of term ${pool.term} has taken over`);
-    pool = { ...pool, ...change };
+    if (change.term < this.state.term) throw new Error(`the leader of term ${this.state.term} has taken over`);
+    Object.assign(this.state, change);
   },
-  snapshot: () => new TextEncoder().encode(JSON.stringify(pool)),
-  /** @param {Uint8Array} bytes */
-  restore: (bytes) => void (pool = JSON.parse(new TextDecoder().decode(bytes))),
 };
 const storage = await IndexedDbStorage.open(`raft-${id}`);
 const options = { id, members, machine, storage, transport: new PortTransport(channel), timeout: Infinity };
@@ -59,17 +56,18 @@ raft.closed.catch(reportError);
 // Scaling. Each job takes half of a node.
 /** @type {import("quorate/autoscale").Policy} */
 const policy = { strategy: { kind: "threshold", cooldown_micros: 15_000_000 }, evaluation_interval_micros: 1_000_000 };
+const size = () => machine.state.size;
 let decision = "";
 
 /** @param {number} term */
 async function lead(term) {
-  // Once this is applied, `pool` has all that earlier leaders stored, and they can store nothing more.
+  // Once this is applied, the state has all that earlier leaders stored, and they can store nothing more.
   await raft.propose({ term });
-  const cpu = () => Math.min(1000, Math.round((500 * tags.objects().length) / pool.size));
-  const observe = () => ({ nodes: [{ count: pool.size, cpu: cpu(), memory: 0, queue: 0 }], ordered: pool.size });
+  const cpu = () => Math.min(1000, Math.round((500 * tags.objects().length) / size()));
+  const observe = () => ({ nodes: [{ count: size(), cpu: cpu(), memory: 0, queue: 0 }], ordered: size() });
   const controller = new Controller(policy, {
     term,
-    saved: pool.controller,
+    saved: machine.state.controller,
     persist: (state) => raft.propose({ term, controller: state }),
     provider: { observe },
     executor: { scaleTo: ({ to }) => raft.propose({ term, size: to }) },
@@ -87,7 +85,7 @@ function leadingTerm() {
 
 setInterval(() => {
   const { role, term } = raft.status();
-  postMessage({ status: { role, term, size: pool.size, decision, jobs: tags.objects(), ...tags.stability() } });
+  postMessage({ status: { role, term, size: size(), decision, jobs: tags.objects(), ...tags.stability() } });
 }, 100);
 
 for (;;) {

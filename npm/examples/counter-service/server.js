@@ -21,7 +21,10 @@ else for (const node of ["1", "2", "3"]) fork(fileURLToPath(import.meta.url), [m
 async function serve() {
   // With the process that has started all three, if there is one.
   process.on("disconnect", () => process.exit());
-  let count = 0;
+  const machine = {
+    state: { count: 0 },
+    apply: ({ add }) => (machine.state.count += add),
+  };
   const peers = Object.fromEntries(PORTS.map((port, at) => [at + 1, `ws://127.0.0.1:${port}`]));
   delete peers[id];
   const options = {
@@ -30,16 +33,12 @@ async function serve() {
     port: Number(PORTS[id - 1]),
     dir: `data/${id}`,
     secret: process.env.SECRET ?? "good enough on one machine",
-    machine: {
-      apply: ({ add }) => (count += add),
-      snapshot: () => Buffer.from(`${count}`),
-      restore: (state) => (count = Number(Buffer.from(state).toString())),
-    },
+    machine,
   };
   const node = await (mode === "create" ? RaftNode.create(options) : RaftNode.open(options));
   const server = createServer(async (request, response) => {
     try {
-      const answer = request.method === "POST" ? node.propose({ add: 1 }) : node.read(() => count);
+      const answer = request.method === "POST" ? node.propose({ add: 1 }) : node.read(() => machine.state.count);
       response.end(`${await answer}\n`);
     } catch (error) {
       response.statusCode = STATUS[error.code] ?? 500;

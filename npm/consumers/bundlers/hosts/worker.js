@@ -2,12 +2,7 @@
 
 import { IndexedDbStorage, PortTransport, RaftHost, init } from "quorate/raft/browser";
 
-let list = [];
-const machine = {
-  apply: (word) => list.push(word) - 1,
-  snapshot: () => new TextEncoder().encode(JSON.stringify(list)),
-  restore: (bytes) => void (list = JSON.parse(new TextDecoder().decode(bytes))),
-};
+const machine = { state: [], apply: (word) => machine.state.push(word) - 1 };
 const transport = new PortTransport();
 const ports = new Map();
 
@@ -29,5 +24,5 @@ async function run({ id, name, proposes }) {
     const word = `${name}.${number}`;
     postMessage({ word, position: await host.propose(word) });
   }
-  postMessage({ list: await host.read(() => list), snapshotIndex: host.status().snapshotIndex });
+  postMessage({ list: await host.read(() => machine.state), snapshotIndex: host.status().snapshotIndex });
 }

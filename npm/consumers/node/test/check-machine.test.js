@@ -83,6 +83,59 @@ test("a restore that expects the chunks of the snapshot is found", async () => {
   await assert.rejects(check({ ...streaming, restoreStream }), { message: /restoring a snapshot failed: .*JSON/ });
 });
 
+test("a machine with `state` passes, and so do asynchronous snapshots", async () => {
+  const machine = () => ({
+    limit: 9,
+    state: { entries: new Map(), revision: 0n },
+    get size() {
+      return this.state.entries.size;
+    },
+    apply({ key, value }) {
+      this.state.entries.set(key, new Set([Math.min(value, this.limit)]));
+      return Number((this.state.revision += 1n));
+    },
+  });
+  assert.ok((await check({}, { machine })) > 100);
+  async function restore(bytes) {
+    await new Promise(setImmediate);
+    Store.prototype.restore.call(this, bytes);
+  }
+  async function snapshot() {
+    return Store.prototype.snapshot.call(this);
+  }
+  assert.ok(await check({ snapshot, restore }, { seeds: 1 }));
+});
+
+test("data beside `state` is found", async () => {
+  const variable = () => {
+    let sum = 0;
+    return { state: {}, apply: ({ value }) => (sum += value) };
+  };
+  const innerObject = () => {
+    const entries = new Map();
+    return { state: { entries }, apply: ({ key, value }) => void entries.set(key, value) };
+  };
+  const fieldForReads = () => ({
+    state: {},
+    keys: new Set(),
+    apply({ key }) {
+      this.keys.add(key);
+    },
+  });
+  const instance = () => {
+    const state = {};
+    return { state, apply: () => void (state.store = new Store()) };
+  };
+  for (const [machine, message] of [
+    [variable, /does not restore the whole state/],
+    [innerObject, /does not restore the whole state.*entries: Map\(\d\) { 'é/s],
+    [fieldForReads, /changed the field `keys`.*keep it only in `state`/],
+    [instance, /`state.store` is an instance of Store/],
+  ]) {
+    await assert.rejects(check({}, { machine }), { code: "check-failed", message });
+  }
+});
+
 test("binary states are shown in hexadecimal", async () => {
   let count = 0;
   const snapshot = () => Uint8Array.of(0, (count += 1));
@@ -92,6 +145,7 @@ test("binary states are shown in hexadecimal", async () => {
 test("what RaftNode would not accept is reported", async () => {
   for (const [methods, options, message] of [
     [{ apply: () => 1n }, {}, /the result of `apply` is not a JSON value/],
+    [{ apply: () => ({ tags: new Set() }) }, {}, /not a JSON value: its field `tags` is of the type Set/],
     [{ apply: async () => 1 }, {}, /must not be asynchronous/],
     [{ snapshot: () => ({}) }, {}, /must consist of Uint8Arrays/],
     [{}, { commands: () => undefined }, /a command must be a JSON value/],

@@ -1,6 +1,7 @@
 // Loading: explicit, once, and with a clear error before it and when it fails.
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { cp, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -63,6 +64,26 @@ test("the two modules of the package are loaded apart", async () => {
   await simulation.init();
   assert.ok(simulation.Simulation.presets().length > 0);
   assert.equal(simulation.QuorateError, QuorateError);
+});
+
+test("every entry point with `init` imports its own module in workerd, which compiles none", async () => {
+  const manifest = new URL(import.meta.resolve("quorate/package.json"));
+  const { exports } = JSON.parse(await readFile(manifest, "utf8"));
+  const names = [];
+  for (const [entry, target] of Object.entries(exports)) {
+    const types = target.types ?? target.replace(/\.js$/, ".d.ts");
+    if (!types.endsWith(".d.ts")) continue;
+    const declarations = await readFile(new URL(types, manifest), "utf8");
+    if (/\bfunction init\(/.test(declarations)) names.push(`quorate${entry.slice(1)}`);
+  }
+  assert.ok(names.length >= 10, `${names}`);
+  const script = `console.log(JSON.stringify(${JSON.stringify(names)}.map((name) => import.meta.resolve(name))))`;
+  const found = execFileSync(process.execPath, ["--conditions=workerd", "--input-type=module", "--eval", script]);
+  for (const [at, url] of JSON.parse(found).entries()) {
+    const [, path = "none"] = /from\s*"([^"]+\.wasm)"/.exec(await readFile(new URL(url), "utf8")) ?? [];
+    const own = names[at] === "quorate" ? "quorate/quorate" : names[at];
+    assert.equal(new URL(path, url).href, import.meta.resolve(`${own}.wasm`), names[at]);
+  }
 });
 
 test("`require` gives the same module as `import`", () => {

@@ -27,6 +27,20 @@ test("a node on which a command fails stops, and the majority continues", LIMIT,
   assert.equal(await nodes.all[1].propose(1), 2);
 });
 
+test("a diverged node stays stopped without any peer, until its `apply` is fixed", LIMIT, async (t) => {
+  const wrong = () => ({ ...counter(), apply: () => 5 });
+  const nodes = await withOddNode(t, wrong());
+  await nodes.all[0].propose(100);
+  await assert.rejects(nodes.all[2].closed, { code: "diverged" });
+  await assert.rejects(nodes.all[2].readLocal(() => {}), { code: "closed" });
+  await Promise.all(nodes.all.map((node) => node.close()));
+  for (let start = 0; start < 2; start++) {
+    await assert.rejects(nodes.open(3, { machine: wrong() }), { code: "diverged", message: /the result at index/ });
+  }
+  const [fixed] = await Promise.all([3, 1].map((id) => nodes.open(id)));
+  assert.equal(await fixed.propose(1), 101);
+});
+
 test("if each node is wrong in turn, only the first stops", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 3);
   for (const id of [1, 2, 3]) {
@@ -81,6 +95,7 @@ test("with `stop`, a node whose snapshot is outvoted stops too", LIMIT, async (t
   await nodes.all[2].read(() => {});
   await nodes.all[0].checkpoint();
   await assert.rejects(nodes.all[2].closed, { code: "diverged", message: /the snapshot at index/ });
+  await assert.rejects(nodes.open(3), { code: "diverged" });
   assert.equal(await nodes.all[1].propose(1), count + 1);
 });
 

@@ -69,14 +69,16 @@ test("a group that grows from one founder refuses an older member and a rollback
 
 test("a restore skips ahead in indexes, and can reset the time", LIMIT, async (t) => {
   const clock = t.mock.method(Date, "now", () => 4e12);
-  const nodes = await Nodes.start(t, 1, { machine: { ...counter(), apply: (_, context) => context } });
+  const machine = () => ({ state: {}, apply: (_, context) => context });
+  const nodes = await Nodes.start(t, 1, { machine: machine() });
   const [node] = nodes.all;
   await node.propose(0);
   await node.backup(nodes.path("backup"));
   for (let count = 0; count < 10; count++) await node.propose(0);
   const last = await node.propose(0);
   clock.mock.mockImplementation(() => 2e12);
-  const next = await (await nodes.open(2, { peers: {} }, nodes.path("backup"), { resetTime: true })).propose(0);
+  const restored = await nodes.open(2, { peers: {}, machine: machine() }, nodes.path("backup"), { resetTime: true });
+  const next = await restored.propose(0);
   assert.ok(next.index > last.index && next.time < last.time);
 });
 

@@ -1,44 +1,14 @@
-// `RaftHost` on message ports, with a storage in memory. The consumer `bundlers` tests IndexedDB.
+// `RaftHost` on message ports, with a storage in memory. The consumer `raft-browser` tests IndexedDB.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { PortTransport, RaftHost, init } from "quorate/raft/browser";
+import { PortTransport, RaftHost } from "quorate/raft/browser";
 
 import { LIMIT, signal } from "../nodes.js";
+import { listMachine, storageOf } from "../ports.js";
 
-await init();
 const members = [1, 2, 3];
-
-function storageOf(files) {
-  const perform = ({ do: action, file, bytes, to }) => {
-    if (action === "write") files.set(file, Buffer.from(bytes));
-    if (action === "append") files.set(file, Buffer.concat([files.get(file), bytes]));
-    if (action === "rename") files.set(to, files.get(file));
-    if (action === "rename" || action === "remove") files.delete(file);
-  };
-  return {
-    names: async () => [...files.keys()],
-    read: async (file) => files.get(file),
-    run: async (operations) => operations.forEach(perform),
-    close: async () => {},
-  };
-}
-
-function listMachine() {
-  return {
-    list: [],
-    apply(word) {
-      return this.list.push(word);
-    },
-    snapshot() {
-      return Buffer.from(JSON.stringify(this.list));
-    },
-    restore(bytes) {
-      this.list = JSON.parse(new TextDecoder().decode(bytes));
-    },
-  };
-}
 
 /** Returns a function that starts a member. Each pair of members has a channel, which outlives their restarts. */
 function group(t) {
@@ -75,7 +45,7 @@ test("a member that was away gets a snapshot of many pieces over the ports that 
     await one.checkpoint();
   }
   const back = await start(3, "open");
-  assert.deepEqual(await back.read(() => back.machine.list), one.machine.list);
+  assert.deepEqual(await back.read(() => back.machine.state.list), one.machine.state.list);
   assert.ok([...files.get(3).keys()].some((name) => name.startsWith("snapshot-")));
   assert.deepEqual([one, two, back].flatMap((host) => host.divergences()), []);
 });
@@ -98,6 +68,19 @@ test("a member that has lost its files is excluded, and a damaged snapshot is re
   await assert.rejects(start(2, "open"), { code: "bad-bytes" });
 });
 
+test("a new group waits for its last founder, and later for a majority only", LIMIT, async (t) => {
+  const { start } = group(t);
+  const [one, two] = [await start(1, "create"), await start(2, "create")];
+  await assert.rejects(one.propose("early", { timeout: 1e6 }), { code: "no-leader", message: /all founders.*3$/ });
+  const waiting = two.propose("first");
+  const three = await start(3, "create");
+  assert.equal(await waiting, 1);
+  await Promise.all([one, two, three].map((host) => host.close()));
+  await assert.rejects(start(3, "open", { join: true }), /options.storage already holds a node: set `join/);
+  const [back] = await Promise.all([1, 2].map((id) => start(id, "open")));
+  assert.equal(await back.propose("second"), 2);
+});
+
 test("founders with different lists of members refuse each other", LIMIT, async (t) => {
   const { start } = group(t);
   const warned = signal();
@@ -112,7 +95,7 @@ test("wrong options are named", async (t) => {
     [{ members: [2, 3] }, /options.members/],
     [{ storage: Promise.resolve() }, /options.storage must have a method `names`/],
     [{ transport: {} }, /options.transport/],
-    [{ electionTimeout: 500 }, /microseconds/],
+    [{ electionTimeout: 500 }, /microseconds.*for 500 ms, pass 500000/],
     [{ dir: "data" }, /no field `dir`/],
     [{ machine: { apply() {}, snapshotStream() {}, restoreStream() {} } }, /only RaftNode streams/],
   ];

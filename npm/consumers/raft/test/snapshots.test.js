@@ -40,10 +40,11 @@ test("chunks of any size arrive as the same bytes in both kinds of machine", LIM
   const chunks = ["", "crème", randomBytes((256 << 10) - 6), "日本茶".repeat(50_000), randomBytes(5 << 20), "end"];
   const restored = [];
   const restoreStream = async (stream) => restored.push(await buffer(stream));
-  const [nodes, leader] = await compacted(t, { machine: { apply() {}, snapshotStream: () => chunks, restoreStream } });
+  const streaming = () => ({ apply() {}, snapshotStream: () => chunks, restoreStream });
+  const [nodes, leader] = await compacted(t, { machine: streaming() });
   const whole = { apply() {}, snapshot: () => restored[0], restore: (bytes) => restored.push(bytes) };
-  for (const [learner, options] of [[2], [3, { machine: whole }]]) {
-    const node = await nodes.open(learner, options);
+  for (const [learner, machine] of [[2, streaming()], [3, whole]]) {
+    const node = await nodes.open(learner, { machine });
     await leader.changeMembers({ learner });
     await node.read(() => {});
     assert.ok(restored.at(-1).equals(Buffer.concat(chunks.map((chunk) => Buffer.from(chunk)))));

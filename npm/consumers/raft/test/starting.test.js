@@ -34,12 +34,40 @@ test("`create` refuses a used directory, a backup and `join`", LIMIT, async (t) 
   assert.equal(await (await nodes.open(1)).propose(1), 6);
 });
 
-test("founders that restart before the first election stay founders, also with `join`", LIMIT, async (t) => {
+test("founders that restart before the first election stay founders", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 2, { electionTimeout: 3600e6 });
   for (const node of nodes.all) await node.close();
   const options = { electionTimeout: 200_000 };
-  const [first] = await Promise.all([nodes.open(1, options), nodes.open(2, { ...options, join: true })]);
+  const [first] = await Promise.all([nodes.open(1, options), nodes.open(2, options)]);
   assert.equal(await first.propose(1), 1);
+});
+
+test("`join` is refused on the directory of a founder, and of a node that was added", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1);
+  const added = await nodes.open(2);
+  await (await nodes.leader()).changeMembers({ learner: 2 });
+  await added.propose(5);
+  for (const [at, node] of [nodes.all[0], added].entries()) {
+    await node.close();
+    const message = /already holds a node: set `join: true` only for the first start/;
+    await assert.rejects(nodes.open(at + 1, { join: true }), { code: "bad-argument", message });
+  }
+  assert.equal(await (await nodes.open(1)).propose(1), 6);
+});
+
+test("founders answer nothing while one of them runs a group of its own", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 3, { electionTimeout: 3600e6 });
+  for (const node of nodes.all) await node.close();
+  await rm(nodes.path(1), { recursive: true });
+  const options = { electionTimeout: 200_000 };
+  const alone = await nodes.create(1, { ...options, peers: {} });
+  const others = await Promise.all([2, 3].map((id) => nodes.open(id, options)));
+  assert.equal(await alone.propose(100), 100);
+  // They have a leader, so only the missing founder holds them back.
+  while (others.some((node) => node.status().leader === undefined)) await new Promise((go) => setTimeout(go, 20));
+  const missing = { code: "no-leader", message: /all founders must take part in its first start.*: 1$/ };
+  await assert.rejects(others[0].propose(5, { timeout: 1e6 }), missing);
+  await assert.rejects(others[1].read(() => {}, { timeout: 1e6 }), missing);
 });
 
 test("a node that waits to be added can restart without `join`", LIMIT, async (t) => {

@@ -7,10 +7,13 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
+import * as current from "quorate/raft/browser";
 import { RaftNode } from "quorate/raft/node";
 
 import { Group } from "../group.js";
 import { Load } from "../load.js";
+import { counter } from "../nodes.js";
+import { Bus, startHost } from "../ports.js";
 
 const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
 const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
@@ -48,14 +51,14 @@ async function roll(t, group, releases) {
 
 test("a group of three founders is upgraded and rolled back without a lost write", LIMIT, async (t) => {
   const old = unpack(t);
-  const group = await Group.start(3, OPTIONS, old);
+  const group = await Group.start(3, OPTIONS, { ...old, founds: true });
   t.after(() => group.stop());
   await roll(t, group, [CURRENT, old]);
 });
 
 test("a group that grew from one founder with a version is upgraded, and keeps that version", LIMIT, async (t) => {
   const old = unpack(t);
-  const group = await Group.start(1, { ...OPTIONS, version: 2 }, old);
+  const group = await Group.start(1, { ...OPTIONS, version: 2 }, { ...old, founds: true });
   t.after(() => group.stop());
   await group.add(old);
   await group.add(old);
@@ -73,5 +76,29 @@ test("a group that grew from one founder with a version is upgraded, and keeps t
       older.then((node) => node.close()),
       { code: "outdated" },
     );
+  }
+});
+
+test("hosts of both releases share a channel, and agree on a result that only one returns", LIMIT, async (t) => {
+  const old = await import(new URL("../browser/index-node.js", unpack(t).release));
+  await old.init();
+  for (const releases of [[old, current, current], [current, old, old], [old, current, old]]) {
+    const [bus, members] = [new Bus(), [1, 2, 3]];
+    function start(how, id, storage) {
+      const [own, release] = [counter(), releases[id - 1]];
+      const machine = { ...own, apply: (by) => (by === "set" ? new Set([1]) : own.apply(by)) };
+      const options = { id, members, machine, transport: new release.PortTransport(bus.port()), divergence: "stop" };
+      return startHost(t, how, { ...options, ...(storage && { storage }) }, release);
+    }
+    const hosts = await Promise.all(members.map((id) => start("create", id)));
+    for (const [at, release] of releases.entries()) {
+      const answer = await hosts[at].propose("set").catch(({ code }) => code);
+      assert.deepEqual(answer, release === old ? {} : "bad-result");
+      await hosts[at].checkpoint();
+      await hosts[at].close();
+      hosts[at] = await start("open", at + 1, hosts[at].storage);
+      assert.equal(await hosts[at].propose(1), at + 1);
+    }
+    assert.deepEqual(hosts.flatMap((host) => host.divergences()), []);
   }
 });

@@ -103,6 +103,38 @@ for (const compiler of latestAnd("typescript-5.9")) {
   });
 }
 
+test("each kind of state machine gives a node its types", async () => {
+  const machines = `
+    import { PortTransport, RaftHost, type ManagedStateMachine } from "quorate/raft/browser";
+    import { RaftNode, type StateMachine } from "quorate/raft/node";
+    import { checkMachine } from "quorate/simulation";
+    const options = { id: 1, peers: {}, dir: "data", secret: "" };
+    class Managed implements ManagedStateMachine<number, number> {
+      state = { count: 0 };
+      apply(by: number) { return (this.state.count += by); }
+    }
+    class Own implements StateMachine<string, boolean> {
+      private state = "";
+      apply(word: string) { return this.state === word; }
+      snapshot() { return new Uint8Array(); }
+      async restore() {}
+    }
+    const managed = await RaftNode.open({ ...options, machine: new Managed() });
+    const own = await RaftNode.open({ ...options, machine: new Own() });
+    export const results: [number, boolean] = [await managed.propose(1), await own.propose("a")];
+    // @ts-expect-error: the commands are numbers.
+    await managed.propose("a");
+    await RaftNode.create({ ...options, machine: { state: { sum: 0 }, apply() { this.state.sum += 1; } } });
+    await RaftNode.open({ ...options, machine: { apply() {}, snapshot: async () => new Uint8Array(), restore() {} } });
+    // @ts-expect-error: it has neither a state nor a snapshot.
+    await RaftNode.create({ ...options, machine: { apply() {} } });
+    const transport = new PortTransport(new BroadcastChannel("all"), { group: "jobs" });
+    await RaftHost.open({ id: 1, machine: new Managed(), storage: null!, transport });
+    await checkMachine({ machine: () => new Managed(), commands: () => 1 });
+  `;
+  assert.equal(await complaints("typescript", machines, { types: ["node"], lib: ["es2022", "dom"] }), "");
+});
+
 test("ProseMirror and Tiptap", async () => {
   const richText = `${program}
     import { Editor } from "@tiptap/core";

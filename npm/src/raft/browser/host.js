@@ -14,10 +14,11 @@ const UNFINISHED = /^new-(incoming-)?\d+$/;
 const NAMES = { className: "RaftHost", storageOption: "storage", membersOption: "members" };
 const REQUIRED = ["id", "machine", "storage", "transport"];
 const DEFAULTS = { members: undefined, warn: (/** @type {string} */ text) => console.warn(text) };
-/** A shorter timeout was probably meant as milliseconds. */
-const SHORTEST_TIMEOUT = 10_000;
 const HINTS = { storage: "did you await it?", transport: "pass a port to `new PortTransport`" };
 const METHODS = { storage: ["names", "read", "run", "close"], transport: ["open", "close"] };
+
+/** The storages and transports of the hosts that run. @type {WeakSet<object>} */
+const inUse = new WeakSet();
 
 /** @typedef {import("../../types.js").Micros} Micros */
 /** @typedef {import("../host/storage.js").RaftStorage} RaftStorage */
@@ -26,12 +27,12 @@ const METHODS = { storage: ["names", "read", "run", "close"], transport: ["open"
  * @typedef {object} RaftHostOptions
  * @property {number} id The ID of this member, a whole number. Never reuse it with another storage.
  * @property {number[]} [members] The IDs of all founders, including this one. Only `create` uses them.
- * @property {import("../host/commands.js").StateMachine<Command, Result>} machine The state machine, in its initial
- *   state.
+ * @property {import("../host/commands.js").WholeStateMachine<Command, Result>} machine The state machine, in its
+ *   initial state.
  * @property {RaftStorage} storage The files of this member. The host closes it when it stops, or fails to start.
  * @property {import("../host/links.js").RaftTransport} transport The network. The host closes it too.
  * @property {boolean} [join] Lets `open` start on a storage that holds no member. The member then waits to be added to
- *   a group by `changeMembers`.
+ *   a group by `changeMembers`. Set it only for the first start.
  * @property {number} [version] The version of your application, 0 by default. The group commits it once all members
  *   have it, and then refuses lower ones.
  * @property {Micros} [timeout] How long `propose`, `read` and `openSession` wait: 10 seconds by default.
@@ -60,12 +61,8 @@ export class RaftHost extends Member {
    * @returns {Promise<RaftHost<Command, Result>>}
    */
   static async create(options) {
-    const all = checked(options, "RaftHost.create");
-    refuse(all.join, "RaftHost.create founds a new group: to join an existing one, call RaftHost.open");
-    const { members } = all;
-    const isList = Array.isArray(members) && members.every(isWhole) && members.includes(all.id);
-    refuse(!isList, "options.members must list the IDs of all founders, including options.id");
-    return new RaftHost(await start(all, options.members), all);
+    const { driver, all } = await start(options, true);
+    return new RaftHost(driver, all);
   }
 
   /**
@@ -76,8 +73,8 @@ export class RaftHost extends Member {
    * @returns {Promise<RaftHost<Command, Result>>}
    */
   static async open(options) {
-    const all = checked(options, "RaftHost.open");
-    return new RaftHost(await start(all, []), all);
+    const { driver, all } = await start(options, false);
+    return new RaftHost(driver, all);
   }
 
   /**
@@ -100,35 +97,40 @@ export class RaftHost extends Member {
   }
 }
 
-/** @param {RaftHostOptions<any, any>} options @param {string} call */
-function checked(options, call) {
-  module.require(call);
+/** @param {RaftHostOptions<any, any>} options @param {boolean} founds */
+function checked(options, founds) {
+  module.require(founds ? "RaftHost.create" : "RaftHost.open");
   const all = withDefaults(options, REQUIRED, DEFAULTS);
   const streams = "snapshotStream" in all.machine;
-  refuse(streams, "options.machine must have `snapshot` and `restore`: only RaftNode streams snapshots");
+  refuse(streams, "options.machine must have `state`, or `snapshot` and `restore`: only RaftNode streams snapshots");
   for (const option of /** @type {const} */ (["storage", "transport"])) {
     const missing = METHODS[option].find((method) => typeof Object(all[option])[method] !== "function");
     refuse(missing, `options.${option} must have a method \`${missing}\`; ${HINTS[option]}`);
   }
-  for (const option of /** @type {const} */ (["timeout", "electionTimeout"])) {
-    const message = `options.${option} is in microseconds, and must be at least ${SHORTEST_TIMEOUT}`;
-    refuse(all[option] < SHORTEST_TIMEOUT, message);
-  }
+  refuse(inUse.has(all.transport), "options.transport belongs to another host: create one for each");
+  if (!founds) return all;
+  refuse(all.join, "RaftHost.create founds a new group: to join an existing one, call RaftHost.open");
+  const { members } = all;
+  const isList = Array.isArray(members) && members.every(isWhole) && members.includes(all.id);
+  refuse(!isList, "options.members must list the IDs of all founders, including options.id");
   return all;
 }
 
-/** @param {ReturnType<typeof checked>} options @param {number[]} founders */
-async function start(options, founders) {
-  const { storage, transport } = options;
-  let driver;
+/** @param {RaftHostOptions<any, any>} options @param {boolean} founds */
+async function start(options, founds) {
+  const { storage, transport } = options ?? {};
+  // Every other refusal closes the storage, which here would stop the other host.
+  refuse(inUse.has(storage), "options.storage belongs to another host: open one for each");
+  let [all, driver] = /** @type {[ReturnType<typeof checked>?, Driver?]} */ ([]);
+  const release = async () => {
+    if (all) for (const part of [storage, transport]) inUse.delete(part);
+    await storage?.close?.();
+  };
   try {
-    const names = await storage.names();
-    const contents = { names, journal: await storage.read(JOURNAL), roster: await storage.read(ROSTER) };
-    const host = new Host({ ...settings(options), ...NAMES, founders }, contents);
-    const unfinished = names.filter((name) => UNFINISHED.test(name));
-    if (unfinished.length > 0) await storage.run(unfinished.map((file) => ({ do: "remove", file })));
-    driver = new Driver(options, host, {
-      storage,
+    all = checked(options, founds);
+    for (const part of [storage, transport]) inUse.add(part);
+    driver = new Driver(all, await load(all, founds), {
+      storage: { run: (operations) => storage.run(operations), close: release },
       snapshots: new WholeSnapshots(storage),
       connect: (own, peers) => ({
         open: () => transport.open(own, (peer, link) => peers.accept(peer, link)),
@@ -136,9 +138,20 @@ async function start(options, founders) {
       }),
     });
     await driver.start();
-    return driver;
+    return { driver, all };
   } catch (error) {
-    await (driver ? driver.stop() : storage.close());
+    await (driver ? driver.stop() : release());
     throw error;
   }
+}
+
+/** @param {ReturnType<typeof checked>} options @param {boolean} founds */
+async function load(options, founds) {
+  const { storage, members = [] } = options;
+  const names = await storage.names();
+  const contents = { names, journal: await storage.read(JOURNAL), roster: await storage.read(ROSTER) };
+  const host = new Host({ ...settings(options), ...NAMES, founders: founds ? members : [] }, contents);
+  const unfinished = names.filter((name) => UNFINISHED.test(name));
+  if (unfinished.length > 0) await storage.run(unfinished.map((file) => ({ do: "remove", file })));
+  return host;
 }

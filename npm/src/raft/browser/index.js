@@ -15,6 +15,10 @@ export { PortTransport } from "./ports.js";
  * @template Command, Result
  * @typedef {import("../host/commands.js").StateMachine<Command, Result>} StateMachine
  */
+/**
+ * @template Command, Result
+ * @typedef {import("../host/commands.js").ManagedStateMachine<Command, Result>} ManagedStateMachine
+ */
 /** @typedef {import("../host/commands.js").ApplyContext} ApplyContext */
 /** @typedef {import("../host/storage.js").RaftStorage} RaftStorage */
 /** @typedef {import("../host/storage.js").StorageOperation} StorageOperation */
@@ -23,6 +27,7 @@ export { PortTransport } from "./ports.js";
 /** @typedef {import("../host/links.js").Identity} Identity */
 /** @typedef {import("../host/links.js").Receiver} Receiver */
 /** @typedef {import("./ports.js").Port} Port */
+/** @typedef {import("./ports.js").PortTransportOptions} PortTransportOptions */
 
 /**
  * Loads the WebAssembly module of `quorate/raft/browser`. Await it before you start a `RaftHost`.

@@ -6,12 +6,11 @@
 import { QuorateError } from "../../error.js";
 import { refuse } from "../host/options.js";
 import { concatenate } from "./bytes.js";
+import { hasLocks, takeLock } from "./locks.js";
 
 const VERSION = 1;
 const PREFIX = "quorate-storage:";
 const STORES = ["files", "chunks"];
-/** How long the lock of a terminated worker or a reloaded page may take to be released, in milliseconds. */
-const LOCK_PATIENCE = 5_000;
 
 /** @typedef {import("../host/storage.js").StorageOperation} StorageOperation */
 /** @typedef {{ id: number, chunks: number }} File */
@@ -20,6 +19,8 @@ const LOCK_PATIENCE = 5_000;
 export class IndexedDbStorage {
   #database;
   #release;
+  /** Whether the connection was closed on purpose, and must stay closed. */
+  #isClosed = false;
   /** The files after the last completed transaction. @type {Map<string, File>} */
   #files;
   /** The end of the latest call. @type {Promise<unknown>} */
@@ -34,16 +35,10 @@ export class IndexedDbStorage {
    */
   static async open(name) {
     const release = await lock(name);
-    let database;
     try {
-      const request = indexedDB.open(PREFIX + name, VERSION);
-      request.onupgradeneeded = () => STORES.forEach((store) => request.result.createObjectStore(store));
-      database = await resultOf(request);
-      const store = database.transaction("files").objectStore("files");
-      const [names, files] = await Promise.all([resultOf(store.getAllKeys()), resultOf(store.getAll())]);
-      return new IndexedDbStorage(database, new Map(names.map((it, at) => [String(it), files[at]])), release);
+      const { database, files } = await connect(PREFIX + name, true);
+      return new IndexedDbStorage(database, files, release);
     } catch (error) {
-      database?.close();
       await release();
       throw storageFailed(error);
     }
@@ -67,7 +62,7 @@ export class IndexedDbStorage {
     this.#files = files;
     this.#release = release;
     // Someone deletes the database. Later writes must fail, because they would not be found again.
-    database.onversionchange = () => database.close();
+    database.onversionchange = () => this.#disconnect();
   }
 
   /** Returns the names of all files. @returns {Promise<string[]>} */
@@ -77,7 +72,7 @@ export class IndexedDbStorage {
 
   /** Returns a whole file, if it exists. @param {string} file @returns {Promise<Uint8Array | undefined>} */
   read(file) {
-    return this.#inOrder(async () => {
+    return this.#connected(async () => {
       const found = this.#files.get(file);
       if (!found) return undefined;
       const store = this.#database.transaction("chunks").objectStore("chunks");
@@ -95,9 +90,8 @@ export class IndexedDbStorage {
    */
   async run(operations) {
     refuse(!Array.isArray(operations), "`run` takes an array of operations");
-    // IndexedDB would store the whole buffer of a view, and the caller may reuse it.
-    const copies = operations.map((it) => ("bytes" in it ? { ...it, bytes: new Uint8Array(it.bytes) } : it));
-    return this.#inOrder(async () => {
+    const copies = operations.map(withOwnBytes);
+    return this.#connected(async () => {
       // With the default durability, a transaction may complete before the disk has it.
       const transaction = this.#database.transaction(STORES, "readwrite", { durability: "strict" });
       const files = new Map(this.#files);
@@ -119,9 +113,43 @@ export class IndexedDbStorage {
   /** Finishes the earlier calls, and releases the storage. @returns {Promise<void>} */
   close() {
     return this.#inOrder(async () => {
-      this.#database.close();
+      this.#disconnect();
       await this.#release();
     });
+  }
+
+  #disconnect() {
+    this.#isClosed = true;
+    this.#database.close();
+  }
+
+  /**
+   * Repeats work on a new connection if the browser has closed the old one, as Safari does in the background.
+   *
+   * @template T @param {() => Promise<T>} work @returns {Promise<T>}
+   */
+  #connected(work) {
+    return this.#inOrder(async () => {
+      try {
+        return await work();
+      } catch (error) {
+        if (this.#isClosed || isOpen(this.#database)) throw error;
+        await this.#reconnect();
+        return work();
+      }
+    });
+  }
+
+  async #reconnect() {
+    const { database, files } = await connect(this.#database.name, false);
+    database.onversionchange = () => this.#disconnect();
+    this.#database = database;
+    /** @param {[string, File]} entry */
+    const isKept = ([name, { id, chunks }]) => files.get(name)?.id === id && files.get(name)?.chunks === chunks;
+    if (files.size === this.#files.size && [...this.#files].every(isKept)) return;
+    // A member that has lost a write could vote twice, and a write that did complete must not be repeated.
+    this.#disconnect();
+    throw new Error("the browser closed the connection, and the files have changed since: open the storage again");
   }
 
   /** @template T @param {() => Promise<T>} work @returns {Promise<T>} */
@@ -130,6 +158,56 @@ export class IndexedDbStorage {
     this.#queue = result.catch(() => {});
     return result.catch((error) => Promise.reject(storageFailed(error)));
   }
+}
+
+/**
+ * Opens a database, and reads its table of files.
+ *
+ * @param {string} name @param {boolean} creates Whether a missing database is created.
+ */
+async function connect(name, creates) {
+  const request = indexedDB.open(name, VERSION);
+  let isMissing = false;
+  request.onupgradeneeded = () => {
+    isMissing = !creates;
+    if (creates) for (const store of STORES) request.result.createObjectStore(store);
+    else request.transaction?.abort();
+  };
+  const database = await resultOf(request).catch((error) => {
+    throw isMissing ? new Error("the browser has deleted the database") : error;
+  });
+  try {
+    const store = database.transaction("files").objectStore("files");
+    const [names, files] = await Promise.all([resultOf(store.getAllKeys()), resultOf(store.getAll())]);
+    return { database, files: /** @type {Map<string, File>} */ (new Map(names.map((it, at) => [it, files[at]]))) };
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
+/** The event `close` comes only after the transactions have failed, so this tries one. @param {IDBDatabase} database */
+function isOpen(database) {
+  try {
+    database.transaction("files");
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Copies the bytes of an operation. IndexedDB would store the whole buffer of a view, and the caller may reuse it.
+ *
+ * @param {StorageOperation} operation @returns {StorageOperation}
+ */
+function withOwnBytes(operation) {
+  if (operation.do !== "write" && operation.do !== "append") return operation;
+  // `Uint8Array` would turn a string into no bytes, and cut off the items of a wider array.
+  const type = Object.prototype.toString.call(operation.bytes).slice("[object ".length, -1);
+  const message = `the \`bytes\` for the file ${operation.file} must be a Uint8Array: encode a string with TextEncoder`;
+  refuse(type !== "Uint8Array" && type !== "ArrayBuffer", message);
+  return { ...operation, bytes: new Uint8Array(type === "Uint8Array" ? operation.bytes : operation.bytes.slice(0)) };
 }
 
 /** @param {StorageOperation} operation @param {Map<string, File>} files @param {IDBTransaction} transaction */
@@ -187,19 +265,13 @@ function chunksOf({ id }) {
  */
 async function lock(name) {
   refuse(typeof name !== "string" || name === "", "a storage needs a name");
-  if (!globalThis.navigator?.locks || !globalThis.indexedDB) {
+  if (!hasLocks() || !globalThis.indexedDB) {
     throw new QuorateError("unsupported", "IndexedDbStorage needs a browser, and a page from HTTPS or localhost");
   }
-  return new Promise((resolve, reject) => {
-    const hold = () => new Promise((release) => resolve(() => (release(undefined), held)));
-    const held = navigator.locks.request(PREFIX + name, { signal: AbortSignal.timeout(LOCK_PATIENCE) }, hold).then(
-      () => {},
-      (error) => {
-        const message = `the storage "${name}" is open in another tab or worker: close that one first`;
-        reject(error.name === "SecurityError" ? storageFailed(error) : new QuorateError("directory-in-use", message));
-      },
-    );
-  });
+  const release = await takeLock(PREFIX + name).catch((error) => Promise.reject(storageFailed(error)));
+  if (release) return release;
+  const message = `the storage "${name}" is open in another tab or worker: close that one first`;
+  throw new QuorateError("directory-in-use", message);
 }
 
 /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */

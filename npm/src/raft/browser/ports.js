@@ -1,13 +1,19 @@
 // Links between members, over `postMessage`.
 //
-// A port outlives the members at its ends, and does not report that a worker was terminated. So a link is a token that
+// A port outlives the members at its ends, and may not report that a worker was terminated. So a link is a token that
 // both ends have agreed on, and a member that starts asks for new links:
 //
 // 1. A member without a link sends `hello`. If the receiver has the higher ID, it replies with its own.
 // 2. The member with the lower ID sends an `offer` with a new token. Only one end offers, so offers never cross.
 // 3. The other opens the link and sends `accept`. Later messages count only if they have the current token.
+//
+// A member holds a Web Lock while it runs, and names it in `offer` and `accept`. Its peers wait for that lock, and so
+// learn at once that its tab or worker has ended.
 
 import { refuse } from "../host/options.js";
+import { hasLocks, takeLock, watchLock } from "./locks.js";
+import { PortLink } from "./port-link.js";
+import { lockSeat, takeSeat } from "./seats.js";
 
 const PROTOCOL = "quorate-raft/1";
 /** The time until a closed link is opened again, in milliseconds. A refused peer must not keep both ends busy. */
@@ -15,6 +21,7 @@ const PAUSE = 200;
 
 /** @typedef {import("../host/links.js").Identity} Identity */
 /** @typedef {import("../host/links.js").Receiver} Receiver */
+/** @typedef {import("./port-link.js").Body} Body */
 /**
  * A `MessagePort`, a `BroadcastChannel`, a `Worker`, or anything with their methods. It must keep messages in order.
  *
@@ -25,162 +32,178 @@ const PAUSE = 200;
  * @property {() => void} [start]
  */
 /**
- * @typedef {{ kind: "hello" | "offer" | "accept" | "close" }
- *   | { kind: "ping" | "pong" }
- *   | { kind: "frame", type: number, contents: Uint8Array }} Body
- * @typedef {Body & { protocol: string, from: Identity, recipient?: number, token?: number }} Message
+ * @typedef {object} PortTransportOptions
+ * @property {string} [group] The name of the group, which must be the same on all members. Groups that share a port
+ *   need different names.
+ */
+/**
+ * `recipient` and `disk` name the receiver. The first `hello` has neither, and Quorate 0.8.0 sends no `disk`.
+ *
+ * @typedef {Body & { protocol: string, from: Identity, recipient?: number, disk?: string, token?: number }} Message
+ */
+/**
+ * @typedef {object} Owner The host of an open transport.
+ * @property {Identity} own
+ * @property {(peer: Identity, link: PortLink) => Receiver} accept
+ * @property {(() => unknown)[]} releases Each frees a lock.
+ * @property {string} [lock] The name of the lock that it holds while it runs.
+ * @property {boolean} [isListening]
  */
 
 /** Connects a member to those at the other ends of some ports. It ignores your own messages on the same ports. */
 export class PortTransport {
-  /** Each port with its listener. @type {Map<Port, (event: { data: any }) => void>} */
+  #group;
+  #protocol;
+  /** Each port with the functions that detach it. @type {Map<Port, (() => void)[]>} */
   #ports = new Map();
-  /** @type {{ own: Identity, accept: (peer: Identity, link: PortLink) => Receiver } | undefined} */
+  /** @type {Owner | undefined} */
   #host;
-  /** By the ID of the peer. @type {Map<number, PortLink>} */
+  /** By the `nameOf` the peer. @type {Map<string, PortLink>} */
   #links = new Map();
-  /** The token of the latest offer to each peer. @type {Map<number, number>} */
+  /** The token of the latest offer to each peer. @type {Map<string, number>} */
   #offers = new Map();
 
-  /** @param {Port[]} ports One for each peer, or one `BroadcastChannel` that all members share. */
+  /**
+   * @param {Port[] | [...Port[], PortTransportOptions]} ports One for each peer, or one `BroadcastChannel` that all
+   *   members share. Options may follow them.
+   */
   constructor(...ports) {
-    for (const port of ports) this.add(port);
+    const options = /** @type {PortTransportOptions} */ (isOptions(ports.at(-1)) ? ports.pop() : {});
+    const [{ group = "" }, unknown] = [options, Object.keys(options).find((key) => key !== "group")];
+    refuse(unknown, `the options of a PortTransport have no field \`${unknown}\`; expected group`);
+    refuse(typeof group !== "string", "the `group` of a PortTransport must be a string");
+    this.#group = group;
+    // The name is part of the protocol, so that unnamed members of Quorate 0.8.0 also ignore a named group.
+    this.#protocol = group === "" ? PROTOCOL : `${PROTOCOL} ${group}`;
+    for (const port of ports) this.add(/** @type {Port} */ (port));
   }
 
   /** Adds a port at any time, for example to a worker that replaces a terminated one. @param {Port} port */
   add(port) {
     const isPort = typeof port?.postMessage === "function" && typeof port.addEventListener === "function";
-    refuse(!isPort, "each argument of a PortTransport must be a MessagePort, a BroadcastChannel or a Worker");
+    refuse(!isPort, "each port of a PortTransport must be a MessagePort, a BroadcastChannel or a Worker");
     if (this.#ports.has(port)) return;
-    this.#ports.set(port, ({ data }) => data?.protocol === PROTOCOL && this.#receive(port, data));
-    if (this.#host) this.#listen(port);
+    this.#ports.set(port, this.#host ? [takeSeat(port, this.#group, this.#host.own)] : []);
+    if (this.#host?.isListening) this.#listen(port);
   }
 
-  /** Forgets a port whose other end is gone. It does not close the port. @param {Port} port */
+  /** Forgets a port whose other end is gone, and ends its links. It does not close the port. @param {Port} port */
   remove(port) {
-    const listener = this.#ports.get(port);
-    if (listener) port.removeEventListener("message", listener);
+    for (const detach of this.#ports.get(port) ?? []) detach();
     this.#ports.delete(port);
+    for (const link of this.#links.values()) if (link.port === port) link.end();
   }
 
   /** The host calls this. @type {import("../host/links.js").RaftTransport["open"]} */
-  open = (own, accept) => {
+  open = async (own, accept) => {
     refuse(this.#host, "this PortTransport belongs to another host: create one for each");
-    this.#host = { own, accept };
+    /** @type {Owner} */
+    const host = (this.#host = { own, accept, releases: [] });
+    try {
+      for (const [port, detachers] of this.#ports) detachers.push(takeSeat(port, this.#group, own));
+      for (const port of this.#ports.keys()) host.releases.push(await lockSeat(port, this.#group, own));
+      const lock = `quorate-running:${nameOf(own)}/${Math.random()}`;
+      const release = hasLocks() && (await takeLock(lock).catch(() => undefined));
+      if (release) [host.lock, host.releases] = [lock, [...host.releases, release]];
+    } finally {
+      // The host has stopped meanwhile.
+      if (this.#host !== host) for (const release of host.releases.splice(0)) release();
+    }
+    if (this.#host !== host) return;
+    host.isListening = true;
     for (const port of this.#ports.keys()) this.#listen(port);
   };
 
   /** The host calls this. The ports stay open. */
   close() {
-    for (const link of this.#links.values()) link.close();
-    for (const [port, listener] of this.#ports) port.removeEventListener("message", listener);
+    try {
+      for (const link of this.#links.values()) link.close();
+    } catch {
+      // A `BroadcastChannel` throws if the program has closed it first.
+      for (const link of this.#links.values()) link.end();
+    }
+    for (const detachers of this.#ports.values()) for (const detach of detachers.splice(0)) detach();
+    for (const release of this.#host?.releases.splice(0) ?? []) release();
     this.#host = undefined;
   }
 
   /** @param {Port} port */
   #listen(port) {
-    port.addEventListener("message", /** @type {(event: unknown) => void} */ (this.#ports.get(port)));
+    /** @param {{ data: any }} event */
+    const receive = ({ data }) => data?.protocol === this.#protocol && this.#receive(port, data);
+    port.addEventListener("message", receive);
+    this.#ports.get(port)?.push(() => port.removeEventListener("message", receive));
+    // Node reports that the other end is gone. A program's own port need not know this event.
+    if (typeof MessagePort === "function" && port instanceof MessagePort) {
+      const remove = () => this.remove(port);
+      port.addEventListener("close", remove);
+      this.#ports.get(port)?.push(() => port.removeEventListener("close", remove));
+    }
     port.start?.();
     this.#post(port, { kind: "hello" });
   }
 
-  /** @param {Port} port @param {Body} body @param {number} [recipient] @param {number} [token] */
-  #post(port, body, recipient, token) {
-    if (!this.#host || !this.#ports.has(port)) return;
-    port.postMessage({ protocol: PROTOCOL, from: this.#host.own, recipient, token, ...body });
+  /** @param {Port} port @param {Body} body @param {Identity} [to] @param {number} [token] */
+  #post(port, body, to, token) {
+    if (!this.#host?.isListening || !this.#ports.has(port)) return;
+    const address = { from: this.#host.own, recipient: to?.id, disk: to?.disk };
+    port.postMessage({ protocol: this.#protocol, ...address, token, ...body });
   }
 
   /** @param {Port} port @param {Message} message */
   #receive(port, message) {
-    const { kind, from, recipient, token } = message;
-    const own = this.#host?.own.id;
-    if (own === undefined || from.id === own || (recipient ?? own) !== own) return;
-    const link = this.#links.get(from.id);
-    if (kind === "hello") {
+    if (!this.#host) return;
+    const { own, lock } = this.#host;
+    const { from, recipient = own.id, disk = own.disk, token } = message;
+    // If two hosts with one ID shared a link, the frames of one would count as those of the other's disk.
+    if (from.id === own.id || recipient !== own.id || disk !== own.disk) return;
+    const name = nameOf(from);
+    const link = this.#links.get(name);
+    if (message.kind === "hello") {
       link?.end();
-      if (own > from.id) return this.#post(port, { kind: "hello" }, from.id);
+      if (own.id > from.id) return this.#post(port, { kind: "hello" }, from);
       // An earlier process with this ID may have used any token that a counter would give.
-      this.#offers.set(from.id, Math.random());
-      this.#post(port, { kind: "offer" }, from.id, this.#offers.get(from.id));
-    } else if (kind === "offer") {
-      this.#post(port, { kind: "accept" }, from.id, token);
-      this.#openLink(port, from, token);
-    } else if (kind === "accept") {
-      if (this.#offers.get(from.id) === token) this.#openLink(port, from, token);
+      this.#offers.set(name, Math.random());
+      this.#post(port, { kind: "offer", lock }, from, this.#offers.get(name));
+    } else if (message.kind === "offer") {
+      this.#post(port, { kind: "accept", lock }, from, token);
+      this.#openLink(port, from, token, message.lock);
+    } else if (message.kind === "accept") {
+      if (this.#offers.get(name) === token) this.#openLink(port, from, token, message.lock);
     } else if (link && link.token === token) link.receive(message);
   }
 
-  /** @param {Port} port @param {Identity} peer @param {number | undefined} token */
-  #openLink(port, peer, token) {
-    this.#links.get(peer.id)?.end();
-    this.#offers.delete(peer.id);
-    const reconnect = () => this.#links.has(peer.id) || this.#post(port, { kind: "hello" }, peer.id);
-    const link = new PortLink(token, (body) => this.#post(port, body, peer.id, token));
+  /**
+   * @param {Port} port @param {Identity} peer @param {number | undefined} token
+   * @param {string | undefined} lock The lock that the peer holds while it runs.
+   */
+  #openLink(port, peer, token, lock) {
+    const [name, ended] = [nameOf(peer), new AbortController()];
+    const replaced = this.#links.get(name);
+    this.#offers.delete(name);
+    const reconnect = () => this.#links.has(name) || this.#post(port, { kind: "hello" }, peer);
+    const link = new PortLink(port, token, (body) => this.#post(port, body, peer, token));
     const receiver = this.#host?.accept(peer, link);
-    this.#links.set(peer.id, link);
+    this.#links.set(name, link);
     link.onFrame = (type, contents) => receiver?.frame(type, contents);
     link.onEnd = (isLocal) => {
-      this.#links.delete(peer.id);
+      ended.abort();
+      if (this.#links.get(name) === link) this.#links.delete(name);
       receiver?.closed();
       if (isLocal) setTimeout(reconnect, PAUSE);
     };
+    // Two members that start together agree twice. With a gap between those links, the host would think the peer gone.
+    replaced?.end();
+    if (lock !== undefined) void watchLock(lock, ended.signal, () => link.end());
   }
 }
 
-class PortLink {
-  #post;
-  /** The unanswered pings, oldest first. @type {((isAnswered: boolean) => void)[]} */
-  #pings = [];
-  isOpen = true;
-  /** @type {Receiver["frame"]} */
-  onFrame = () => {};
-  /** @type {(isLocal: boolean) => void} */
-  onEnd = () => {};
+/** @param {Identity} member */
+function nameOf({ id, disk }) {
+  return `${id}/${disk}`;
+}
 
-  /** @param {number | undefined} token @param {(body: Body) => void} post */
-  constructor(token, post) {
-    this.token = token;
-    this.#post = post;
-  }
-
-  /** @param {number} type @param {Uint8Array} contents */
-  send(type, contents) {
-    // A message with a view would copy its whole buffer, which is the memory of the module.
-    if (this.isOpen) this.#post({ kind: "frame", type, contents: new Uint8Array(contents) });
-  }
-
-  /** @returns {Promise<boolean>} */
-  async ping() {
-    if (!this.isOpen) return false;
-    this.#post({ kind: "ping" });
-    return new Promise((resolve) => this.#pings.push(resolve));
-  }
-
-  /** @param {Body} body */
-  receive(body) {
-    if (body.kind === "ping") this.#post({ kind: "pong" });
-    else if (body.kind === "pong") this.#pings.shift()?.(true);
-    else if (body.kind === "close") this.end();
-    else if (body.kind === "frame") {
-      try {
-        this.onFrame(body.type, body.contents);
-      } catch {
-        this.close();
-      }
-    }
-  }
-
-  close() {
-    if (!this.isOpen) return;
-    this.#post({ kind: "close" });
-    this.end(true);
-  }
-
-  /** @param {boolean} [isLocal] Whether this end has closed the link, and so has to ask for the next one. */
-  end(isLocal = false) {
-    if (!this.isOpen) return;
-    this.isOpen = false;
-    for (const resolve of this.#pings.splice(0)) resolve(false);
-    this.onEnd(isLocal);
-  }
+/** @param {unknown} value */
+function isOptions(value) {
+  return Object.prototype.toString.call(value) === "[object Object]" && !("postMessage" in Object(value));
 }

@@ -1,6 +1,7 @@
 // Snapshots on a storage that reads and writes whole files. Each is in memory while it is used.
 
 import { QuorateError } from "../../error.js";
+import { hex, sha256Now } from "../host/hash.js";
 import { REPLACE } from "../host/storage.js";
 import { concatenate } from "./bytes.js";
 
@@ -51,15 +52,14 @@ export class WholeSnapshots {
     const copies = [];
     return {
       update: (piece) => void copies.push(new Uint8Array(piece)),
-      async hex() {
-        const hash = await sha256(concatenate(copies));
-        return Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("");
-      },
+      hex: async () => hex(await sha256(concatenate(copies))),
     };
   }
 }
 
 /** @param {Uint8Array} bytes */
 async function sha256(bytes) {
+  // A page from plain HTTP lacks the browser's own function, which is faster and does not block.
+  if (!crypto.subtle) return sha256Now(bytes);
   return new Uint8Array(await crypto.subtle.digest("SHA-256", /** @type {BufferSource} */ (bytes)));
 }

@@ -2,6 +2,7 @@
 
 import { QuorateError } from "../../error.js";
 import { hasDefaultParameter } from "./default-parameter.js";
+import { isManaged, requireState } from "./state.js";
 
 /**
  * Where and when a command is executed. It is the same on every node, also after a restart.
@@ -13,7 +14,27 @@ import { hasDefaultParameter } from "./default-parameter.js";
  *   for the commands in a log that precede the ID of the group, as those of Quorate 0.2.0 do.
  */
 /**
- * The state machine to replicate. All methods must be synchronous, and `apply` must be deterministic.
+ * A state machine whose `state` the node saves and restores. `apply` must be synchronous and deterministic.
+ *
+ * @template Command, Result
+ * @typedef {object} ManagedStateMachine
+ * @property {any} state All that `apply` changes: a plain object, an array, a `Map` or a `Set`. It may also contain
+ *   dates, bytes and primitive values. The node restores this object in place, and replaces those inside it.
+ * @property {Apply<Command, Result>} apply As in `StateMachine`.
+ * @property {boolean} [usesContext] As in `StateMachine`.
+ * @property {(state: Uint8Array) => void} [restore] Reads the snapshots of an earlier version of this machine, which
+ *   had its own `snapshot`.
+ */
+/**
+ * Any state machine that does not stream its snapshots.
+ *
+ * @template Command, Result
+ * @typedef {StateMachine<Command, Result>
+ *   | Omit<StateMachine<Command, Result>, "snapshot"> & { snapshot(): Promise<Uint8Array> }
+ *   | ManagedStateMachine<Command, Result> & ThisType<any>} WholeStateMachine
+ */
+/**
+ * A state machine with its own format for snapshots. `apply` must be synchronous and deterministic.
  *
  * @template Command, Result
  * @typedef {object} StateMachine
@@ -23,7 +44,7 @@ import { hasDefaultParameter } from "./default-parameter.js";
  * @property {boolean} [usesContext] Whether `apply` gets the context as its second argument. It does by default.
  *   You must set this if the second parameter has a default value.
  * @property {() => Uint8Array} snapshot Serializes the whole state.
- * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot.
+ * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot. It may be asynchronous.
  */
 /**
  * A state machine that writes and reads its snapshots in chunks. The node does not call `apply` meanwhile.
@@ -48,8 +69,17 @@ import { hasDefaultParameter } from "./default-parameter.js";
  *
  * @typedef {{ value?: unknown, error?: string, executed?: true }} Answer
  */
+/**
+ * @typedef {object} Outcome
+ * @property {string} answer An `Answer` as JSON.
+ * @property {string} compared What must be equal on all nodes. It omits messages, which vary with Node's version.
+ */
 
+const FAILED = "error";
 export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
+
+/** Says which part of a value JSON would lose. */
+class NotJson extends Error {}
 
 /**
  * Returns a command as JSON, or throws if that would lose a part of it.
@@ -62,6 +92,9 @@ export function stringifyCommand(command) {
   try {
     text = JSON.stringify(command, requireJson);
   } catch (error) {
+    if (error instanceof NotJson) {
+      throw new QuorateError("bad-argument", `a command must be a JSON value, but ${error.message}`);
+    }
     if (error instanceof RangeError) {
       throw new QuorateError("bad-argument", "the command is nested too deeply, or is too long: flatten or split it");
     }
@@ -83,10 +116,7 @@ function requireJson(key, value) {
   const found = value === null && this[key] instanceof Date ? "an invalid date" : describeNonJson(value);
   if (found === undefined) return value;
   const place = key === "" ? "it" : `its field \`${key}\``;
-  throw new QuorateError(
-    "bad-argument",
-    `a command must be a JSON value, but ${place} is ${found}: convert that to a string, an array or a plain object`,
-  );
+  throw new NotJson(`${place} is ${found}: convert that to a string, an array or a plain object`);
 }
 
 /** Names a value that JSON cannot hold. It does not look inside arrays and objects. @param {unknown} value */
@@ -110,35 +140,61 @@ function describeNonJson(value) {
 }
 
 /**
- * Executes a command, and returns an `Answer` as JSON.
+ * Executes a command.
  *
  * @param {{ apply: Apply<any, unknown>, usesContext?: boolean }} machine
  * @param {unknown} command @param {ApplyContext} context
+ * @returns {Outcome}
  */
 export function execute(machine, command, context) {
-  let executed;
+  let value;
   try {
-    const value = machine.usesContext === false ? machine.apply(command) : machine.apply(command, context);
-    executed = true;
-    if (value instanceof Promise) throw new Error(ASYNCHRONOUS);
-    return JSON.stringify({ value });
+    value = machine.usesContext === false ? machine.apply(command) : machine.apply(command, context);
   } catch (error) {
     // Other nodes execute this command, so a rejection would lose it here.
     if (error instanceof QuorateError && error.is("storage-failed")) throw error;
-    return JSON.stringify({ error: String(error instanceof Error ? error.message : error), executed });
+    return failure(error);
+  }
+  if (value instanceof Promise) return failure(ASYNCHRONOUS, true);
+  try {
+    // A replacer halves the speed, and these values need none.
+    const isPlain = value === undefined || typeof value === "string" || Number.isFinite(value);
+    const text = JSON.stringify(value, isPlain ? undefined : requireJson);
+    const answer = text === undefined ? "{}" : `{"value":${text}}`;
+    return { answer, compared: answer };
+  } catch (error) {
+    return { ...failure(error, true), compared: lossyAnswer(value) };
   }
 }
 
-/** @param {string} answer An `Answer` as JSON. */
-export function isError(answer) {
-  return answer.startsWith('{"error"');
+/** @param {unknown} error @param {true} [executed] @returns {Outcome} */
+export function failure(error, executed) {
+  const answer = JSON.stringify({ error: String(error instanceof Error ? error.message : error), executed });
+  return { answer, compared: FAILED };
+}
+
+/**
+ * Returns what Quorate 0.8.0 answers with a value that JSON cannot hold. Nodes compare this text, or a rolling upgrade
+ * would look like a divergence.
+ *
+ * @param {unknown} value
+ */
+function lossyAnswer(value) {
+  try {
+    return JSON.stringify({ value });
+  } catch {
+    return FAILED;
+  }
 }
 
 /** Throws unless `machine` is a state machine. @param {unknown} machine @param {string} name */
 export function requireMachine(machine, name) {
-  const methods = "snapshotStream" in Object(machine) ? ["snapshotStream", "restoreStream"] : ["snapshot", "restore"];
-  const missing = ["apply", ...methods].find((method) => typeof Object(machine)[method] !== "function");
-  if (missing) throw new QuorateError("bad-argument", `${name} must have a method \`${missing}\``);
+  const own = "snapshotStream" in Object(machine) ? ["snapshotStream", "restoreStream"] : ["snapshot", "restore"];
+  const methods = isManaged(Object(machine)) ? ["apply"] : ["apply", ...own];
+  const missing = methods.find((method) => typeof Object(machine)[method] !== "function");
+  const other = missing === "snapshot" ? ", or keep all of its data in an object `state`" : "";
+  if (missing) throw new QuorateError("bad-argument", `${name} must have a method \`${missing}\`${other}`);
+  if (isManaged(Object(machine))) requireState(Object(machine).state);
   const { apply, usesContext } = Object(machine);
   if (typeof usesContext !== "boolean" && hasDefaultParameter(apply)) {
     throw new QuorateError(

@@ -6,6 +6,7 @@ import { QuorateError } from "../../error.js";
 export const LONGEST_TIMER = 2 ** 31 - 1;
 const UNMET = "the state did not meet the condition in time";
 const LOADING = "the node has not loaded its state: wait, and check that it was added to the group";
+const ASYNCHRONOUS = "the condition of `waitFor` returned a promise, which is always truthy: make it synchronous";
 
 /**
  * @typedef {object} Waiter
@@ -53,6 +54,11 @@ export class Conditions {
         if (index === undefined || waiter.checkedAt === index) continue;
         waiter.checkedAt = index;
         const value = waiter.condition();
+        if (typeof Object(value).then === "function") {
+          // Nobody else could handle its rejection.
+          Promise.resolve(value).catch(() => {});
+          throw new QuorateError("bad-argument", ASYNCHRONOUS);
+        }
         if (value) waiter.resolve(value);
       } catch (error) {
         waiter.reject(error);

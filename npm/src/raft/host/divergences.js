@@ -1,8 +1,5 @@
 // Reports the differences that the host finds between state machines.
 
-import { QuorateError } from "../../error.js";
-import { REPLACE } from "./storage.js";
-
 /**
  * A difference between the state machines of this node and a peer.
  *
@@ -22,25 +19,21 @@ const ADVICE = {
 
 export class Divergences {
   #options;
-  #fail;
   /** @type {Divergence[]} */
   found = [];
 
-  /** @param {import("./options.js").Options} options @param {(error: unknown) => void} fail Stops the node. */
-  constructor(options, fail) {
+  /** @param {import("./options.js").Options} options */
+  constructor(options) {
     this.#options = options;
-    this.#fail = fail;
   }
 
   /** @param {Divergence} found */
   report(found) {
     const [{ id, divergence, warn }, { kind, index, peer, outvoted }] = [this.#options, found];
     this.found.push(found);
+    // The host then stops the node, with a message of its own.
+    if (outvoted && (divergence === "stop" || (divergence === "stop-on-results" && kind === "result"))) return;
     const others = outvoted ? "the majority" : `node ${peer}`;
-    const what = `node ${id} has diverged from ${others}: the ${kind} at index ${index} differs; ${ADVICE[kind]}`;
-    // Equal states can have different snapshots, so only a result proves that this node answers wrongly.
-    const stops = divergence === "stop" || (divergence === "stop-on-results" && kind === "result");
-    if (outvoted && stops) this.#fail(new QuorateError("diverged", `${what}; then ${REPLACE}`));
-    else warn(what);
+    warn(`node ${id} has diverged from ${others}: the ${kind} at index ${index} differs; ${ADVICE[kind]}`);
   }
 }

@@ -36,6 +36,7 @@ const DISK_PATIENCE = 10_000;
 export class Driver {
   #storage;
   #work = new Work();
+  #machine;
   #peers;
   #transport;
   #outputs;
@@ -56,16 +57,17 @@ export class Driver {
     const schedule = () => this.#schedule();
     const fail = (/** @type {unknown} */ error) => void this.stop(error);
     const files = new Snapshots(snapshots, this.#work);
+    // This may refuse the machine, so it comes before anything that has to be closed.
+    this.#machine = new Machine(options.machine, { host, files, signal });
     this.host = host;
     this.requests = new Requests(schedule);
-    this.divergences = new Divergences(options, fail);
+    this.divergences = new Divergences(options);
     this.#storage = storage;
     this.#peers = new Peers(options, { host, files, signal, schedule, fail });
     const disk = host.disk.toString(16).padStart(16, "0");
     this.#transport = connect({ id: options.id, disk, founders: host.founders?.toString(16) }, this.#peers);
-    const machine = new Machine(options.machine, { host, files, signal });
     this.conditions = new Conditions(host, signal);
-    this.#outputs = this.#routeOutputs(options, machine);
+    this.#outputs = this.#routeOutputs(options, this.#machine);
   }
 
   /** Loads the state, and then connects to the peers. If that fails, call `stop`. */
@@ -191,7 +193,10 @@ export class Driver {
       error ??= failure;
     }
     await this.#transport.close();
-    const released = this.#work.drain().then(() => this.#storage.close());
+    const released = this.#work.drain().then(() => {
+      this.#machine.release();
+      return this.#storage.close();
+    });
     await Promise.race([released, hung.promise]);
     clearTimeout(timer);
     if (error) this.#stopped.reject(error);

@@ -1,6 +1,8 @@
 // Runs the program's state machine: executes commands, and writes and loads snapshots.
 
-import { ASYNCHRONOUS, execute, isError, requireChunk } from "./commands.js";
+import { ASYNCHRONOUS, execute, failure, requireChunk } from "./commands.js";
+import { claimMachine } from "./reuse.js";
+import { restoreWhole, snapshotWhole } from "./state.js";
 
 const LENGTH_BYTES = 4;
 const WRITE_BYTES = 256 << 10;
@@ -12,6 +14,7 @@ export class Machine {
   #machine;
   #parts;
   #isAsync;
+  #use;
 
   /**
    * @param {import("./options.js").Options["machine"]} machine
@@ -21,10 +24,16 @@ export class Machine {
     this.#machine = machine;
     this.#parts = parts;
     this.#isAsync = Object.prototype.toString.call(machine.apply).startsWith("[object Async");
+    this.#use = claimMachine(machine, parts.host);
+  }
+
+  /** Call it when the node has stopped, and no longer calls the machine. */
+  release() {
+    this.#use.release();
   }
 
   /**
-   * Executes a JSON list of commands. Nodes do not compare error messages, which vary with Node's version.
+   * Executes a JSON list of commands.
    *
    * @param {Uint8Array} list @param {number} index @param {number} time
    * @returns {import("../../quorate_host.js").Executed}
@@ -32,14 +41,16 @@ export class Machine {
   execute(list, index, time) {
     /** @type {unknown[]} */
     const commands = JSON.parse(text(list));
-    const answers = commands.map((command, position) => this.#apply(command, { index, position, time }));
-    const compared = answers.some(isError) ? answers.map((it) => (isError(it) ? "error" : it)).join() : undefined;
-    return { answers: answers.join(), compared };
+    this.#use.hasChanged = true;
+    const outcomes = commands.map((command, position) => this.#apply(command, { index, position, time }));
+    const differs = outcomes.some((it) => it.compared !== it.answer);
+    const compared = differs ? outcomes.map((it) => it.compared).join() : undefined;
+    return { answers: outcomes.map((it) => it.answer).join(), compared };
   }
 
-  /** Returns an `Answer` as JSON. @param {unknown} command @param {import("./commands.js").ApplyContext} context */
+  /** @param {unknown} command @param {import("./commands.js").ApplyContext} context */
   #apply(command, context) {
-    return this.#isAsync ? JSON.stringify({ error: ASYNCHRONOUS }) : execute(this.#machine, command, context);
+    return this.#isAsync ? failure(ASYNCHRONOUS) : execute(this.#machine, command, context);
   }
 
   /** @param {string} file @param {Uint8Array} sessions The session table, after its length. */
@@ -64,7 +75,8 @@ export class Machine {
   async *#serialize(sessions, hash) {
     const machine = this.#machine;
     yield sessions;
-    for await (const piece of pack("snapshotStream" in machine ? machine.snapshotStream() : [machine.snapshot()])) {
+    const chunks = "snapshotStream" in machine ? machine.snapshotStream() : [await snapshotWhole(machine)];
+    for await (const piece of pack(chunks)) {
       this.#parts.signal.throwIfAborted();
       hash.update(piece);
       yield piece;
@@ -87,6 +99,7 @@ export class Machine {
   /** @param {import("./snapshots.js").SnapshotReader} snapshot @param {number} start */
   async #restoreState(snapshot, start) {
     const machine = this.#machine;
+    this.#use.hasChanged = true;
     if ("snapshotStream" in machine) {
       const stream = snapshot.stream?.(start);
       try {
@@ -94,7 +107,7 @@ export class Machine {
       } finally {
         stream?.destroy();
       }
-    } else machine.restore(await snapshot.read(start, snapshot.size - start));
+    } else await restoreWhole(machine, await snapshot.read(start, snapshot.size - start));
   }
 }
 

@@ -4,7 +4,7 @@ import { QuorateError } from "../../error.js";
 import { requireMachine } from "./commands.js";
 
 /**
- * @typedef {import("./commands.js").StateMachine<any, any>
+ * @typedef {import("./commands.js").WholeStateMachine<any, any>
  *   | import("./commands.js").ChunkedStateMachine<any, any, any>} AnyMachine
  * @typedef {typeof DEFAULTS & { id: number, machine: AnyMachine, warn: (text: string) => void }} Options
  */
@@ -17,6 +17,8 @@ const DEFAULTS = {
   snapshotBytes: 16 << 20,
   divergence: "stop-on-results",
 };
+/** A shorter timeout can only have been meant as milliseconds. */
+const SHORTEST_TIMEOUT = 10_000;
 
 /**
  * Returns the options with defaults for what is left out. It checks those that all platforms share.
@@ -40,6 +42,12 @@ export function withDefaults(options, required, defaults) {
     if (key === "timeout" && shared.timeout === Infinity) continue;
     refuse(!isWhole(shared[key]), `options.${key} must be a whole number, not ${shared[key]}`);
   }
+  for (const key of /** @type {const} */ (["timeout", "electionTimeout"])) {
+    const given = shared[key];
+    const advice = given * 1000 >= SHORTEST_TIMEOUT ? `: for ${given} ms, pass ${given * 1000}` : "";
+    const message = `options.${key} is in microseconds, and must be at least ${SHORTEST_TIMEOUT}${advice}`;
+    refuse(given < SHORTEST_TIMEOUT, message);
+  }
   const isKnown = ["stop-on-results", "stop", "warn", "ignore"].includes(shared.divergence);
   refuse(!isKnown, "options.divergence must be stop-on-results, stop, warn or ignore");
   return all;
@@ -55,9 +63,8 @@ export function withDefaults(options, required, defaults) {
 /** Returns the settings of a restart. @param {Options} options */
 export function settings({ id, join, electionTimeout, snapshotBytes, divergence, version }) {
   const seed = new DataView(crypto.getRandomValues(new Uint8Array(8)).buffer).getBigUint64(0);
-  const audits = divergence !== "ignore";
   const restart = { founders: [], joins: Boolean(join), restores: false, resetTime: false };
-  return { id, seed, electionTimeout, snapshotBytes, audits, version, ...restart };
+  return { id, seed, electionTimeout, snapshotBytes, divergence, version, ...restart };
 }
 
 /** @param {number} version @param {string} name */

@@ -1,16 +1,21 @@
 // Tests a state machine for `RaftNode` in the simulator, which calls the `Subject` below.
 
 import { Readable } from "node:stream";
+import { inspect } from "node:util";
 
 import { QuorateError } from "../../error.js";
 import { checkSeed } from "../../quorate_host.js";
-import { execute, isError, requireChunk, requireMachine, stringifyCommand } from "../host/commands.js";
+import { execute, requireChunk, requireMachine, stringifyCommand } from "../host/commands.js";
 import { refuse } from "../host/options.js";
+import { isManaged, restoreWhole, snapshotWhole } from "../host/state.js";
 import { loadHost } from "./module.js";
 
 /**
  * @typedef {import("../../simulation-types.js").CheckMachineOptions<any>} Options
- * @typedef {{ machine: ReturnType<Options["machine"]>, state?: Buffer }} Instance `state` caches its snapshot.
+ * @typedef {object} Instance
+ * @property {ReturnType<Options["machine"]>} machine
+ * @property {Buffer} [state] Caches its snapshot.
+ * @property {Map<string, string>} unsaved The result of `unsavedFields` at its start.
  */
 
 const FIELDS = ["machine", "commands", "nodes", "seeds", "faults"];
@@ -78,7 +83,8 @@ class Subject {
   /** @returns {Instance} */
   start() {
     try {
-      return { machine: this.#atAnotherTime(() => this.#options.machine()) };
+      const machine = this.#atAnotherTime(() => this.#options.machine());
+      return { machine, unsaved: unsavedFields(machine) };
     } catch (error) {
       throw failed("`machine`", error);
     }
@@ -90,10 +96,12 @@ class Subject {
    */
   apply(instance, command, index, position, time) {
     instance.state = undefined;
-    const answer = this.#atAnotherTime(() => execute(instance.machine, JSON.parse(command), { index, position, time }));
-    if (!isError(answer)) this.hasAccepted = true;
+    const run = () => execute(instance.machine, JSON.parse(command), { index, position, time });
+    const { answer } = this.#atAnotherTime(run);
+    requireNothingUnsaved(instance);
+    const { error, executed } = JSON.parse(answer);
+    if (error === undefined) this.hasAccepted = true;
     else {
-      const { error, executed } = JSON.parse(answer);
       if (executed) throw new Error(`the result of \`apply\` is not a JSON value: ${error}`);
       this.refusal = error;
     }
@@ -102,20 +110,25 @@ class Subject {
 
   /** @param {Instance} original */
   async copy(original) {
-    const [state, { machine }] = [Buffer.from(await snapshot(original)), this.start()];
+    const [state, instance] = [Buffer.from(await snapshot(original)), this.start()];
+    const { machine } = instance;
     try {
       if ("snapshotStream" in machine) await machine.restoreStream(Readable.from(thirds(state), { objectMode: false }));
-      else machine.restore(state);
+      else await restoreWhole(machine, state);
     } catch (error) {
       throw failed("restoring a snapshot", error);
     }
-    return { machine };
+    return instance;
   }
 
   /** @param {Instance} first @param {Instance} second */
   async compare(first, second) {
     const [a, b] = [await snapshot(first), await snapshot(second)];
-    return a.equals(b) ? undefined : { first: describe(a), second: describe(b) };
+    if (a.equals(b)) return undefined;
+    const shown = [first, second].map(({ machine }) => (isManaged(machine) ? show(machine.state) : ""));
+    const [one = "", other = ""] = shown;
+    // States that look alike can still differ, for example in which objects they share.
+    return one === other ? { first: describe(a), second: describe(b) } : { first: one, second: other };
   }
 
   /**
@@ -147,7 +160,7 @@ async function snapshot(instance) {
   if (instance.state) return instance.state;
   const [{ machine }, chunks] = [instance, /** @type {Uint8Array[]} */ ([])];
   try {
-    for await (const chunk of "snapshotStream" in machine ? machine.snapshotStream() : [machine.snapshot()]) {
+    for await (const chunk of "snapshotStream" in machine ? machine.snapshotStream() : [await snapshotWhole(machine)]) {
       requireChunk(chunk);
       if (typeof chunk === "string") chunks.push(Buffer.from(chunk));
       // The machine may reuse its buffer for the next chunk.
@@ -157,6 +170,33 @@ async function snapshot(instance) {
     throw failed("taking a snapshot", error);
   }
   return (instance.state = Buffer.concat(chunks));
+}
+
+/**
+ * Describes the fields of a machine that a snapshot of its `state` leaves out.
+ *
+ * @param {object} machine @returns {Map<string, string>}
+ */
+function unsavedFields(machine) {
+  if (!isManaged(machine)) return new Map();
+  const fields = Object.entries(Object.getOwnPropertyDescriptors(machine));
+  const isData = (/** @type {unknown} */ value) => value !== machine.state && typeof value !== "function";
+  // A getter has no `value`, so it never counts as changed.
+  return new Map(fields.filter(([, { value }]) => isData(value)).map(([name, { value }]) => [name, show(value)]));
+}
+
+/** Such a field is lost even if only reads use it, which no reply would show. @param {Instance} instance */
+function requireNothingUnsaved({ machine, unsaved }) {
+  for (const [name, value] of unsavedFields(machine)) {
+    if (value === unsaved.get(name)) continue;
+    throw new Error(`\`apply\` changed the field \`${name}\`, which no snapshot restores: keep it only in \`state\``);
+  }
+}
+
+/** Shows all of a value on one line. @param {unknown} value */
+function show(value) {
+  const limits = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity };
+  return inspect(value, { ...limits, compact: true });
 }
 
 /** Splits a snapshot at arbitrary bytes, as `RaftNode` does with a large one. @param {Uint8Array} state */

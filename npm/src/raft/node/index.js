@@ -23,6 +23,10 @@ export * from "../../error.js";
  */
 /**
  * @template Command, Result
+ * @typedef {import("../host/commands.js").ManagedStateMachine<Command, Result>} ManagedStateMachine
+ */
+/**
+ * @template Command, Result
  * @typedef {import("./options.js").StreamingRaftNodeOptions<Command, Result>} StreamingRaftNodeOptions
  */
 /**
@@ -54,7 +58,8 @@ export class RaftNode extends Member {
    * @returns {Promise<RaftNode<Command, Result>>}
    */
   /**
-   * Starts a founder of a new group for the first time. The voters are this node and its `peers`.
+   * Starts a founder of a new group for the first time. The voters are this node and its `peers`. The group
+   * answers requests once all of them have taken part.
    *
    * Use `open` for every later start. Never fall back from `open` to `create`: nodes that have lost their disks would
    * found a second group.

@@ -9,10 +9,10 @@ import { isWhole, refuse, withDefaults } from "../host/options.js";
  * @property {Record<number, string>} peers The addresses of the others, such as `{ 2: "ws://b:7000" }`.
  * @property {string} dir The directory of this node's log. A first start creates it if there is none.
  * @property {string} secret The secret that the nodes share, of at least 16 characters.
- * @property {import("../host/commands.js").StateMachine<Command, Result>} machine The state machine, in its initial
- *   state.
+ * @property {import("../host/commands.js").WholeStateMachine<Command, Result>} machine The state machine, in its
+ *   initial state.
  * @property {boolean} [join] Lets `open` start on a directory that holds no node. The node then waits to be added to a
- *   group by `changeMembers`.
+ *   group by `changeMembers`. Set it only for the first start.
  * @property {string} [host] Where to listen: `127.0.0.1` by default, which other machines cannot reach.
  * @property {number} [port] 7000 by default; 0 for one that the system picks.
  * @property {string} [advertise] The URL that the other members learn for this node, or "" for none. By default, it is

@@ -1,0 +1,194 @@
+// Machines whose `state` the node saves and restores.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+import { inspect } from "node:util";
+
+import { LIMIT, Nodes, counter, internal, until } from "../nodes.js";
+import { startHost } from "../ports.js";
+
+const { restoreWhole, snapshotWhole } = await internal("../host/state.js");
+const bytesOf = (state) => Buffer.from(snapshotWhole({ state }));
+
+async function restored(bytes, state = {}) {
+  const machine = { state };
+  await restoreWhole(machine, bytes);
+  return machine.state;
+}
+
+/** Returns a state that depends only on the seed. It may have cycles and shared objects. */
+function generate(seed) {
+  const below = (end) => ((seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0) >>> 8) % end;
+  const pick = (list) => list[below(list.length)];
+  const keys = ["a", "b", "7", "0", "", "__proto__", "__proto___", "constructor", "then", "\ud800", "é<\n"];
+  const numbers = [0, -0, NaN, Infinity, -Infinity, 5e-324, 0.1, 2 ** 53, -1, 0n, -(10n ** 30n)];
+  const made = [];
+  const define = (object, key, value) => {
+    Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
+  };
+  const containers = [
+    [() => ({}), (it, next) => define(it, pick(keys), next())],
+    [() => Object.create(null), (it, next) => define(it, pick(keys), next())],
+    [() => [], (it, next) => (it[it.length + pick([0, 0, 0, 1, 50])] = next())],
+    [() => new Map(), (it, next) => it.set(next(), next())],
+    [() => new Set(), (it, next) => it.add(next())],
+  ];
+  const leaves = [
+    () => pick([...numbers, ...keys, undefined, null, true, false]),
+    () => pick(numbers),
+    () => new Date(pick([0, -8.64e15, 1e12 + below(1000)])),
+    () => Buffer.from(pick(keys)),
+    // The bytes around a view differ between two calls.
+    () => crypto.getRandomValues(new Uint8Array(9)).fill(below(256), 2, 5).subarray(2, 5),
+    () => new Float64Array([Math.random(), below(9) / 7]).subarray(1),
+    () => pick([BigInt64Array.of(-1n), Uint8Array.of(1, 2).buffer, new DataView(new ArrayBuffer(3), 1)]),
+    () => pick(made),
+  ];
+  function container(depth) {
+    const [create, add] = pick(containers);
+    const it = create();
+    made.push(it);
+    const next = () => (below(4) < depth ? container(depth - 1) : pick(leaves)());
+    for (let count = below(6); count > 0; count--) add(it, next);
+    return it;
+  }
+  return container(3);
+}
+
+/** Lists all that a program can observe of a value: types, contents, order, and which objects are the same. */
+function observe(value, seen = new Map()) {
+  if (typeof value !== "object" || value === null) return inspect(value);
+  if (seen.has(value)) return seen.get(value);
+  seen.set(value, seen.size);
+  const type = Object.getPrototypeOf(value)?.constructor.name;
+  if (ArrayBuffer.isView(value)) return [type, ...new Uint8Array(value.buffer, value.byteOffset, value.byteLength)];
+  if (value instanceof ArrayBuffer || value instanceof Date) return inspect(value);
+  const entries = value instanceof Map || value instanceof Set ? [...value.entries()] : Object.entries(value);
+  return [type, Array.isArray(value) && value.length, ...entries.flat().map((it) => observe(it, seen))];
+}
+
+test("generated states come back in place and unchanged, and equal ones give equal bytes", async () => {
+  for (let seed = 1; seed <= 1000; seed++) {
+    const [state, other] = [generate(seed), generate(-seed)];
+    const bytes = bytesOf(state);
+    assert.deepEqual(bytesOf(generate(seed)), bytes, `seed ${seed}`);
+    const back = await restored(bytes, other);
+    assert.deepEqual(observe(back), observe(state), `seed ${seed}`);
+    assert.deepEqual(bytesOf(back), bytes, `seed ${seed}`);
+    const kind = (it) => Object.prototype.toString.call(it);
+    assert.equal(back === other, kind(state) === kind(other), `seed ${seed}`);
+  }
+});
+
+test("the format stays the same, because nodes of different versions compare it", async () => {
+  const shared = { ["__proto__"]: 1 };
+  const bytes = [Buffer.from("a"), Uint16Array.of(2)];
+  const state = { map: new Map([[1n, shared]]), set: new Set([NaN, -0.5]), at: new Date(0), bytes, shared, no: -0 };
+  const text =
+    'quorate-state/1\n[{"map":1,"set":5,"at":7,"bytes":8,"shared":3,"no":-6},["Map",2,3],["BigInt","1"],' +
+    '{"__proto___":4},1,["Set",-3,6],-0.5,["Date","1970-01-01T00:00:00.000Z"],[9,12],["Buffer",10],' +
+    '["Uint8Array",11],["ArrayBuffer","YQ=="],["Uint16Array",13],["ArrayBuffer","AgA="]]';
+  assert.equal(bytesOf(state).toString(), text);
+  assert.deepEqual(await restored(Buffer.from(text), Object.freeze({ old: 1 })), state);
+  const licence = await readFile(new URL("LICENSE-DEVALUE", import.meta.resolve("quorate/raft.wasm")), "utf8");
+  assert.match(licence, /Permission is hereby granted/);
+});
+
+test("what a snapshot would change is refused with its path", async () => {
+  class Account {}
+  const pool = new Uint8Array(4);
+  const chain = (levels) => (levels === 1 ? {} : { next: chain(levels - 1) });
+  for (const [state, message] of [
+    [{ accounts: new Map([["ann", [new Account()]]]) }, /`state.accounts.get\("ann"\)\[0\]` is an instance of Account/],
+    [new Map([[new Account(), 1]]), /`state.keys\(\)\[0\]` is an instance/],
+    [{ "a b": new Set([1, () => {}]) }, /`state\["a b"\].values\(\)\[1\]` is a function/],
+    [{ cache: new (class Cache extends Map {})() }, /`state.cache` is an instance of Cache/],
+    [{ child: Object.create({ inherited: 1 }) }, /`state.child` is an instance/],
+    [{ weak: new WeakMap() }, /instance of WeakMap/],
+    [{ pattern: /a/g }, /instance of RegExp/],
+    [{ id: Symbol("id") }, /`state.id` is a symbol/],
+    [{ [Symbol("key")]: 1 }, /`Symbol\(key\)`/],
+    [Object.defineProperty({}, "total", { get: () => 1, enumerable: true }), /has a getter.*`total`/],
+    [Object.defineProperty({}, "hidden", { value: 1 }), /`hidden`/],
+    [{ match: /a/.exec("a") }, /`state.match` has the extra property `index`/],
+    [Object.assign(new Map(), { limit: 1 }), /extra property `limit`/],
+    [{ all: pool, part: pool.subarray(3) }, /`state.part` shares its bytes/],
+    [{ shared: new Uint8Array(new SharedArrayBuffer(1)) }, /`state.shared` is in a shared or resizable buffer/],
+    [chain(501), /`state.next.next.*…` is nested 500 levels deep/],
+    [5, /must be an object/],
+  ]) {
+    assert.throws(() => bytesOf(state), { code: "bad-argument", message });
+  }
+  for (const state of [chain(500), [pool.subarray(0, 2), pool.subarray(2)]]) {
+    assert.deepEqual(await restored(bytesOf(state)), state);
+  }
+});
+
+/** A machine that sets a key of a `Map`. The value "promise" puts one there. */
+function store() {
+  const state = { values: new Map() };
+  const apply = ([key, value]) => void state.values.set(key, value === "promise" ? Promise.resolve() : value);
+  return { state, apply };
+}
+
+test("a state reaches a new member and survives a restart, with equal snapshots", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1, { machine: store(), snapshotBytes: 0, divergence: "stop" });
+  const [leader] = nodes.all;
+  await leader.propose(["b", 1]);
+  await leader.propose(["a", JSON.parse('{ "__proto__": 2 }')]);
+  await leader.checkpoint();
+  const expected = [["b", 1], ["a", { ["__proto__"]: 2 }]];
+  for (const join of [true, false]) {
+    const { state, apply } = store();
+    const node = await nodes.open(2, { machine: { state, apply }, join });
+    await leader.changeMembers({ learner: 2 });
+    assert.deepEqual(await node.read(() => [...state.values]), expected);
+    await node.checkpoint();
+    await node.close();
+  }
+  assert.deepEqual(leader.divergences(), []);
+});
+
+test("a state that cannot be saved keeps the log, and is refused at a start", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1, { machine: store() });
+  await nodes.all[0].propose(["kept", 1]);
+  await nodes.all[0].propose(["later", "promise"]);
+  await assert.rejects(nodes.all[0].checkpoint(), { code: "snapshot-failed", message: /state.values.get\("later"\)/ });
+  await nodes.all[0].close();
+  const initial = { state: { url: new URL("ws://127.0.0.1") }, apply() {} };
+  await assert.rejects(nodes.open(1, { machine: initial }), { code: "bad-argument", message: /`state.url`/ });
+  const machine = store();
+  const node = await nodes.open(1, { machine });
+  assert.deepEqual(await node.read(() => [...machine.state.values.keys()]), ["kept", "later"]);
+  await node.propose(["later", 2]);
+  await until(node, () => node.status().snapshotIndex > 0);
+});
+
+test("a machine that gives up its own format reads its old snapshot with `restore`", LIMIT, async (t) => {
+  let host = await startHost(t, "create", { machine: counter() });
+  await host.propose(5);
+  const { storage } = host;
+  async function restart(restore) {
+    const state = { count: 0 };
+    const machine = { state, apply: (by) => (state.count += by), restore: restore?.bind(undefined, state) };
+    host = await startHost(t, "open", { machine, storage });
+  }
+  await host.checkpoint();
+  await host.close();
+  await assert.rejects(restart(), { message: /keep its `restore`/ });
+  for (const expected of [6, 7]) {
+    await restart((state, bytes) => (state.count = Number(Buffer.from(bytes))));
+    assert.equal(await host.propose(1), expected);
+    await host.checkpoint();
+    await host.close();
+  }
+});
+
+test("a machine with `state` and its own `snapshot` keeps its format", LIMIT, async (t) => {
+  const first = await startHost(t, "create", { machine: { ...counter(), state: new WeakMap() } });
+  await first.propose(5);
+  await first.checkpoint();
+  await first.close();
+  assert.equal(await (await startHost(t, "open", { machine: counter(), storage: first.storage })).propose(1), 6);
+});
