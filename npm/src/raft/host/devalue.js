@@ -1,3 +1,3 @@
 // `bundle.js` replaces this file with the library's code, so that the package needs neither a dependency nor a bundler.
 
-export { defaultStringifyOperations, parse, stringify } from "devalue";
+export { parse, stringify } from "devalue";

@@ -4,14 +4,12 @@
 // restored node would behave differently from one that has run all along.
 
 import { QuorateError } from "../../error.js";
-import { defaultStringifyOperations, parse, stringify } from "./devalue.js";
+import { parse, stringify } from "./devalue.js";
 import { requireStorable, typeOf } from "./storable.js";
 
 const HEADER = "quorate-state/1\n";
 /** The types that can be refilled in place. */
 const ROOTS = ["Object", "Array", "Map", "Set"];
-/** The library refuses the key `__proto__`, which any client can put into a command. Such keys get one more `_`. */
-const ESCAPED = /^__proto__+$/;
 
 /** @typedef {import("./commands.js").ManagedStateMachine<any, any>} Managed */
 /** @typedef {{ snapshot(): Uint8Array | Promise<Uint8Array>, restore(state: Uint8Array): unknown } | Managed} Whole */
@@ -23,15 +21,16 @@ const WRITING = {
     const own = new Uint8Array(buffer, byteOffset, byteLength).slice().buffer;
     return { buffer: own, byteOffset: 0, byteLength, length, bufferByteLength: byteLength };
   },
-  shapeOf(object) {
-    const shape = defaultStringifyOperations.shapeOf(object);
-    return "keys" in shape ? { ...shape, keys: shape.keys.map((key) => (ESCAPED.test(key) ? `${key}_` : key)) } : shape;
-  },
+  // `requireStorable` has checked the object.
+  shapeOf: (object) => ({
+    kind: Object.getPrototypeOf(object) === null ? "null-proto" : "plain",
+    keys: Object.keys(object).map((key) => (isEscaped(key) ? `${key}_` : key)),
+  }),
   get: (object, key) => object[unescaped(key)],
 };
 /** A `Buffer` has other methods than a `Uint8Array`, so it must come back as one. */
 const REDUCERS = {
-  Buffer: (/** @type {any} */ value) => globalThis.Buffer?.isBuffer(value) && new Uint8Array(value),
+  Buffer: (/** @type {any} */ it) => ArrayBuffer.isView(it) && globalThis.Buffer?.isBuffer(it) && new Uint8Array(it),
 };
 const REVIVERS = {
   Buffer: (/** @type {Uint8Array} */ bytes) => globalThis.Buffer?.from(bytes.buffer) ?? bytes,
@@ -115,7 +114,16 @@ function emptied(root, empty) {
   return root;
 }
 
+/**
+ * The library refuses the key `__proto__`, which any client can put into a command. Such keys get one more `_`.
+ *
+ * @param {string} key
+ */
+function isEscaped(key) {
+  return key[0] === "_" && /^__proto__+$/.test(key);
+}
+
 /** @param {string | number} key */
 function unescaped(key) {
-  return typeof key === "string" && ESCAPED.test(key) ? key.slice(0, -1) : key;
+  return typeof key === "string" && isEscaped(key) ? key.slice(0, -1) : key;
 }
