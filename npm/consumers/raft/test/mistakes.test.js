@@ -201,14 +201,14 @@ test("an unfinished TLS handshake does not keep a node from closing", LIMIT, asy
   await Promise.all([all[0].close(), once(socket, "close")]);
 });
 
-test("a founder with another list of voters is refused with a warning, and gets no write", LIMIT, async (t) => {
+test("a founder with another list of voters is refused with a warning, and nobody writes", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 0);
   nodes.ports = await freePorts(3);
   const peers = { 2: `ws://127.0.0.1:${nodes.ports[1]}` };
   const mistaken = await nodes.create(1, { peers });
   const [second] = await Promise.all([nodes.create(2), nodes.create(3)]);
   await nodes.warning(/^1: .*node 2 belongs to another group.*the same voters/);
-  assert.equal(await second.propose(5), 5);
+  await assert.rejects(second.propose(5, { timeout: 1e6 }), { code: "no-leader", message: /all founders/ });
   assert.equal(mistaken.status().commitIndex, 0);
 });
 
