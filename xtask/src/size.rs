@@ -122,7 +122,8 @@ const BUDGETS: [Budget; 14] = [
         what: "npm package, Raft in a browser (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("raft/browser/index.js"),
-        bytes: 240_000,
+        // The library that encodes the `state` of a machine takes 4 kB of it.
+        bytes: 260_200,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",
