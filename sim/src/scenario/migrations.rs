@@ -21,17 +21,36 @@ pub(super) fn is_older(tree: &Value) -> bool {
 
 /// Checks the version, writes out the defaults that have changed since, and sets the current version.
 pub(super) fn update(fields: &mut Map<String, Value>) -> Result<(), ScenarioError> {
-    match fields.get("version").map(Value::as_u64) {
-        Some(Some(found)) if (OLDEST.into()..=VERSION.into()).contains(&found) => {}
+    let version = match fields.get("version").map(Value::as_u64) {
+        Some(Some(found)) if (OLDEST.into()..=VERSION.into()).contains(&found) => found,
         Some(Some(found)) => return Err(ScenarioError::Version { found }),
         Some(None) => return Err(FieldError::at("version", &"expected a whole number").into()),
         None => return Err(FieldError::here("missing field `version`").into()),
-    }
+    };
     if let Some(policy) = fields.get_mut("autoscale") {
         insert_legacy_defaults(policy);
+        if version < 6 {
+            insert_earlier_headroom(policy);
+        }
     }
     fields.insert("version".into(), VERSION.into());
     Ok(())
+}
+
+/// Fills in the headroom that the strategy `quorate` had by default up to version 5.
+fn insert_earlier_headroom(policy: &mut Value) {
+    let Some(Value::Object(strategy)) = policy.get_mut("strategy") else {
+        return;
+    };
+    if strategy.get("kind").is_some_and(|kind| kind == "quorate") {
+        for (name, default) in [
+            ("base_headroom", 100),
+            ("relative_headroom", 100),
+            ("error_headroom", 1_000),
+        ] {
+            strategy.entry(name).or_insert(default.into());
+        }
+    }
 }
 
 /// Fills in the omitted settings of a scenario's policy whose default differs from that of a standalone policy.

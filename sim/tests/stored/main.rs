@@ -95,6 +95,27 @@ fn scenarios_and_links_say_what_they_said() {
     files::check(folder, READERS, &samples);
 }
 
+#[test]
+fn omitted_headroom_has_the_default_of_the_version_that_omitted_it() {
+    let headroom = |version: u32, strategy: &str| {
+        let text = SHORT
+            .replace(r#""version": 2"#, &format!(r#""version": {version}"#))
+            .replace(r#""kind": "quorate""#, strategy);
+        // A link that is made from the opened scenario must keep its headroom too.
+        let link = Scenario::parse(&text).unwrap().to_fragment();
+        let settings = says(&Scenario::from_fragment(&link).unwrap());
+        ["base_headroom", "relative_headroom", "error_headroom"]
+            .map(|name| settings["autoscale"]["strategy"][name].as_u64().unwrap())
+    };
+    let omitted = r#""kind": "quorate""#;
+    for version in 2..=5 {
+        assert_eq!(headroom(version, omitted), [100, 100, 1_000]);
+    }
+    assert_eq!(headroom(6, omitted), [0, 70, 500]);
+    let stated = r#""kind": "quorate", "base_headroom": 0"#;
+    assert_eq!(headroom(5, stated), [0, 100, 1_000]);
+}
+
 fn tree(text: &str) -> Value {
     serde_json::from_str(text).unwrap()
 }
