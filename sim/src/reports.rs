@@ -44,6 +44,8 @@ pub(crate) struct Reports {
     latest: BTreeMap<NodeId, (Micros, Report)>,
     /// When each replica was last admitted to the sets.
     admitted: BTreeMap<NodeId, Micros>,
+    /// Since when this node, as the leader, has waited for each leaving worker to be closed.
+    closing: BTreeMap<NodeId, Micros>,
     max_age: Micros,
     /// The time at which this node began to collect reports.
     since: Micros,
@@ -55,6 +57,7 @@ impl Reports {
         Self {
             latest: BTreeMap::new(),
             admitted: BTreeMap::new(),
+            closing: BTreeMap::new(),
             max_age: Micros(interval.0.saturating_mul(3)),
             since: now,
         }
@@ -84,6 +87,11 @@ impl Reports {
         now.since(last_report.max(admitted))
     }
 
+    /// Returns the time since the first call for a leaving `worker`.
+    pub(crate) fn waited_for_close(&mut self, now: Micros, worker: NodeId) -> Micros {
+        now.since(*self.closing.entry(worker).or_insert(now))
+    }
+
     /// Builds the autoscaler's observation of the fleet: the permanent `voters`, and the workers in `fleet` that are
     /// not leaving. A worker that has never reported counts as starting.
     pub(crate) fn observe(
@@ -110,6 +118,7 @@ impl Reports {
     /// Forgets a node that was switched off.
     pub(crate) fn forget(&mut self, node: NodeId) {
         self.latest.remove(&node);
+        self.closing.remove(&node);
     }
 
     fn sample(&self, now: Micros, node: NodeId, state: NodeState) -> NodeSample {

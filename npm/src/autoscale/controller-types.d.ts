@@ -82,7 +82,7 @@ export type OrderFailure =
   | { failure: "executor"; error: string }
   /** `waiting` has up to eight of the nodes that were still draining. */
   | { failure: "drain_timed_out"; waiting: number[] }
-  /** The drain was cancelled because more nodes are needed. */
+  /** The scale-in was cancelled because more nodes are needed. It was draining, or its `scaleTo` was overdue. */
   | { failure: "overtaken" }
   /** The term `by` began before the result was reported, so the outcome is unknown. */
   | { failure: "fenced"; by: number };

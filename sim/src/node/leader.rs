@@ -70,6 +70,15 @@ impl Node {
         self.controller.as_ref().and_then(Controller::open_order)
     }
 
+    /// Returns whether the autoscaler has ordered its drained workers removed, and the log does not show that yet.
+    pub(crate) fn has_uncommitted_removal(&self) -> bool {
+        let Some(controller) = &self.controller else {
+            return false;
+        };
+        let drains = |order| !self.draining(order).is_empty();
+        controller.draining().is_empty() && controller.open_order().is_some_and(drains)
+    }
+
     /// Returns the messages that workers need: instructions to drain or serve, and membership entries that they lack.
     pub(crate) fn messages_to_workers(&self, now: Micros) -> Vec<(NodeId, Parcel)> {
         let mut messages = Vec::new();

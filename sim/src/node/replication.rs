@@ -14,6 +14,7 @@ use crate::machine::WorkerState;
 use crate::network::Parcel;
 use crate::notice::NoticeKind;
 use crate::queue::NodeEvent;
+use crate::scenario::Scenario;
 use crate::sets::{Before, Step};
 use crate::situation::Situation;
 use crate::values::{counter_path, element_of, is_register};
@@ -112,12 +113,18 @@ impl Node {
 
     /// Returns `false` for a request to readmit a replica that does not belong in the fleet. A leaving worker keeps
     /// sending such requests while it runs, and a worker that was not ordered must not join.
-    pub(crate) fn may_admit(&self, entry: &Entry, voters: u32) -> bool {
+    ///
+    /// Without fencing, a worker also waits until no other is leaving. That one may be stopped before it is closed,
+    /// and every replica must then have its events.
+    pub(crate) fn may_admit(&self, entry: &Entry, scenario: &Scenario) -> bool {
         let Entry::Readmit { replica, .. } = entry else {
             return true;
         };
-        replica.node.0 <= u64::from(voters)
-            || self.machine.fleet().state(replica.node) == Some(WorkerState::Active)
+        let fleet = self.machine.fleet();
+        let is_leaving = |(_, state)| matches!(state, WorkerState::Leaving { .. });
+        replica.node.0 <= u64::from(scenario.voters)
+            || fleet.state(replica.node) == Some(WorkerState::Active)
+                && (scenario.sets.is_fencing() || !fleet.workers().any(is_leaving))
     }
 
     /// Returns the input that passes a membership entry to the replica. Returns `None` if the replica already has the

@@ -26,7 +26,7 @@ pub(crate) use clients::{Answer, Clients, OperationId};
 pub(crate) use deadlines::{CATCH_UP_LIMIT, Deadlines, LogPosition};
 pub(crate) use quorate_testkit::{Confirmation, Consensus, Disturbance, Ledger, Reach};
 pub use quorate_testkit::{Invariant, InvariantGroup, Violation};
-pub(crate) use scaling::{ObservedOrderId, Scaling};
+pub(crate) use scaling::{IdleLeader, ObservedOrderId, Scaling};
 pub(crate) use sets::Sets;
 
 /// The invariant checkers of one run, and their findings.

@@ -211,6 +211,13 @@ settings! {
     }
 }
 
+impl SetSpec {
+    /// Returns whether leaders fence silent replicas.
+    pub(crate) fn is_fencing(&self) -> bool {
+        self.fence_after > Micros::ZERO
+    }
+}
+
 settings! {
     /// When simulated replicas prune tombstones, the records of elements removed from the replicated set.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -27,9 +27,13 @@ use super::platform::order_name;
 use crate::environment::SERVE_INTERVAL;
 use crate::machine::{Command, Scaling, WorkerState};
 use crate::network::Parcel;
+use crate::observer::IdleLeader;
 use crate::queue::Event;
 use crate::situation::Situation;
 use crate::snapshot::DecisionView;
+
+/// How long a leader without fencing waits for a leaving worker to be closed, before it stops the worker anyway.
+const CLOSE_WAIT: Micros = Micros::from_secs(5);
 
 impl World {
     /// Runs each leader's periodic duties: scaling orders, membership changes and the fencing of silent replicas.
@@ -44,8 +48,8 @@ impl World {
             if let Some(change) = self.nodes[leader].next_member_change(now, scenario) {
                 self.change_group(leader, change);
             }
-            let limit = self.env.scenario.sets.fence_after;
-            if limit > Micros::ZERO {
+            if self.env.scenario.sets.is_fencing() {
+                let limit = self.env.scenario.sets.fence_after;
                 for id in self.nodes[leader].silent_replicas(now, limit) {
                     self.env.situations.insert(Situation::SilentReplicaFenced);
                     self.fence(leader, id);
@@ -62,6 +66,10 @@ impl World {
         for leader in self.settled_leaders() {
             self.restore_controller(leader);
             let node = &self.nodes[leader];
+            // The controller would take the order for overdue, and start its cooldown before the order takes effect.
+            if node.has_uncommitted_removal() {
+                continue;
+            }
             let voters = self.env.scenario.voter_ids();
             let fleet = node.machine.fleet();
             let observation =
@@ -116,7 +124,7 @@ impl World {
         self.observe_orders(id, &effects);
         for event in &effects.events {
             if let ControllerEvent::Evaluated { decision } = event {
-                if open.is_none() && self.nodes[id].open_order().is_none() {
+                if open == self.nodes[id].open_order() {
                     self.observe_idle(id, decision);
                 }
                 let view = DecisionView {
@@ -132,15 +140,19 @@ impl World {
         }
     }
 
-    /// Tells the observer of a decision that led to no order, although none was open.
+    /// Tells the observer of a decision that neither started nor ended an order.
     fn observe_idle(&mut self, id: NodeId, decision: &Decision) {
-        let mut workers = self.nodes[id].machine.fleet().workers();
-        if workers.any(|(_, state)| matches!(state, WorkerState::Draining { .. })) {
-            return;
-        }
-        let (size, bounds) = (self.logged_size(id), self.env.scenario.autoscale.bounds());
+        let workers = self.nodes[id].machine.fleet().workers();
+        let is_draining = |(_, state)| u32::from(matches!(state, WorkerState::Draining { .. }));
+        let idle = IdleLeader {
+            id,
+            open: self.nodes[id].open_order().map(order_name),
+            size: self.logged_size(id),
+            draining: workers.map(is_draining).sum(),
+        };
+        let bounds = self.env.scenario.autoscale.bounds();
         let (scaling, ledger) = self.env.scaling();
-        scaling.stalls.idle(ledger, (id, size), decision, bounds);
+        scaling.stalls.idle(ledger, idle, decision, bounds);
     }
 
     /// The number of nodes that serve or boot, according to the log of `id`.
@@ -160,6 +172,10 @@ impl World {
 
     /// Tells the observer which orders were issued, completed or failed.
     fn observe_orders(&mut self, id: NodeId, effects: &Effects) {
+        for effect in &effects.orders {
+            let (scaling, ledger) = self.env.scaling();
+            scaling.stalls.requested(ledger.now(), effect);
+        }
         for event in &effects.events {
             let size = self.logged_size(id);
             let (scaling, ledger) = self.env.scaling();
@@ -273,15 +289,36 @@ impl World {
         }
     }
 
-    /// Whether a worker that starts to leave now can finish, which takes every replica's confirmation.
+    /// Whether a drained worker may start to leave.
     ///
-    /// Without fencing, a replica that is down would keep the order open for ever, and so block every scale-out. While
-    /// the worker only drains, the controller can still abandon the order.
+    /// Without fencing, it may be stopped before it is closed, on the strength of the confirmations that ended its
+    /// drain. So no worker may be about to join, because that one has confirmed nothing. While a replica is away, the
+    /// worker keeps draining, and the controller can still return it to service.
     fn can_retire(&self, leader: NodeId) -> bool {
         let (scenario, node) = (&self.env.scenario, &self.nodes[leader]);
-        let mut replicas = node.machine.table().active();
-        scenario.sets.fence_after > Micros::ZERO
+        let table = node.machine.table();
+        let mut replicas = table.active();
+        let mut workers = node.machine.fleet().workers();
+        let is_joining = |(worker, state)| {
+            state == WorkerState::Active && !table.is_active(ReplicaId::first(worker))
+        };
+        scenario.sets.is_fencing()
             || replicas.all(|replica| node.reports.fresh(self.env.now, replica.node).is_some())
+                && !workers.any(is_joining)
+    }
+
+    /// Whether the leader has stopped waiting for a fenced worker to be closed.
+    ///
+    /// Closing takes a report from every replica. Without fencing, one that is down would hold up the scale-in for
+    /// ever. No edit is lost: every replica had the worker's events on disk when the drain ended, the worker has made
+    /// none since, and no replica joins while it leaves. The others close it when they can.
+    fn has_waited_for_close(&mut self, leader: NodeId, worker: NodeId) -> bool {
+        let node = &mut self.nodes[leader];
+        // A leaving worker may have been admitted during the drain, and lack the events until it is fenced.
+        let is_active = |(_, member): &(NodeId, Option<Member>)| *member == Some(Member::Active);
+        !self.env.scenario.sets.is_fencing()
+            && node.reports.waited_for_close(self.env.now, worker) >= CLOSE_WAIT
+            && !node.leaving().iter().any(is_active)
     }
 
     fn ask_for_handover(&mut self, leader: NodeId, worker: NodeId, order: OrderId) {
@@ -304,8 +341,8 @@ impl World {
             match member {
                 Some(Member::Active) => self.fence(leader, worker),
                 // The first active replica proposes to close it once all replicas hold the same events from it.
-                Some(Member::Fenced { .. }) => {}
-                Some(Member::Closed { .. } | Member::Expired { .. }) | None => {
+                Some(Member::Fenced { .. }) if !self.has_waited_for_close(leader, worker) => {}
+                _ => {
                     if self.nodes[leader].is_in_group(worker) {
                         if worker == leader {
                             self.env.situations.insert(Situation::LeaderScaledIn);

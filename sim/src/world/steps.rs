@@ -332,8 +332,7 @@ impl World {
     fn propose_entry(&mut self, id: NodeId, entry: Entry) {
         let node = &self.nodes[id];
         if node.knows_leader() {
-            let voters = self.env.scenario.voters;
-            if node.may_admit(&entry, voters) && node.may_append(&entry) {
+            if node.may_admit(&entry, &self.env.scenario) && node.may_append(&entry) {
                 self.propose(id, &Command::Replicas(entry));
             }
             return;

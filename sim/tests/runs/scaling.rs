@@ -5,6 +5,8 @@ use quorate::{Micros, NodeId};
 use quorate_sim::{Action, DecisionOutcome, Recording, Scenario, TimedAction, World, presets};
 use quorate_traces::LoadSpec;
 
+use crate::cluster::run_until;
+
 #[test]
 fn a_flash_crowd_is_met_with_workers_that_are_drained_afterwards() {
     let preset = presets::find("flash-crowd").unwrap();
@@ -144,4 +146,88 @@ fn scaling_resumes_after_a_leader_crashes_at_any_moment_of_an_order() {
         abandoned += world.orders().abandoned();
     }
     assert!(abandoned > 0, "no crash fell into a drain");
+}
+
+/// The slow cluster without fencing, whose workers make edits, at each moment of its first scale-in.
+fn moments_of_a_scale_in() -> Vec<World> {
+    let mut scenario = slow_cluster();
+    scenario.sets.fence_after = Micros::ZERO;
+    scenario.workload.set_operations_per_second_milli = 3_000;
+    let mut world = World::new(scenario, None, Recording::Off).unwrap();
+    let mut moments = Vec::new();
+    while world.scalings().stopped == 0 {
+        let next = world.now() + Micros::from_millis(700);
+        run_until(&mut world, next);
+        if world.scalings().draining > 0 {
+            moments.push(world.clone());
+        }
+    }
+    moments
+}
+
+fn is_leaving(world: &World) -> bool {
+    let mut decisions = world.orders().decisions();
+    decisions.any(|it| matches!(it.outcome, DecisionOutcome::Leaving(_)))
+}
+
+fn isolate_a_follower(world: &mut World) {
+    let node = NodeId(world.leader().unwrap().0 % 5 + 1);
+    world.act(Action::Isolate { node }).unwrap();
+}
+
+#[test]
+fn a_replica_that_leaves_at_any_moment_of_a_scale_in_blocks_no_scale_out() {
+    for mut world in moments_of_a_scale_in() {
+        let moment = world.now();
+        isolate_a_follower(&mut world);
+        let requests_per_second = 900;
+        let load = Action::SetLoad {
+            requests_per_second,
+        };
+        world.act(load).unwrap();
+        run_until(&mut world, moment + Micros::from_secs(25));
+        assert!(!is_leaving(&world), "{moment}");
+        assert_eq!(world.running(), 8, "{moment}");
+        let last = world.orders().decisions().next_back().unwrap();
+        assert!(last.view.decision.target == 8, "{moment}: {last:?}");
+        assert!(!world.is_violated(), "{moment}: {:?}", world.verdict());
+    }
+}
+
+#[test]
+fn without_fencing_a_drained_worker_is_stopped_although_a_replica_has_left() {
+    let mut moments = moments_of_a_scale_in();
+    moments.retain(is_leaving);
+    assert!(moments.len() > 2);
+    for mut world in moments {
+        let moment = world.now();
+        isolate_a_follower(&mut world);
+        run_until(&mut world, moment + Micros::from_secs(15));
+        assert_eq!(world.scalings().stopped, 1, "{moment}");
+        // The invariants check that every replica has the worker's edits, and that scaling goes on.
+        world.act(Action::Heal).unwrap();
+        while world.step() {}
+        assert_eq!(world.running(), 5, "{moment}");
+        assert!(!world.is_violated(), "{moment}: {:?}", world.verdict());
+    }
+}
+
+#[test]
+fn with_slow_fencing_a_scale_out_overtakes_a_worker_that_cannot_leave() {
+    let mut scenario = slow_cluster();
+    scenario.sets.fence_after = Micros::from_secs(3_600);
+    let mut world = World::new(scenario, None, Recording::Off).unwrap();
+    while world.scalings().stopped == 0 || !is_leaving(&world) {
+        assert!(world.step());
+    }
+    let (moment, booted) = (world.now(), world.scalings().out);
+    isolate_a_follower(&mut world);
+    let requests_per_second = 900;
+    let load = Action::SetLoad {
+        requests_per_second,
+    };
+    world.act(load).unwrap();
+    run_until(&mut world, moment + Micros::from_secs(40));
+    assert!(is_leaving(&world) && world.scalings().out > booted);
+    assert!(!world.is_violated(), "{:?}", world.verdict());
 }

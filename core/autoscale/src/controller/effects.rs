@@ -163,7 +163,8 @@ pub enum Failure {
         /// Up to eight of the nodes that were still draining.
         waiting: Vec<NodeId>,
     },
-    /// The scale-in was cancelled during its drain because the policy asked for more nodes.
+    /// The scale-in was cancelled because the policy asked for more nodes. It was still draining, or the executor's
+    /// report was overdue. In the second case, its outcome is unknown.
     Overtaken,
     /// The order's outcome is unknown, because a new leadership term began before the result was reported.
     Fenced {
@@ -202,7 +203,9 @@ impl fmt::Display for Failure {
                 f.write_str("these nodes did not drain in time:")?;
                 waiting.iter().try_for_each(|node| write!(f, " {node}"))
             }
-            Self::Overtaken => f.write_str("the drain was cancelled because more nodes are needed"),
+            Self::Overtaken => {
+                f.write_str("the scale-in was cancelled because more nodes are needed")
+            }
             Self::Fenced { by } => write!(f, "term {by} began before the result was reported"),
         }
     }

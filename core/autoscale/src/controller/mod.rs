@@ -11,7 +11,10 @@
 //! * **Fencing.** Each order carries its leader's term. Reports about orders of other terms are
 //!   ignored. An executor that has seen a later term must reject the order.
 //! * **Draining.** A scale-in first asks the chosen nodes to finish their work. If that takes too
-//!   long, or more nodes are needed meanwhile, the drain is cancelled and the nodes serve again.
+//!   long, the drain is cancelled and the nodes serve again.
+//! * **A scale-in never blocks a scale-out.** If more nodes are needed, a drain is cancelled at once.
+//!   So is a scale-in on which the executor has not reported within
+//!   [`ControllerSettings::report_timeout`]. The scale-out follows at a later evaluation.
 //! * **Backoff.** After a failure, the next order waits. The delay doubles with each failure, up to
 //!   a cap, and has random jitter. Scale-out and scale-in have separate delays.
 //! * **Restarts.** Store [`Controller::save`] before you perform effects (see
@@ -52,6 +55,7 @@ mod host;
 mod in_memory;
 mod order;
 mod order_id;
+mod overtaking;
 mod settings;
 mod state;
 
@@ -277,8 +281,7 @@ impl Controller {
         self.state.fence = term;
         self.effects.must_save = true;
         // The last leader may have stopped before it performed these, and the nodes would then drain for ever.
-        let cancellations = self.state.cancellations.iter().map(Cancellation::request);
-        self.effects.orders.extend(cancellations);
+        self.repeat_cancellations();
         match self.state.open.take() {
             Some(mut order) if order.id.term == term => {
                 if self.policy.bugs().injects(Bug::RestartRenumbersOrder) {
@@ -357,31 +360,37 @@ impl Controller {
         self.act(now, decision, observation);
     }
 
-    /// Issues an order for `decision`, unless another order is open or settling, or a backoff is active. If the open
-    /// order is a scale-in that is still draining, and `decision` needs more nodes than would remain, cancels that
-    /// order.
+    /// Issues an order for `decision`, unless another order is open or settling, or a backoff is active. A scale-in
+    /// gives way to a decision that needs its nodes.
     fn act(&mut self, now: Micros, decision: Decision, observation: &Observation) {
         let bugs = self.policy.bugs();
         if let Some(order) = &self.state.open
             && !bugs.injects(Bug::IgnoresOpenOrder)
         {
-            let needs_more_nodes = order.is_draining() && decision.target > order.to;
-            if needs_more_nodes && !bugs.injects(Bug::ScaleOutWaitsForDrain) {
+            if overtaking::must_give_way(order, &decision, now)
+                && !bugs.injects(Bug::ScaleOutWaitsForDrain)
+            {
                 self.close_order(|controller, order| {
-                    controller.cancel(now, order, Failure::Overtaken);
+                    controller.abandon(now, order, Failure::Overtaken);
                 });
             }
             return;
         }
-        if self.state.settling.is_some() && !bugs.injects(Bug::SkipsSettling) {
-            return;
-        }
-        if decision.action == Action::In && cancellation::awaits_nodes(&decision, observation) {
-            return;
-        }
-        if decision.action != Action::None && now >= self.state.backoff(decision.action).until {
+        let must_wait = overtaking::waits_for_settling(&self.state, &decision)
+            && !bugs.injects(Bug::SkipsSettling)
+            || decision.action == Action::In && cancellation::awaits_nodes(&decision, observation)
+            || now < self.state.backoff(decision.action).until;
+        if decision.action != Action::None && !must_wait {
             self.issue(now, decision, observation);
+        } else if overtaking::lacks_nodes(&decision) {
+            self.repeat_cancellations();
         }
+    }
+
+    /// Asks again for the nodes of cancelled drains that have not been seen back in service.
+    fn repeat_cancellations(&mut self) {
+        let cancellations = self.state.cancellations.iter().map(Cancellation::request);
+        self.effects.orders.extend(cancellations);
     }
 
     fn issue(&mut self, now: Micros, decision: Decision, observation: &Observation) {
@@ -504,8 +513,8 @@ impl Controller {
         }
     }
 
-    /// Abandons an order of an older term. Unless the order is still draining, the executor may already have resized
-    /// the fleet, so the order is charged to the budgets.
+    /// Gives up an order without a report on it. Unless the order is still draining, the executor may already have
+    /// resized the fleet, so the order is charged to the budgets.
     fn abandon(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
         if !order.is_draining() && !self.policy.bugs().injects(Bug::AbandonedOrderIsFree) {
             self.charge(now, &order);

@@ -14,11 +14,11 @@ pub struct ControllerSettings {
     #[cfg_attr(feature = "serde", serde(rename = "drain_timeout_micros"))]
     pub drain_timeout: Option<Micros>,
     /// The time to wait for an order's result before sending the order again. The wait doubles with each repetition, up
-    /// to `backoff_cap`.
+    /// to `backoff_cap`. A scale-in that has taken this long gives way to a scale-out.
     #[cfg_attr(feature = "serde", serde(rename = "report_timeout_micros"))]
     pub report_timeout: Micros,
     /// The maximum time to wait, after a successful order, for the new fleet size to be observed. No new order is
-    /// issued meanwhile.
+    /// issued meanwhile, except for a scale-out after a scale-in.
     #[cfg_attr(feature = "serde", serde(rename = "settle_timeout_micros"))]
     pub settle_timeout: Micros,
     /// The retry delay after the first failed order. It doubles with each further failure.

@@ -104,6 +104,18 @@ for (const [failure, second, fault] of [
   });
 }
 
+test("a scale-in whose `scaleTo` hangs is aborted for a scale-out", async () => {
+  const { fleet, run, log, calls, failures } = setUp({ load: LOW });
+  fleet.scaleTo = hang;
+  await run(1);
+  delete fleet.scaleTo;
+  fleet.load = HIGH;
+  await run(99);
+  assert.deepEqual(log(), ["drain 1 at 0", "scaleTo 1 at 0", "cancelDrain 1 at 30", "scaleTo 2 at 90"]);
+  assert.deepEqual([failures(), calls[1].signal.aborted], [[{ failure: "overtaken" }], true]);
+  assert.deepEqual([fleet.nodes.size, fleet.nodes.get(4)], [6, "ready"]);
+});
+
 test("the failed drain of a node that is already gone does not fail the order", async () => {
   const world = setUp({ load: LOW });
   const { fleet, clock, run, log, calls, failures } = world;

@@ -11,6 +11,7 @@ use quorate_autoscale::guard::{ChangeLimit, ChangeWindow};
 use quorate_autoscale::{Bounds, Policy, Strategy};
 use quorate_base::{Micros, NodeId};
 
+pub(crate) use self::stalls::IdleLeader;
 use self::stalls::Stalls;
 use super::{Finding, Invariant, Ledger};
 

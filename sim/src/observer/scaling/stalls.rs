@@ -3,10 +3,12 @@
 //! An autoscaler that does nothing breaks no limit. The size of the fleet comes from the log, and not from the
 //! controller, whose belief about that size is what a leader's crash can damage.
 
+use quorate_autoscale::controller::{ControllerSettings, Effect};
 use quorate_autoscale::guard::GuardNumbers;
 use quorate_autoscale::{Action, Bounds, Decision, StrategyRecord};
 use quorate_base::{Micros, NodeId};
 
+use super::ObservedOrderId;
 use crate::observer::{Finding, Invariant, Ledger};
 
 /// The times before which no order is expected.
@@ -14,21 +16,57 @@ use crate::observer::{Finding, Invariant, Ledger};
 pub(crate) struct Stalls {
     scale_out: Micros,
     scale_in: Micros,
+    /// The latest order of which a resize was requested, and the time until which it may hold up a scale-out.
+    resize: Option<(ObservedOrderId, Micros)>,
+}
+
+/// A leader whose evaluation neither started nor ended an order.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct IdleLeader {
+    pub(crate) id: NodeId,
+    /// The order that stays open.
+    pub(crate) open: Option<ObservedOrderId>,
+    /// The nodes that serve or boot, according to the leader's log.
+    pub(crate) size: u32,
+    /// The workers that drain, according to that log.
+    pub(crate) draining: u32,
 }
 
 impl Stalls {
+    /// Notes a controller's request. A scale-out holds up the next one until it ends, and a removal only for the report
+    /// timeout.
+    pub(crate) fn requested(&mut self, now: Micros, effect: &Effect) {
+        let Effect::ScaleTo {
+            order, from, to, ..
+        } = effect
+        else {
+            return;
+        };
+        let order = ObservedOrderId {
+            term: order.term,
+            number: order.number,
+        };
+        if self.resize.is_none_or(|(last, _)| last < order) {
+            let until = if to > from {
+                Micros::MAX
+            } else {
+                now + ControllerSettings::default().report_timeout
+            };
+            self.resize = Some((order, until));
+        }
+    }
+
     /// Expects no order in the direction of `action` before `until`.
     pub(crate) fn excuse(&mut self, action: Action, until: Micros) {
         let time = self.not_before(action);
         *time = until.max(*time);
     }
 
-    /// Checks that `leader` had a reason to give no order for `decision`. Call it only if no order was open before or
-    /// after the decision, and no worker is draining. `size` is the fleet size according to the leader's log.
+    /// Checks that `leader` had a reason to give no order for `decision`, and to cancel none.
     pub(crate) fn idle(
         &mut self,
         ledger: &mut Ledger,
-        (leader, size): (NodeId, u32),
+        leader: IdleLeader,
         decision: &Decision,
         bounds: Bounds,
     ) {
@@ -40,15 +78,37 @@ impl Stalls {
         let mut verdicts = decision.chain.guards.verdicts();
         let is_guarded = verdicts
             .any(|verdict| verdict.binds() && !matches!(verdict.numbers, GuardNumbers::Bounds(_)));
-        let is_due = ledger.now() >= *self.not_before(Action::between(size, proposed));
-        let broken = (proposed != size && is_due && !is_guarded).then(|| {
-            let message = format!(
-                "{leader} gave no order, although its strategy proposed {proposed} nodes instead of {size}, and no \
-                 order, backoff or guard was in the way"
-            );
-            Finding::of(leader, message)
+        let (id, size) = (leader.id, leader.size);
+        let is_due = ledger.now() >= *self.not_before(Action::between(size, proposed))
+            && self.must_act(ledger.now(), leader, proposed);
+        let broken = (is_due && !is_guarded).then(|| {
+            let message = match leader.open {
+                Some(_) => format!(
+                    "{id} kept its scale-in to {size} nodes, although its strategy proposed {proposed}, and no \
+                     backoff or guard was in the way"
+                ),
+                None => format!(
+                    "{id} gave no order, although its strategy proposed {proposed} nodes instead of {size}, and no \
+                     order, backoff or guard was in the way"
+                ),
+            };
+            Finding::of(id, message)
         });
         ledger.check(Invariant::ScalingResumes, broken);
+    }
+
+    /// Returns whether the leader's orders and drains leave it free to act on a proposal of `proposed` nodes.
+    fn must_act(&self, now: Micros, leader: IdleLeader, proposed: u32) -> bool {
+        match leader.open {
+            // A drain excuses only a further scale-in. The order of a deposed leader will never take effect.
+            Some(open) => {
+                let is_excused = |(order, until)| open < order || open == order && now < until;
+                proposed > leader.size && !self.resize.is_some_and(is_excused)
+            }
+            // The drain has been cancelled, so its workers return without an order.
+            None if leader.draining > 0 => proposed > leader.size + leader.draining,
+            None => proposed != leader.size,
+        }
     }
 
     const fn not_before(&mut self, action: Action) -> &mut Micros {

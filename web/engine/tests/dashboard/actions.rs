@@ -228,6 +228,15 @@ fn a_drain_that_waits_for_an_absent_node_names_it() {
 }
 
 #[test]
+fn a_node_that_is_cut_off_during_a_scale_in_blocks_no_scale_out() {
+    for cut in (105_500_000..112_000_000).step_by(1_000_000) {
+        let load = cut + 166_731;
+        let visit = Visit::restored(&format!("c1.{cut}.cut.3,{load}.load.520&t=130000000"));
+        assert_eq!(visit.view.scaling.serving, 8, "cut at {cut}");
+    }
+}
+
+#[test]
 fn workers_that_boot_without_a_leader_say_why_they_are_empty() {
     let mut visit = Visit::at(61_000);
     visit.press("Crash the leader");

@@ -106,7 +106,7 @@ fn a_scale_out_does_not_wait_for_a_drain() {
         bench.step(30, draining(HIGH)),
         [
             "cancel 1.1 n4",
-            "in failed 1.1: the drain was cancelled because more nodes are needed"
+            "in failed 1.1: the scale-in was cancelled because more nodes are needed"
         ]
     );
     assert_eq!(bench.see(45, 4, HIGH)[0], "scale 1.2 4->6");

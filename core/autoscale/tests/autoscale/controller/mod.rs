@@ -6,6 +6,7 @@ mod failure;
 mod flight;
 mod history;
 pub(crate) mod laws;
+mod overtaking;
 #[cfg(feature = "serde")]
 mod restart;
 mod terms;
