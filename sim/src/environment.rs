@@ -93,6 +93,12 @@ impl Environment {
         }
     }
 
+    /// Sends a message after `wait`, behind all that are in flight on its link.
+    pub(crate) fn send_last(&mut self, wait: Micros, route: (NodeId, NodeId), parcel: Parcel) {
+        let delivery = self.network.send_last((self.now, wait), route, parcel);
+        self.schedule_delivery(delivery);
+    }
+
     /// Schedules the arrival of a message in flight, and reports the message to the history and the election watcher.
     #[inline]
     fn schedule_delivery(&mut self, (arrives, slot): Delivery) {

@@ -53,6 +53,13 @@ pub enum RaftEvent<'a> {
         /// The message.
         message: &'a Message,
     },
+    /// A node is about to learn that a connection has closed.
+    Disconnecting {
+        /// The node at the other end, whose process was killed.
+        peer: NodeId,
+        /// The time of the step by the clock of the node that takes it.
+        clock: Micros,
+    },
     /// A node has taken a step. It still holds the effects of that step.
     Stepped(&'a Raft),
     /// A node has crashed or was switched off.

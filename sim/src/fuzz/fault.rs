@@ -9,7 +9,7 @@ use crate::scenario::action::{Action, DiskChange, LinkChange, TimedAction};
 /// A kind of fault or stressful workload that a random scenario can contain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fault {
-    /// A node crashes and restarts.
+    /// A node crashes and restarts. Half of all crashes then become kills.
     Crash,
     /// Several nodes crash at once and restart one after the other.
     Outage,

@@ -249,7 +249,10 @@ fn repairs_every_fault(scenario: &Scenario) -> bool {
             return false;
         }
         match &timed.action {
-            Action::Crash { node } | Action::Pause { node } | Action::LoseDisk { node } => {
+            Action::Crash { node }
+            | Action::Kill { node }
+            | Action::Pause { node }
+            | Action::LoseDisk { node } => {
                 down.insert(node.id().map_or(Target::OldLeader, Target::Node));
             }
             Action::Restart { node } | Action::RestartEmpty { node } | Action::Resume { node } => {

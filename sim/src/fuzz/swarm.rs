@@ -88,6 +88,7 @@ pub(super) fn draw_settings(scenario: &mut Scenario, random: &mut Random) {
 /// Adds random faults to the actions drawn so far, and repairs everything at `draw.until`.
 pub(super) fn add_faults(mut draw: Draw<'_>, model: Model) -> Vec<TimedAction> {
     inject_faults(&mut draw);
+    draw.actions.iter_mut().for_each(draw_kind_of_crash);
     if model == Model::Outside {
         outside::inject_some(&mut draw, START);
     }
@@ -111,13 +112,24 @@ fn inject_faults(draw: &mut Draw<'_>) {
     }
 }
 
+/// Turns half of the crashes into kills. The time decides, so that the nodes of one outage fail in the same way.
+fn draw_kind_of_crash(timed: &mut TimedAction) {
+    if let Action::Crash { node } = timed.action
+        && Random::new(timed.at.0).chance(500)
+    {
+        timed.action = Action::Kill { node };
+    }
+}
+
 /// Appends the actions that heal the network, restart and resume nodes, and restore disks at the time `at`.
 fn repair_all(actions: &mut Vec<TimedAction>, at: Micros) {
     let mut down: Vec<Target> = Vec::new();
     let (mut paused, mut changed_disks) = (BTreeSet::new(), BTreeSet::new());
     for timed in &*actions {
         match &timed.action {
-            Action::Crash { node } | Action::LoseDisk { node } if !down.contains(node) => {
+            Action::Crash { node } | Action::Kill { node } | Action::LoseDisk { node }
+                if !down.contains(node) =>
+            {
                 down.push(*node);
             }
             Action::Restart { node } | Action::RestartEmpty { node } => {

@@ -92,6 +92,7 @@ impl History {
         let at = notice.at;
         match *action {
             Action::Crash { node } => self.crashed(notice, node, format!("{node} crashed")),
+            Action::Kill { node } => self.crashed(notice, node, format!("{node} was killed")),
             Action::LoseDisk { node } => {
                 self.close_faults(at, |cause| cause == Cause::Crash(node));
                 self.crashed(notice, node, format!("{node} lost its disks"));

@@ -37,6 +37,8 @@ impl Knob {
         match spaced.as_str() {
             "true" => "On".into(),
             "false" => "Off".into(),
+            "crash" => "Silent crash".into(),
+            "kill" => "Killed process".into(),
             _ if self.path != PRUNING.path => spaced,
             "never" => "Only when stable".into(),
             "0" | "0 s" | "0 ms" => "At once".into(),
@@ -106,6 +108,7 @@ pub(super) const ELECTIONS: &[Knob] = &[
         "/network/latency_max",
         &["5ms", "50ms", "150ms"],
     ),
+    Knob::new("Leader’s failure", "/actions/0/do", &["crash", "kill"]),
 ];
 
 pub(super) const SCALING: &[Knob] = &[

@@ -162,7 +162,7 @@ fn is_posed(subject: Subject, scenario: &Scenario) -> bool {
                     | Action::Heal
             )
         }),
-        Subject::Elections => actions.any(crashes_leader),
+        Subject::Elections => actions.any(TimedAction::takes_down_leader),
         Subject::Scaling => {
             let is_constant = matches!(scenario.load, LoadSpec::Constant { .. });
             !is_constant || actions.any(|timed| timed.action.changes_load())
@@ -180,7 +180,7 @@ pub(super) fn check(subject: Subject, scenario: &Scenario) -> Result<(), Scenari
         let needed = match subject {
             Subject::Merges => "edits that stop (`workload.until`)",
             Subject::Tombstones => "a node that returns",
-            Subject::Elections => "a crash of the leader",
+            Subject::Elections => "a crash or a kill of the leader",
             Subject::Scaling => "a change of the load",
         };
         let until = scenario.until;
@@ -191,7 +191,10 @@ pub(super) fn check(subject: Subject, scenario: &Scenario) -> Result<(), Scenari
     }
     let timeout = scenario.raft.election_timeout;
     if subject == Subject::Elections
-        && let Some(index) = scenario.actions.iter().position(crashes_leader)
+        && let Some(index) = scenario
+            .actions
+            .iter()
+            .position(TimedAction::takes_down_leader)
         && scenario.actions[index].at < first_election(timeout)
     {
         let at = scenario.actions[index].at;
@@ -207,13 +210,4 @@ pub(super) fn check(subject: Subject, scenario: &Scenario) -> Result<(), Scenari
 /// Returns the time by which a healthy cluster has elected its first leader.
 fn first_election(timeout: Micros) -> Micros {
     Micros(timeout.0.saturating_mul(3))
-}
-
-pub(super) fn crashes_leader(timed: &TimedAction) -> bool {
-    matches!(
-        timed.action,
-        Action::Crash {
-            node: Target::Leader
-        }
-    )
 }

@@ -122,6 +122,22 @@ impl Network {
         )
     }
 
+    /// Sends a message that leaves after `wait`, and follows every message that is in flight on its link.
+    pub(crate) fn send_last(
+        &mut self,
+        (now, wait): (Micros, Micros),
+        route: (NodeId, NodeId),
+        parcel: Parcel,
+    ) -> Delivery {
+        let fate = Fate(self.random.next_u64());
+        let mut passage = self.launch(now, route, fate, &parcel);
+        let flights = self.slots.iter().filter_map(Slot::message);
+        let earlier = flights.filter(|(flight, _)| (flight.from, flight.to) == route);
+        let arrivals = earlier.map(|(flight, _)| flight.arrives + Micros(1));
+        passage.arrives = arrivals.fold(passage.arrives + wait, Micros::max);
+        self.store(now, route, passage, parcel)
+    }
+
     #[cold]
     fn send_duplicate(&mut self, now: Micros, route: (NodeId, NodeId), parcel: Parcel) -> Delivery {
         let fate = Fate(self.random.next_u64());

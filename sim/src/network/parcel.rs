@@ -42,6 +42,10 @@ pub(crate) enum Parcel {
     Admissions(Vec<(Epoch, Arc<Entry>)>),
     /// A membership entry that a replica forwards to a voter to propose.
     Admission(Box<Entry>),
+    /// The sender's machine closes the connection of a killed process. `attempt` counts the earlier tries.
+    Close {
+        attempt: u32,
+    },
     Request(Request),
     Answer {
         request: u32,
@@ -95,6 +99,7 @@ impl Parcel {
             | Self::Handover { .. }
             | Self::Admissions(_)
             | Self::Admission(_)
+            | Self::Close { .. }
             | Self::Request(_)
             | Self::Answer { .. } => FlightKind::Control,
         }
@@ -112,6 +117,7 @@ impl Parcel {
             Self::Admission(entry) => entry_bytes(entry),
             Self::Duty { .. } | Self::Answer { .. } => 8,
             Self::Handover { .. } => 16,
+            Self::Close { .. } => 0,
         };
         HEADER + body
     }
@@ -138,6 +144,7 @@ impl Parcel {
                 Duty::Serve => "serve".into(),
             },
             Self::Handover { .. } => "hand over".into(),
+            Self::Close { .. } => "connection closed".into(),
             Self::Admissions(entries) => format!("{} set membership changes", entries.len()),
             Self::Admission(_) => "set membership change".into(),
             Self::Request(request) => match request.ask {

@@ -31,14 +31,19 @@ impl Node {
         let Some(host) = &mut self.host else {
             return false;
         };
-        if env.election_watcher.is_some()
-            && let Input::Receive(message) = &input
-        {
-            env.report(RaftEvent::Receiving {
-                raft: host.raft(),
-                clock: host.step_time(now),
-                message,
-            });
+        if env.election_watcher.is_some() {
+            let (raft, clock) = (host.raft(), host.step_time(now));
+            match &input {
+                Input::Receive(message) => env.report(RaftEvent::Receiving {
+                    raft,
+                    clock,
+                    message,
+                }),
+                &Input::Disconnected { peer } => {
+                    env.report(RaftEvent::Disconnecting { peer, clock })
+                }
+                _ => {}
+            }
         }
         let is_accepted = env.accepted(self.id, host.step_raft(now, input)).is_some();
         self.observe_step(env);

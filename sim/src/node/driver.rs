@@ -30,6 +30,10 @@ pub(crate) struct Driver {
     states: BTreeMap<u64, Arc<[u8]>>,
     /// The leader's snapshot that is being written to disk, if any.
     pub(super) installing: Option<Installation>,
+    /// The peers whose connections have closed, and which have not started again.
+    pub(crate) closed: Vec<NodeId>,
+    /// Those of them to which Raft has just sent a message.
+    pub(crate) missed: Vec<NodeId>,
 }
 
 /// The installation of a leader's snapshot.
@@ -108,7 +112,12 @@ impl Node {
                 Output::Send {
                     frame: Frame::Message(message),
                     ..
-                } => env.send(self.id, message.to, Parcel::Raft(message)),
+                } => {
+                    if self.driver.closed.contains(&message.to) {
+                        self.driver.missed.push(message.to);
+                    }
+                    env.send(self.id, message.to, Parcel::Raft(message));
+                }
                 Output::Store(job) => self.store(env, job),
                 Output::Task(Task::Apply(batch)) => return Some(batch.last_index),
                 Output::Task(Task::Snapshot { index, file }) => {

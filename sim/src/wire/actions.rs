@@ -35,6 +35,7 @@ wire_enum!(Action {
     28 Spike { requests_per_second },
     29 ElectionTimeout { node, timeout },
     30 DelaySync { node, by },
+    31 Kill { node },
 });
 wire_struct!(LinkChange {
     from,

@@ -217,6 +217,7 @@ impl World {
     /// down.
     pub(super) fn start_process(&mut self, id: NodeId) -> Result<(), ActionError> {
         self.nodes[id].start(&mut self.env)?;
+        self.reconnect(id);
         // The first tick replays the committed entries and sets the timer.
         self.step_raft(id, quorate_raft::Input::Tick);
         self.feed_replica(id);

@@ -17,6 +17,7 @@ mod clients;
 mod description;
 mod events;
 mod faults;
+mod kills;
 mod leaders;
 mod nodes;
 mod outage;

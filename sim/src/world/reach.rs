@@ -164,6 +164,7 @@ impl Action {
         let has = |node: &NodeId| nodes.contains(node);
         match self {
             Self::Crash { node }
+            | Self::Kill { node }
             | Self::RestartEmpty { node }
             | Self::Pause { node }
             | Self::Isolate { node }

@@ -35,12 +35,14 @@ impl World {
         let (from, to, sent) = (flight.from, flight.to, flight.sent);
         let to_node = (!is_client(to)).then_some(to);
         if flight.lost {
+            self.repeat_close((from, to), &parcel);
             return to_node;
         }
         if env.network.is_cut(from, to) {
             let kind = parcel.kind();
             env.notice(to_node, NoticeKind::Caught { from, kind });
             env.report_blocked(&parcel, Obstacle::Cut);
+            self.repeat_close((from, to), &parcel);
         } else if to_node.is_none() {
             if let Parcel::Answer { request, answer } = parcel {
                 self.clients.take_answer(env, (from, to), request, answer);
@@ -101,6 +103,7 @@ impl World {
                 self.pass_membership_entries(to, &entries);
             }
             Parcel::Admission(entry) => self.propose_entry(to, *entry),
+            Parcel::Close { .. } => self.receive_close(to, from),
             Parcel::Request(request) => {
                 if let Some(input) = self.nodes[to].take_request(&mut self.env, request) {
                     self.step_raft(to, input);
@@ -231,6 +234,7 @@ impl World {
         while let Some(last_index) = self.nodes[id].drive(&mut self.env) {
             self.apply(id, last_index);
         }
+        self.report_missed_peers(id);
     }
 
     /// Proposes a command at a node. The command is dropped if the node knows no leader, so the caller must retry.

@@ -17,6 +17,7 @@ pub mod digest;
 mod faults;
 mod inside;
 mod joining;
+mod kills;
 mod operators;
 mod outages;
 mod outside;

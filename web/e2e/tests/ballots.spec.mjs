@@ -26,6 +26,16 @@ test("the ballot explains a refusal, its pre-vote and a split vote", CI, async (
   await expect(answers.filter({ hasText: "It had already voted for itself." })).toHaveText(/^No/);
 });
 
+test("the election after a kill says why it started early", CI, async ({ lab, page }) => {
+  await lab.visit("refused-vote", /vote/i, 1.4);
+  await expect(lab.headline).toContainText("n1 wins term 1");
+  const faults = page.getByRole("group", { name: "Faults" });
+  await faults.getByRole("button", { name: "Kill" }).click();
+  await expect(lab.node("n1")).toHaveAccessibleName(/crashed/i);
+  await expect(faults.getByRole("button", { name: "Kill" })).toBeDisabled();
+  await expect(lab.headline).toContainText("It campaigned early, because its connection to the leader, n1, closed.");
+});
+
 test("a value is written to the logs, which stay in view", async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.visit("refused-vote", /vote/i, 2.315);

@@ -52,6 +52,15 @@ class Measure {
   }
 }
 
+test("the question on elections can kill the leader", CI, async ({ page }) => {
+  const measure = new Measure(page);
+  await measure.open("elections&compare=/raft/election_timeout&values=5s&loss=0&runs=20&view=chart");
+  await expect(measure.headline).toContainText(/failovers take at most \d+\.\d+ s/);
+  await measure.menu("Leader’s failure").selectOption("The leader’s process is killed");
+  await expect(measure.headline).toContainText(/failovers take at most \d+ ms/);
+  await expect(page).toHaveURL(/&failure=kill&/);
+});
+
 test("a dot opens its failover in the laboratory, and Back returns to it", CI, async ({ page }) => {
   const [measure, lab] = [new Measure(page), new Lab(page)];
   await measure.open();

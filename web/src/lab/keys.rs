@@ -49,8 +49,10 @@ pub enum Command {
 /// What a key does to the selected node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// Crash the node.
+    /// Crash the node's machine.
     Crash,
+    /// Kill the node's process.
+    Kill,
     /// Restart the node.
     Restart,
     /// Cut the node's links to all other nodes.
@@ -134,8 +136,13 @@ pub const SHORTCUTS: &[Shortcut] = &[
     },
     Shortcut {
         shown: &["C"],
-        help: "Crash the selected node",
+        help: "Crash the selected node, so that it goes silent",
         keys: &[("c", Command::Fault(Fault::Crash))],
+    },
+    Shortcut {
+        shown: &["K"],
+        help: "Kill the selected node’s process, so that its connections close",
+        keys: &[("k", Command::Fault(Fault::Kill))],
     },
     Shortcut {
         shown: &["R"],
@@ -314,6 +321,7 @@ fn inject_fault(state: LabState, fault: Fault) {
     };
     state.act(match fault {
         Fault::Crash => Action::Crash { node },
+        Fault::Kill => Action::Kill { node },
         Fault::Restart => Action::Restart { node },
         Fault::Isolate => Action::Isolate { node },
         Fault::Campaign => Action::Campaign { node },

@@ -31,6 +31,7 @@ pub(super) fn view(state: MeasureState) -> AnyView {
             <h2>"Cluster"</h2>
             {menu(state, MenuKind::Cluster, "Cluster")}
             {menu(state, MenuKind::Loss, "Lost messages")}
+            {menu(state, MenuKind::Failure, "Leader’s failure")}
             <h2>"Runs"</h2>
             {menu(state, MenuKind::Runs, "Runs")}
             <p class="sub">{state.text(|view| view.note.clone())}</p>

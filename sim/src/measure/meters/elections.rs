@@ -7,7 +7,6 @@ use quorate_raft::Raft;
 use quorate_raft::quorum::majority;
 
 use super::{Meter, Period, Reading, are_linked, is_disturbed, per_second, seconds};
-use crate::measure::questions::crashes_leader;
 use crate::scenario::action::Action;
 use crate::world::World;
 
@@ -93,7 +92,7 @@ impl Elections {
         self.actions_seen = world.next_action();
         for timed in taken {
             // Without a leader, nothing crashes. The wait for one still counts, or the worst runs would be dropped.
-            if crashes_leader(timed) {
+            if timed.takes_down_leader() {
                 let (from, term) = (timed.at, self.term());
                 self.failover.get_or_insert(Failover { from, term });
             }

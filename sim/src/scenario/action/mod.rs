@@ -30,12 +30,19 @@ pub use target::Target;
 #[cfg_attr(feature = "schema", schemars(tag = "do"))]
 #[serde(remote = "Action", rename_all = "snake_case", deny_unknown_fields)]
 pub enum Action<N = NodeId> {
-    /// Crashes the node. Writes that were not synced are lost.
+    /// Crashes the node's machine, which goes silent: its peers must wait for their timeouts. Writes that were not
+    /// synced are lost.
     Crash {
         /// The node.
         node: N,
     },
-    /// Restarts a crashed node from its disks.
+    /// Kills the node's process. This is a crash that closes the node's connections, so its peers notice it and can
+    /// elect a leader early.
+    Kill {
+        /// The node.
+        node: N,
+    },
+    /// Restarts a crashed or killed node from its disks.
     Restart {
         /// The node.
         node: N,
@@ -238,6 +245,18 @@ impl TimedAction {
         let action = action.into();
         Self { at, action }
     }
+
+    /// Returns whether the action crashes or kills the node that leads at its time.
+    pub const fn takes_down_leader(&self) -> bool {
+        matches!(
+            self.action,
+            Action::Crash {
+                node: Target::Leader
+            } | Action::Kill {
+                node: Target::Leader
+            }
+        )
+    }
 }
 
 impl<N: Copy> Action<N> {
@@ -255,6 +274,7 @@ impl<N: Copy> Action<N> {
     pub fn node(&self) -> Option<N> {
         match *self {
             Self::Crash { node }
+            | Self::Kill { node }
             | Self::Restart { node }
             | Self::RestartEmpty { node }
             | Self::Pause { node }

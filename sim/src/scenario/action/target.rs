@@ -73,6 +73,7 @@ impl<N> Action<N> {
                 to: list(to)?,
             },
             Self::Crash { node } => Action::Crash { node: name(node)? },
+            Self::Kill { node } => Action::Kill { node: name(node)? },
             Self::Restart { node } => Action::Restart { node: name(node)? },
             Self::RestartEmpty { node } => Action::RestartEmpty { node: name(node)? },
             Self::Pause { node } => Action::Pause { node: name(node)? },

@@ -10,6 +10,7 @@ impl<N: Copy + fmt::Display + Into<Target>> fmt::Display for Action<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Crash { node } => write!(f, "{node} crashes"),
+            Self::Kill { node } => write!(f, "{node} is killed"),
             Self::Restart { node } => write!(f, "{node} restarts"),
             Self::RestartEmpty { node } => write!(f, "{node} restarts with empty disks"),
             Self::Pause { node } => write!(f, "{node} is paused"),

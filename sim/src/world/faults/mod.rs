@@ -54,6 +54,7 @@ impl World {
         let (env, nodes) = (&mut self.env, &mut self.nodes);
         match action {
             Action::Crash { node } => nodes[*node].crash(env),
+            Action::Kill { node } => self.kill(*node),
             Action::Restart { node } => self.start_process(*node)?,
             Action::RestartEmpty { node } => {
                 nodes[*node].replace_disks(env);
@@ -237,9 +238,10 @@ fn check_at_node(node: &Node, action: &Action) -> Result<(), ActionError> {
         require(node.is_ready(), ActionError::Unknown(text))
     };
     match action {
-        Action::Crash { .. } | Action::ElectionTimeout { .. } | Action::DelaySync { .. } => {
-            require(node.is_up(), ActionError::NotRunning(id))
-        }
+        Action::Crash { .. }
+        | Action::Kill { .. }
+        | Action::ElectionTimeout { .. }
+        | Action::DelaySync { .. } => require(node.is_up(), ActionError::NotRunning(id)),
         Action::Pause { .. }
         | Action::Campaign { .. }
         | Action::Transfer { .. }

@@ -1,7 +1,7 @@
 //! The one value that determines what the page shows.
 
-use quorate_sim::Scenario;
 use quorate_sim::measure::{Change, Knob, Subject, highest_percentile};
+use quorate_sim::{Action, Scenario, TimedAction};
 
 /// The most values that a comparison can have.
 pub(super) const MAX_VALUES: usize = 5;
@@ -10,6 +10,8 @@ const MAX_VALUE_LENGTH: usize = 24;
 
 pub(super) const VOTERS: &str = "/voters";
 pub(super) const LOSS: &str = "/network/loss_permille";
+/// The kind of the leader's failure in the built-in scenario of Elections.
+pub(super) const FAILURE: &str = "/actions/0/do";
 
 /// The choices of the drop-downs. A link can have no others.
 pub(super) const NODE_COUNTS: [u32; 3] = [3, 5, 7];
@@ -27,6 +29,8 @@ pub(super) struct Comparison {
     pub layout: Layout,
     /// With `None`, the scenario keeps its own loss.
     pub loss_percent: Option<u32>,
+    /// With `None`, the leader fails as the scenario says.
+    pub failure: Option<Failure>,
     /// The seeds of each row are 1 to this number.
     pub runs: u64,
     pub selection: Option<Selection>,
@@ -53,6 +57,25 @@ pub(super) struct Selection {
     pub seed: u64,
 }
 
+/// The way in which the leader fails in the question on elections.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Failure {
+    Crash,
+    Kill,
+}
+
+impl Failure {
+    pub(super) const ALL: [Self; 2] = [Self::Crash, Self::Kill];
+
+    /// The name of its action, which is also its value in a link.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Crash => "crash",
+            Self::Kill => "kill",
+        }
+    }
+}
+
 impl Comparison {
     /// The comparison with which a subject opens.
     pub(super) fn first(subject: Subject) -> Self {
@@ -64,6 +87,7 @@ impl Comparison {
             own: None,
             layout: Layout::default(),
             loss_percent: None,
+            failure: None,
             runs: subject.seeds(),
             selection: None,
             is_table: false,
@@ -74,6 +98,22 @@ impl Comparison {
     pub(super) fn base(&self) -> Scenario {
         let own = self.own.as_ref();
         own.map_or_else(|| self.subject.scenario(), |own| own.scenario.clone())
+    }
+
+    /// The actions that take the leader down before any change, by index. Only the question on elections counts them.
+    pub(super) fn base_failures(&self) -> Vec<(usize, Failure)> {
+        if self.subject != Subject::Elections {
+            return Vec::new();
+        }
+        let failure = |(index, timed): (usize, &TimedAction)| {
+            let failure = match timed.action {
+                Action::Kill { .. } => Failure::Kill,
+                _ => Failure::Crash,
+            };
+            timed.takes_down_leader().then_some((index, failure))
+        };
+        let actions = self.subject.pose(self.base()).actions;
+        actions.iter().enumerate().filter_map(failure).collect()
     }
 
     /// The settings that can be compared. An action's index means something else in the visitor's scenario.
@@ -99,7 +139,12 @@ impl Comparison {
             self.loss_percent
                 .map(|percent| Change::new(LOSS, &format!("{percent}%"))),
         ];
-        let changes = changes.into_iter().flatten();
+        let failures = self.failure.into_iter().flat_map(|failure| {
+            let change =
+                move |(index, _)| Change::new(&format!("/actions/{index}/do"), failure.name());
+            self.base_failures().into_iter().map(change)
+        });
+        let changes = changes.into_iter().flatten().chain(failures);
         changes
             .filter(|change| change.path != self.knob.path)
             .collect()

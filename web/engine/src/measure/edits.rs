@@ -101,6 +101,7 @@ fn choose(
             use_cluster(comparison, Some(own), Layout::default());
         }
         Choice::Loss(percent) => comparison.loss_percent = percent,
+        Choice::Failure(failure) => comparison.failure = failure,
         Choice::Runs(runs) => comparison.runs = runs,
         Choice::Own | Choice::File => {}
     }
@@ -112,9 +113,9 @@ fn use_knob(comparison: &mut Comparison, knob: Knob) {
 }
 
 fn use_cluster(comparison: &mut Comparison, own: Option<OwnCluster>, layout: Layout) {
-    // The visitor's cluster brings its own network.
+    // The visitor's cluster brings its own network and faults.
     if own.is_some() {
-        comparison.loss_percent = None;
+        (comparison.loss_percent, comparison.failure) = (None, None);
     }
     (comparison.own, comparison.layout) = (own, layout);
     let knobs = comparison.knobs();

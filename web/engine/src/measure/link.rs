@@ -6,7 +6,8 @@ use quorate_sim::Scenario;
 use quorate_sim::measure::Subject;
 
 use super::comparison::{
-    Comparison, LOSS_PERCENTS, MAX_VALUES, NODE_COUNTS, OwnCluster, RUN_COUNTS, Selection, is_plain,
+    Comparison, Failure, LOSS_PERCENTS, MAX_VALUES, NODE_COUNTS, OwnCluster, RUN_COUNTS, Selection,
+    is_plain,
 };
 
 pub(super) fn write(comparison: &Comparison) -> String {
@@ -28,6 +29,7 @@ pub(super) fn write(comparison: &Comparison) -> String {
             "loss",
             comparison.loss_percent.map(|percent| percent.to_string()),
         ),
+        ("failure", comparison.failure.map(|it| it.name().into())),
         ("runs", Some(comparison.runs.to_string())),
         (
             "dot",
@@ -114,6 +116,9 @@ fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
         "nodes" => comparison.layout.nodes = Some(one_of(&NODE_COUNTS, value)?),
         "regions" if value == "1" => comparison.layout.is_one_region = true,
         "loss" => comparison.loss_percent = Some(one_of(&LOSS_PERCENTS, value)?),
+        "failure" if comparison.subject == Subject::Elections => {
+            comparison.failure = Some(Failure::ALL.into_iter().find(|it| it.name() == value)?);
+        }
         "runs" => comparison.runs = one_of(&RUN_COUNTS, value)?,
         "dot" => {
             let (row, seed) = value.split_once('.')?;

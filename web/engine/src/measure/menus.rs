@@ -3,7 +3,9 @@
 use quorate_sim::Scenario;
 use quorate_sim::measure::Knob;
 
-use super::comparison::{Comparison, LOSS, LOSS_PERCENTS, Layout, NODE_COUNTS, RUN_COUNTS, VOTERS};
+use super::comparison::{
+    Comparison, FAILURE, Failure, LOSS, LOSS_PERCENTS, Layout, NODE_COUNTS, RUN_COUNTS, VOTERS,
+};
 use crate::format;
 use crate::protocol::measure::{Menu, MenuKind};
 
@@ -25,6 +27,8 @@ pub(super) enum Choice {
     File,
     /// The percentage of messages to lose. With `None`, the scenario's loss stays unchanged.
     Loss(Option<u32>),
+    /// With `None`, the leader fails as the scenario says.
+    Failure(Option<Failure>),
     Runs(u64),
 }
 
@@ -65,7 +69,23 @@ pub(super) fn dropdowns(comparison: &Comparison) -> Vec<Dropdown> {
     if comparison.knob.path != LOSS {
         dropdowns.push(losses(comparison));
     }
+    if comparison.knob.path != FAILURE {
+        dropdowns.extend(failures(comparison));
+    }
     dropdowns
+}
+
+/// The ways in which the leader can fail, if the question is about that.
+fn failures(comparison: &Comparison) -> Option<Dropdown> {
+    let (_, base) = *comparison.base_failures().first()?;
+    let choice = |failure| Choice::Failure((failure != base).then_some(failure));
+    let label = |failure| match failure {
+        Failure::Crash => "The leader crashes silently",
+        Failure::Kill => "The leader’s process is killed",
+    };
+    let options = Failure::ALL.map(|failure| (choice(failure), label(failure).to_owned()));
+    let current = choice(comparison.failure.unwrap_or(base));
+    Some(Dropdown::new(MenuKind::Failure, options.into(), current))
 }
 
 fn clusters(comparison: &Comparison) -> Dropdown {

@@ -370,3 +370,24 @@ fn watch_opens_the_run_that_the_dot_measured() {
         }
     }
 }
+
+#[test]
+fn the_leader_can_be_killed_in_the_built_in_cluster_and_in_your_own() {
+    let mut own = Scenario::quiet("Own", 3);
+    let heal = quorate_sim::TimedAction::new(Micros::from_secs(1), quorate_sim::Action::Heal);
+    own.actions.push(heal);
+    let own = format!("elections&scenario={}&view=chart", own.to_fragment());
+    for (link, index) in [(TWO_TIMEOUTS, 0), (&own, 1)] {
+        let mut page = Page::open(link);
+        let menu = MenuKind::Failure;
+        page.ask(Request::Edit(Edit::Choose { menu, option: 1 }));
+        let page = Page::open(&page.view.link);
+        let job = page.jobs[0].as_ref().unwrap();
+        let actions = Scenario::parse(&job.scenario).unwrap().actions;
+        assert_eq!(actions[index].action.to_string(), "the leader is killed");
+        let change = format!("--set /actions/{index}/do=kill");
+        assert!(page.view.command.contains(&change), "{}", page.view.command);
+    }
+    let menus = Page::open("merges").view.menus;
+    assert!(menus.iter().all(|menu| menu.kind != MenuKind::Failure));
+}

@@ -2,7 +2,7 @@
 
 use quorate_sim::measure::{Row, Run, Subject, best_row};
 
-use super::comparison::{Comparison, LOSS, VOTERS};
+use super::comparison::{Comparison, FAILURE, Failure, LOSS, VOTERS};
 use crate::format::{self, sentence};
 
 /// What all runs of a comparison show.
@@ -197,6 +197,7 @@ fn condition(comparison: &Comparison, row: usize) -> String {
     match comparison.knob.path {
         VOTERS => format!("{label} node{plural}"),
         LOSS => format!("{label} of messages lost"),
+        FAILURE => format!("a {}", label.to_ascii_lowercase()),
         "/raft/election_timeout" => format!("a timeout of {label}"),
         "/raft/pre_vote" if comparison.values[row] == "true" => "pre-vote".into(),
         "/raft/pre_vote" => "no pre-vote".into(),
@@ -272,6 +273,12 @@ pub(super) fn edge(beyond: usize, never: usize) -> String {
 /// Says what happens in each run, and whether the invariants held.
 pub(super) fn note(comparison: &Comparison, rows: &[Row], is_complete: bool) -> String {
     let fault = match comparison.own {
+        None if comparison.knob.path == FAILURE => {
+            "In each run, the leader fails once. Only a killed process closes its connections."
+        }
+        None if comparison.failure == Some(Failure::Kill) => {
+            "In each run, the leader is killed once, and its connections close."
+        }
         None => comparison.subject.fault(),
         Some(_) => "Each run plays your scenario, and adds the question's fault if it is missing.",
     };

@@ -16,7 +16,7 @@ pub struct BallotView {
     pub rows: Vec<VoteRow>,
     /// The votes that have reached the candidate.
     pub meter: Meter,
-    /// What a reader needs to know about the membership, if anything.
+    /// What a reader needs to know about an early start or the membership, if anything.
     pub note: String,
     /// The answers that the ring draws, also those to the other candidates of the term.
     pub arrows: Vec<Arrow>,

@@ -97,6 +97,8 @@ pub enum MenuKind {
     Loss,
     /// The number of seeds for each value.
     Runs,
+    /// The way in which the leader fails.
+    Failure,
 }
 
 /// A form in which the visitor takes the comparison along.
@@ -315,6 +317,7 @@ wire_enum!(MenuKind {
     1 Cluster,
     2 Loss,
     3 Runs,
+    4 Failure,
 });
 wire_enum!(Export {
     0 Csv,

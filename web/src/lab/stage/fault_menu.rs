@@ -43,10 +43,11 @@ pub(super) fn node_choices(view: &NodeView) -> Vec<Choice> {
         lying_permille: Some(1_000),
         ..disk
     };
+    let kill = ("Kill the process", Action::Kill { node });
     let process = match view.process {
-        ProcessState::Paused => vec![("Resume", Action::Resume { node })],
+        ProcessState::Paused => vec![("Resume", Action::Resume { node }), kill],
         ProcessState::Crashed => vec![("Restart with empty disks", Action::RestartEmpty { node })],
-        _ => vec![("Pause", Action::Pause { node })],
+        _ => vec![("Pause", Action::Pause { node }), kill],
     };
     let machine = [
         ("Disk: slow", Action::Disk(slow)),

@@ -1,4 +1,4 @@
-//! The toolbar buttons that inject faults: Partition, Crash and Link.
+//! The toolbar buttons that inject faults: Partition, Crash, Kill and Link.
 //!
 //! They act on the selected node. If nothing is selected, they act on the leader, because that is the fault that a
 //! visitor wants to see first. Each button's tooltip names its target.
@@ -80,6 +80,7 @@ pub(super) fn Tools() -> impl IntoView {
         <div class="faults" role="group" aria-label="Faults" data-part="faults">
             <PartitionTool state target />
             <CrashTool state target last_crashed />
+            <KillTool state target last_crashed />
             <LinkTool state target />
         </div>
     }
@@ -135,7 +136,13 @@ fn CrashTool(
 ) -> impl IntoView {
     let is_down = Memo::new(move |_| target.get().is_some_and(|target| target.is_down));
     let label = move || if is_down.get() { "Restart" } else { "Crash" };
-    let shortcut = move || if is_down.get() { 'R' } else { 'C' };
+    let tip = move || {
+        if is_down.get() {
+            format!("Restart {} (R)", name(target))
+        } else {
+            format!("Crash {}: its machine goes silent (C)", name(target))
+        }
+    };
     let crash = move || {
         if let Some(Target { node, is_down }) = target.get_untracked() {
             let action = if is_down {
@@ -151,11 +158,41 @@ fn CrashTool(
         <button
             class="btn small"
             type="button"
-            title=move || format!("{} {} ({})", label(), name(target), shortcut())
+            title=tip
             on:click=clicks::single(crash)
         >
             <Icon name=IconName::Bolt />
             {label}
+        </button>
+    }
+}
+
+/// Kills the target's process. [`CrashTool`] then restarts it.
+#[component]
+fn KillTool(
+    state: LabState,
+    target: Memo<Option<Target>>,
+    last_crashed: RwSignal<Option<NodeId>>,
+) -> impl IntoView {
+    let running = move || target.get().filter(|target| !target.is_down);
+    let kill = move || {
+        if let Some(Target { node, .. }) = untrack(running) {
+            last_crashed.set(Some(node));
+            state.act(Action::Kill { node });
+        }
+    };
+    // Only an election shows the difference from a crash. `disabled` would drop the keyboard focus after a click.
+    view! {
+        <button
+            class="btn small"
+            class:advanced=move || state.subject.get() != Subject::Elections || state.is_guided()
+            type="button"
+            aria-disabled=move || running().is_none().then_some("true")
+            title=move || format!("Kill {}: its process ends, and its connections close (K)", name(target))
+            on:click=clicks::single(kill)
+        >
+            <Icon name=IconName::Cross />
+            "Kill"
         </button>
     }
 }

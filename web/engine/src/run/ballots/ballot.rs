@@ -35,6 +35,8 @@ pub(super) enum Trigger {
     Timeout,
     Request,
     Transfer,
+    /// Its connection to this leader closed.
+    Disconnection(NodeId),
 }
 
 /// Why a candidate stopped counting votes.
@@ -49,6 +51,8 @@ pub(super) enum Ending {
     Retried,
     /// The candidate learned of a leader or of a later term.
     Superseded,
+    /// The candidate's connections to so many voters closed that no majority was left.
+    Disconnected,
     /// The candidate crashed or was switched off.
     Stopped,
 }

@@ -5,6 +5,7 @@
 
 mod appends;
 mod ballot;
+mod ignored;
 mod recorder;
 #[cfg(test)]
 mod tests;
@@ -165,7 +166,7 @@ pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
         title: text::title(ballot),
         rows: ballot.votes.iter().map(row).collect(),
         meter: meter(ballot),
-        note: text::note(ballot),
+        note: text::note(ballot, all),
         arrows: drawn.into_iter().flat_map(answer_arrows).collect(),
         earlier: numbers().rfind(|number| *number < ballot.number),
         later: numbers().find(|number| *number > ballot.number),

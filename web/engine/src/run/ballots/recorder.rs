@@ -12,6 +12,7 @@ use quorate_sim::watch::{ElectionWatcher, Obstacle, RaftEvent};
 
 use super::appends::Appends;
 use super::ballot::{Ballot, Choice, Delivery, DeliveryState, Ending, LogEnd, Trigger, Vote};
+use super::ignored::{IgnoredRequests, rival_within_step};
 
 /// How many ballots are kept. Rewinding brings back older ones.
 pub(super) const KEPT: usize = 96;
@@ -28,6 +29,9 @@ pub(in crate::run) struct Recorder {
     nodes: Vec<NodeState>,
     /// Whether the next step answers a vote request, which may restart a timer without starting a campaign.
     is_voting: bool,
+    /// The peer whose close the next step reports, and the time of that step on the node's clock.
+    closing: Option<(NodeId, Micros)>,
+    ignored: IgnoredRequests,
 }
 
 /// The part of a node's state that reveals when a campaign starts or ends.
@@ -67,6 +71,7 @@ impl ElectionWatcher for Recorder {
                 Some(decision) => self.on_request(raft, message, decision),
                 None => self.on_reply(message),
             },
+            RaftEvent::Disconnecting { peer, clock } => self.closing = Some((peer, clock)),
             RaftEvent::Stepped(raft) => self.on_step(now, raft),
             RaftEvent::Stopped(node) => {
                 self.node_state(node).campaign = None;
@@ -89,6 +94,12 @@ impl ElectionWatcher for Recorder {
 
 impl Recorder {
     fn on_sent(&mut self, message: &Message, obstacle: Option<Obstacle>) {
+        if let Some((request, choice)) = self.ignored.take_answered(message)
+            && let Some((ballot, row)) = self.find(&request, |_| false)
+            && ballot.votes[row].verdict().is_none()
+        {
+            ballot.votes[row].choice = Some(choice);
+        }
         if let Some((ballot, row)) =
             self.find(message, |delivery| delivery.state == DeliveryState::Unsent)
         {
@@ -118,6 +129,7 @@ impl Recorder {
     fn on_request(&mut self, raft: &Raft, request: &Message, decision: VoteDecision) {
         let is_vote = matches!(request.body, Body::Vote { .. });
         self.is_voting = is_vote;
+        self.ignored.decided(request, decision);
         let Some((ballot, row)) = self.find(request, |delivery| delivery.copies > 0) else {
             return;
         };
@@ -225,6 +237,7 @@ impl Recorder {
         if before.term != after.term {
             self.drop_undeliverable(node, Interruption::NewTerm(after.term));
         }
+        let closed_peer = self.note_close(now, raft);
         let reason = raft.effects().role.map(|change| change.reason);
         // A node that campaigns again keeps its role, so Raft reports no role change.
         let has_restarted_campaign = match role {
@@ -240,6 +253,7 @@ impl Recorder {
             Some(RoleChangeReason::PreVoteWon | RoleChangeReason::ElectionWon) => Ending::Won,
             Some(RoleChangeReason::ElectionLost) => Ending::Refused,
             Some(RoleChangeReason::Yielded { rival }) => Ending::Yielded(rival),
+            Some(RoleChangeReason::QuorumDisconnected) => Ending::Disconnected,
             _ if is_campaigning => Ending::Retried,
             _ => Ending::Superseded,
         };
@@ -249,17 +263,30 @@ impl Recorder {
             Some(RoleChangeReason::LeadershipOffered) => Trigger::Transfer,
             // An election inherits the trigger of the pre-vote that led to it.
             Some(RoleChangeReason::PreVoteWon) => previous_trigger.unwrap_or(Trigger::Timeout),
-            _ => Trigger::Timeout,
+            _ => closed_peer.map_or(Trigger::Timeout, Trigger::Disconnection),
         };
         if is_campaigning {
             self.open(now, raft, trigger);
         }
     }
 
+    /// If the step of `raft` reported a close, records what only such a step does, and returns the peer.
+    fn note_close(&mut self, now: Micros, raft: &Raft) -> Option<NodeId> {
+        let (peer, clock) = self.closing.take()?;
+        self.ignored.reconsider(raft, clock);
+        if raft.role() == Role::Follower
+            && let Some(rival) = rival_within_step(raft)
+        {
+            self.open(now, raft, Trigger::Disconnection(peer));
+            self.close(raft.id(), now, Ending::Yielded(rival));
+        }
+        Some(peer)
+    }
+
     /// Opens a ballot for a node that has just started to campaign.
     fn open(&mut self, now: Micros, raft: &Raft, trigger: Trigger) {
         let (candidate, log) = (raft.id(), LogEnd::of(raft));
-        let is_pre_vote = raft.role() == Role::PreCandidate;
+        let is_pre_vote = raft.role() != Role::Candidate;
         let membership = raft.counted_membership().clone();
         let vote = |voter| Vote {
             voter,

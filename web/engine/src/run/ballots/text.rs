@@ -81,10 +81,14 @@ fn main_reason(ballot: &Ballot) -> String {
     if ending == Some(Ending::Stopped) {
         return format!("{candidate} went down before it had a majority");
     }
+    if ending == Some(Ending::Disconnected) {
+        return "It gave up, because its connections to too many voters had closed".into();
+    }
+    // The killed leader cannot vote, and the reason for an early start says as much.
     let objections = || {
-        ballot
-            .votes
-            .iter()
+        let votes = ballot.votes.iter();
+        votes
+            .filter(|vote| ballot.trigger != Trigger::Disconnection(vote.voter))
             .filter_map(|vote| Some((vote.voter, objection(vote)?)))
     };
     let main_objection = objections()
@@ -104,8 +108,14 @@ fn main_reason(ballot: &Ballot) -> String {
         (_, Trigger::Timeout) => "Its election timer ran out, so it campaigned",
         (_, Trigger::Request) => "It was told to start an election",
         (_, Trigger::Transfer) => "The previous leader handed over to it",
+        (_, Trigger::Disconnection(leader)) => return early_start(leader),
     }
     .into()
+}
+
+/// Why a candidate did not wait for its election timer.
+fn early_start(leader: NodeId) -> String {
+    format!("It campaigned early, because its connection to the leader, {leader}, closed")
 }
 
 /// Why a candidate lacks a vote.
@@ -312,10 +322,19 @@ fn decision_reason(
     }
 }
 
-/// Explains an unusual membership: a joint configuration, a candidate that is being removed, or learners.
-pub(super) fn note(ballot: &Ballot) -> String {
+/// Explains an early start that the headline leaves out, and an unusual membership: a joint configuration, a candidate
+/// that is being removed, or learners.
+pub(super) fn note(ballot: &Ballot, all: &[Arc<Ballot>]) -> String {
     let membership = &ballot.membership;
     let mut sentences = Vec::new();
+    if let Trigger::Disconnection(leader) = ballot.trigger
+        && !headline(ballot, all).contains(&early_start(leader))
+    {
+        let candidate = ballot.candidate;
+        sentences.push(format!(
+            "{candidate} campaigned early, because its connection to {leader} closed."
+        ));
+    }
     let only_in = |half: &[NodeId], other: &[NodeId]| -> Vec<_> {
         half.iter()
             .copied()

@@ -123,12 +123,12 @@ impl Sighting {
     }
 }
 
-/// Whether a notice reports that a node was crashed.
+/// Whether a notice reports that a node was crashed or killed.
 pub(super) fn is_crash(kind: &NoticeKind) -> bool {
     matches!(
         kind,
         NoticeKind::Acted {
-            action: Action::Crash { .. }
+            action: Action::Crash { .. } | Action::Kill { .. }
         }
     )
 }

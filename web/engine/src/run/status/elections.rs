@@ -1,7 +1,7 @@
 //! The headline of the subject Elections: the latest ballot or fault, or why the cluster makes no progress.
 
 use quorate_base::{Micros, NodeId};
-use quorate_sim::{Lab, Mark, MarkKind, OutageCause, ProcessState, Snapshot};
+use quorate_sim::{Action, Lab, Mark, MarkKind, OutageCause, ProcessState, Snapshot};
 
 use super::{describe_fault, fault_since, logs, nodes_are};
 use crate::format;
@@ -30,7 +30,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
             return format!(
                 "{}.\n{}",
                 format::sentence(&describe_fault(lab, mark)),
-                leadership(snapshot)
+                leadership(lab, snapshot)
             );
         }
     }
@@ -59,13 +59,18 @@ fn write_headline(
 }
 
 /// Says who leads after a fault.
-fn leadership(snapshot: &Snapshot) -> String {
+fn leadership(lab: &Lab, snapshot: &Snapshot) -> String {
+    let is_kill = matches!(
+        lab.world().past_actions().last(),
+        Some((_, Action::Kill { .. }))
+    );
     let leader = snapshot
         .nodes
         .iter()
         .find(|node| Some(node.id) == snapshot.leader);
     match leader.and_then(|node| Some((node.id, node.raft.as_ref()?.term))) {
         Some((leader, term)) => format!("{leader} still leads term {term}."),
+        None if is_kill => "Its connections close, and no node leads.".into(),
         None => "No node leads, so the election timers run down.".into(),
     }
 }
@@ -150,6 +155,20 @@ mod tests {
         lab.advance(Micros::from_secs(4), u64::MAX);
         let leader = lab.world().leader().unwrap();
         assert!(said(&lab).starts_with(&format!("{leader} wins term")));
+    }
+
+    #[test]
+    fn the_election_after_a_kill_says_why_it_started_early() {
+        let mut lab = lab_at(2_000);
+        let node = lab.world().leader().unwrap();
+        lab.act(Action::Kill { node }).unwrap();
+        let killed = format!("{node} is killed.\nIts connections close, and no node leads.");
+        assert_eq!(said(&lab), killed);
+        lab.advance(Micros::from_millis(2_200), u64::MAX);
+        let (leader, said) = (lab.world().leader().unwrap(), said(&lab));
+        let why = format!("early, because its connection to the leader, {node}, closed.");
+        assert!(said.starts_with(&format!("{leader} wins term 2")), "{said}");
+        assert!(said.ends_with(&why), "{said}");
     }
 
     #[test]

@@ -5,7 +5,7 @@ mod audit;
 use std::collections::BTreeSet;
 
 use quorate_raft::Membership;
-use quorate_sim::{Action, Scenario, fuzz, presets};
+use quorate_sim::{Action, Scenario, Target, TimedAction, fuzz, presets};
 
 use super::*;
 
@@ -54,6 +54,24 @@ const REASONS: [&str; 25] = [
     "yields to",
     "hold pre-votes",
 ];
+
+#[test]
+fn the_ballots_after_a_kill_agree_with_the_messages_and_explain_the_early_start() {
+    let mut sentences = BTreeSet::new();
+    for seed in 0..40 {
+        let mut scenario = Scenario::quiet("", [3, 5, 7, 5][seed % 4]);
+        scenario.seed = seed as u64;
+        // Some requests then arrive before the close.
+        scenario.network.latency_min = Micros::from_millis(1);
+        scenario.network.latency_max = Micros::from_millis(30);
+        let (at, node) = (Micros::from_secs(2), Target::Leader);
+        let action = Action::Kill { node };
+        scenario.actions.push(TimedAction { at, action });
+        sentences.extend(audit::run(scenario, Micros::from_secs(3)));
+    }
+    let is_early_win = |it: &String| it.contains("wins term 2") && it.contains("campaigned early");
+    assert!(sentences.iter().any(is_early_win));
+}
 
 #[test]
 fn the_preset_shows_a_split_vote_and_then_a_refusal() {
@@ -155,7 +173,7 @@ fn a_joint_configuration_needs_both_majorities() {
     };
     let old = Membership::of_voters((1..=5).map(NodeId)).unwrap();
     ballot.membership = old.changed(&change).unwrap();
-    let note = text::note(&ballot);
+    let note = text::note(&ballot, &[]);
     assert_eq!(
         note,
         "It takes 3 of 5 old and 2 of 3 new voters. Only among the old voters: n1 and n2. 1 learner has no vote."
