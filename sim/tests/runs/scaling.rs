@@ -170,6 +170,13 @@ fn is_leaving(world: &World) -> bool {
     decisions.any(|it| matches!(it.outcome, DecisionOutcome::Leaving(_)))
 }
 
+fn raise_the_load(world: &mut World) {
+    let load = Action::SetLoad {
+        requests_per_second: 900,
+    };
+    world.act(load).unwrap();
+}
+
 fn isolate_a_follower(world: &mut World) {
     let node = NodeId(world.leader().unwrap().0 % 5 + 1);
     world.act(Action::Isolate { node }).unwrap();
@@ -180,11 +187,7 @@ fn a_replica_that_leaves_at_any_moment_of_a_scale_in_blocks_no_scale_out() {
     for mut world in moments_of_a_scale_in() {
         let moment = world.now();
         isolate_a_follower(&mut world);
-        let requests_per_second = 900;
-        let load = Action::SetLoad {
-            requests_per_second,
-        };
-        world.act(load).unwrap();
+        raise_the_load(&mut world);
         run_until(&mut world, moment + Micros::from_secs(25));
         assert!(!is_leaving(&world), "{moment}");
         assert_eq!(world.running(), 8, "{moment}");
@@ -212,22 +215,42 @@ fn without_fencing_a_drained_worker_is_stopped_although_a_replica_has_left() {
     }
 }
 
+/// Runs a scenario until `is_time`, cuts off a follower, raises the load, and runs for another 40 s.
+fn burst_with_a_follower_away(scenario: Scenario, is_time: fn(&World) -> bool) -> World {
+    let mut world = World::new(scenario, None, Recording::Off).unwrap();
+    while !is_time(&world) {
+        assert!(world.step());
+    }
+    isolate_a_follower(&mut world);
+    raise_the_load(&mut world);
+    let end = world.now() + Micros::from_secs(40);
+    run_until(&mut world, end);
+    world
+}
+
+#[cfg(feature = "mutants")]
+#[test]
+fn a_scale_in_that_holds_up_a_scale_out_violates_an_invariant() {
+    let mut scenario = slow_cluster();
+    scenario.sets.fence_after = Micros::from_secs(3_600);
+    let mut without_fencing = slow_cluster();
+    without_fencing.sets.fence_after = Micros::ZERO;
+    let is_draining: fn(&World) -> bool = |world| world.scalings().draining > 0;
+    for (mut scenario, is_time) in [(without_fencing, is_draining), (scenario, is_leaving)] {
+        let bug = quorate::autoscale::Bug::ScaleOutWaitsForDrain;
+        scenario.autoscale = scenario.autoscale.with_bug(bug);
+        let rows = burst_with_a_follower_away(scenario, is_time).invariants();
+        let broken = rows.iter().filter(|row| row.witness.is_some());
+        assert!(broken.map(|row| row.name).eq(["Scaling resumes"]));
+    }
+}
+
 #[test]
 fn with_slow_fencing_a_scale_out_overtakes_a_worker_that_cannot_leave() {
     let mut scenario = slow_cluster();
     scenario.sets.fence_after = Micros::from_secs(3_600);
-    let mut world = World::new(scenario, None, Recording::Off).unwrap();
-    while world.scalings().stopped == 0 || !is_leaving(&world) {
-        assert!(world.step());
-    }
-    let (moment, booted) = (world.now(), world.scalings().out);
-    isolate_a_follower(&mut world);
-    let requests_per_second = 900;
-    let load = Action::SetLoad {
-        requests_per_second,
-    };
-    world.act(load).unwrap();
-    run_until(&mut world, moment + Micros::from_secs(40));
-    assert!(is_leaving(&world) && world.scalings().out > booted);
+    let is_time = |world: &World| world.scalings().stopped == 1 && is_leaving(world);
+    let world = burst_with_a_follower_away(scenario, is_time);
+    assert!(is_leaving(&world) && world.scalings().out == 4);
     assert!(!world.is_violated(), "{:?}", world.verdict());
 }
