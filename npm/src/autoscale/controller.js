@@ -11,6 +11,9 @@ import { module } from "./policies.js";
 /** @typedef {import("./controller-types.js").Step} Step */
 /** @typedef {Parameters<NonNullable<ControllerOptions["onError"]>>[1]} Source */
 
+/** In microseconds. If the clock has just been set back, the next deadline is wrong until the kernel's next step. */
+const LONGEST_SLEEP = 60_000_000;
+
 /**
  * A control loop that observes a fleet, evaluates a policy and resizes the fleet. It runs one order at a time, drains
  * nodes before it removes them, and backs off after a failure.
@@ -151,7 +154,7 @@ export class Controller {
     this.#cancelTimer?.();
     // During an observation the next deadline is in the past. The observation's result sets the timer again.
     if (this.#phase !== "running" || this.#observing) return;
-    const delay = Math.max(0, this.#core.nextDeadline() - this.#clock.now());
+    const delay = Math.min(Math.max(0, this.#core.nextDeadline() - this.#clock.now()), LONGEST_SLEEP);
     this.#cancelTimer = this.#clock.setTimer(() => this.#submit((now) => this.#wake(now)), delay);
   }
 

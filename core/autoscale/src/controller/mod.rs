@@ -76,7 +76,7 @@ use self::order::{OpenOrder, Phase};
 use self::state::Settling;
 use super::history::History;
 use super::{
-    Action, Bug, Decision, Executed, Fleet, NodeState, Observation, Policy, State, decide,
+    Action, Bug, Decision, Executed, Fleet, NodeState, Observation, Policy, State, clock, decide,
 };
 use crate::{Micros, NodeId};
 
@@ -179,7 +179,8 @@ impl Controller {
 
     /// Processes one input at time `now` and returns the resulting effects, which are valid until the next step.
     ///
-    /// If the clock goes backwards, the controller keeps using the latest time it has seen.
+    /// If the clock goes back by more than a minute, every wait continues from the new time, and an evaluation is due.
+    /// After a smaller step, the controller keeps using the latest time it has seen.
     ///
     /// # Errors
     ///
@@ -187,9 +188,8 @@ impl Controller {
     /// already led a later term. A rejected input changes nothing.
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&Effects, ControllerError> {
         self.check_input(&input)?;
-        let now = now.max(self.state.clock);
+        let now = self.state.follow_clock(now);
         self.effects.clear();
-        self.state.clock = now;
         match input {
             Input::Lead { term } => self.lead(now, term),
             Input::Deposed { term } => self.depose(term),
@@ -219,7 +219,9 @@ impl Controller {
 
     /// Returns `true` if this controller is the leader and an evaluation is due at `now`.
     pub fn observation_due(&self, now: Micros) -> bool {
-        self.leader_term.is_some() && now.max(self.state.clock) >= self.next_evaluation()
+        let clock = self.state.clock;
+        self.leader_term.is_some()
+            && (clock::step_back(clock, now).is_some() || now.max(clock) >= self.next_evaluation())
     }
 
     /// Returns the term in which this controller is the leader, or `None` if it is not the leader.
@@ -266,9 +268,13 @@ impl Controller {
     }
 
     fn next_evaluation(&self) -> Micros {
-        self.policy
-            .next_evaluation(&self.state.autoscaler)
-            .max(self.state.skip_until)
+        let (state, now) = (&self.state.autoscaler, self.state.clock);
+        // The autoscaler's own times follow a step of the clock at its next evaluation, which cannot wait for them.
+        let due = match state.last_evaluation() {
+            Some(last) if clock::step_back(last, now).is_some() => now,
+            _ => self.policy.next_evaluation(state),
+        };
+        due.max(self.state.skip_until)
     }
 
     /// Becomes the leader of `term`. An open order of the same term is repeated, as after a restart. An open order of
@@ -553,6 +559,8 @@ impl Controller {
             to: order.to,
             at: now,
         };
+        // Otherwise the next evaluation would move this change back too, and shorten its cooldown.
+        self.state.autoscaler.follow_clock(&self.policy, now);
         self.state.autoscaler.executed(&self.policy, change);
     }
 }

@@ -11,7 +11,7 @@ use super::backoff::Backoff;
 use super::cancellation::Cancellation;
 use super::order::{OpenOrder, Phase};
 use crate::Micros;
-use crate::{Action, State};
+use crate::{Action, State, clock};
 
 /// The persistent state of a [`Controller`](super::Controller): its term, open order, backoff and autoscaler state.
 ///
@@ -82,6 +82,27 @@ impl ControllerState {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Advances the clock to `now`, and returns the time of this step. If the clock was set back, the controller's
+    /// deadlines move with it. Otherwise each would last until the clock had caught up.
+    pub(super) fn follow_clock(&mut self, now: Micros) -> Micros {
+        if let Some(step) = clock::step_back(self.clock, now) {
+            let order = self.open.as_mut().map(|order| match &mut order.phase {
+                Phase::Draining { until, .. } => until,
+                Phase::Asked { again_at, .. } => again_at,
+            });
+            let settling = self.settling.as_mut().map(|settling| &mut settling.until);
+            let others = [
+                &mut self.clock,
+                &mut self.skip_until,
+                &mut self.scale_out.until,
+                &mut self.scale_in.until,
+            ];
+            clock::set_back(others.into_iter().chain(order).chain(settling), step);
+        }
+        self.clock = self.clock.max(now);
+        self.clock
     }
 
     /// Returns the backoff for orders in the direction of `action`.

@@ -234,6 +234,23 @@ test("`stop` returns draining nodes to service, and does not wait for an observa
   assert.deepEqual([log(), errors, fleet.nodes.get(4)], [["drain 1 at 0", "cancelDrain 1 at 20"], [], "ready"]);
 });
 
+test("it goes on scaling after the clock is set back while the state is stored", async () => {
+  const clock = new ManualClock(86_400 * SECOND);
+  const [now, world] = [clock.now.bind(clock), { isSetBack: false }];
+  const stepped = { now: () => now() - (world.isSetBack ? 80_000 * SECOND : 0), setTimer: clock.setTimer.bind(clock) };
+  const sizes = [];
+  const controller = new Controller("threshold", {
+    provider: { observe: () => ({ nodes: [{ count: 4, cpu: world.isSetBack ? 900 : 500 }] }) },
+    executor: { scaleTo: ({ to }) => void sizes.push(to) },
+    persist: (state) => void (world.isSetBack ||= JSON.parse(state).autoscaler.last_evaluation_micros !== null),
+    clock: stepped,
+  });
+  controller.start();
+  await clock.advance(61 * SECOND);
+  controller.abort();
+  assert.deepEqual(sizes, [6]);
+});
+
 test("it runs on the system clock, and can be stopped from a listener", async () => {
   let evaluations = 0;
   const policy = { strategy: { kind: "threshold" }, evaluation_interval_micros: SECOND };

@@ -80,10 +80,10 @@ fn only_what_was_carried_out_begins_a_cooldown() {
 }
 
 #[test]
-fn a_clock_that_goes_back_stands_still() {
+fn a_clock_that_goes_back_a_little_stands_still() {
     let mut bench = Bench::new();
     bench.see(100, 4, MIDDLE);
-    assert!(bench.see(20, 4, LOW).is_empty());
+    assert!(bench.see(40, 4, LOW).is_empty());
     assert!(bench.see(114, 4, LOW).is_empty());
     assert_eq!(bench.see(115, 4, LOW)[0], "drain 1.1 n4");
 }

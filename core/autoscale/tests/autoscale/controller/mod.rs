@@ -1,5 +1,6 @@
 //! The controller: single flight, terms, drains, failures, restarts, and its laws on random inputs.
 pub(crate) mod bench;
+mod clock;
 mod drain;
 mod driver;
 mod failure;
