@@ -53,9 +53,25 @@ impl IgnoredRequests {
             Verdict::Refused if decision.verdict() == Some(Verdict::Refused) => decision,
             Verdict::Refused => return None,
         };
+        let (Body::PreVote {
+            last_index,
+            last_term,
+        }
+        | Body::Vote {
+            last_index,
+            last_term,
+            ..
+        }) = request.body
+        else {
+            return None;
+        };
         let choice = Choice {
             decision,
             log,
+            requested_with: LogEnd {
+                index: last_index,
+                term: last_term,
+            },
             reply_term: reply.term,
         };
         Some((request, choice))

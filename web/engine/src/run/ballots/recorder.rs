@@ -133,6 +133,7 @@ impl Recorder {
         let Some((ballot, row)) = self.find(request, |delivery| delivery.copies > 0) else {
             return;
         };
+        let requested_with = ballot.log;
         let vote = &mut ballot.votes[row];
         vote.request.copies = vote.request.copies.saturating_sub(1);
         vote.request.state = DeliveryState::Arrived;
@@ -153,6 +154,7 @@ impl Recorder {
             vote.choice = Some(Choice {
                 decision,
                 log: LogEnd::of(raft),
+                requested_with,
                 reply_term,
             });
         }
@@ -294,6 +296,7 @@ impl Recorder {
             choice: (voter == candidate).then_some(Choice {
                 decision: VoteDecision::Granted,
                 log,
+                requested_with: log,
                 reply_term: raft.term(),
             }),
             reply: Delivery::default(),

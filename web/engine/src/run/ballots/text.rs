@@ -283,6 +283,9 @@ fn decision_reason(
     let LogEnd { term, index } = choice.log;
     let is_longer = index > ballot.log.index;
     match choice.decision {
+        VoteDecision::Granted | VoteDecision::NewerLog if choice.requested_with != ballot.log => {
+            format!("It answered an earlier request, when {candidate} had another log.")
+        }
         VoteDecision::Granted => match choice.log.position().cmp(&ballot.log.position()) {
             Ordering::Equal => format!("Its log matches {candidate}’s."),
             Ordering::Less if is_longer => {

@@ -133,9 +133,27 @@ impl Spy {
                 .iter()
                 .any(|it| (it.role, it.term) == (role, term))
         };
+        // A reply may answer an earlier round, so the voter must have received a request with this log.
+        let requested = choice.requested_with.position();
+        let has_log = |message: &Message| match message.body {
+            Body::PreVote {
+                last_index,
+                last_term,
+            }
+            | Body::Vote {
+                last_index,
+                last_term,
+                ..
+            } => {
+                (message.from, message.to, (last_term, last_index))
+                    == (ballot.candidate, voter, requested)
+            }
+            _ => false,
+        };
+        assert!(self.delivered.iter().any(has_log), "{voter}: {ballot:#?}");
         let is_founded = match choice.decision {
-            VoteDecision::Granted => choice.log.position() <= ballot.log.position(),
-            VoteDecision::NewerLog => choice.log.position() > ballot.log.position(),
+            VoteDecision::Granted => choice.log.position() <= requested,
+            VoteDecision::NewerLog => choice.log.position() > requested,
             VoteDecision::HigherTerm { term } => {
                 term > ballot.request_term()
                     && history.roles(voter).iter().any(|it| it.term == term)
