@@ -215,16 +215,20 @@ fn scaling_resumes_after_a_leader_crashes_during_a_scale_in() {
 }
 
 #[test]
-fn a_drain_that_waits_for_an_absent_node_names_it() {
-    let mut visit = Visit::at(79_000);
-    visit.press("Lower the load");
-    visit.wait(seconds(4));
-    visit.press("Cut off n3");
-    visit.wait(seconds(30));
+fn a_drain_waits_for_an_absent_node_only_if_that_has_not_confirmed() {
+    let said_after_cut = |millis| {
+        let mut visit = Visit::at(79_000);
+        visit.press("Lower the load");
+        visit.wait(Micros::from_millis(millis));
+        visit.press("Cut off n3");
+        visit.wait(seconds(30));
+        visit.said()
+    };
     assert_eq!(
-        visit.said(),
+        said_after_cut(2_700),
         "n8 drains. / It stops once every node has confirmed its edits, and n3 is away."
     );
+    assert!(said_after_cut(4_000).starts_with("n8 has stopped."));
 }
 
 #[test]

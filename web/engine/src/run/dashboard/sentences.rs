@@ -359,7 +359,11 @@ fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
 
 fn draining(facts: &Facts, node: &Node) -> Option<Sentence> {
     let away = facts.ids(Node::is_away);
-    let detail = if away.is_empty() {
+    let outcome = facts.order.as_ref().map(|order| &order.outcome);
+    // Every node has confirmed the edits of a worker that is leaving, so it waits for none that is away.
+    let is_leaving =
+        matches!(outcome, Some(DecisionOutcome::Leaving(nodes)) if nodes.contains(&node.id));
+    let detail = if away.is_empty() || is_leaving {
         "It stops once the other nodes have all of its edits.".into()
     } else {
         format!(
