@@ -121,14 +121,14 @@ fn an_expected_loss_is_named_with_its_reason() {
 #[test]
 fn a_run_without_a_leader_says_so_and_why() {
     let mut scenario = quorate_sim::Scenario::quiet("Far apart", 3);
-    scenario.network.latency_min = quorate::Micros::from_millis(200);
-    scenario.network.latency_max = quorate::Micros::from_millis(300);
+    scenario.network.latency_min = quorate::Micros::from_millis(1_300);
+    scenario.network.latency_max = quorate::Micros::from_millis(1_400);
     let path = file("far-apart.json", &scenario.to_json());
     let ran = quorate(&["run", &path]);
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
     let second = ran.stdout.lines().nth(1).unwrap();
     let words = "warning    there was no leader and nothing was committed for 120.0 s, while clients waited: \
-                 a round trip takes 400 to 600 ms, and `election_timeout` is 300 ms";
+                 a round trip takes 2600 to 2800 ms, and `election_timeout` is 300 ms";
     assert_eq!(second, words);
     let outage = &json(&["run", &path, "--json"])["outage"];
     assert_eq!(outage["cause"], "slow_elections");

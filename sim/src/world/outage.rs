@@ -44,7 +44,7 @@ pub enum OutageCause {
         round_trip: (Micros, Micros),
         /// The shortest and the longest sync of a disk. An election waits for two.
         sync: (Micros, Micros),
-        /// The minimum election timeout. An election must finish within a random time between this and twice this.
+        /// The minimum election timeout. Even after failed attempts, an election must finish within eight times this.
         election_timeout: Micros,
     },
     /// Most messages are lost.

@@ -8,22 +8,23 @@ use crate::cluster::{at, run};
 /// What keeps a cluster from working, the name of the reason, and what must stand in its words.
 type Case = (fn(&mut Scenario), &'static str, &'static str);
 
+/// A candidate whose votes time out waits for up to eight election timeouts, so the slow clusters are slower than that.
 const CASES: [Case; 9] = [
     (
         |scenario| {
-            scenario.network.latency_min = Micros::from_millis(200);
-            scenario.network.latency_max = Micros::from_millis(300);
+            scenario.network.latency_min = Micros::from_millis(1_300);
+            scenario.network.latency_max = Micros::from_millis(1_400);
         },
         "slow_elections",
-        "a round trip takes 400 to 600 ms, and `election_timeout` is 300 ms",
+        "a round trip takes 2600 to 2800 ms, and `election_timeout` is 300 ms",
     ),
     (
         |scenario| {
-            scenario.disk.sync_min = Micros::from_millis(500);
-            scenario.disk.sync_max = Micros::from_millis(900);
+            scenario.disk.sync_min = Micros::from_millis(2_500);
+            scenario.disk.sync_max = Micros::from_millis(2_900);
         },
         "slow_elections",
-        "a disk sync takes 500 to 900 ms",
+        "a disk sync takes 2500 to 2900 ms",
     ),
     (
         |scenario| {
@@ -71,15 +72,15 @@ const CASES: [Case; 9] = [
             // The nearest majority is far away, whatever the third voter is like.
             for (from, to) in [(1, 2), (2, 1), (1, 3), (3, 1), (2, 3), (3, 2)] {
                 let change = LinkChange {
-                    latency_min: Some(Micros::from_millis(700)),
-                    latency_max: Some(Micros::from_secs(1)),
+                    latency_min: Some(Micros::from_millis(1_250)),
+                    latency_max: Some(Micros::from_millis(1_450)),
                     ..LinkChange::between(NodeId(from), NodeId(to))
                 };
                 scenario.actions.push(at(0, Action::Link(change)));
             }
         },
         "slow_elections",
-        "a round trip takes 1400 to 2000 ms",
+        "a round trip takes 2500 to 2900 ms",
     ),
 ];
 
@@ -90,7 +91,7 @@ fn a_cluster_that_never_works_says_why() {
         spoil(&mut scenario);
         let world = run(scenario);
         assert_eq!(world.verdict(), Verdict::Clean, "{name}: it breaks nothing");
-        let outage = world.outage().unwrap();
+        let outage = world.outage().expect(words);
         let cause = outage.cause.as_ref().map(OutageCause::name);
         assert_eq!(cause, Some(name), "{outage}");
         assert!(outage.to_string().contains(words), "{outage}");
