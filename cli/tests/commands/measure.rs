@@ -106,7 +106,7 @@ fn a_question_that_cannot_be_answered_is_refused() {
         ),
         (
             "failover --seeds 2 --until 5s",
-            "needs a crash of the leader",
+            "needs a crash or a kill of the leader",
         ),
         ("five-nodes --limit p99=2s", "add --measure"),
     ];

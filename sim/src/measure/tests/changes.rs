@@ -60,7 +60,7 @@ fn a_bad_change_says_what_is_wrong() {
             "/raft/election_timeout=10s",
             "set /actions/0/at to a later time",
         ),
-        ("/until=5s", "needs a crash of the leader"),
+        ("/until=5s", "needs a crash or a kill of the leader"),
         (
             "/regions/1/delay_to={}",
             "regions[2].delay_to: add the delay to `west`",

@@ -18,13 +18,32 @@ fn watched(scenario: Scenario) -> Lab {
 #[test]
 fn every_ballot_agrees_with_the_messages_and_every_reason_occurs() {
     let mut sentences = BTreeSet::new();
-    // In seed 140, a voter already knows the winner.
-    for seed in (0..40).chain([140]) {
-        sentences.extend(audit::run(fuzz::swarm(seed), Micros::from_secs(15)));
+    let scenarios = (0..40).map(fuzz::swarm).chain([late_request()]);
+    for scenario in scenarios {
+        sentences.extend(audit::run(scenario, Micros::from_secs(15)));
     }
-    for reason in REASONS {
-        assert!(sentences.iter().any(|it| it.contains(reason)), "{reason}");
-    }
+    let is_missing = |reason: &&str| !sentences.iter().any(|it| it.contains(reason));
+    let missing: Vec<_> = REASONS.into_iter().filter(is_missing).collect();
+    assert!(missing.is_empty(), "{missing:?}");
+}
+
+/// n5 misses the request of n1, and learns that n1 has won before the request of n2 arrives. Few seeds do that.
+fn late_request() -> Scenario {
+    Scenario::parse(
+        r#"{"version": 6, "name": "A late request", "seed": 1, "until": 15000000, "voters": 5,
+        "raft": {"election_timeout": 2000000, "heartbeat_interval": 100000, "pre_vote": false, "check_quorum": false},
+        "network": {"latency_min": 10000, "latency_max": 10000},
+        "load": {"kind": "constant", "requests_per_second": 100},
+        "autoscale": {"strategy": {"kind": "threshold"}, "guards": {"bounds": {"min_nodes": 5, "max_nodes": 5}}},
+        "actions": [
+        {"at": 0, "do": "link", "from": 2, "to": 5, "latency_min": 900000, "latency_max": 900000},
+        {"at": 0, "do": "cut", "a": 1, "b": 5},
+        {"at": 0, "do": "cut_one_way", "from": [2], "to": [3, 4]},
+        {"at": 100000, "do": "campaign", "node": 1},
+        {"at": 100000, "do": "campaign", "node": 2},
+        {"at": 300000, "do": "mend", "a": 1, "b": 5}]}"#,
+    )
+    .unwrap()
 }
 
 const REASONS: [&str; 25] = [
