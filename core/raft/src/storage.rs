@@ -279,7 +279,7 @@ impl Raft {
         let was_writing_vote = self.is_writing_vote();
         self.storage.persisted(io, &mut self.effects.send);
         if was_writing_vote && !self.is_writing_vote() {
-            self.vote_written();
+            self.restart_election_timers();
         }
         if was_installing && !self.storage.is_installing() {
             self.snapshot_installed();

@@ -57,8 +57,7 @@ impl Raft {
     /// Starts the next campaign, unless this node's disk is what holds up the current election.
     pub(super) fn election_timer_expired(&mut self) {
         if self.is_writing_vote() {
-            self.election_timer.started = self.now;
-            return;
+            return self.restart_election_timers();
         }
         // A quorum has just granted this candidate's pre-vote, so the voters are reachable. Without pre-vote, the usual
         // causes are a partition or a split vote, and a longer wait would not help.
@@ -73,8 +72,10 @@ impl Raft {
         !self.storage.is_ballot_durable() && self.vote.is_some() && self.leader.is_none()
     }
 
-    /// Restarts the timers of an election, because this node's request or reply leaves only now.
-    pub(super) fn vote_written(&mut self) {
+    /// Restarts the timers of an election, because this node's request or reply has not left before now.
+    ///
+    /// The repeats count from the start of the election timer. Restarting that alone would make an old repeat due.
+    pub(super) fn restart_election_timers(&mut self) {
         self.election_timer.started = self.now;
         if let Some(campaign) = self.role_state.campaign_mut() {
             campaign.repeat_at = self.now + self.config.heartbeat_interval;

@@ -3,7 +3,7 @@
 use super::{changing, test};
 
 /// What the first histories of `changing` come to.
-const DIGEST: u64 = 0x3c98_c339_e1d2_90a8;
+const DIGEST: u64 = 0x3d0e_b2ad_2592_d8cd;
 
 /// Twenty histories of groups that change.
 #[test]

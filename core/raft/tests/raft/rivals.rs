@@ -225,7 +225,7 @@ fn the_timers_of_a_candidate_and_a_voter_start_when_their_votes_are_durable() {
         cluster.now = cluster.now + ELECTION.times(2);
         cluster.input(id, Input::Tick).unwrap();
         assert_eq!(cluster.raft(id).role(), role);
-        assert!(cluster.raft(id).election_deadline() > Some(cluster.now));
+        assert!(cluster.raft(id).next_deadline() > Some(cluster.now));
         cluster.now = cluster.now + HEARTBEAT;
         cluster.sync(id);
         assert_eq!(cluster.raft(id).election_started(), Some(cluster.now));

@@ -81,12 +81,13 @@ fn every_injected_bug_is_caught() {
         let mut setup = Setup::new(3);
         setup.injected_bug = Some(*bug);
         let recorded = match bug {
-            Bug::ReusesReadIds | Bug::RetriesAsNewCommand | Bug::StampsOwnTime => 1,
-            Bug::TrustsStrangers | Bug::PromotesBeforeLoading => 2,
-            Bug::IgnoresStorageFailure | Bug::AdmitsLostDisks | Bug::RaisesVersionAlone => 5,
-            Bug::ClearsBeforeJournal => 9,
-            Bug::ReservesNoDiskSpace => 11,
-            Bug::RetriesAbandonedCommands => 12,
+            Bug::ReusesReadIds | Bug::RetriesAsNewCommand | Bug::StartsWithoutFounder => 1,
+            Bug::RaisesVersionAlone | Bug::StampsOwnTime | Bug::RestoreReusesIndexes => 3,
+            Bug::ForgetsDivergence => 4,
+            Bug::IgnoresStorageFailure | Bug::AcceptsNewerVersions => 5,
+            Bug::AdmitsLostDisks => 6,
+            Bug::RetriesAbandonedCommands => 16,
+            Bug::ClearsBeforeJournal => 35,
             _ => 0,
         };
         let caught = quorate_testing::catch_bug(bug, recorded, 0..10 * SEEDS, |seed| {
