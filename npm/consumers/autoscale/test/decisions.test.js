@@ -114,15 +114,15 @@ test("numbers are fresh readings, and whatever is missing is absent and not zero
   assert.equal(decide([{ count: 4, cpu: 0, memory: 0, queue: 0 }]).action, "in");
 });
 
-test("an explanation names a clock that has gone back, until it has caught up", () => {
+test("an explanation names a clock that has gone back, and the cooldown continues", () => {
   const first = new Autoscaler("threshold");
   first.executed({ from: 4, to: 6, at_micros: 3_600e6 });
   const next = new Autoscaler("threshold", first.save());
-  const headline = (now) => next.explain(next.decide({ nodes: [{ count: 6, cpu: 990 }] }, now))[0];
-  assert.match(headline(0), /keeping 6 nodes.* The clock has gone back 3600 s/);
-  assert.match(headline(600e6), /gone back 3000 s/);
-  assert.doesNotMatch(headline(3_610e6), /clock/);
-  assert.match(headline(3_605e6), /gone back 5 s/);
+  const explained = (now) => next.explain(next.decide({ nodes: [{ count: 6, cpu: 990 }] }, now)).join("\n");
+  assert.match(explained(0), /keeping 6 nodes[^]*The clock went back by 3600 s/);
+  const later = explained(600e6);
+  assert.match(later, /adding 3 nodes/);
+  assert.doesNotMatch(later, /clock/);
 });
 
 test("a decision is explained line by line, and only one of this autoscaler", () => {

@@ -57,14 +57,6 @@ impl Autoscaler {
         let decision = decide(&self.policy, &mut state, &seen, now);
         let answer = plain(&decision)?;
         let lines = explanation(&decision);
-        if let seconds @ 1.. = latest_time(&self.saved.memory).since(now).as_secs() {
-            // The decision counts the time left from the latest time, and so understates the wait.
-            let headline = format!(
-                "{decision} The clock has gone back {seconds} s, which prolongs cooldowns and windows. \
-                 Use one clock for all calls, also across restarts."
-            );
-            lines.set(0, headline.into());
-        }
         // A decision that cannot be shown was not made.
         self.saved.memory = state;
         self.words.set(answer.unchecked_ref(), &lines);
@@ -124,12 +116,6 @@ impl Autoscaler {
     pub fn save(&self) -> String {
         self.saved.write()
     }
-}
-
-/// The time of the last evaluation or reported change, whichever is later.
-fn latest_time(state: &State) -> Micros {
-    let changed = state.last_action().map(|change| change.at);
-    changed.max(state.last_evaluation()).unwrap_or_default()
 }
 
 /// Explains a decision in lines of text.
