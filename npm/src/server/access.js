@@ -43,7 +43,12 @@ export const SHORTEST_TOKEN = 16;
 export function authorizerOf({ authorize, token: secret = "" }) {
   if (authorize) return async (request) => checkGrant(await withinDeadline(authorize(request)));
   const isAllowed = typeof secret === "function" ? secret : comparerOf(secret);
-  return async ({ token, name }) => checkGrant((await isAllowed(token, name)) ? "write" : "none");
+  return async ({ token, name }) => {
+    const answer = await isAllowed(token, name);
+    // "none", "read" and `{ valid: false }` are truthy too.
+    if (answer && answer !== true) throw new TypeError("`token` must return true or false. For anything else, use `authorize`");
+    return checkGrant(answer ? "write" : "none");
+  };
 }
 
 /**

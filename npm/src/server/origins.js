@@ -7,6 +7,12 @@
 
 /** A client can send any origin, so only this many are remembered and reported. */
 const MOST_REPORTED = 100;
+/**
+ * The headers that say nothing about who has signed in. Any other may: a proxy can turn a cookie or a client certificate
+ * into a header of its own choice.
+ */
+const ANONYMOUS =
+  /^(host|origin|connection|upgrade|pragma|cache-control|user-agent|accept(-.*)?|sec-.*|via|forwarded|x-forwarded-(for|host|port|proto)|x-real-ip|x-request-id)$/;
 
 /**
  * Returns an origin as browsers send it, or `undefined` if the text is anything else, such as a URL with a path.
@@ -37,19 +43,19 @@ export class Origins {
   }
 
   /**
-   * Returns the headers of a handshake without the credentials that a browser adds by itself, if they come from the
-   * page of another site.
+   * Returns the headers of a handshake without those that could sign a visitor in, if they come from the page of
+   * another site.
    *
    * @param {Headers} headers
    * @returns {{ headers: Headers, isForeign?: boolean }}
    */
   screen(headers) {
-    const { cookie, authorization, ...others } = headers;
     // Only a browser adds credentials that the caller does not have, and it always sends an origin.
-    if ((cookie ?? authorization) === undefined || headers.origin === undefined) return { headers };
-    if (this.#isTrusted(originOf(headers.origin), headers)) return { headers };
+    if (headers.origin === undefined || this.#isTrusted(originOf(headers.origin), headers)) return { headers };
+    const anonymous = Object.entries(headers).filter(([name]) => ANONYMOUS.test(name));
+    if (anonymous.length === Object.keys(headers).length) return { headers };
     this.#report(headers.origin.slice(0, 200));
-    return { headers: others, isForeign: true };
+    return { headers: Object.fromEntries(anonymous), isForeign: true };
   }
 
   /**
@@ -69,8 +75,8 @@ export class Origins {
     if (this.#reported.has(origin) || this.#reported.size >= MOST_REPORTED) return;
     this.#reported.add(origin);
     this.#warn(
-      `a page of ${JSON.stringify(origin)} has connected, and authorize did not get its cookie or authorization header. ` +
-        "If that page is yours and signs in with one of them, add it to options.origins, or to --origins.",
+      `a page of ${JSON.stringify(origin)} has connected, and authorize did not get its cookie or other credentials. ` +
+        "If that page is yours and signs in with those, add it to options.origins, or to --origins.",
     );
   }
 }

@@ -9,12 +9,13 @@ import { init } from "quorate";
 import { WebSocket } from "ws";
 
 import { start } from "../command.js";
-import { enter, scratch, serve } from "../hosts.js";
+import { enter, scratch, serve, visit } from "../hosts.js";
 
 before(() => init());
 
 const APP = "https://app.example.org";
-const authorize = ({ token, headers }) => (token === "valid" || headers.cookie || headers.authorization ? "write" : "none");
+const authorize = ({ token, headers }) =>
+  token === "valid" || headers.cookie || headers.authorization || headers["x-forwarded-user"] ? "write" : "none";
 
 /** The options of a client whose handshake has these headers. */
 function sending(headers) {
@@ -39,7 +40,7 @@ test("credentials that a browser adds count only from the server's host or a lis
     { origin: "capacitor://localhost" },
   ];
   const foreign = ["https://example.org", `${APP}.example.net`, `${APP}:8443`, "http://app.example.org", "null", ""];
-  for (const credential of [{ cookie: "session=1" }, { authorization: "Basic YTpi" }]) {
+  for (const credential of [{ cookie: "session=1" }, { authorization: "Basic YTpi" }, { "x-forwarded-user": "ann" }]) {
     for (const headers of trusted) await enter(t, server, "/trip", sending({ ...credential, ...headers }));
     for (const origin of foreign) {
       const entering = enter(t, server, "/trip", sending({ ...credential, origin }));
@@ -54,6 +55,23 @@ test("a token works from any site", async (t) => {
   const server = await serve(t, { authorize });
   const client = await enter(t, server, "/trip", { token: "valid", ...sending({ origin: APP, cookie: "theme=dark" }) });
   assert.equal(client.connection.isReadOnly, false);
+});
+
+test("a page of another site that sends no credentials is not reported", async (t) => {
+  const server = await serve(t, { authorize });
+  await enter(t, server, "/trip", { token: "valid", ...sending({ origin: APP, "x-forwarded-for": "192.0.2.1" }) });
+  assert.deepEqual(server.warnings.all, []);
+});
+
+test("a function for `token` gives access only with `true`", async (t) => {
+  const server = await serve(t, { token: (text) => JSON.parse(text) });
+  await enter(t, server, "/trip", { token: "true" });
+  for (const answer of ["none", "read", { valid: false }, 1]) {
+    const { connection, errors } = visit(t, server, "/trip", { token: JSON.stringify(answer) });
+    const outcome = await Promise.race([errors.find(() => true), connection.synced]);
+    assert.equal(outcome?.code, "unavailable", JSON.stringify(answer));
+  }
+  assert.match(server.warnings.all[0], /`token` must return true or false/);
 });
 
 test("a shared socket of another site has no cookie either", async (t) => {
