@@ -16,8 +16,8 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, Write};
 /// A counter that supports increments and decrements.
 ///
 /// Each replica that has counted keeps one entry (its *row*), about 30 bytes when saved. Only that replica writes to
-/// the row. If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts
-/// are lost.
+/// the row. `load` continues under a new [`ReplicaId`], so an old save loses no counts that were already
+/// sent.
 ///
 /// This counter cannot be reset. If you need that, use a counter in a `Doc` or an
 /// [`OrMap`](super::OrMap).

@@ -129,7 +129,7 @@ test("data beside `state` is found", async () => {
   for (const [machine, message] of [
     [variable, /does not restore the whole state/],
     [innerObject, /does not restore the whole state.*entries: Map\(\d\) { 'é/s],
-    [fieldForReads, /changed the field `keys`.*keep it only in `state`/],
+    [fieldForReads, /changed its field `keys`.*keep it only in `state`/],
     [instance, /`state.store` is an instance of Store/],
   ]) {
     await assert.rejects(check({}, { machine }), { code: "check-failed", message });

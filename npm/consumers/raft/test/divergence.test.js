@@ -89,6 +89,19 @@ test("a storage failure in `apply` stops the node, which executes the command af
   }
 });
 
+test("an error of the disk or of SQLite is a storage failure, and a violated constraint is not", LIMIT, async (t) => {
+  function apply(fields) {
+    throw Object.assign(new Error("no"), fields);
+  }
+  const rejections = [{ code: "SQLITE_CONSTRAINT_UNIQUE" }, { code: "ERR_SQLITE_ERROR", errcode: 2067 }, { code: "ENOENT" }];
+  for (const failure of [{ code: "ENOSPC" }, { code: "SQLITE_IOERR_WRITE" }, { code: "ERR_SQLITE_ERROR", errcode: 778 }]) {
+    const [node] = (await Nodes.start(t, 1, { machine: { state: {}, apply } })).all;
+    for (const rejection of rejections) await assert.rejects(node.propose(rejection), { code: "command-refused" });
+    await assert.rejects(node.propose(failure), (error) => error.code !== "command-refused");
+    await assert.rejects(node.closed, { code: "storage-failed" });
+  }
+});
+
 test("with `stop`, a node whose snapshot is outvoted stops too", LIMIT, async (t) => {
   const nodes = await withOddNode(t, { snapshot: () => Buffer.from("0") }, { divergence: "stop" });
   const count = await nodes.all[0].propose(1);

@@ -165,6 +165,54 @@ test("a state that cannot be saved keeps the log, and is refused at a start", LI
   await until(node, () => node.status().snapshotIndex > 0);
 });
 
+test("a new field of the initial state survives an older snapshot, and a deleted one stays deleted", LIMIT, async (t) => {
+  const apply = (state) => (key) => (key === "spent" ? delete state.spent : (state[key] = (state[key] ?? 0) + 1));
+  const machineWith = (state) => ({ state, apply: apply(state) });
+  const old = await startHost(t, "create", { machine: machineWith({ first: 0, spent: 5, last: 0 }) });
+  for (const key of ["last", "spent", "other"]) await old.propose(key);
+  await old.checkpoint();
+  await old.close();
+  for (const added of [11, 12]) {
+    const state = { first: 0, added: 10, spent: 5, last: 0 };
+    const host = await startHost(t, "open", { machine: machineWith(state), storage: old.storage });
+    await host.propose("added");
+    assert.deepEqual(Object.entries(state), Object.entries({ first: 0, added, last: 1, other: 1 }));
+    await host.checkpoint();
+    await host.close();
+  }
+});
+
+test("a new machine around a used state does not take that for its initial one", LIMIT, async (t) => {
+  const state = {};
+  const machine = () => ({ state, apply: (key) => (state[key] = (state[key] ?? 0) + 1) });
+  const first = await startHost(t, "create", { machine: machine() });
+  await first.propose("early");
+  await first.checkpoint();
+  await first.propose("late");
+  await first.close();
+  const second = await startHost(t, "open", { machine: machine(), storage: first.storage });
+  assert.deepEqual(await second.read(() => state), { early: 1, late: 1 });
+});
+
+test("a changed field beside `state` keeps the log", LIMIT, async (t) => {
+  const machine = () => ({
+    state: {},
+    names: new Set(),
+    listeners: [],
+    apply(name) {
+      return this.names.add(name).size;
+    },
+  });
+  const used = machine();
+  const first = await startHost(t, "create", { machine: used, warn() {} });
+  used.listeners.push(() => {});
+  await first.checkpoint();
+  await first.propose("ann");
+  await assert.rejects(first.checkpoint(), { code: "snapshot-failed", message: /its field `names`/ });
+  await first.close();
+  assert.equal(await (await startHost(t, "open", { machine: machine(), storage: first.storage })).propose("bob"), 2);
+});
+
 test("a machine that gives up its own format reads its old snapshot with `restore`", LIMIT, async (t) => {
   let host = await startHost(t, "create", { machine: counter() });
   await host.propose(5);

@@ -76,6 +76,9 @@ import { isManaged, requireState } from "./state.js";
  */
 
 const FAILED = "error";
+const LOCAL_FAILURES = /^(ENOSPC|EDQUOT|EIO|EROFS|EMFILE|ENFILE|ENOMEM|SQLITE_(NOMEM|IOERR|CORRUPT|FULL)\w*)$/;
+/** The numbers of the four results of SQLite above. */
+const SQLITE_FAILURES = [7, 10, 11, 13];
 export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
 
 /** Says which part of a value JSON would lose. */
@@ -153,6 +156,9 @@ export function execute(machine, command, context) {
   } catch (error) {
     // Other nodes execute this command, so a rejection would lose it here.
     if (error instanceof QuorateError && error.is("storage-failed")) throw error;
+    if (isLocalFailure(error)) {
+      throw new QuorateError("storage-failed", `\`apply\` failed: ${error.message}`, undefined, undefined, { cause: error });
+    }
     return failure(error);
   }
   if (value instanceof Promise) return failure(ASYNCHRONOUS, true);
@@ -165,6 +171,13 @@ export function execute(machine, command, context) {
   } catch (error) {
     return { ...failure(error, true), compared: lossyAnswer(value) };
   }
+}
+
+/** Returns whether an error comes from this node's disk or memory. @param {unknown} error @returns {error is Error} */
+function isLocalFailure(error) {
+  const { code, errcode } = Object(error);
+  // `node:sqlite` has one code for all errors. The lowest byte of `errcode` is SQLite's primary result code.
+  return code === "ERR_SQLITE_ERROR" ? SQLITE_FAILURES.includes(errcode & 0xff) : typeof code === "string" && LOCAL_FAILURES.test(code);
 }
 
 /** @param {unknown} error @param {true} [executed] @returns {Outcome} */

@@ -5,7 +5,7 @@
 
 import { hex, sha256Now } from "./hash.js";
 import { refuse } from "./options.js";
-import { isManaged, snapshotWhole } from "./state.js";
+import { isManaged, noteInitial, snapshotWhole } from "./state.js";
 
 /**
  * One node's use of a machine.
@@ -38,6 +38,7 @@ export function claimMachine(machine, host) {
   const keys = () => (isManaged(machine) ? [machine, Object(machine.state)] : [machine]);
   const earlier = keys().flatMap((key) => uses.get(key) ?? []);
   refuse(earlier.some((it) => it.isRunning), `options.machine belongs to a node that still runs: ${ADVICE}`);
+  noteInitial(machine);
   const now = fingerprint(machine);
   // The program may have reset the machine itself.
   const changed = earlier.find((it) => it.hasChanged && (now === undefined || now !== it.initial));
@@ -54,6 +55,7 @@ export function claimMachine(machine, host) {
       use.isRunning = false;
       // `apply` may have replaced `state`.
       for (const key of keys()) uses.set(key, use);
+      noteInitial(machine);
       if (!use.hasChanged) return;
       const last = replays() ? fingerprint(machine) : undefined;
       if (last === undefined || last === use.initial) lastStates.delete(host.disk);

@@ -1,10 +1,7 @@
 // Saves and restores the `state` of a machine that has no `snapshot`. `core/host/FORMAT.md` specifies the format.
-//
-// A snapshot keeps all that `apply` can observe, including the order of keys and which objects are shared. Otherwise a
-// restored node would behave differently from one that has run all along.
 
 import { QuorateError } from "../../error.js";
-import { parse, stringify } from "./devalue.js";
+import { parseInto, put, textOf } from "./state-text.js";
 import { requireStorable, typeOf } from "./storable.js";
 
 const HEADER = "quorate-state/1\n";
@@ -14,27 +11,17 @@ const ROOTS = ["Object", "Array", "Map", "Set"];
 /** @typedef {import("./commands.js").ManagedStateMachine<any, any>} Managed */
 /** @typedef {{ snapshot(): Uint8Array | Promise<Uint8Array>, restore(state: Uint8Array): unknown } | Managed} Whole */
 
-/** @type {import("devalue").StringifyOptions["operations"]} */
-const WRITING = {
-  // The rest of a view's buffer is no part of the state. In Node, it holds unrelated data of the process.
-  viewInfo({ buffer, byteOffset, byteLength, length }) {
-    const own = new Uint8Array(buffer, byteOffset, byteLength).slice().buffer;
-    return { buffer: own, byteOffset: 0, byteLength, length, bufferByteLength: byteLength };
-  },
-  // `requireStorable` has checked the object.
-  shapeOf: (object) => ({
-    kind: Object.getPrototypeOf(object) === null ? "null-proto" : "plain",
-    keys: Object.keys(object).map((key) => (isEscaped(key) ? `${key}_` : key)),
-  }),
-  get: (object, key) => object[unescaped(key)],
-};
-/** A `Buffer` has other methods than a `Uint8Array`, so it must come back as one. */
-const REDUCERS = {
-  Buffer: (/** @type {any} */ it) => ArrayBuffer.isView(it) && globalThis.Buffer?.isBuffer(it) && new Uint8Array(it),
-};
-const REVIVERS = {
-  Buffer: (/** @type {Uint8Array} */ bytes) => globalThis.Buffer?.from(bytes.buffer) ?? bytes,
-};
+/**
+ * A machine as the program has created it.
+ *
+ * @typedef {object} Initial
+ * @property {string} state As text.
+ * @property {string[]} keys Those of `state`, if that is a plain object.
+ * @property {Map<string, string>} others The result of `otherFields`.
+ */
+
+/** By machine, and by its `state`, which a later machine may take over. @type {WeakMap<object, Initial>} */
+const initials = new WeakMap();
 
 /** Returns whether the node saves this machine's `state`. @param {object} machine @returns {machine is Managed} */
 export function isManaged(machine) {
@@ -43,25 +30,49 @@ export function isManaged(machine) {
 
 /** Throws unless a snapshot can hold all of this `state`. @param {unknown} state */
 export function requireState(state) {
-  if (!ROOTS.includes(typeOf(state))) {
-    const message = "the `state` of a machine must be an object, such as `{ count: 0 }`, an array, a Map or a Set";
+  requireRoot(state);
+  requireStorable(state);
+}
+
+/** Call it before a machine executes a command, and when it has stopped. Only the first call counts. @param {object} machine */
+export function noteInitial(machine) {
+  if (!isManaged(machine)) return;
+  const { state } = machine;
+  const keys = typeOf(state) === "Object" ? Object.keys(state) : [];
+  const earlier = initials.get(machine);
+  const initial = earlier ?? { ...(initials.get(state) ?? { state: textOf(state), keys }), others: otherFields(machine) };
+  initials.set(machine, initial).set(Object(state), initial);
+}
+
+/** Throws if data beside `state` has changed, because a snapshot would lose it. @param {object} machine */
+export function requireNothingUnsaved(machine) {
+  const others = initials.get(machine)?.others;
+  if (!others) return;
+  for (const [name, text] of otherFields(machine)) {
+    if (text === others.get(name)) continue;
+    const message = `the machine has changed its field \`${name}\`, which no snapshot restores: keep it only in \`state\``;
     throw new QuorateError("bad-argument", message);
   }
-  requireStorable(state);
 }
 
 /** Takes a snapshot of a machine that does not stream. @param {Whole} machine */
 export function snapshotWhole(machine) {
   if (!isManaged(machine)) return machine.snapshot();
-  requireState(machine.state);
-  return new TextEncoder().encode(HEADER + stringify(machine.state, REDUCERS, { operations: WRITING }));
+  requireRoot(machine.state);
+  requireNothingUnsaved(machine);
+  const deleted = initials.get(machine)?.keys.filter((key) => !Object.hasOwn(machine.state, key)) ?? [];
+  const lines = [textOf(machine.state), ...(deleted.length > 0 ? [JSON.stringify(deleted)] : [])];
+  return new TextEncoder().encode(HEADER + lines.join("\n"));
 }
 
 /** Restores a machine that does not stream. @param {Whole} machine @param {Uint8Array} bytes */
 export async function restoreWhole(machine, bytes) {
   const decoder = new TextDecoder();
   if (isManaged(machine) && decoder.decode(bytes.subarray(0, HEADER.length)) === HEADER) {
-    const state = parseInto(machine.state, decoder.decode(bytes.subarray(HEADER.length)));
+    const [text = "", deleted = "[]"] = decoder.decode(bytes.subarray(HEADER.length)).split("\n");
+    const state = parseInto(machine.state, text);
+    const initial = initials.get(machine);
+    if (initial && typeOf(state) === "Object") addNewKeys(state, initial, JSON.parse(deleted));
     if (state !== machine.state) machine.state = state;
   } else if (machine.restore) await machine.restore(bytes);
   else {
@@ -71,59 +82,45 @@ export async function restoreWhole(machine, bytes) {
 }
 
 /**
- * Decodes a state into `root`, which the program may refer to. It returns a new object instead if `root` is frozen or
- * has another type.
+ * Adds the keys that the program's initial state has gained since a snapshot was written. A node that applies the whole
+ * log has them too, in the order of the initial state.
  *
- * @param {any} root @param {string} text
+ * @param {Record<string, unknown>} state @param {Initial} initial @param {string[]} deleted The initial keys that commands have deleted.
  */
-function parseInto(root, text) {
-  // The library creates the root first.
-  let isFirst = true;
-  /** @param {any} empty */
-  const create = (empty) => {
-    const fits = isFirst && Object.isExtensible(root) && typeOf(root) === typeOf(empty);
-    isFirst = false;
-    return fits ? emptied(root, empty) : empty;
-  };
-  /** @type {import("devalue").ParseOptions["operations"]} */
-  const operations = {
-    createObject: () => create({}),
-    createNullPrototypeObject: () => create(Object.create(null)),
-    createArray: (length) => Object.assign(create([]), { length }),
-    createSparseArray: (length) => Object.assign(create([]), { length }),
-    createMap: () => create(new Map()),
-    createSet: () => create(new Set()),
-    set(target, key, value) {
-      const name = unescaped(key);
-      // An assignment to `__proto__` would change the prototype.
-      if (name !== "__proto__") target[name] = value;
-      else Object.defineProperty(target, name, { value, writable: true, enumerable: true, configurable: true });
-    },
-  };
-  return parse(text, REVIVERS, { operations });
-}
-
-/** Makes `root` equal to `empty`, which has the same type. @param {any} root @param {object} empty */
-function emptied(root, empty) {
-  if (Array.isArray(root)) root.length = 0;
-  else if (typeOf(root) !== "Object") root.clear();
-  else {
-    for (const key of Object.keys(root)) delete root[key];
-    Object.setPrototypeOf(root, Object.getPrototypeOf(empty));
-  }
-  return root;
+function addNewKeys(state, initial, deleted) {
+  const gone = new Set(deleted);
+  const expected = initial.keys.filter((key) => Object.hasOwn(state, key) || !gone.has(key));
+  if (expected.every((key) => Object.hasOwn(state, key))) return;
+  const values = parseInto({}, initial.state);
+  const restored = Object.entries(state);
+  for (const [key] of restored) delete state[key];
+  for (const key of expected) put(state, key, values[key]);
+  for (const [key, value] of restored) put(state, key, value);
 }
 
 /**
- * The library refuses the key `__proto__`, which any client can put into a command. Such keys get one more `_`.
+ * Encodes the data in the fields beside `state`. What a snapshot could not hold, such as a connection, is not data.
  *
- * @param {string} key
+ * @param {object} machine
  */
-function isEscaped(key) {
-  return key[0] === "_" && /^__proto__+$/.test(key);
+function otherFields(machine) {
+  /** @type {Map<string, string>} */
+  const fields = new Map();
+  // A getter has no `value`, so it never counts as changed.
+  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(machine))) {
+    if (value === Object(machine).state || typeof value === "function") continue;
+    try {
+      fields.set(name, textOf(value));
+    } catch {
+      // It is left out.
+    }
+  }
+  return fields;
 }
 
-/** @param {string | number} key */
-function unescaped(key) {
-  return typeof key === "string" && isEscaped(key) ? key.slice(0, -1) : key;
+/** @param {unknown} state */
+function requireRoot(state) {
+  if (ROOTS.includes(typeOf(state))) return;
+  const message = "the `state` of a machine must be an object, such as `{ count: 0 }`, an array, a Map or a Set";
+  throw new QuorateError("bad-argument", message);
 }

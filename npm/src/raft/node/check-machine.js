@@ -7,7 +7,7 @@ import { QuorateError } from "../../error.js";
 import { checkSeed } from "../../quorate_host.js";
 import { execute, requireChunk, requireMachine, stringifyCommand } from "../host/commands.js";
 import { refuse } from "../host/options.js";
-import { isManaged, restoreWhole, snapshotWhole } from "../host/state.js";
+import { isManaged, noteInitial, requireNothingUnsaved, restoreWhole, snapshotWhole } from "../host/state.js";
 import { loadHost } from "./module.js";
 
 /**
@@ -15,7 +15,6 @@ import { loadHost } from "./module.js";
  * @typedef {object} Instance
  * @property {ReturnType<Options["machine"]>} machine
  * @property {Buffer} [state] Caches its snapshot.
- * @property {Map<string, string>} unsaved The result of `unsavedFields` at its start.
  */
 
 const FIELDS = ["machine", "commands", "nodes", "seeds", "faults"];
@@ -84,7 +83,8 @@ class Subject {
   start() {
     try {
       const machine = this.#atAnotherTime(() => this.#options.machine());
-      return { machine, unsaved: unsavedFields(machine) };
+      noteInitial(machine);
+      return { machine };
     } catch (error) {
       throw failed("`machine`", error);
     }
@@ -98,7 +98,8 @@ class Subject {
     instance.state = undefined;
     const run = () => execute(instance.machine, JSON.parse(command), { index, position, time });
     const { answer } = this.#atAnotherTime(run);
-    requireNothingUnsaved(instance);
+    // Such a field is lost even if only reads use it, which no reply would show.
+    requireNothingUnsaved(instance.machine);
     const { error, executed } = JSON.parse(answer);
     if (error === undefined) this.hasAccepted = true;
     else {
@@ -170,27 +171,6 @@ async function snapshot(instance) {
     throw failed("taking a snapshot", error);
   }
   return (instance.state = Buffer.concat(chunks));
-}
-
-/**
- * Describes the fields of a machine that a snapshot of its `state` leaves out.
- *
- * @param {object} machine @returns {Map<string, string>}
- */
-function unsavedFields(machine) {
-  if (!isManaged(machine)) return new Map();
-  const fields = Object.entries(Object.getOwnPropertyDescriptors(machine));
-  const isData = (/** @type {unknown} */ value) => value !== machine.state && typeof value !== "function";
-  // A getter has no `value`, so it never counts as changed.
-  return new Map(fields.filter(([, { value }]) => isData(value)).map(([name, { value }]) => [name, show(value)]));
-}
-
-/** Such a field is lost even if only reads use it, which no reply would show. @param {Instance} instance */
-function requireNothingUnsaved({ machine, unsaved }) {
-  for (const [name, value] of unsavedFields(machine)) {
-    if (value === unsaved.get(name)) continue;
-    throw new Error(`\`apply\` changed the field \`${name}\`, which no snapshot restores: keep it only in \`state\``);
-  }
 }
 
 /** Shows all of a value on one line. @param {unknown} value */
