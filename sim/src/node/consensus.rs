@@ -40,7 +40,7 @@ impl Node {
                     message,
                 }),
                 &Input::Disconnected { peer } => {
-                    env.report(RaftEvent::Disconnecting { peer, clock })
+                    env.report(RaftEvent::Disconnecting { peer, clock });
                 }
                 _ => {}
             }

@@ -80,7 +80,7 @@ impl Node {
         match input {
             Input::Stored(job) => match self.storage.take_roster_job(job) {
                 Some(saved) if saved.outvoted.is_some() => {
-                    self.report_stop(Stop::Diverged(outvoted))
+                    self.report_stop(Stop::Diverged(outvoted));
                 }
                 // That write had begun before. Two at once could be renamed in either order.
                 Some(_) => self.save_roster(),

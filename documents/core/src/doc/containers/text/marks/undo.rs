@@ -175,7 +175,7 @@ impl Doc {
             let is_restored = next.is_some_and(|it| it.start <= start);
             let edge = next.map_or(range.end, |it| if is_restored { it.end } else { it.start });
             let end = ends.into_iter().fold(edge, usize::min);
-            let like = reversal.wanted([before, after, current], self.store.replica());
+            let like = Reversal::wanted([before, after, current], self.store.replica());
             if !is_restored && value_of(like.as_ref()) != value_of(reverted.shown().first()) {
                 match corrections.last_mut() {
                     Some(last) if last.is_continued_by(start, like.as_ref()) => {
@@ -229,7 +229,7 @@ impl Reversal {
     }
 
     /// The mark whose value a character should show after the undo.
-    fn wanted(&self, [before, after, current]: [&Segment; 3], own: ReplicaId) -> Option<Arc<Mark>> {
+    fn wanted([before, after, current]: [&Segment; 3], own: ReplicaId) -> Option<Arc<Mark>> {
         let shown = current.shown().pop();
         // The character has been formatted again, so its value is not the step's to change.
         if value_of(shown.as_ref()) != value_of(after.shown().first()) {
