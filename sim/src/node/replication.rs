@@ -153,12 +153,7 @@ impl Node {
     }
 
     /// Has the observer check the replica's membership table, the `touched` paths and the `removed` events.
-    pub(crate) fn observe_change(
-        &self,
-        env: &mut Environment,
-        touched: Vec<Path>,
-        removed: &[Dot],
-    ) {
+    pub(crate) fn observe_change(&self, env: &mut Environment, touched: &[Path], removed: &[Dot]) {
         if let Some(replica) = &self.replica {
             let (sets, ledger) = env.sets();
             sets.changed(ledger, self.id, replica.store(), touched, removed);
@@ -181,7 +176,7 @@ impl Node {
         if !is_change(effects) {
             return;
         }
-        self.observe_change(env, touched, &removed);
+        self.observe_change(env, &touched, &removed);
         if let (Some(replica), Some(certificate)) = (&self.replica, &effects.certificate) {
             let (sets, ledger) = env.sets();
             sets.pruned(ledger, self.id, replica.store(), certificate);

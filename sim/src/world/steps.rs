@@ -361,7 +361,7 @@ impl World {
             if let Some(input) = self.nodes[id].membership_input(*index, entry) {
                 self.step_replica(id, input);
                 // The entry changes only the membership table, so no path is touched and no event removed.
-                self.nodes[id].observe_change(&mut self.env, Vec::new(), &[]);
+                self.nodes[id].observe_change(&mut self.env, &[], &[]);
             }
         }
     }
