@@ -27,7 +27,7 @@ fn mutate(random: &mut Random, store: &mut Store, now: Micros) {
 }
 
 /// As another replica in another process would join it.
-fn through_message(to: &mut Store, from: &Store) -> Result<MergeReport, ApplyError> {
+pub(super) fn through_message(to: &mut Store, from: &Store) -> Result<MergeReport, ApplyError> {
     match from.delta_since(to.context()) {
         Some(delta) => to.apply(&delta),
         None => to.apply_full(&from.full_state()),
@@ -42,7 +42,7 @@ fn sorted(mut report: MergeReport) -> MergeReport {
 }
 
 /// What the store finds by path and by dot is the same, and nothing but it.
-fn check_indices(store: &Store) {
+pub(super) fn check_indices(store: &Store) {
     assert_eq!(store.iter().count(), store.live_len());
     let mut paths = 0;
     let mut last: Option<(Path, Dot)> = None;

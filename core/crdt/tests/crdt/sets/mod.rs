@@ -13,6 +13,7 @@ mod conversation;
 pub mod counterexamples;
 mod door;
 mod hostile;
+mod large_merges;
 mod limits;
 mod merge;
 mod parts;
