@@ -11,7 +11,12 @@ import { pathToFileURL } from "node:url";
  * @returns {Promise<any>}
  */
 export function importQuorate(entry = "quorate") {
+  return import(resolveQuorate(entry));
+}
+
+/** Returns the URL of the script that `importQuorate` imports. @param {string} entry */
+export function resolveQuorate(entry) {
   const folder = process.env.QUORATE_PACKAGE;
-  if (!folder) return import(entry);
-  return import(pathToFileURL(createRequire(resolve(folder, "package.json")).resolve(entry)).href);
+  if (!folder) return import.meta.resolve(entry);
+  return pathToFileURL(createRequire(resolve(folder, "package.json")).resolve(entry)).href;
 }

@@ -13,7 +13,7 @@ import { post } from "./clients.js";
 
 export const FOUNDERS = [1, 2, 3];
 /** Not the temporary directory, which may be in memory, where fsync does nothing. */
-export const ROOT = fileURLToPath(new URL("../target", import.meta.url));
+const ROOT = fileURLToPath(new URL("../target", import.meta.url));
 
 export class Cluster {
   #processes = new Map();
