@@ -3,7 +3,7 @@
 // What is also a file format keeps the names it has there, and has its types from the schema of scenarios.
 
 import type { Scenario as WrittenScenario, ThresholdStrategy } from "./scenario-types.js";
-import type { TraceFile as RecordedLoad } from "./autoscale/autoscale-types.js";
+import type { TraceFile as RecordedLoad } from "./advise/advice-types.js";
 import type { Micros, Version } from "./types.js";
 
 export type { Action, DiskSettings, LinkSettings, Load, Region, ThresholdStrategy } from "./scenario-types.js";

@@ -47,7 +47,7 @@ struct Module {
 }
 
 /// The slowest to build comes first: `wasm-opt` works on it while the others are compiled.
-const MODULES: [Module; 10] = [
+const MODULES: [Module; 11] = [
     // Whole campaigns may run in it. Higher levels make it a fifth faster, but double its build time.
     Module {
         name: "quorate_simulation",
@@ -69,7 +69,7 @@ const MODULES: [Module; 10] = [
         name: "quorate_autoscale",
         directory: "autoscale",
         compiled: "'z'",
-        linked: &[],
+        linked: &[FEW_LOCALS, SMALL_FRAMES],
         optimised: &["-Oz", KEEP_REPETITIONS],
     },
     Module {
@@ -93,6 +93,14 @@ const MODULES: [Module; 10] = [
         compiled: "'s'",
         linked: &[FEW_LOCALS, SMALL_FRAMES],
         optimised: &["-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
+    },
+    // Only tests in Node load it.
+    Module {
+        name: "quorate_check",
+        directory: "check",
+        compiled: "'s'",
+        linked: &[FEW_LOCALS],
+        optimised: &["-O1"],
     },
     // Built like the main module, so that a set is as fast in both.
     Module {

@@ -1,6 +1,75 @@
-// The arguments and the result of `advise`.
+// The arguments and the results of `replay` and `advise`.
 
-import type { Policy, TraceFile } from "../autoscale/autoscale-types.js";
+import type { Micros, Policy, StrategyName } from "../autoscale/autoscale-types.js";
+
+/**
+ * A recorded load: a table with a time column and a numeric column.
+ *
+ * An ambiguous file is rejected, and the message lists the fields that resolve the ambiguity.
+ */
+export interface TraceFile {
+  name: string;
+  bytes: Uint8Array;
+  /** The column with the load: its name, or its number from 1 on. */
+  column?: string;
+  /**
+   * The meaning of the numbers: requests per row, requests per second, or a cumulative counter. With `events`, each row
+   * is one request.
+   */
+  numbers?: "counts" | "rates" | "increases" | "events";
+  /** Labels that a series must have: `{ instance: "web-1" }`. */
+  series?: Record<string, string>;
+  /** Whether several series or columns are added. */
+  sum?: boolean;
+  /** How dates such as `05/06/2025` are written. */
+  dates?: "day-first" | "month-first" | "year-first";
+  /** The decimal separator. */
+  decimal?: "point" | "comma";
+  /** The unit of times that are plain numbers, such as 0, 1, 2. */
+  times?: "microseconds" | "milliseconds" | "seconds" | "minutes" | "hours" | "days";
+}
+
+/** The fleet of a replay. */
+export interface Fleet {
+  /** The number of fully used nodes that the peak load needs. 40 by default. */
+  peak_nodes?: number;
+  /** The highest use of a node that meets the service level, in thousandths. 800 by default. */
+  slo_utilization?: number;
+  /** The time from the order of a node to its first request. Two minutes by default. */
+  start_up_micros?: Micros;
+  /** From 1 to 100 nodes by default. */
+  bounds?: { min_nodes?: number; max_nodes?: number };
+  /**
+   * Whether a decision takes effect at the start of the row that it observed (`prompt`) or at its end.
+   * With `exact`, the default, a node also serves as soon as it is ready, instead of from the next row.
+   */
+  timing?: "prompt" | "strict" | "exact";
+  /** Two opposite changes within this time count as a flip. 15 minutes by default. */
+  flip_window_micros?: Micros;
+}
+
+/** The result of replaying one policy. */
+export interface Report {
+  /** The strategy; with a number if it is not the first policy with that strategy. */
+  name: string;
+  strategy: StrategyName;
+  /** Minutes in which fewer nodes were ready than needed. */
+  under_provisioned_min: number;
+  node_hours: number;
+  /** Node-hours including nodes that are starting. */
+  billed_node_hours: number;
+  flips: number;
+  actions: number;
+  largest_fleet: number;
+  theta_under_percent: number;
+  theta_over_percent: number;
+  tau_under_percent: number;
+  tau_over_percent: number;
+  instability_percent: number;
+  deviation_percent: number;
+  /** The cost above that of an oracle that knows the future load. */
+  regret_percent: number;
+}
 
 /** A recording of CPU usage or requests. */
 export interface Recording extends TraceFile {

@@ -1,7 +1,10 @@
-// Advice on the settings of an autoscaler.
+// Advice on the settings of an autoscaler, and the replay of recorded load.
 
 import load, * as generated from "../quorate_advise.js";
 import { Module } from "../module.js";
+
+/** @typedef {import("../autoscale/autoscale-types.js").Policy} Policy */
+/** @typedef {import("../autoscale/autoscale-types.js").StrategyName} StrategyName */
 
 export const module = new Module(load);
 
@@ -17,4 +20,18 @@ export const module = new Module(load);
 export function advise(trace, manifest, options = {}) {
   module.require("advise");
   return generated.advise(trace, manifest, options);
+}
+
+/**
+ * Replays a recorded load against each policy on a simulated fleet. Reports the cost and the time spent
+ * under-provisioned, as `quorate scale --json` does.
+ *
+ * @param {import("./advice-types.js").TraceFile} trace
+ * @param {(Policy | StrategyName)[]} policies
+ * @param {import("./advice-types.js").Fleet} [fleet]
+ * @returns {import("./advice-types.js").Report[]}
+ */
+export function replay(trace, policies, fleet) {
+  module.require("replay");
+  return generated.replay(trace, policies, fleet);
 }

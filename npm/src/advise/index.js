@@ -4,7 +4,7 @@ import { module } from "./advise.js";
 
 export * from "../error.js";
 export * from "./advice-types.js";
-export { advise } from "./advise.js";
+export { advise, replay } from "./advise.js";
 
 /**
  * Loads the WebAssembly module of `quorate/advise`. Await it before you use anything else from this entry point.

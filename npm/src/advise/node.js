@@ -5,7 +5,7 @@ import { module } from "./advise.js";
 
 export * from "../error.js";
 export * from "./advice-types.js";
-export { advise } from "./advise.js";
+export { advise, replay } from "./advise.js";
 
 const file = () => new URL("../quorate_advise_bg.wasm", import.meta.url);
 const script = () => import("../quorate_advise_bg.embedded.js");

@@ -6,7 +6,7 @@ export * from "../error.js";
 export * from "./autoscale-types.js";
 export { ManualClock } from "./clock.js";
 export { Controller } from "./controller.js";
-export { Autoscaler, replay } from "./policies.js";
+export { Autoscaler } from "./policies.js";
 
 /**
  * Loads the WebAssembly module of `quorate/autoscale`. Await it before you use anything else from this entry point.

@@ -7,7 +7,7 @@ export * from "../error.js";
 export * from "./autoscale-types.js";
 export { ManualClock } from "./clock.js";
 export { Controller } from "./controller.js";
-export { Autoscaler, replay } from "./policies.js";
+export { Autoscaler } from "./policies.js";
 
 const file = () => new URL("../quorate_autoscale_bg.wasm", import.meta.url);
 const script = () => import("../quorate_autoscale_bg.embedded.js");

@@ -1,4 +1,4 @@
-// The policies: the generated class and functions, behind the guards that generated code does not have.
+// The policies: the generated class, behind the guards that generated code does not have.
 
 import load, * as generated from "../quorate_autoscale.js";
 import { refuseFreed } from "../freed.js";
@@ -36,20 +36,6 @@ export class Autoscaler extends generated.Autoscaler {
     module.require("new Autoscaler");
     super(policy, saved);
   }
-}
-
-/**
- * Replays a recorded load against each policy on a simulated fleet. Reports the cost and the time spent
- * under-provisioned, as `quorate scale --json` does.
- *
- * @param {import("./autoscale-types.js").TraceFile} trace
- * @param {PolicyOrName[]} policies
- * @param {import("./autoscale-types.js").Fleet} [fleet]
- * @returns {import("./autoscale-types.js").Report[]}
- */
-export function replay(trace, policies, fleet) {
-  module.require("replay");
-  return generated.replay(trace, policies, fleet);
 }
 
 refuseFreed(generated.Autoscaler, (autoscaler) => JSON.parse(autoscaler.save()));

@@ -4,12 +4,14 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
+import * as advise from "quorate/advise";
 import * as autoscale from "quorate/autoscale";
 import * as manifests from "quorate/manifests";
 
 import { recorded, refusal, without } from "../common.js";
 
-const { Autoscaler, init, replay } = autoscale;
+const { init, replay } = advise;
+const { Autoscaler } = autoscale;
 const { readManifest, writeManifest } = manifests;
 
 const flashDay = async () => ({
@@ -23,9 +25,10 @@ test("before `init` everything says what to do, and nothing else is exported", a
     assert.equal(error.code, "not-initialized");
     assert.match(error.message, /await init\(\)/);
   }
-  assert.deepEqual(Object.keys(autoscale).sort(), ["Autoscaler", "Controller", "ManualClock", "QuorateError", "init", "replay"]);
+  assert.deepEqual(Object.keys(autoscale).sort(), ["Autoscaler", "Controller", "ManualClock", "QuorateError", "init"]);
+  assert.deepEqual(Object.keys(advise).sort(), ["QuorateError", "advise", "init", "replay"]);
   assert.deepEqual(Object.keys(manifests).sort(), ["QuorateError", "init", "readManifest", "writeManifest"]);
-  await init();
+  await autoscale.init();
   assert.ok(new Autoscaler("hpa"));
   // Each entry has a module of its own.
   assert.equal(refusal(() => readManifest(MANIFEST)).code, "not-initialized");
@@ -39,6 +42,14 @@ test("a replay has the figures of `quorate scale`", async () => {
   assert.deepEqual(replay(trace, policies.map(({ name }) => name)), expected);
   // With every setting written down they are the same.
   assert.deepEqual(replay(trace, policies.map(({ policy }) => policy)), expected);
+});
+
+test("a replay reads the response of Prometheus", async () => {
+  await init();
+  const values = [60, 900, 300].map((load, row) => [1740960000 + row * 60, String(load)]);
+  const response = { status: "success", data: { resultType: "matrix", result: [{ metric: {}, values }] } };
+  const replayed = (text) => replay({ name: "load", bytes: Buffer.from(text), numbers: "rates" }, ["hpa"]);
+  assert.deepEqual(replayed(JSON.stringify(response)), replayed(["time,load", ...values].join("\n")));
 });
 
 test("a policy whose metric the replay lacks is refused", async () => {
@@ -88,7 +99,7 @@ test("a policy without a maximum of its own can use the whole fleet", async () =
 });
 
 test("durations in milliseconds are refused with the right value", async () => {
-  await Promise.all([init(), manifests.init()]);
+  await Promise.all([init(), autoscale.init(), manifests.init()]);
   const trace = await flashDay();
   const hasty = { strategy: { kind: "threshold", cooldown_micros: 300_000 } };
   const fleet = { provider: { observe: assert.fail }, executor: { scaleTo: assert.fail } };

@@ -8,7 +8,8 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-import { init, replay } from "quorate/autoscale";
+import { init as initAdvise, replay } from "quorate/advise";
+import { init } from "quorate/autoscale";
 import { init as initManifests, readManifest, writeManifest } from "quorate/manifests";
 
 import { recorded, without } from "../common.js";
@@ -31,7 +32,7 @@ function constant(type, value) {
 }
 
 test("what goes in and comes out has the types that are declared", async (t) => {
-  await Promise.all([init(), initManifests()]);
+  await Promise.all([initAdvise(), initManifests()]);
   const [{ policies }] = await recorded("flash_day.json");
   const lines = await recorded("fleet.jsonl");
   const decisions = await Promise.all(policies.map(({ name }) => recorded(`${name}.jsonl`)));
@@ -39,7 +40,8 @@ test("what goes in and comes out has the types that are declared", async (t) => 
   const trace = { name: "a.csv", bytes: Buffer.from("time,count\n2025-01-15,60\n2025-01-16,90\n") };
   const written = writeManifest("hpa", { to: "hpa", name: "web" });
   const program = [
-    'import type { Decision, Executed, Policy, Report, Seen } from "quorate/autoscale";',
+    'import type { Report } from "quorate/advise";',
+    'import type { Decision, Executed, Policy, Seen } from "quorate/autoscale";',
     'import type { Manifest, WrittenManifest } from "quorate/manifests";',
     constant("Policy[]", policies.map(({ policy }) => policy)),
     constant("Seen[]", seen),

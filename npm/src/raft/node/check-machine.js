@@ -4,11 +4,12 @@ import { Readable } from "node:stream";
 import { inspect } from "node:util";
 
 import { QuorateError } from "../../error.js";
-import { checkSeed } from "../../quorate_host.js";
+import { Module } from "../../module.js";
+import { readPackaged } from "../../packaged.js";
+import load, { checkSeed } from "../../quorate_check.js";
 import { execute, requireChunk, requireMachine, stringifyCommand } from "../host/commands.js";
 import { refuse } from "../host/options.js";
 import { isManaged, noteInitial, requireNothingUnsaved, restoreWhole, snapshotWhole } from "../host/state.js";
-import { loadHost } from "./module.js";
 
 /**
  * @typedef {import("../../simulation-types.js").CheckMachineOptions<any>} Options
@@ -21,10 +22,14 @@ const FIELDS = ["machine", "commands", "nodes", "seeds", "faults"];
 /** A day, an hour, a minute, a second and a millisecond, so that a multiple changes every part of a date. */
 const CLOCK_STEP = 90_061_001;
 
+const module = new Module(load);
+const file = () => new URL("../../quorate_check_bg.wasm", import.meta.url);
+const script = () => import("../../quorate_check_bg.embedded.js");
+
 /** @type {typeof import("../../simulation.js").checkMachine} */
 export async function checkMachine(options) {
   const [from, to] = seedRange(options);
-  await loadHost();
+  await module.loadOnce(() => readPackaged(file, script));
   const { nodes = 3, faults = {} } = options;
   const subject = new Subject(options);
   let commands = 0;

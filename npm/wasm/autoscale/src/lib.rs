@@ -1,27 +1,22 @@
 //! The autoscaling policies, for JavaScript.
 //!
-//! Policies, observations, decisions and reports have the names of the files and of the command line.
+//! Policies, observations, and decisions have the names of the files and of the command line.
 //!
 //! - `autoscaler`: a policy with its state; `observation`: what it is shown.
 //! - `controller`: the control loop that turns decisions into scaling orders.
-//! - `replay`: recorded load against policies.
 
 mod autoscaler;
 mod controller;
 mod observation;
-mod replay;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
 pub use autoscaler::Autoscaler;
 pub use controller::ControllerCore;
-pub use replay::replay;
 
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
 const IMPORTED_TYPES: &str = r#"
-import type {
-  Decision, Executed, Fleet, Policy, Report, Seen, StrategyName, TraceFile,
-} from "./autoscale/autoscale-types.js";
+import type { Decision, Executed, Policy, Seen, StrategyName } from "./autoscale/autoscale-types.js";
 import type { Step } from "./autoscale/controller-types.js";
 "#;

@@ -8,8 +8,8 @@ use std::io::Cursor;
 
 use js_sys::{JSON, Object, Reflect};
 use quorate_traces::{
-    Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Opened,
-    Question, TextFile, TimeUnit, Trace,
+    Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Question,
+    TextFile, TimeUnit, Trace,
 };
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -59,12 +59,11 @@ extern "C" {
 
 /// Reads the trace that has these fields.
 pub fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
-    read(fields, Trace::open)
-}
-
-/// Like [`trace`], but refuses JSON. Its readers would enlarge a small module by a tenth.
-pub fn trace_without_json(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
-    read(fields, Trace::open_without_json)
+    let name = argument::text(&fields.get("name")?, "trace.name")?;
+    let mut file = file(fields)?;
+    let choices = said(fields, Choices::default())?;
+    let opened = Trace::open(&name, &mut file, &choices, &mut |_| {});
+    opened.map(|opened| opened.trace).map_err(refusal)
 }
 
 /// The text of the trace that has these fields.
@@ -79,17 +78,6 @@ fn decode(encoding: Encoding, bytes: &[u8]) -> String {
     let streams = encoding == Encoding::Windows1252;
     Reflect::set(&options, &"stream".into(), &streams.into()).expect("the object is new");
     TextDecoder::new(encoding.label()).decode(bytes, &options)
-}
-
-fn read(
-    fields: &Fields<'_>,
-    reader: impl Fn(&str, &mut TextFile<'_>, &Choices, &mut dyn FnMut(u64)) -> Result<Opened, OpenError>,
-) -> Result<Trace, QuorateError> {
-    let name = argument::text(&fields.get("name")?, "trace.name")?;
-    let mut file = file(fields)?;
-    let choices = said(fields, Choices::default())?;
-    let opened = reader(&name, &mut file, &choices, &mut |_| {});
-    opened.map(|opened| opened.trace).map_err(refusal)
 }
 
 /// The reason why a file was not read, with the fields that would settle a question.

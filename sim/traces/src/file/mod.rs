@@ -191,32 +191,10 @@ impl Trace {
             read(name, file, choices, progress)
         }
     }
-
-    /// Like [`Trace::open`], but refuses JSON and detects no unit, so that the linker can drop that code from a
-    /// WebAssembly module.
-    #[doc(hidden)]
-    pub fn open_without_json(
-        name: &str,
-        file: &mut TextFile<'_>,
-        choices: &Choices,
-        progress: &mut dyn FnMut(u64),
-    ) -> Result<Opened, OpenError> {
-        read_with(without_json, name, file, choices, progress)
-    }
 }
 
 /// Reads a trace in any format, without its unit.
 pub(crate) fn read(
-    name: &str,
-    file: &mut TextFile<'_>,
-    choices: &Choices,
-    progress: &mut dyn FnMut(u64),
-) -> Result<Opened, OpenError> {
-    read_with(find, name, file, choices, progress)
-}
-
-fn read_with(
-    find: impl FnOnce(&mut TextFile, &str, &Choices, &mut dyn FnMut(u64)) -> Result<Found, OpenError>,
     name: &str,
     file: &mut TextFile<'_>,
     choices: &Choices,
@@ -262,9 +240,7 @@ fn find(
 }
 
 #[cfg(not(feature = "all-traces"))]
-use without_json as find;
-
-fn without_json(
+fn find(
     source: &mut TextFile,
     head: &str,
     choices: &Choices,

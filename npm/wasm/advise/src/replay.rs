@@ -29,11 +29,11 @@ const FLEET: [&str; 6] = [
 
 /// Replays a recorded load against each policy on a simulated fleet. Reports the cost and the time spent
 /// under-provisioned, as `quorate scale --json` does.
-#[wasm_bindgen(unchecked_return_type = "Report[]")]
+#[wasm_bindgen]
 pub fn replay(
-    #[wasm_bindgen(unchecked_param_type = "TraceFile", js_name = trace)] file: &JsValue,
-    #[wasm_bindgen(unchecked_param_type = "(Policy | StrategyName)[]")] policies: &JsValue,
-    #[wasm_bindgen(unchecked_optional_param_type = "Fleet")] fleet: &JsValue,
+    file: &JsValue,
+    policies: &JsValue,
+    fleet: &JsValue,
 ) -> Result<JsValue, QuorateError> {
     let mut model = Model::default();
     if !fleet.is_undefined() {
@@ -44,7 +44,7 @@ pub fn replay(
             .map_err(|error| QuorateError::bad_argument(error.within("fleet").to_string()))?;
     }
     let contenders = contenders(policies, model)?;
-    let trace = trace::trace_without_json(&Fields::of(file, "trace", &trace::FIELDS)?)?;
+    let trace = trace::trace(&Fields::of(file, "trace", &trace::FIELDS)?)?;
     let recording = Recording::new(&trace, Refinement::default())
         .map_err(|error| QuorateError::new(Code::BadTrace, error.to_string()))?;
     let reports = Array::new();

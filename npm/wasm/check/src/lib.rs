@@ -1,4 +1,6 @@
 //! Checks a state machine that is written in JavaScript. `check-machine.js` wraps it in the subject that this calls.
+//!
+//! It is a module of its own, so that neither a `RaftHost` nor a `Simulation` downloads this simulator.
 
 use quorate_base::Random;
 use quorate_simtest::{Context, Setup, Subject, check, check_long};
@@ -6,8 +8,6 @@ use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::QuorateError;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
-
-use crate::numbers::number;
 
 #[wasm_bindgen(typescript_custom_section)]
 const TYPES: &str = r"
@@ -139,7 +139,9 @@ impl Subject for Machine {
         command: &String,
         context: Context,
     ) -> Result<Vec<u8>, String> {
-        let [index, position, time] = [context.index, context.position, context.time.0].map(number);
+        #[expect(clippy::cast_precision_loss, reason = "they stay below 2^53")]
+        let [index, position, time] =
+            [context.index, context.position, context.time.0].map(|it| it as f64);
         let reply = self.0.apply(instance, command, index, position, time);
         reply.map(String::into_bytes).map_err(message)
     }
