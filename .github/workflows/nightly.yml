@@ -49,20 +49,3 @@ jobs:
           rust: stable
           node: latest
       - run: cargo xtask ci
-
-  oldest:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    strategy:
-      matrix:
-        include:
-          - rust: "1.88"
-            arguments: -p quorate -p quorate-host -p quorate-simtest --features quorate/serde,quorate/hmac
-          - rust: "1.89"
-            arguments: -p quorate-cli -p quorate-client -p quorate-node -p quorate-tags --features quorate-client/tls,quorate-node/tls
-    steps:
-      - uses: actions/checkout@v4
-      - uses: ./.github/actions/setup
-        with:
-          rust: ${{ matrix.rust }}
-      - run: cargo check --locked ${{ matrix.arguments }}

@@ -30,7 +30,8 @@ const { values: options, positionals: chosen } = parseArgs({
 });
 const [scale, processes] = [options.scale, options.processes].map(Number);
 if (!(scale > 0 && processes >= 1) || !chosen.every((name) => name in ENTRIES)) {
-  console.error(`Usage: node large.js [--scale N] [--processes N] [--browser] [${Object.keys(ENTRIES).join(" | ")}]...`);
+  const names = Object.keys(ENTRIES).join(" | ");
+  console.error(`Usage: node large.js [--scale N] [--processes N] [--browser] [${names}]...`);
   process.exit(2);
 }
 if (process.send) {
@@ -76,7 +77,8 @@ async function inBrowser(name) {
 /** A page cannot import a package by its name. @param {string} file */
 async function withPagePaths(file) {
   const script = await readFile(new URL(file, import.meta.url), "utf8");
-  return Object.values(ENTRIES).reduce((text, [name, path]) => text.replace(`import("${name}")`, `import("${path}")`), script);
+  const rewrite = (text, [name, path]) => text.replace(`import("${name}")`, `import("${path}")`);
+  return Object.values(ENTRIES).reduce(rewrite, script);
 }
 
 /** @param {string} entry */

@@ -147,8 +147,9 @@ impl Config {
 
     /// Sets what the node does if a majority of the voters agrees on another reply to a command than its own.
     ///
-    /// By default, it stops with [`Stop::Diverged`](crate::Stop::Diverged), and starts again only if a replay of its log
-    /// gives the majority's reply. With [`OnDivergence::Warn`], it logs an error, and keeps answering from its own state.
+    /// By default, it stops with [`Stop::Diverged`](crate::Stop::Diverged), and starts again only if a replay of its
+    /// log gives the majority's reply. With [`OnDivergence::Warn`], it logs an error, and keeps answering from its own
+    /// state.
     pub fn divergence(mut self, action: OnDivergence) -> Self {
         self.divergence = action;
         self

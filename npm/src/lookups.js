@@ -10,7 +10,9 @@ const LOOKUPS_PER_CHECK = 64;
 /** Older engines lack it. @type {((this: string) => boolean) | undefined} */
 const isWellFormed = Object(String.prototype).isWellFormed;
 
-/** The property that holds a set's cache. A proxy of the set finds a property, but not the set's entry in a `WeakMap`. */
+/**
+ * The property that holds a set's cache. A proxy of the set finds a property, but not the set's entry in a `WeakMap`.
+ */
 const CACHE = Symbol("lookups");
 
 /**

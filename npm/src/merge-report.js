@@ -1,4 +1,5 @@
-// Expands the long lists of a set's merge report when they are first read. `npm/wasm/standalone/src/report.rs` packs them.
+// Expands the long lists of a set's merge report when they are first read. `npm/wasm/standalone/src/report.rs` packs
+// them.
 
 /**
  * Returns the method `apply` of a set. Its report has a getter in the place of each packed list.

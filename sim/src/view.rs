@@ -269,9 +269,7 @@ fn log_view(world: &World, focus: &Focus, leader: Option<NodeId>) -> LogView {
         from,
         to,
         rows: rows.collect(),
-        progress: leader_raft
-            .map(|raft| progress(world, raft))
-            .unwrap_or_default(),
+        progress: leader_raft.map_or_default(|raft| progress(world, raft)),
         voters,
         learners,
         selected: focus

@@ -224,7 +224,7 @@ fn for_each_line(output: PipeReader, mut take: impl FnMut(&str)) {
     }
 }
 
-fn wait(mut child: Child) -> io::Result<ExitStatus> {
+fn wait(child: Child) -> io::Result<ExitStatus> {
     let ended = child.wait4()?;
     add_cpu_time(ended.rusage.utime + ended.rusage.stime);
     Ok(ended.status)

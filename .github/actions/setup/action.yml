@@ -3,10 +3,10 @@ description: Provides Rust and Node. The project's commands install everything e
 inputs:
   rust:
     description: The toolchain. It is pinned, because every release of Clippy and rustdoc can fail the checks.
-    default: "1.95.0"
+    default: "1.100.1"
   node:
     description: The version of Node.
-    default: "20"
+    default: "26"
 runs:
   using: composite
   steps:

@@ -30,9 +30,7 @@ pub struct Excerpt {
 ///
 /// Fails if the text cannot be parsed, or has no autoscaler.
 pub fn excerpts(text: &str) -> Result<Vec<Excerpt>, CloudError> {
-    let documents = Syntax::parse(text)
-        .map(|file| file.children)
-        .unwrap_or_default();
+    let documents = Syntax::parse(text).map_or_default(|file| file.children);
     let mut texts = Vec::new();
     let mut objects = Vec::new();
     for document in &documents {

@@ -93,13 +93,7 @@ fn metric(state: State, name: String, options: Memo<Vec<(String, String)>>) -> A
             it.inputs.mappings.extend(mapping);
         });
     };
-    let source = Memo::new(move |_| {
-        current
-            .read()
-            .as_ref()
-            .map(|it| spelling(it).0)
-            .unwrap_or_default()
-    });
+    let source = Memo::new(move |_| current.read().as_ref().map_or_default(|it| spelling(it).0));
     let set_source = move |key: String| set(format!("{}={key}", name.read_value()).parse().ok());
     let sentence = move || match &*used.read() {
         Some((_, origin)) => Some(fact(origin)),

@@ -186,16 +186,11 @@ impl State {
         self.reading
             .read()
             .as_ref()
-            .map(|it| it.unit.clone())
-            .unwrap_or_default()
+            .map_or_default(|it| it.unit.clone())
     }
 
     pub fn sizes(self) -> Sizes {
-        self.scores
-            .read()
-            .as_ref()
-            .map(|it| it.sizes)
-            .unwrap_or_default()
+        self.scores.read().as_ref().map_or_default(|it| it.sizes)
     }
 
     /// The name of the measure that advice weighs against cost.

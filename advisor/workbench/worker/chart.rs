@@ -91,7 +91,7 @@ fn draw_runs(
             / 1e3,
         demand: area(&demand),
         difference,
-        recorded: recorded.as_deref().map(path).unwrap_or_default(),
+        recorded: recorded.as_deref().map_or_default(path),
         proposed: proposed.as_ref().map(|it| line("With advice", it, true)),
         lines: lines
             .map(|run| line(&run.entry.name, &run.timeline, is_drawn(run)))

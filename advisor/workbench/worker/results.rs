@@ -140,8 +140,7 @@ impl Results {
             metrics: setup.metrics(),
             interval: setup
                 .fact(Topic::Interval)
-                .map(|it| it.text.clone())
-                .unwrap_or_default(),
+                .map_or_default(|it| it.text.clone()),
             warnings: setup.warnings(),
             command: command::of(self),
             exported: exported.map(|it| it.entry.name.clone()).collect(),

@@ -96,7 +96,7 @@ fn run_some(
 ) {
     while !interrupt::happened() {
         let advance = |seed| (seed < end).then(|| seed + 1);
-        let Ok(seed) = next.fetch_update(Ordering::Relaxed, Ordering::Relaxed, advance) else {
+        let Ok(seed) = next.try_update(Ordering::Relaxed, Ordering::Relaxed, advance) else {
             return;
         };
         if done.contains(seed) {

@@ -227,10 +227,7 @@ fn cells(node: &Node) -> [String; 5] {
         _ if node.attributes.is_empty() => node.preview.clone(),
         _ => format!("[{}] {}", node.attributes.join(", "), node.preview),
     };
-    let writer = node
-        .dot
-        .map(|dot| dot.replica.to_string())
-        .unwrap_or_default();
+    let writer = node.dot.map_or_default(|dot| dot.replica.to_string());
     [
         node.path.clone(),
         node.kind.name().into(),
@@ -257,9 +254,7 @@ fn describe(edit: &Edit) -> String {
         Action::Deleted | Action::Cleared if edit.events > 1 => format!("{verb} {path} ({values})"),
         _ => format!("{verb} {path}"),
     };
-    let when = time(edit.at)
-        .map(|time| format!(" at {time}"))
-        .unwrap_or_default();
+    let when = time(edit.at).map_or_default(|time| format!(" at {time}"));
     match edit.writer() {
         Some(writer) => format!("{writer} {what}{when}"),
         None => format!("someone {what} (the tombstone was pruned)"),

@@ -413,7 +413,7 @@ impl Recorder<'_> {
         let names: Vec<_> = others.iter().map(|(name, _)| *name).collect();
         let mut csv = format!("time,cpu_cores,replicas,{}\n", names.join(","));
         for (time, cores) in cores.range(first..) {
-            let count = replicas.get(time).map(f64::to_string).unwrap_or_default();
+            let count = replicas.get(time).map_or_default(f64::to_string);
             let cell = |(_, series): &Column| format!("{:.3}", series.get(time).unwrap_or(&0.0));
             let cells: Vec<_> = others.iter().map(cell).collect();
             let _ = writeln!(csv, "{time},{cores:.3},{count},{}", cells.join(","));

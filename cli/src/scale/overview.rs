@@ -236,7 +236,7 @@ impl fmt::Display for Overview<'_> {
             "change",
         ]);
         let judged = || self.autoscalers.iter().filter(|it| it.findings.is_some());
-        let mut shared = judged().next().map(Judged::remarks).unwrap_or_default();
+        let mut shared = judged().next().map_or_default(Judged::remarks);
         shared.retain(|remark| judged().all(|it| it.remarks().contains(remark)));
         let remarks = judged().flat_map(Judged::remarks);
         let footnotes = distinct(remarks.filter(|remark| !shared.contains(remark)));

@@ -72,8 +72,9 @@ impl Stored {
         Self::read_part(journal, backup, &Vec::from_iter(snapshots), up_to)
     }
 
-    /// Reads the [roster](crate::File::Roster) of a restore's source, for [`Warning::Rollback`](crate::Warning::Rollback)
-    /// and [`OpenError::Diverged`]. A missing or damaged roster does not prevent a restore.
+    /// Reads the [roster](crate::File::Roster) of a restore's source, for
+    /// [`Warning::Rollback`](crate::Warning::Rollback) and [`OpenError::Diverged`]. A missing or damaged roster does
+    /// not prevent a restore.
     #[must_use]
     pub fn with_source_roster(mut self, roster: Option<&[u8]>) -> Self {
         let roster = roster.and_then(|bytes| RosterFile::decode(bytes).ok());

@@ -73,7 +73,8 @@
 //! | name | contents |
 //! |---|---|
 //! | `journal` | Raft [records](quorate_raft::Record). Each write is synced and then sealed. |
-//! | `node.json` | The IDs of the node, its disk and its group, the [roster](quorate_raft::roster), and a [divergence](Outvoted). |
+//! | `node.json` | The IDs of the node, its disk and its group, the [roster](quorate_raft::roster), and a
+//! [divergence](Outvoted). |
 //! | `snapshot-INDEX` | The SHA-256 of the rest, the [session table](Replicated::encode), and the machine's state. |
 //!
 //! A file is replaced by writing a temporary file, syncing it, renaming it, and syncing the directory. A storage

@@ -16,9 +16,9 @@ use crate::start::{Mode, start};
 impl<M: StateMachine + Send + 'static> Node<M> {
     /// Starts a founder of a new group for the first time. Give every founder the same `voters`.
     ///
-    /// It creates the directory if necessary, and does not wait for the other founders. Commands and reads do: the group
-    /// serves them once all founders have taken part. Use [`Node::open`] for every later start, so that a node that has
-    /// lost its disk says so.
+    /// It creates the directory if necessary, and does not wait for the other founders. Commands and reads do: the
+    /// group serves them once all founders have taken part. Use [`Node::open`] for every later start, so that a node
+    /// that has lost its disk says so.
     ///
     /// # Errors
     ///

@@ -68,9 +68,9 @@ async fn a_snapshot_replaces_the_whole_state_of_a_follower() {
 
     assert_eq!(get(&follower, "removed").await, None);
     let expected = leader.read(Store::clone).await;
-    assert!(follower.read(Store::clone).await == expected);
+    assert_eq!(follower.read(Store::clone).await, expected);
     group.close(2).await;
-    assert!(group.open(2).await.read(Store::clone).await == expected);
+    assert_eq!(group.open(2).await.read(Store::clone).await, expected);
 }
 
 #[tokio::test]
@@ -91,7 +91,10 @@ async fn commands_continue_during_a_transfer_that_stalls_and_is_repeated() {
     group.switch.isolate(Some(2));
     eventually(write_until(false)).await;
     group.switch.isolate(None);
-    assert!(follower.read(Store::clone).await == leader.read(Store::clone).await);
+    assert_eq!(
+        follower.read(Store::clone).await,
+        leader.read(Store::clone).await
+    );
 }
 
 #[tokio::test]
@@ -102,7 +105,10 @@ async fn a_damaged_snapshot_is_replaced_instead_of_sent() {
     damage_snapshot(&group, 1);
     let follower = group.join(2).await;
     leader.add_voter(NodeId(2)).await.unwrap();
-    assert!(follower.read(Store::clone).await == leader.read(Store::clone).await);
+    assert_eq!(
+        follower.read(Store::clone).await,
+        leader.read(Store::clone).await
+    );
 }
 
 #[tokio::test]

@@ -35,7 +35,7 @@ async fn only_nodes_that_trust_the_certificate_connect() {
         .await
         .unwrap();
     leader.add_voter(NodeId(2)).await.unwrap();
-    assert!(get(&follower, "a").await == Some(value));
+    assert_eq!(get(&follower, "a").await, Some(value));
 }
 
 #[tokio::test]

@@ -21,7 +21,7 @@ export function stepsOf(markdown) {
     try {
       add(steps, block);
     } catch (error) {
-      throw new Error(`line ${block.line}: ${error.message}`);
+      throw new Error(`line ${block.line}: ${error.message}`, { cause: error });
     }
   }
   for (const [index, { kind, name, line }] of steps.entries()) {

@@ -178,7 +178,12 @@ export class Client {
   /** @param {string} token */
   async #admit(token) {
     // `authorize` must decide about the document that is served, so the search comes first.
-    if (this.#find) await this.#find().then((route) => this.#follow(route), (error) => this.#refuse(...closeForStorage(error)));
+    if (this.#find) {
+      await this.#find().then(
+        (route) => this.#follow(route),
+        (error) => this.#refuse(...closeForStorage(error)),
+      );
+    }
     const grant = !this.#isRefused && (await this.#permit.open(token));
     if (!grant) return;
     const access = grant.access === "write" ? "write" : "read";

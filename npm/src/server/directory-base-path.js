@@ -23,7 +23,8 @@ export class StoredBasePath {
 
   async read() {
     // The health check reports a root that is no directory.
-    const text = await readFile(this.#path, "utf8").catch((error) => (error.code === "ENOTDIR" ? "" : ifMissing(error)));
+    const ifAbsent = (/** @type {any} */ error) => (error.code === "ENOTDIR" ? "" : ifMissing(error));
+    const text = await readFile(this.#path, "utf8").catch(ifAbsent);
     return text?.startsWith("/") ? text.trim() : undefined;
   }
 

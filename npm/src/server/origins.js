@@ -1,18 +1,20 @@
 // Keeps another site from using a visitor's cookie.
 //
-// A browser lets any page open a WebSocket to any server, and adds the credentials that it has for that server. Only the
-// header `Origin` tells whose page it is. A token is safe, because another site's page does not have it.
+// A browser lets any page open a WebSocket to any server, and adds the credentials that it has for that server. Only
+// the header `Origin` tells whose page it is. A token is safe, because another site's page does not have it.
 
 /** @typedef {import("node:http").IncomingHttpHeaders} Headers */
 
 /** A client can send any origin, so only this many are remembered and reported. */
 const MOST_REPORTED = 100;
 /**
- * The headers that say nothing about who has signed in. Any other may: a proxy can turn a cookie or a client certificate
- * into a header of its own choice.
+ * The headers that say nothing about who has signed in. Any other may: a proxy can turn a cookie or a client
+ * certificate into a header of its own choice.
  */
-const ANONYMOUS =
-  /^(host|origin|connection|upgrade|pragma|cache-control|user-agent|accept(-.*)?|sec-.*|via|forwarded|x-forwarded-(for|host|port|proto)|x-real-ip|x-request-id)$/;
+const ANONYMOUS = [
+  /^(host|origin|connection|upgrade|pragma|cache-control|user-agent|accept(-.*)?|sec-.*)$/,
+  /^(via|forwarded|x-forwarded-(for|host|port|proto)|x-real-ip|x-request-id)$/,
+];
 
 /**
  * Returns an origin as browsers send it, or `undefined` if the text is anything else, such as a URL with a path.
@@ -52,7 +54,7 @@ export class Origins {
   screen(headers) {
     // Only a browser adds credentials that the caller does not have, and it always sends an origin.
     if (headers.origin === undefined || this.#isTrusted(originOf(headers.origin), headers)) return { headers };
-    const anonymous = Object.entries(headers).filter(([name]) => ANONYMOUS.test(name));
+    const anonymous = Object.entries(headers).filter(([name]) => ANONYMOUS.some((it) => it.test(name)));
     if (anonymous.length === Object.keys(headers).length) return { headers };
     this.#report(headers.origin.slice(0, 200));
     return { headers: Object.fromEntries(anonymous), isForeign: true };

@@ -30,7 +30,7 @@ export { IDS, REFUSED } from "./wire.js";
  *   before each attempt to connect, and when the server asks for a new token.
  * @property {(status: Status, error?: QuorateError) => void} [onStatus] `closed` comes with an error if the reason
  *   is known.
- * @property {any} [WebSocket] Another implementation. Before Node 22, pass the class from the package `ws`.
+ * @property {any} [WebSocket] Another implementation, such as the class from the package `ws`.
  * @property {string} [sharedSocket] The start of the document's URL, ending with `/`. Connections with the same start
  *   use one WebSocket, if the server has set `limits.documentsPerSocket`. Otherwise each opens its own.
  */

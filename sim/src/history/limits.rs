@@ -38,7 +38,7 @@ impl History {
 
 /// Replaces the oldest finished faults with one summary band, if there are too many. Returns whether it did.
 fn thin_faults(faults: &mut Vec<FaultBand>) -> bool {
-    let from = faults.first().map(|fault| fault.from).unwrap_or_default();
+    let from = faults.first().map_or_default(|fault| fault.from);
     let has_dropped = thin(faults, KEPT_FAULTS, |fault| fault.to.is_some());
     if has_dropped {
         let summary = FaultBand {

@@ -152,8 +152,7 @@ fn differences(a: &Snapshot, b: &Snapshot) -> Vec<Difference> {
     ids.dedup();
     let values_in = |snapshot: &Snapshot, id| {
         let node = snapshot.nodes.iter().find(|node| node.id == id);
-        node.map(|node| property_values(node, snapshot))
-            .unwrap_or_default()
+        node.map_or_default(|node| property_values(node, snapshot))
     };
     let mut differences = Vec::new();
     for node in ids {
@@ -187,7 +186,7 @@ const PROPERTIES: [&str; 8] = [
 fn property_values(node: &NodeView, snapshot: &Snapshot) -> [String; PROPERTIES.len()] {
     let raft = node.raft.as_ref();
     let number = |of: fn(&crate::snapshot::RaftView) -> u64| {
-        raft.map(|raft| of(raft).to_string()).unwrap_or_default()
+        raft.map_or_default(|raft| of(raft).to_string())
     };
     let replica = snapshot
         .sets
@@ -203,15 +202,12 @@ fn property_values(node: &NodeView, snapshot: &Snapshot) -> [String; PROPERTIES.
             ProcessState::Starting { until } => format!("starting until {until} s"),
             process => format!("{process:?}").to_lowercase(),
         },
-        raft.map(|raft| format!("{:?}", raft.role).to_lowercase())
-            .unwrap_or_default(),
+        raft.map_or_default(|raft| format!("{:?}", raft.role).to_lowercase()),
         number(|raft| raft.term),
         number(|raft| raft.commit_index),
         number(|raft| raft.last_index),
         elements.unwrap_or_default(),
-        replica
-            .map(|replica| replica.context.to_string())
-            .unwrap_or_default(),
+        replica.map_or_default(|replica| replica.context.to_string()),
         node.queue.to_string(),
     ]
 }

@@ -121,7 +121,8 @@ impl Clients {
         let operation = if choice < workload.reads_permille {
             Operation::Get { key }
         } else if choice < workload.reads_permille + workload.swaps_permille {
-            let expected = Some(random.below(1_000)).filter(|_| random.chance(900));
+            let guess = random.below(1_000);
+            let expected = random.chance(900).then_some(guess);
             Operation::CompareAndSet {
                 key,
                 expected,

@@ -196,7 +196,7 @@ impl Ledger {
     /// none.
     pub fn last_words(&self) -> String {
         let last = self.fresh.last();
-        last.map(ToString::to_string).unwrap_or_default()
+        last.map_or_default(ToString::to_string)
     }
 
     /// Discards the violations of `invariant` that have not been collected yet, for a test that expects them. They

@@ -124,7 +124,7 @@ mod tests {
     #[tokio::test]
     async fn an_id_is_known_for_its_whole_lifetime_and_not_a_millisecond_longer() {
         let (node, _folder) = start_node().await;
-        let start = Duration::from_secs(1_800_000_000);
+        let start = Duration::from_hours(500_000);
         for (id, seconds) in [("short", Some(1.5)), ("long", Some(600.0)), ("kept", None)] {
             let lifetime = seconds.map(|seconds| Lifetime::try_from(seconds).unwrap());
             node.write(record_at(start, id, lifetime)).await.unwrap();

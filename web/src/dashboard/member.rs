@@ -57,7 +57,7 @@ pub(super) fn class(session: Session, id: NodeId) -> &'static str {
 
 pub(super) fn view(session: Session, id: NodeId) -> AnyView {
     let read = move |describe: fn(&Node) -> String| {
-        text(move || session.with(|view| find_node(view, id).map(describe).unwrap_or_default()))
+        text(move || session.with(|view| find_node(view, id).map_or_default(describe)))
     };
     let shape = read(|node| {
         let symbol = match node.rank {
@@ -134,7 +134,7 @@ fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
         })
     };
     let label = text(move || session.with(|view| label(view, stop, control()).unwrap_or_default()));
-    let tooltip = text(move || control().map(describe).unwrap_or_default());
+    let tooltip = text(move || control().map_or_default(describe));
     view! {
         <button
             id=stop.dom_id()

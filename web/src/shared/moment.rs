@@ -106,9 +106,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             "guess" => moment.guess = value.parse().ok(),
             "select" => moment.selection = parse_selection(value),
             "say" => {
-                let text = js_sys::decode_uri_component(value)
-                    .map(String::from)
-                    .unwrap_or_default();
+                let text = js_sys::decode_uri_component(value).map_or_default(String::from);
                 moment.caption = text.chars().take(LONGEST_CAPTION).collect();
             }
             _ => {}

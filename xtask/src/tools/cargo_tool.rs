@@ -47,7 +47,7 @@ pub(crate) fn wasm_bindgen_cli(version: &str) -> CargoTool {
 
 /// The launcher of WebAssembly tests.
 pub(crate) fn wasm_pack() -> CargoTool {
-    CargoTool::new("wasm-pack", "0.15.1", "1.5")
+    CargoTool::new("wasm-pack", "0.15.2", "1.5")
 }
 
 /// The mutation tester.
@@ -78,7 +78,7 @@ pub(crate) fn about() -> CargoTool {
     }
 }
 
-/// The bundler and development server. Version 0.22 needs a newer compiler than the project does.
+/// The bundler and development server. This is the newest version that conda-forge has prebuilt.
 pub(crate) fn trunk() -> CargoTool {
     CargoTool {
         is_on_conda_forge: true,

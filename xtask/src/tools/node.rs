@@ -10,11 +10,11 @@ use super::Toolbox;
 use crate::error::Error;
 use crate::process;
 
-/// The oldest version in which the package's entries and the test runners work.
-const OLDEST_MAJOR: u32 = 20;
+/// The oldest version that the package supports.
+const OLDEST_MAJOR: u32 = 26;
 
 /// An installation takes seconds. npm can wait much longer than this for a registry or an install script.
-const INSTALL_LIMIT: Duration = Duration::from_secs(5 * 60);
+const INSTALL_LIMIT: Duration = Duration::from_mins(5);
 
 /// Whether Node and npm are there and new enough.
 pub(crate) fn check() -> Result<(), String> {

@@ -307,7 +307,7 @@ pub(super) fn targets(policy: &Policy) -> Vec<Target> {
         let json = serde_json::to_value(policy.strategy()).expect("a strategy has a JSON form");
         let number = |field: &str| load(&json[field], 1.0).unwrap_or(0);
         return vec![Target {
-            metric: metric_of(&json).map(|it| it.name).unwrap_or_default(),
+            metric: metric_of(&json).map_or_default(|it| it.name),
             value_milli: number("capacity_per_node").saturating_mul(number("target_percentage"))
                 / 100,
             is_average: true,

@@ -117,7 +117,7 @@ impl Study {
         let resolved = metrics::resolve(&subjects, &inputs.mappings, columns, is_cpu)?;
         let own = resolved.iter().find(|it| it.subject.manifest.is_some());
         let first = own.or(resolved.first());
-        let pod = first.map(|it| it.subject.pod).unwrap_or_default();
+        let pod = first.map_or_default(|it| it.subject.pod);
         let sizing = Sizing::of(&recording, columns, own, pod, inputs)?;
         let evidence = Evidence::of(trace, columns, pod, sizing.rate_milli)?;
         let levels = Levels::of(pod, first.and_then(Resolved::cpu_target), &evidence, inputs)?;

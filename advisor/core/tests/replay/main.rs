@@ -15,7 +15,6 @@ mod model;
 mod pods;
 #[cfg(feature = "traces")]
 mod published;
-#[cfg(feature = "traces")]
 mod quorate_scaler;
 mod rounds;
 mod study;

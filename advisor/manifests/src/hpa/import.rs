@@ -181,8 +181,7 @@ fn in_total(target: MetricTarget) -> i64 {
 }
 
 fn behavior(behavior: &Behavior) -> BehaviorSettings {
-    let direction =
-        |rules: &Option<ScalingRules>| rules.as_ref().map(direction).unwrap_or_default();
+    let direction = |rules: &Option<ScalingRules>| rules.as_ref().map_or_default(direction);
     BehaviorSettings {
         scale_up: direction(&behavior.scale_up),
         scale_down: direction(&behavior.scale_down),

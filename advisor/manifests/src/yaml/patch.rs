@@ -325,7 +325,7 @@ const fn list(items: Vec<Node>) -> Node {
 
 /// The white space by which the file indents the first nested mapping of `object`.
 fn indentation_level(text: &str, object: &Syntax) -> String {
-    let level = |entry: &[Syntax]| {
+    let level = |entry: &[Syntax; 2]| {
         let (key, inner) = (&entry[0], entry[1].children.first()?);
         let outer = indentation(text, key.range.start);
         let level = indentation(text, inner.range.start);
@@ -333,7 +333,7 @@ fn indentation_level(text: &str, object: &Syntax) -> String {
         let level = level.strip_prefix(&outer).map(str::to_owned);
         level.filter(|level| is_nested && !level.is_empty())
     };
-    let mut entries = object.children.chunks_exact(2);
+    let mut entries = object.children.as_chunks().0.iter();
     entries.find_map(level).unwrap_or_else(|| "  ".to_owned())
 }
 

@@ -43,7 +43,7 @@ impl Syntax {
 
     /// Returns the key and the value of the field `name`.
     pub(crate) fn entry(&self, name: &str) -> Option<(&Self, &Self)> {
-        let mut entries = self.children.chunks_exact(2);
+        let mut entries = self.children.as_chunks::<2>().0.iter();
         let entry =
             entries.find(|entry| matches!(&entry[0].kind, Kind::Scalar(key, _) if key == name))?;
         (self.kind == Kind::Mapping).then(|| (&entry[0], &entry[1]))

@@ -37,8 +37,8 @@
 //! no limit ends early. After a step back by more than a minute, [`decide`](crate::decide) moves the stored times back
 //! too, so that no limit lasts until the clock has caught up.
 //!
-//! Freeze windows and billing periods use UTC. If your clock is not Unix time, set [`GuardSettings::utc_at_zero`] to the
-//! Unix time at which your clock read zero.
+//! Freeze windows and billing periods use UTC. If your clock is not Unix time, set [`GuardSettings::utc_at_zero`] to
+//! the Unix time at which your clock read zero.
 //!
 //! # Choosing types
 //!

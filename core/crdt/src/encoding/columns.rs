@@ -340,7 +340,7 @@ fn put_packed_block(out: &mut Vec<u8>, block: &[u64]) {
 /// Returns the bit width of the largest value.
 fn width(block: &[u64]) -> u8 {
     let all = block.iter().fold(0, |all, value| all | value);
-    narrow::<_, u8>(u64::BITS - all.leading_zeros())
+    narrow::<_, u8>(all.bit_width())
 }
 
 #[cfg(test)]

@@ -18,7 +18,8 @@ use crate::{Dot, OrSet, PathRef, ReplicaId, Replicated, StoreError};
 pub struct SeedExport {
     /// The exported classic OR-Set.
     pub set: TombstoneOrSet,
-    /// The number of removed adds that have no tombstone in the export, because their removal does not name the element.
+    /// The number of removed adds that have no tombstone in the export, because their removal does not name the
+    /// element.
     pub unnamed: usize,
 }
 

@@ -14,8 +14,8 @@ pub enum Explanation<'a> {
         /// The live events, with their authors and times, sorted by path and dot.
         dots: Vec<Live<'a>>,
     },
-    /// The path has no live events, and the store has tombstones for it or for a path above it. A set or a map loads and
-    /// receives most tombstones with the root as their path, so they count for every path.
+    /// The path has no live events, and the store has tombstones for it or for a path above it. A set or a map loads
+    /// and receives most tombstones with the root as their path, so they count for every path.
     Removed {
         /// The events that removed data at, above or under the path, newest first.
         by: Vec<Removal>,

@@ -90,8 +90,7 @@ impl Chunk {
 
     /// The run and the offset of a position that was copied from this chunk. It compares no paths.
     pub(super) fn find_copy(&self, position: At<'_>) -> Option<(usize, u8)> {
-        for index in 0..self.runs.len() {
-            let run = &self.runs[index];
+        for (index, run) in self.runs.iter().enumerate() {
             if Arc::ptr_eq(&run.group, position.group)
                 && let Ok(offset) = u8::try_from(position.rank - run.rank)
                 && offset < run.chars

@@ -149,9 +149,7 @@ impl Writers {
     }
 
     fn put_position(&mut self, out: &mut Vec<u8>, previous: Option<At<'_>>, position: At<'_>) {
-        let (from, to) = previous
-            .map(|previous| previous.fork(position))
-            .unwrap_or_default();
+        let (from, to) = previous.map_or_default(|previous| previous.fork(position));
         let ascent = previous.map_or(0, |previous| previous.group.depth) - from.depth();
         let mut steps = position.group.below(from.depth());
         put_varint(out, 4 * ascent as u64 + steps.len().min(3) as u64);
@@ -186,7 +184,7 @@ impl Writers {
         previous: Option<At<'_>>,
     ) -> Option<(Position, usize)> {
         let head = usize::try_from(reader.varint().ok()?).ok()?;
-        let mut from: Branch<'_> = previous.map(At::branch).unwrap_or_default();
+        let mut from: Branch<'_> = previous.map_or_default(At::branch);
         for _ in 0..head / 4 {
             from.group?;
             from.ascend();

@@ -302,7 +302,9 @@ pub(super) mod tests {
     pub(crate) fn path(at: At<'_>) -> Vec<(i64, i64)> {
         let steps = steps(at);
         steps
-            .chunks_exact(2)
+            .as_chunks::<2>()
+            .0
+            .iter()
             .map(|step| (step[0], step[1]))
             .collect()
     }

@@ -182,7 +182,7 @@ pub fn order_of(spans: &[Span]) -> Vec<usize> {
 
 /// A stable sort of indices into `keys`.
 fn sort_by_keys(order: &mut Vec<usize>, keys: &[u64]) {
-    let bits = u64::BITS - keys.iter().fold(0, |all, key| all | key).leading_zeros();
+    let bits = keys.iter().fold(0, |all, key| all | key).bit_width();
     let mut sorted = order.clone();
     for byte in 0..bits.div_ceil(8) {
         let digit = |key: u64| usize::from((key >> (8 * byte)).to_le_bytes()[0]);

@@ -231,7 +231,7 @@ impl Writer {
 /// Moves `right` up to the parent of the outermost [`LAST_LANE`] that holds it but not `left`, so that paths do not
 /// grow with each insertion. Returns a rank in the last lane of the result that lies between both neighbours.
 fn leave_last_lane<'a>(left: Option<At<'a>>, right: &mut At<'a>) -> i64 {
-    let (from, to) = left.map(|left| left.fork(*right)).unwrap_or_default();
+    let (from, to) = left.map_or_default(|left| left.fork(*right));
     if let Some(left) = left
         && from.lane == LAST_LANE
         && (from.rank, 0) == (to.rank, to.lane)

@@ -97,7 +97,7 @@ fn a_restart_is_ready_only_with_the_result_of_the_majority() {
     let stopped = outvote(&mut group);
 
     let mut again = restart(&group.nodes[2], WRONG_RESULTS);
-    assert_eq!(again.settle(), [stopped.clone()]);
+    assert_eq!(again.settle(), std::slice::from_ref(&stopped));
     assert_eq!(again.executions, 1);
     assert_eq!(restart(&again, [None; 2]).settle(), [stopped]);
 
@@ -118,7 +118,7 @@ fn a_failed_replay_saves_no_state_that_would_prevent_the_repair() {
     let mut eager = options(2);
     eager.max_log_bytes = 1;
     let mut again = group.nodes[2].restart(eager.clone());
-    assert_eq!(again.settle(), [stopped.clone()]);
+    assert_eq!(again.settle(), std::slice::from_ref(&stopped));
     assert_eq!(restart(&again, RIGHT).settle(), [Output::Ready]);
 
     let mut stored = read(&again.files).unwrap();

@@ -43,6 +43,6 @@ pub(super) fn after(key: &[u8]) -> Path {
 
 /// Where the mode of the tags of a name lies; that of all others without one.
 pub(super) fn mode_path(name: Option<&TagName>) -> Path {
-    let name = name.map(TagName::as_str).unwrap_or_default();
+    let name = name.map_or_default(TagName::as_str);
     Kind::Register.field(&value_path(SCHEMA, KeyKind::Map), &Vec::from(name))
 }

@@ -35,7 +35,7 @@ impl Replica {
         let persist = self.effects.persist.take();
         let outcome = Outcome {
             merged: mem::take(&mut self.effects.merged),
-            changes: persist.map(|it| it.changes).unwrap_or_default(),
+            changes: persist.map_or_default(|it| it.changes),
             messages: mem::take(&mut self.effects.send),
             alarm: self.alarm.take(),
             diverged_from: self.effects.diverged_from,

@@ -243,11 +243,7 @@ impl<'a, 'list> Finder<'a, 'list> {
     fn deleted_spans(&self, text: PathRef<'_>) -> Vec<(Span, &'a Tombstone)> {
         let (mut spans, mut tombstones) = (Vec::new(), Vec::new());
         for &tombstone in self.other.deletions_under(text) {
-            for &span in Deletion::of(tombstone)
-                .map(|it| it.spans)
-                .unwrap_or_default()
-                .iter()
-            {
+            for &span in Deletion::of(tombstone).map_or_default(|it| it.spans).iter() {
                 spans.push(span);
                 tombstones.push(tombstone);
             }

@@ -88,8 +88,8 @@ impl SyncedDoc {
         true
     }
 
-    /// Returns the deleted containers in which the edits since `earlier` are hidden, if any link has to ask. `update` has
-    /// those edits, if it was made already.
+    /// Returns the deleted containers in which the edits since `earlier` are hidden, if any link has to ask. `update`
+    /// has those edits, if it was made already.
     pub(super) fn places_hiding_since(
         &self,
         earlier: &VersionVector,
@@ -106,8 +106,8 @@ impl SyncedDoc {
         }
     }
 
-    /// Sends an update with edits in these deleted containers to the links that may get them, and holds it back from the
-    /// others. Returns the containers to sweep.
+    /// Sends an update with edits in these deleted containers to the links that may get them, and holds it back from
+    /// the others. Returns the containers to sweep.
     pub(super) fn relay_hidden(
         &mut self,
         earlier: &VersionVector,
@@ -129,7 +129,8 @@ impl SyncedDoc {
             }
             is_withheld
         });
-        // A lazy or streamed update may have to be worked out again later, when the deleter's copy of the edits is swept.
+        // A lazy or streamed update may have to be worked out again later, when the deleter's copy of the edits is
+        // swept.
         for link in self.links.iter_mut().filter(|link| is_target(link)) {
             if link.reader.held_since.is_none() {
                 link.relay(None, earlier, doc.revision());

@@ -162,8 +162,7 @@ fn row(screen: Memo<Screen>, device: Device, first: &Row) -> AnyView {
                 .rows
                 .iter()
                 .find(|row| row.id == id)
-                .map(part)
-                .unwrap_or_default()
+                .map_or_default(part)
         })
     };
     let (label, value) = (read(|row| row.label.clone()), read(|row| row.value.clone()));

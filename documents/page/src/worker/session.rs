@@ -223,8 +223,7 @@ impl Session {
         let before = self.version(device).clone();
         let old_text = text
             .as_ref()
-            .map(|text| self.doc(device).read_text(text))
-            .unwrap_or_default();
+            .map_or_default(|text| self.doc(device).read_text(text));
         let (label, replaced) = self.browser.describe(self.doc(device), edit);
         let Replica {
             synced, history, ..
@@ -270,8 +269,7 @@ impl Session {
         let caption = Caption {
             deleted: deletions
                 .first()
-                .map(|(_, text)| shorten(text, 14))
-                .unwrap_or_default(),
+                .map_or_default(|(_, text)| shorten(text, 14)),
             label: shorten(if is_typing { &typed } else { &label }, 20),
         };
         if !is_typing {

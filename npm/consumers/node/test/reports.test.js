@@ -51,7 +51,9 @@ test("long strings arrive whole, wherever their first other character is", () =>
 
 test("`init` does not make Node load its HTTP client", () => {
   const program = `
-    for (const name of ["Request", "Response"]) Object.defineProperty(globalThis, name, { get: () => console.log(name) });
+    for (const name of ["Request", "Response"]) {
+      Object.defineProperty(globalThis, name, { get: () => console.log(name) });
+    }
     await (await import("quorate")).init();
     console.log("loaded");`;
   const options = { cwd: new URL(".", import.meta.url), encoding: "utf8" };

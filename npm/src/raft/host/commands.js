@@ -157,7 +157,8 @@ export function execute(machine, command, context) {
     // Other nodes execute this command, so a rejection would lose it here.
     if (error instanceof QuorateError && error.is("storage-failed")) throw error;
     if (isLocalFailure(error)) {
-      throw new QuorateError("storage-failed", `\`apply\` failed: ${error.message}`, undefined, undefined, { cause: error });
+      const message = `\`apply\` failed: ${error.message}`;
+      throw new QuorateError("storage-failed", message, undefined, undefined, { cause: error });
     }
     return failure(error);
   }

@@ -48,8 +48,10 @@ export class Driver {
   /** When the timer fires, in microseconds. */
   #dueAt = Infinity;
   #stopping = new AbortController();
-  #ready = deferred();
-  #stopped = deferred();
+  /** @type {PromiseWithResolvers<void>} */
+  #ready = Promise.withResolvers();
+  /** @type {PromiseWithResolvers<void>} */
+  #stopped = Promise.withResolvers();
 
   /** @param {Options} options @param {Host} host @param {Platform} platform */
   constructor(options, host, { storage, snapshots, connect }) {
@@ -177,7 +179,8 @@ export class Driver {
     this.host.haltMachine();
     // This may have been called during a turn, which must end first.
     await undefined;
-    const hung = deferred();
+    /** @type {PromiseWithResolvers<void>} */
+    const hung = Promise.withResolvers();
     const giveUp = () => {
       if (this.#jobs === 0) return;
       error ??= new QuorateError("storage-failed", "the disk hangs, and the directory stays locked until it answers");
@@ -202,13 +205,4 @@ export class Driver {
     if (error) this.#stopped.reject(error);
     else this.#stopped.resolve();
   }
-}
-
-/** Like `Promise.withResolvers`, which Node 20 lacks. */
-function deferred() {
-  /** @type {{ resolve(): void, reject(error: unknown): void }} */
-  let settle = { resolve() {}, reject() {} };
-  /** @type {Promise<void>} */
-  const promise = new Promise((resolve, reject) => (settle = { resolve, reject }));
-  return { promise, ...settle };
 }

@@ -34,13 +34,20 @@ export function requireState(state) {
   requireStorable(state);
 }
 
-/** Call it before a machine executes a command, and when it has stopped. Only the first call counts. @param {object} machine */
+/**
+ * Call it before a machine executes a command, and when it has stopped. Only the first call counts.
+ *
+ * @param {object} machine
+ */
 export function noteInitial(machine) {
   if (!isManaged(machine)) return;
   const { state } = machine;
-  const keys = typeOf(state) === "Object" ? Object.keys(state) : [];
-  const earlier = initials.get(machine);
-  const initial = earlier ?? { ...(initials.get(state) ?? { state: textOf(state), keys }), others: otherFields(machine) };
+  let initial = initials.get(machine);
+  if (!initial) {
+    const keys = typeOf(state) === "Object" ? Object.keys(state) : [];
+    const ofState = initials.get(state) ?? { state: textOf(state), keys };
+    initial = { ...ofState, others: otherFields(machine) };
+  }
   initials.set(machine, initial).set(Object(state), initial);
 }
 
@@ -50,8 +57,8 @@ export function requireNothingUnsaved(machine) {
   if (!others) return;
   for (const [name, text] of otherFields(machine)) {
     if (text === others.get(name)) continue;
-    const message = `the machine has changed its field \`${name}\`, which no snapshot restores: keep it only in \`state\``;
-    throw new QuorateError("bad-argument", message);
+    const fault = `the machine has changed its field \`${name}\`, which no snapshot restores`;
+    throw new QuorateError("bad-argument", `${fault}: keep it only in \`state\``);
   }
 }
 
@@ -85,7 +92,8 @@ export async function restoreWhole(machine, bytes) {
  * Adds the keys that the program's initial state has gained since a snapshot was written. A node that applies the whole
  * log has them too, in the order of the initial state.
  *
- * @param {Record<string, unknown>} state @param {Initial} initial @param {string[]} deleted The initial keys that commands have deleted.
+ * @param {Record<string, unknown>} state @param {Initial} initial @param {string[]} deleted The initial keys that
+ * commands have deleted.
  */
 function addNewKeys(state, initial, deleted) {
   const gone = new Set(deleted);

@@ -4,7 +4,7 @@ import { QuorateError } from "../../error.js";
 
 /** Decoding is recursive. A snapshot that overflows another node's stack could not replace the log. */
 const MOST_LEVELS = 500;
-/** The built-in types that a snapshot keeps. Node 20 has no `Float16Array`. */
+/** The built-in types that a snapshot keeps. Not every browser has `Float16Array`. */
 const TYPES = /^(Object|Array|Map|Set|Date|ArrayBuffer|DataView|(Big)?(Int|Uint)\d+(Clamped)?Array|Float(32|64)Array)$/;
 const PLAIN = "use plain objects, arrays, Map, Set, Date and bytes";
 

@@ -1,6 +1,7 @@
 //! The time of the page or process, and the times and durations that a caller gives. The kernel has no clock.
 //!
-//! They count microseconds, while JavaScript's own count milliseconds. A value that can only be milliseconds is refused.
+//! They count microseconds, while JavaScript's own count milliseconds. A value that can only be milliseconds is
+//! refused.
 
 use core::sync::atomic::{AtomicBool, Ordering};
 

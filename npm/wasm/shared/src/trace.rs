@@ -6,7 +6,7 @@
 use std::fmt::Write as _;
 use std::io::Cursor;
 
-use js_sys::{JSON, Object, Reflect};
+use js_sys::JSON;
 use quorate_traces::{
     Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Question,
     TextFile, TimeUnit, Trace,
@@ -54,7 +54,7 @@ extern "C" {
     #[wasm_bindgen(constructor)]
     fn new(label: &str) -> TextDecoder;
     #[wasm_bindgen(method)]
-    fn decode(this: &TextDecoder, bytes: &[u8], options: &Object) -> String;
+    fn decode(this: &TextDecoder, bytes: &[u8]) -> String;
 }
 
 /// Reads the trace that has these fields.
@@ -73,11 +73,7 @@ pub fn file(fields: &Fields<'_>) -> Result<TextFile<'static>, QuorateError> {
 }
 
 fn decode(encoding: Encoding, bytes: &[u8]) -> String {
-    // Node 20 and 22 decode Windows-1252 as Latin-1, which lacks `€` and `’`, unless they stream.
-    let options = Object::new();
-    let streams = encoding == Encoding::Windows1252;
-    Reflect::set(&options, &"stream".into(), &streams.into()).expect("the object is new");
-    TextDecoder::new(encoding.label()).decode(bytes, &options)
+    TextDecoder::new(encoding.label()).decode(bytes)
 }
 
 /// The reason why a file was not read, with the fields that would settle a question.

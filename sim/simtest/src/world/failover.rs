@@ -13,7 +13,7 @@ const NEVER: Micros = Micros::from_secs(3_600);
 
 /// Three or five voters with busy clients and a fast network, at some time after their first election.
 fn running(seed: u64) -> (World, NodeId) {
-    let mut setup = Setup::new(if seed % 2 == 0 { 3 } else { 5 });
+    let mut setup = Setup::new(if seed.is_multiple_of(2) { 3 } else { 5 });
     setup.faults = Faults::none();
     let mut world = World::new(setup, seed);
     world.events.retain(|_, it| !matches!(it, Event::Fault));

@@ -142,7 +142,7 @@ fn plain(value: &Value) -> String {
 }
 
 fn text(value: &Value, name: &str) -> String {
-    value.get(name).map(plain).unwrap_or_default()
+    value.get(name).map_or_default(plain)
 }
 
 fn list<'a>(value: &'a Value, name: &str) -> &'a [Value] {
@@ -394,8 +394,7 @@ fn azure(value: &Value) -> Option<Found<'_>> {
     }
     let unit = metrics
         .first()
-        .map(|metric| text(metric, "unit"))
-        .unwrap_or_default();
+        .map_or_default(|metric| text(metric, "unit"));
     Some(Found {
         system: "Azure Monitor",
         series,
@@ -432,11 +431,7 @@ fn google(value: &Value) -> Option<Found<'_>> {
             points: points.collect::<Option<_>>()?,
         })
     });
-    let unit = text(value, "unit")
-        + &all
-            .first()
-            .map(|series| text(series, "unit"))
-            .unwrap_or_default();
+    let unit = text(value, "unit") + &all.first().map_or_default(|series| text(series, "unit"));
     Some(Found {
         system: "Google Cloud Monitoring",
         series: series.collect::<Option<_>>()?,

@@ -50,7 +50,7 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
             .as_ref()
             .map_or(subject.question(), |answer| &answer.headline)
             .into(),
-        detail: answer.map(|answer| answer.detail).unwrap_or_default(),
+        detail: answer.map_or_default(|answer| answer.detail),
         is_table: comparison.is_table,
         titles: titles(comparison),
         ticks: axis.ticks(),

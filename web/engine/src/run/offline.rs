@@ -30,6 +30,5 @@ pub(super) fn among(cluster: Cluster<'_>, nodes: impl Iterator<Item = NodeId>) -
     let hub = unreachable_from
         .into_iter()
         .min_by_key(|(node, cut)| (cut.len(), has_left(node)));
-    hub.map(|(_, cut_off_from_hub)| cut_off_from_hub)
-        .unwrap_or_default()
+    hub.map_or_default(|(_, cut_off_from_hub)| cut_off_from_hub)
 }

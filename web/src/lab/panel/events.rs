@@ -230,7 +230,7 @@ impl Page {
                 event: row.event,
                 at: row.at,
                 time: format::moment(row.at, end),
-                node: row.node.map(|node| node.to_string()).unwrap_or_default(),
+                node: row.node.map_or_default(|node| node.to_string()),
                 kind: row.kind,
                 is_in_future: row.at > now,
                 text: row.into_owned().text,

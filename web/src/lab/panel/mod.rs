@@ -93,7 +93,7 @@ pub fn Side() -> impl IntoView {
 
 /// Draws the subject's card, unless a story replaces it. Elections has no card, because its stage shows everything.
 fn card(state: LabState) -> AnyView {
-    let subject = Memo::new(move |_| Some(state.subject.get()).filter(|_| !state.is_guided()));
+    let subject = Memo::new(move |_| (!state.is_guided()).then(|| state.subject.get()));
     let card = move || {
         let content = match subject.get()? {
             Subject::Merges => MergeCard().into_any(),

@@ -87,8 +87,7 @@ pub(super) fn explain_role(
     let event = history
         .events()
         .find(|row| row.at == span.from && row.node == Some(node))
-        .map(|row| format!(" ({})", row.text))
-        .unwrap_or_default();
+        .map_or_default(|row| format!(" ({})", row.text));
     Some(format!(
         "Since {}{event}: {why}.",
         format::moment(span.from, end)

@@ -108,7 +108,7 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
         state.view(move |snapshot| find(snapshot, node).map(|view| NodeStatus::of(snapshot, view)));
     let choices = Memo::new(move |_| {
         let snapshot = state.reading.read();
-        let choices = find(&snapshot, node).map(node_choices).unwrap_or_default();
+        let choices = find(&snapshot, node).map_or_default(node_choices);
         choices
             .into_iter()
             .map(|(label, action)| (label.to_owned(), action))

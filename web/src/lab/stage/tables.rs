@@ -116,10 +116,8 @@ fn cells(snapshot: &Snapshot, node: &NodeView) -> Vec<String> {
         raft.stable_index.to_string(),
         raft.last_index.to_string(),
         newest.unwrap_or_default(),
-        raft.timer_permille.map(percent).unwrap_or_default(),
-        raft.votes
-            .map(|votes| votes.to_string())
-            .unwrap_or_default(),
+        raft.timer_permille.map_or_default(percent),
+        raft.votes.map_or_default(|votes| votes.to_string()),
     ]
 }
 

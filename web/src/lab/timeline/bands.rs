@@ -102,7 +102,6 @@ pub(super) fn of_faults<'a>(
 }
 
 #[cfg(test)]
-#[expect(clippy::float_cmp, reason = "whole pixels")]
 mod tests {
     use quorate_base::NodeId;
     use quorate_sim::{Action, Lab, Scenario};

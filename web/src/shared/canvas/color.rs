@@ -141,7 +141,12 @@ impl Css {
     pub(super) fn new(color: Color) -> Self {
         let digit = |value: u8| b"0123456789abcdef"[usize::from(value & 0xf)];
         let mut text = [b'#'; 9];
-        for (digits, channel) in text[1..].chunks_exact_mut(2).zip(color.channels()) {
+        for (digits, channel) in text[1..]
+            .as_chunks_mut::<2>()
+            .0
+            .iter_mut()
+            .zip(color.channels())
+        {
             digits.copy_from_slice(&[digit(channel >> 4), digit(channel)]);
         }
         Self(text)

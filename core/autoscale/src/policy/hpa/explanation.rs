@@ -42,10 +42,9 @@ impl HpaRecord {
     /// Describes the metric that determined the size. If no metric did, describes the reason.
     pub fn evidence(&self) -> String {
         match self.course {
-            Course::ByMetrics { metric, .. } => self
-                .metric(metric)
-                .map(ToString::to_string)
-                .unwrap_or_default(),
+            Course::ByMetrics { metric, .. } => {
+                self.metric(metric).map_or_default(ToString::to_string)
+            }
             Course::Failed => {
                 let failed = self
                     .metrics

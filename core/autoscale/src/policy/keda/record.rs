@@ -81,7 +81,7 @@ impl KedaRecord {
 
     /// Returns the steps that explain the decision: the HPA's steps, followed by one for KEDA's own rule, if any.
     pub fn steps(&self) -> Vec<Step> {
-        let mut steps = self.hpa.as_ref().map(HpaRecord::steps).unwrap_or_default();
+        let mut steps = self.hpa.as_ref().map_or_default(HpaRecord::steps);
         if self.rule == KedaRule::Metrics {
             return steps;
         }
@@ -107,11 +107,7 @@ impl KedaRecord {
         let nodes = Nodes(self.supplied_nodes.unwrap_or(0).into());
         String::from(match self.rule {
             KedaRule::Metrics => {
-                return self
-                    .hpa
-                    .as_ref()
-                    .map(HpaRecord::evidence)
-                    .unwrap_or_default();
+                return self.hpa.as_ref().map_or_default(HpaRecord::evidence);
             }
             KedaRule::Cron if nodes.0 == 0 => "no cron window is open",
             KedaRule::Cron => return format!("an open cron window asks for {nodes}"),

@@ -167,8 +167,12 @@ impl QuorateRule {
     /// Returns the step of the explanation to which this rule belongs.
     const fn step(self) -> StepName {
         match self {
-            Self::NoData | Self::MissingData | Self::Demand => StepName::Demand,
-            Self::Outage | Self::Estimate | Self::Queue => StepName::Demand,
+            Self::NoData
+            | Self::MissingData
+            | Self::Demand
+            | Self::Outage
+            | Self::Estimate
+            | Self::Queue => StepName::Demand,
             Self::Forecast => StepName::Forecast,
             Self::Ramp | Self::Backlog | Self::Band | Self::Spare | Self::Idle => StepName::Band,
             Self::Hold | Self::TooEarly | Self::Wait => StepName::Stabilized,

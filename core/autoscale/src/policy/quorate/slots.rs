@@ -28,7 +28,10 @@ impl Slots {
 
     pub(super) fn set(&mut self, position: usize, demand: i64) {
         let milli = (demand / MICRO_PER_MILLI).clamp(0, MAX_MILLI);
-        let shift = (i64::BITS - milli.leading_zeros()).saturating_sub(MANTISSA_BITS);
+        let shift = milli
+            .cast_unsigned()
+            .bit_width()
+            .saturating_sub(MANTISSA_BITS);
         let rounded = (milli + (1 << shift) / 2) >> shift;
         let code = i64::from(shift) << MANTISSA_BITS | rounded.min((1 << MANTISSA_BITS) - 1);
         if self.0.len() <= position {

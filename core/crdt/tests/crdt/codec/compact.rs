@@ -18,7 +18,7 @@ fn a_hundred_thousand_elements_take_less_than_271_kilobytes() {
     let set = set(100_000);
     let compact = set.encode_compact();
     assert!(compact.len() < 271_000, "{}", compact.len());
-    assert!(Store::decode(&compact).unwrap() == *set.store());
+    assert_eq!(Store::decode(&compact).unwrap(), *set.store());
 }
 
 #[test]

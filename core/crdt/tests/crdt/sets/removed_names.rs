@@ -44,7 +44,7 @@ fn encodings<T: Replicated>(ours: &mut T, theirs: &T) -> Vec<Vec<u8>> {
         store.sparse_update_since(&VersionVector::new()).0.bytes,
     ]);
     let deltas = [store.delta_since(since), store.batch_since(since, 3)];
-    all.extend(deltas.iter().flatten().map(|delta| delta.encode()));
+    all.extend(deltas.iter().flatten().map(quorate::crdt::Delta::encode));
     all
 }
 

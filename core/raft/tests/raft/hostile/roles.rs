@@ -138,7 +138,10 @@ fn joint_and_removed() -> [Posed; 4] {
     group.change(n(1), change).unwrap();
     group.run(Micros::from_millis(60));
     let joint = group.clone();
-    assert!([1, 2].map(|id| joint.raft(n(id)).membership().is_joint()) == [true; 2]);
+    assert_eq!(
+        [1, 2].map(|id| joint.raft(n(id)).membership().is_joint()),
+        [true; 2]
+    );
     group.change(n(1), MembershipChange::leave()).unwrap();
     group.settle();
     assert_eq!(group.raft(n(2)).standing(), Standing::Learner);

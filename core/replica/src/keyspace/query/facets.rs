@@ -35,7 +35,7 @@ impl Search<'_> {
                 .count_postings(&interval, objects.len() * LOOKUP_COST)
                 .is_none()
         {
-            let after = after.map(term).unwrap_or_default();
+            let after = after.map_or_default(term);
             self.count_in_store(&mut counts, name, &objects, |term| *term > *after);
         } else {
             let selected = ObjectSet::of(&objects);

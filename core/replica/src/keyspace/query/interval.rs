@@ -46,7 +46,7 @@ impl Interval {
     /// The scalar values and items of a name, after a given one.
     pub(super) fn of_scalars(name: &TagName, previous: Option<&TagValue>) -> Self {
         Self {
-            low: after(name, &previous.map(term).unwrap_or_default()),
+            low: after(name, &previous.map_or_default(term)),
             high: before(name, &[LIST]),
             is_exact: true,
         }

@@ -124,9 +124,7 @@ impl Objects {
 
     /// The values that a tag shows.
     pub fn values(&self, key: &str, about: &str) -> Vec<TagValue> {
-        self.tag(key, about)
-            .map(|tag| tag.values)
-            .unwrap_or_default()
+        self.tag(key, about).map_or_default(|tag| tag.values)
     }
 
     /// What a query finds by a walk, once it is checked that the index finds the same.

@@ -53,7 +53,7 @@ impl<'a> Level<'a> {
                 shape,
                 entry: upto(below),
             });
-            rest = Some(below).filter(|_| kind == b"M");
+            rest = (kind == b"M").then_some(below);
         }
         levels
     }

@@ -92,9 +92,9 @@ impl Doc {
 
     /// Reverts the edits that `undo` recorded.
     ///
-    /// A value or a format that was overwritten or deleted since stays as it is. A container that the step created is removed
-    /// only if it is empty afterwards, but redoing a deletion deletes the whole container again. What the step added to
-    /// a counter is removed.
+    /// A value or a format that was overwritten or deleted since stays as it is. A container that the step created is
+    /// removed only if it is empty afterwards, but redoing a deletion deletes the whole container again. What the step
+    /// added to a counter is removed.
     ///
     /// # Errors
     ///

@@ -161,10 +161,7 @@ impl Run {
             Some(_) => {
                 let store = old.attach_store(StoreLayout::Log);
                 old.load_log(at(0), store, &[], Origin::REMOTE).unwrap();
-                let log = old
-                    .next_write(store)
-                    .map(|write| write.bytes)
-                    .unwrap_or_default();
+                let log = old.next_write(store).map_or_default(|write| write.bytes);
                 let store = doc.attach_store(StoreLayout::Log);
                 doc.load_log(at(0), store, &log, Origin::REMOTE).unwrap();
                 doc.detach_store(store);

@@ -81,7 +81,8 @@ pub(super) struct Choice {
     pub(super) decision: VoteDecision,
     /// The end of the voter's log at that time.
     pub(super) log: LogEnd,
-    /// The end of the candidate's log in the request. That is an earlier one if the reply was meant for an earlier ballot.
+    /// The end of the candidate's log in the request. That is an earlier one if the reply was meant for an earlier
+    /// ballot.
     pub(super) requested_with: LogEnd,
     /// The term that its reply carries.
     pub(super) reply_term: u64,

@@ -63,7 +63,7 @@ impl Narrator {
         if facts.now < self.held_until {
             return;
         }
-        let ongoing = Some(Event::QuorumLost).filter(|_| !facts.has_quorum());
+        let ongoing = (!facts.has_quorum()).then_some(Event::QuorumLost);
         let next = self.waiting.take().or(ongoing);
         if next.is_some() && next != self.shown {
             (self.shown, self.held_until) = (next, facts.now + READING_TIME);

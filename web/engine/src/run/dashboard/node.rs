@@ -42,7 +42,7 @@ impl Node {
             store
         };
         let store = running.or_else(|| is_crashed.then(on_disk));
-        let records = store.map(removals).unwrap_or_default();
+        let records = store.map_or_default(removals);
         let root = Path::root();
         let adds = running
             .into_iter()

@@ -95,7 +95,7 @@ where
 {
     state.view(move |_| {
         let notes = state.notes.read_untracked();
-        notes.comparison.as_ref().map(pick).unwrap_or_default()
+        notes.comparison.as_ref().map_or_default(pick)
     })
 }
 

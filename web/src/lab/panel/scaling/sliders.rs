@@ -108,9 +108,8 @@ fn slider_view(
     pending: RwSignal<Option<Pending>>,
 ) -> impl IntoView {
     let reading = Memo::new(move |_| read(tuning.get()));
-    let text = move |describe: fn(Reading) -> String| {
-        move || reading.get().map(describe).unwrap_or_default()
-    };
+    let text =
+        move |describe: fn(Reading) -> String| move || reading.get().map_or_default(describe);
     let previous_value = move || {
         let notes = state.notes.read();
         let (earlier_tuning, _score) = notes.stage.fleet.before.as_ref()?;

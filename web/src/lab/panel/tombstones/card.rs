@@ -86,7 +86,7 @@ impl Summary {
             (None, Stage::Spreading) => ["done", "now", "", ""],
             (None, Stage::Safe) => ["done", "done", "now ok", ""],
         };
-        let freed = life.pruned.map(freed).unwrap_or_default();
+        let freed = life.pruned.map_or_default(freed);
         let age = format::age(snapshot.now.since(life.created));
         Self {
             element: life.element.clone(),

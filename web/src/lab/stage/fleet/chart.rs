@@ -94,9 +94,7 @@ fn lines(plot: &Plot) -> AnyView {
         view! { <i class="tick" style=format!("bottom:{}%", 25 * quarter)>{rate}</i> }
     };
     let previous_path = |draw: fn(&Plot, &Score) -> String| {
-        previous_score(plot)
-            .map(|score| draw(plot, score))
-            .unwrap_or_default()
+        previous_score(plot).map_or_default(|score| draw(plot, score))
     };
     view! {
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label=plot.description(selected)>
@@ -145,7 +143,7 @@ fn queue(plot: &Plot) -> AnyView {
             <path class="grid" d="M0 0H100M0 100H100" />
             <path class="overload" d=line(selected) + "V100z" />
             <path class="waiting" d=line(selected) />
-            <path class="before" d=previous_score(plot).map(line).unwrap_or_default() />
+            <path class="before" d=previous_score(plot).map_or_default(line) />
         </svg>
         <i class="tick" style="bottom:0">"0"</i>
         <i class="tick" style="bottom:100%">{format::thousands(top)}</i>

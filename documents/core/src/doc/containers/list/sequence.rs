@@ -258,7 +258,7 @@ impl Sequence {
         let mut at = run + 1;
         while let Some(sum) = self.sums.get_mut(at - 1) {
             *sum = change(*sum);
-            at += at & at.wrapping_neg();
+            at += at.isolate_lowest_one();
         }
     }
 
@@ -266,7 +266,7 @@ impl Sequence {
         self.sums.clear();
         self.sums.extend(self.runs.iter().map(Vec::len));
         for at in 1..=self.sums.len() {
-            let next = at + (at & at.wrapping_neg());
+            let next = at + at.isolate_lowest_one();
             if next <= self.sums.len() {
                 self.sums[next - 1] += self.sums[at - 1];
             }

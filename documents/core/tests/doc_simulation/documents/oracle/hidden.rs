@@ -36,7 +36,7 @@ impl Ledger {
             let has = |content| held().any(|write| write.content == content);
             shape.is_some_and(|shape| {
                 let is_undone =
-                    has(Content::Undone(shape)) && held().all(|write| write.is_marker());
+                    has(Content::Undone(shape)) && held().all(super::write::Write::is_marker);
                 !has(Content::Container(shape)) && !is_undone
             })
         })

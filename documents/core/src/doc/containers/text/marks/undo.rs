@@ -1,8 +1,9 @@
 //! Undo of formatting, character by character.
 //!
 //! Undo removes the marks that a step added, and stores those again that it removed. That is exact until another user
-//! formats the same text: their marks do not overwrite one that returns, and their edits may have collected one that the
-//! step had covered. So undo then compares each character with what it should show, and writes marks where they differ.
+//! formats the same text: their marks do not overwrite one that returns, and their edits may have collected one that
+//! the step had covered. So undo then compares each character with what it should show, and writes marks where they
+//! differ.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
