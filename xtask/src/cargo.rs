@@ -74,7 +74,7 @@ pub(crate) const SMALL_FRAMES: &str = "-inline-max-stacksize=96";
 
 /// These passes of LLVM keep values in more locals, which compress badly. Engines optimize loops again anyway.
 pub(crate) const FEW_LOCALS: &str =
-    "-disable-machine-licm -disable-lsr -enable-pre=false -enable-load-pre=false";
+    "-disable-machine-licm -disable-lsr -enable-scalar-pre=false -enable-load-pre=false";
 
 /// How the page and the npm package are built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
