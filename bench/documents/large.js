@@ -8,7 +8,7 @@ import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
-import { runPage } from "../browser.js";
+import { runPage } from "../browser.mjs";
 import { compare } from "./comparison.js";
 import { measure } from "./large-workloads.js";
 import { resolveQuorate } from "./package-under-test.js";

@@ -3,7 +3,7 @@
 
 import { readFile } from "node:fs/promises";
 
-import { runPage } from "../browser.js";
+import { runPage } from "../browser.mjs";
 import { post } from "./clients.js";
 import { Cluster, raftNode } from "./cluster.js";
 import { KILLS, measure } from "./failover/kills.js";

@@ -95,9 +95,7 @@ impl Answer {
     ///
     /// Fails if the bytes are corrupt, in an unsupported format, or not a valid sync response.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
-        let mut reader = codec::unframe(Kind::Sync, bytes)?;
-        expect_tag(&mut reader, ANSWER, "a sync response")?;
-        let content = read_hash(&mut reader)?;
+        let (content, mut reader) = Self::open(bytes)?;
         let update = Update::decode(reader.bytes()?)?;
         // A delta is followed by one time per base dot. See `put_answer`.
         let base_dot_count = match &update {
@@ -114,6 +112,13 @@ impl Answer {
             content,
             follows,
         })
+    }
+
+    /// Returns the content hash of a sync response, and a reader that stands before its update.
+    pub(super) fn open(bytes: &[u8]) -> Result<(u64, Reader<'_>), EncodingError> {
+        let mut reader = codec::unframe(Kind::Sync, bytes)?;
+        expect_tag(&mut reader, ANSWER, "a sync response")?;
+        Ok((read_hash(&mut reader)?, reader))
     }
 
     /// Returns whether the bytes have the header of a sync response, without validating the rest.

@@ -13,6 +13,7 @@
 //!
 //! `core/crdt/FORMAT.md` specifies the formats.
 
+mod adopt;
 mod columns;
 mod delta_view;
 mod error;
@@ -310,7 +311,7 @@ impl Delta {
         }
         let delta = match version {
             1 => version_1::read_delta(&mut reader)?,
-            _ => Self::read(&mut reader)?.0,
+            _ => Self::read_whole(&mut reader)?,
         };
         reader.finish()?;
         delta.validate_shape()?;
@@ -323,29 +324,38 @@ impl Delta {
         }
     }
 
-    /// Reads the body of a delta. Also returns its replica table and its time base, which the next message of a session
-    /// builds on.
-    fn read(reader: &mut Reader<'_>) -> Result<(Self, Vec<ReplicaId>, TimeBase), DecodeError> {
+    fn read_whole(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        let mut paths = DecodedPaths::default();
+        let (live, rest) = Self::read(reader, &mut paths)?;
+        Ok(Self {
+            live: live.to_events(),
+            ..rest
+        })
+    }
+
+    /// Reads the body of a delta. Returns its live events apart from the rest.
+    fn read<'a, 'message: 'a>(
+        reader: &mut Reader<'message>,
+        paths: &'a mut DecodedPaths,
+    ) -> Result<(LiveList<'a>, Self), DecodeError> {
         let mut time_base = TimeBase::default();
         let sender = read_replica(reader)?;
         let epoch = Epoch(reader.varint()?);
         let mut table = DecodedTable::read(reader)?;
         let since = table.read_vector(reader, &VersionVector::new())?;
         let upto = table.read_vector(reader, &since)?;
-        let mut paths = DecodedPaths::default();
-        let live = read_live(reader, &mut paths, &mut table, &since, &mut time_base)?;
+        let live = read_live(reader, paths, &mut table, &since, &mut time_base)?;
         let tombstones = read_tombstone_section(reader, &mut table, &since, &mut time_base, &live)?;
-        let replicas = table.replicas().collect();
         table.finish()?;
-        let delta = Self {
+        let rest = Self {
             sender,
             epoch,
             since,
             upto,
-            live: live.to_events(),
+            live: Vec::new(),
             tombstones,
         };
-        Ok((delta, replicas, time_base))
+        Ok((live, rest))
     }
 }
 

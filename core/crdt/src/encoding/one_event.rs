@@ -214,10 +214,7 @@ mod tests {
             quick[byte] ^= 1 << random.below(8);
             if let Some(damaged) = read(Reader::new(&quick)) {
                 assert_eq!(damaged.validate_shape(), Ok(()));
-                assert_eq!(
-                    Delta::read(&mut Reader::new(&quick)).map(|read| read.0),
-                    Ok(damaged)
-                );
+                assert_eq!(Delta::read_whole(&mut Reader::new(&quick)), Ok(damaged));
             }
         }
     }

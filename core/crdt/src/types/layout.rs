@@ -95,12 +95,16 @@ pub fn load<T: Layout + ?Sized>(bytes: &[u8], replica: ReplicaId) -> Result<Stor
 
 /// Returns the store if all its live events and tombstones are valid for `T`.
 pub(crate) fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
-    match first_invalid_event::<T>(store.iter_by_dot())
-        .or_else(|| first_invalid_tombstone::<T>(store.tombstones()))
-    {
+    match first_foreign::<T>(&store) {
         Some(event) => Err(LoadError::Foreign(event)),
         None => Ok(store),
     }
+}
+
+/// Returns the first event or tombstone of a store that is invalid for `T`.
+pub(super) fn first_foreign<T: Layout + ?Sized>(store: &Store) -> Option<ForeignEvent> {
+    first_invalid_event::<T>(store.iter_by_dot())
+        .or_else(|| first_invalid_tombstone::<T>(store.tombstones()))
 }
 
 /// Returns whether the path is the root, where a standalone flag or register keeps its value.

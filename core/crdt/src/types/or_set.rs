@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use core::marker::PhantomData;
 
 use super::element::{AsElement, Element};
-use super::layout::{Layout, check_unseen, is_root};
+use super::layout::{Layout, check_unseen, first_foreign, is_root};
 use super::standalone::{impl_standalone, smaller_answers};
 use crate::Micros;
 use crate::{
@@ -128,6 +128,19 @@ impl<E: Element> OrSet<E> {
     /// Creates an empty set that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
         Self::with_default_limit(Store::new(replica))
+    }
+
+    /// Merges an encoded update or sync response faster, if this set has seen no event and `accepts` allows the
+    /// version. If it returns `None`, nothing has changed, and an ordinary merge must follow.
+    #[doc(hidden)]
+    pub fn adopt(
+        &mut self,
+        bytes: &[u8],
+        accepts: fn(&crate::VersionVector) -> bool,
+    ) -> Option<MergeReport> {
+        self.store.adopt(bytes, &|loaded| {
+            accepts(loaded.context()) && first_foreign::<Self>(loaded).is_none()
+        })
     }
 
     /// Adds an element. This creates an event even if the element is already in the set, and that event wins over

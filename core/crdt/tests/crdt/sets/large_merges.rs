@@ -2,10 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{Dot, MergeReport, Path, PruneOptions, PruneTrigger, ReplicaId, Store, Write};
+use quorate::crdt::{
+    Answer, Dot, GCounter, MergeReport, OrSet, Path, PruneOptions, PruneTrigger, ReplicaId,
+    Replicated, Store, Update, Write,
+};
 use quorate::{Micros, NodeId, Random};
 use quorate_testing::scaled;
 
+use super::auto_prune::random_id;
 use super::merge::{check_indices, through_message};
 
 fn store(node: u64) -> Store {
@@ -83,5 +87,98 @@ fn large_merges_report_and_leave_what_the_sender_holds() {
             merge_and_check(&mut reader, &writer);
             merge_and_check(&mut store(3), &writer);
         }
+    }
+}
+
+/// Returns the updates and the sync response that a writer has for an empty set, after a random history.
+fn first_updates(random: &mut Random) -> [Vec<u8>; 3] {
+    let [mut writer, mut other] = [1, 2].map(|node| OrSet::<String>::new(random_id(node)));
+    let names = 1 << random.index(9);
+    for step in 0..=random.below(3 * names) {
+        let set = if random.chance(700) {
+            &mut writer
+        } else {
+            &mut other
+        };
+        let name = random.below(names).to_string();
+        if step > 0 && random.chance(300) {
+            set.remove(Micros(step), &name).unwrap();
+        } else {
+            set.add(Micros(step), &name).unwrap();
+        }
+    }
+    writer.merge(&other).unwrap();
+    let keep = PruneOptions {
+        max_tombstones: [0, 5, 1_000][random.index(3)],
+        ..PruneOptions::default()
+    };
+    writer.prune(Micros(10_000), &keep);
+    let empty = OrSet::<String>::new(random_id(3));
+    let answer = writer.answer_bytes(&empty.greeting()).unwrap().bytes;
+    let update = writer.store().update_since(Some(empty.context())).bytes;
+    [answer, update, writer.full_state().encode()]
+}
+
+fn merge_bytes(set: &mut OrSet<String>, bytes: &[u8]) -> Option<MergeReport> {
+    if Answer::is_answer(bytes) {
+        set.accept(&Answer::decode(bytes).ok()?).ok()
+    } else {
+        set.join(&Update::decode(bytes).ok()?).ok()
+    }
+}
+
+/// Checks that an adoption either does what a merge does, or nothing. Returns whether it took place.
+fn adopts(set: &OrSet<String>, bytes: &[u8]) -> bool {
+    let [mut adopter, mut merger] = [set.clone(), set.clone()];
+    let Some(mut report) = adopter.adopt(bytes, |_| true) else {
+        assert_eq!(adopter.encode(), set.encode());
+        return false;
+    };
+    let mut expected = merge_bytes(&mut merger, bytes).unwrap();
+    report.added.sort_unstable();
+    expected.added.sort_unstable();
+    assert_eq!(report, expected);
+    assert_eq!(adopter.encode(), merger.encode());
+    check_indices(adopter.store());
+    true
+}
+
+#[test]
+fn an_empty_set_adopts_an_update_as_it_would_merge_it() {
+    for seed in 0..scaled(400).max(20) {
+        let mut random = Random::new(seed);
+        let mut empty = OrSet::<String>::new(random_id(3));
+        empty.set_auto_prune([None, Some(3), Some(10_000)][random.index(3)]);
+        let mut used = empty.clone();
+        used.add(Micros(1), "own").unwrap();
+        for bytes in first_updates(&mut random) {
+            assert!(adopts(&empty, &bytes), "seed {seed}");
+            assert!(!adopts(&used, &bytes), "seed {seed}");
+            assert_eq!(empty.clone().adopt(&bytes, |_| false), None);
+        }
+    }
+}
+
+#[test]
+fn an_empty_set_leaves_every_faulty_update_to_the_merge() {
+    let empty = OrSet::<String>::new(random_id(3));
+    let mut writer = OrSet::<String>::new(random_id(1));
+    writer.add(Micros(1), "milk").unwrap();
+    let first = writer.context().clone();
+    writer.add(Micros(2), "eggs").unwrap();
+    let mut twin = empty.clone();
+    twin.add(Micros(1), "tea").unwrap();
+    let mut counter = GCounter::new(random_id(1));
+    counter.increment(Micros(1), 7).unwrap();
+    let mut other_hash = writer.answer(&empty.greeting()).unwrap();
+    other_hash.content += 1;
+    for bytes in [
+        writer.delta_since(&first).unwrap().encode(),
+        twin.full_state().encode(),
+        counter.full_state().encode(),
+        other_hash.encode(),
+    ] {
+        assert_eq!(merge_bytes(&mut empty.clone(), &bytes), None);
+        assert!(!adopts(&empty, &bytes));
     }
 }
