@@ -108,6 +108,7 @@ impl StrategyRule {
             Self::Quorate(QuorateRule::Queue) => {
                 "no node is removed while the queue is long or growing"
             }
+            Self::Quorate(QuorateRule::LostMetric) => "CPU usage alone may not show the demand",
             Self::Quorate(QuorateRule::Wait) => "the load may rise again",
             Self::Hpa(HpaRule::IncompleteMetric) => "nodes without a sample are counted cautiously",
             Self::Hpa(HpaRule::Tolerance) => "the difference is within the tolerance",

@@ -10,6 +10,8 @@ use crate::{Micros, clock};
 
 /// The utilization, per mille, above which a fleet without a queue metric may be hiding demand.
 const NEARLY_SATURATED: u32 = 950;
+/// A queue stands still while it changes by no more than one in this many parts of the served work.
+const STILL_DIVISOR: i64 = 50;
 /// The largest demand, in micro-nodes. It is more than any fleet can serve, and leaves room for sums.
 const MAX_DEMAND: i64 = 1 << 52;
 
@@ -27,8 +29,10 @@ pub(super) struct Meter {
     spacing: Option<Micros>,
     age: Micros,
     idle: Micros,
-    /// The evaluations of an empty fleet since the last measurement.
+    /// The evaluations since the last measurement that lacked the queued work.
     skipped: u8,
+    /// For how long work has waited in a queue whose length did not change.
+    standing: Micros,
 }
 
 /// One measurement, as the later stages see it.
@@ -47,6 +51,8 @@ pub(super) struct Sample {
     pub(super) queue: i64,
     /// Whether `demand` is an estimate for a saturated fleet.
     pub(super) is_estimate: bool,
+    /// Whether work waits while the nodes are full, or more of it than they have done in the interval.
+    pub(super) is_behind: bool,
     pub(super) is_first: bool,
     /// Whether at least one evaluation was missed before this one.
     pub(super) follows_gap: bool,
@@ -70,11 +76,15 @@ impl Meter {
         clock::set_back(&mut self.at, step);
     }
 
-    /// Counts an evaluation that measures nothing. Returns how many there have been in a row, if the queue was empty
-    /// before them.
-    pub(super) fn skip_after_empty_queue(&mut self) -> Option<u8> {
+    pub(super) const fn age(&self) -> Micros {
+        self.age
+    }
+
+    /// Counts an evaluation that lacks the queued work. Returns how many there have been in a row, and the queued work
+    /// before them, if that was known.
+    pub(super) fn skip(&mut self) -> Option<(u8, i64)> {
         self.skipped = self.skipped.saturating_add(1);
-        (self.queue == Some(0)).then_some(self.skipped)
+        Some((self.skipped, self.queue?))
     }
 
     /// Measures the interval that ends at `now`.
@@ -99,18 +109,33 @@ impl Meter {
             _ => 0,
         };
         let horizon = settings.start_up + interval;
-        let unserved = if queue.is_some() {
-            // One batch of jobs is no rate of arrival. Growth beyond the served work counts in full only if the
-            // interval before had it too. Until then, it is spread over the time that a new node takes to start.
-            let spread = scaled(growth, signed(interval), signed(horizon));
-            growth.min(served.max(self.growth).max(spread))
-        } else {
-            hidden_demand(settings, served, tick.ready)
-        };
-        let demand = served.saturating_add(unserved).clamp(0, MAX_DEMAND);
         // A host may always evaluate less often than its policy says. Only an unusually long wait is a gap.
         let usual = self.spacing.unwrap_or(elapsed).max(interval);
         let (step, is_first) = (elapsed.min(usual), self.at.is_none());
+        let waiting = micro(queue.unwrap_or(0));
+        let standing = if waiting > 0 && growth.saturating_abs() <= served / STILL_DIVISOR {
+            self.standing + step
+        } else {
+            Micros::ZERO
+        };
+        // One batch of jobs is no rate of arrival. Growth beyond the served work counts in full only if the interval
+        // before had it too. Until then, it is spread over the time in which it is to be done.
+        let spread = scaled(
+            growth,
+            signed(interval),
+            signed(horizon.max(settings.drain_time)),
+        );
+        let queued = growth.min(served.max(self.growth).max(spread));
+        let measured = served.saturating_add(queued).clamp(0, MAX_DEMAND);
+        // The nodes that were ordered for a queue have had time to start. If it still stands, it has reached its
+        // limit and turns work away, so it hides the demand as if there were no queue.
+        let hidden = hidden_demand(settings, served, tick.ready);
+        let is_estimate = hidden > 0 && (queue.is_none() || standing > horizon);
+        let demand = if is_estimate {
+            served.saturating_add(hidden).min(MAX_DEMAND)
+        } else {
+            measured
+        };
         let is_idle = demand == 0 && queue == Some(0);
         *self = Self {
             at: Some(now),
@@ -124,19 +149,17 @@ impl Meter {
                 Micros::ZERO
             },
             skipped: 0,
+            standing,
         };
         Sample {
             now,
             interval,
             horizon,
             demand,
-            measured: if queue.is_some() {
-                demand
-            } else {
-                served.min(demand)
-            },
-            queue: micro(queue.unwrap_or(0)),
-            is_estimate: queue.is_none() && unserved > 0,
+            measured,
+            queue: waiting,
+            is_estimate,
+            is_behind: waiting > served || (waiting > 0 && hidden > 0),
             is_first,
             follows_gap: elapsed > usual.times(2),
             age: self.age,
@@ -146,7 +169,7 @@ impl Meter {
     }
 }
 
-/// Estimates the work that a fleet without a queue metric received and did not serve.
+/// Estimates the work that a fleet received, and neither served nor queued.
 ///
 /// Real CPU usage stays a little below 100% under any overload. So the estimate grows from nothing at 95% to the served
 /// work at 100%. It starts no lower than the service level, at which a healthy fleet may run.

@@ -15,6 +15,9 @@ const SHORT_QUEUE: i64 = 5_000;
 /// The length of the two windows whose longest queues are compared.
 const QUEUE_WINDOW: Micros = Micros::from_secs(120);
 
+/// The time after which a metric that is no longer reported counts as given up, and not as failed.
+const METRIC_MEMORY: Micros = Micros::from_secs(86_400);
+
 /// What is remembered of the fleet's readiness, and of its queues.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -26,6 +29,10 @@ pub(super) struct Evidence {
     outage_at: Option<Micros>,
     /// The recent lengths of a queue whose work is unknown, in thousandths of a job.
     queue: Peaks,
+    /// The age of the last measurement with the metric `served`.
+    served_at: Option<Micros>,
+    /// The same for the metric `backlog`.
+    backlog_at: Option<Micros>,
 }
 
 /// What an evaluation cannot see.
@@ -47,15 +54,19 @@ impl Evidence {
         hold: Micros,
     ) -> Doubt {
         if self.is_outage(tick, context.unready) {
-            self.outage_at = Some(sample.age);
+            self.note_outage(sample.age);
         }
         // Traffic returns later than the nodes do, and the recent peak is that of the outage.
         self.outage_at.take_if(|at| sample.age.since(*at) > hold);
         let jobs_milli = self.uncounted_jobs(sample, tick, context.jobs_milli);
+        // The CPU usage that replaces them does not show that workers who wait for I/O are busy.
+        let lacks_served = is_lost(&mut self.served_at, context.has_served, sample.age);
+        let lacks_backlog = is_lost(&mut self.backlog_at, context.has_backlog, sample.age);
         let rules = [
             (self.outage_at.is_some(), QuorateRule::Outage),
             (context.is_partial, QuorateRule::MissingData),
-            (jobs_milli.is_some(), QuorateRule::Queue),
+            (lacks_served || lacks_backlog, QuorateRule::LostMetric),
+            (jobs_milli.is_some() || sample.is_behind, QuorateRule::Queue),
             (sample.is_estimate, QuorateRule::Estimate),
         ];
         let first = rules.into_iter().find(|(applies, _)| *applies);
@@ -63,6 +74,11 @@ impl Evidence {
             rule: first.map(|(_, rule)| rule),
             jobs_milli,
         }
+    }
+
+    /// Records that there is an outage at this age.
+    pub(super) fn note_outage(&mut self, age: Micros) {
+        self.outage_at = Some(age);
     }
 
     /// Returns whether many nodes are unready, or have stopped being ready.
@@ -97,4 +113,13 @@ impl Evidence {
             .is_some_and(|earlier| jobs > earlier);
         (is_long || is_growing).then_some(jobs)
     }
+}
+
+/// Records whether a metric is reported at `age`. Returns whether it is missing, although it was reported recently.
+fn is_lost(reported_at: &mut Option<Micros>, is_reported: bool, age: Micros) -> bool {
+    if is_reported {
+        *reported_at = Some(age);
+    }
+    reported_at.take_if(|at| age.since(*at) > METRIC_MEMORY);
+    !is_reported && reported_at.is_some()
 }

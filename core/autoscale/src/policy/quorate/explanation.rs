@@ -8,6 +8,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::observation::most_served;
 use super::{Band, Pattern, QuorateRecord, QuorateRule, Sight};
 use crate::fixed::{Decimal, Milli, micro, scaled};
 use crate::text::{Nodes, Span, explanation_steps, impl_display};
@@ -20,7 +21,7 @@ impl QuorateRecord {
     pub fn steps(&self) -> Vec<Step> {
         let binding = self.rule.step();
         if self.sight == Sight::Nothing {
-            let step = (String::from(NO_DATA), String::from("unknown"));
+            let step = (self.evidence(), String::from("unknown"));
             return explanation_steps(binding, [(StepName::Demand, step)]);
         }
         let steps = [
@@ -36,10 +37,16 @@ impl QuorateRecord {
     pub fn evidence(&self) -> String {
         let Band { lower, upper, .. } = self.band;
         let load = match self.rule {
-            QuorateRule::NoData if self.nodes == 0 => {
-                String::from("`backlog` is missing, but was 0 a moment ago")
-            }
             QuorateRule::NoData => String::from(NO_DATA),
+            QuorateRule::LostMetric if self.sight == Sight::Nothing => {
+                String::from("the queued work is missing, but was known a moment ago")
+            }
+            QuorateRule::LostMetric => String::from(
+                "`served` or `backlog` was reported within the last day, and is missing now",
+            ),
+            _ if self.current == 0 && self.queue_milli.is_none() && self.demand == 0 => {
+                String::from("without `backlog`, an empty fleet could not notice new work")
+            }
             QuorateRule::Demand
             | QuorateRule::Forecast
             | QuorateRule::Ramp
@@ -67,7 +74,7 @@ impl QuorateRecord {
             Span(self.forecast.horizon),
         );
         let demand = self.in_nodes(self.demand);
-        let load = if self.is_estimate() {
+        let load = if self.is_estimate {
             format!("the nodes are full, so the load is estimated at {demand} nodes")
         } else {
             format!("the load needs {demand} nodes")
@@ -95,17 +102,19 @@ impl QuorateRecord {
         }
     }
 
-    /// Without a queue length, the demand exceeds the served work only if it was estimated for a saturated fleet.
-    fn is_estimate(&self) -> bool {
-        self.queue_milli.is_none() && self.demand > micro(self.served_milli.max(0))
-    }
-
     fn demand_step(&self) -> (String, String) {
+        let most = most_served(self.ready, self.current);
+        let limited = if most > 0 && self.served_milli == most {
+            "; `served` was limited to twice what the fleet can do"
+        } else {
+            ""
+        };
         let served = micro(self.served_milli);
         let unserved = self.in_nodes(self.demand.saturating_sub(served));
         let queue = match self.queue_milli {
+            Some(_) if self.is_estimate => format!("queue at its limit, estimated {unserved:+}"),
             Some(_) => format!("queue growth {unserved:+}"),
-            None if self.is_estimate() => format!("queue unknown, estimated {unserved:+}"),
+            None if self.is_estimate => format!("queue unknown, estimated {unserved:+}"),
             None => String::from("queued work unknown without `backlog` or `node_throughput`"),
         };
         let missing = match self.sight {
@@ -114,7 +123,7 @@ impl QuorateRecord {
             _ => "",
         };
         let detail = format!(
-            "the served work needs {} nodes at {}% utilization; {queue}{missing}",
+            "the served work needs {} nodes at {}% utilization; {queue}{missing}{limited}",
             self.in_nodes(served),
             Milli(i64::from(self.slo_utilization) * 100)
         );
@@ -172,7 +181,8 @@ impl QuorateRule {
             | Self::Demand
             | Self::Outage
             | Self::Estimate
-            | Self::Queue => StepName::Demand,
+            | Self::Queue
+            | Self::LostMetric => StepName::Demand,
             Self::Forecast => StepName::Forecast,
             Self::Ramp | Self::Backlog | Self::Band | Self::Spare | Self::Idle => StepName::Band,
             Self::Hold | Self::TooEarly | Self::Wait => StepName::Stabilized,
@@ -196,6 +206,7 @@ impl_display!(QuorateRule {
     Outage => "an outage",
     Estimate => "the estimated demand",
     Queue => "the queue",
+    LostMetric => "a lost metric",
 });
 
 impl_display!(Pattern {

@@ -10,7 +10,7 @@
 //! If neither source is available for the queued work, the amount is reported as unknown. An estimate based on the
 //! served work could add demand that does not exist.
 
-use super::{Context, Quorate, QuorateRecord, QuorateState, Tick};
+use super::{Context, Quorate, QuorateRecord, QuorateRule, QuorateState, Tick};
 use crate::Micros;
 use crate::fixed::{scaled, signed};
 use crate::policy::Input;
@@ -39,25 +39,37 @@ impl Quorate {
         let allows_none = input.bounds.min_nodes() == 0;
         let without_data =
             |nodes| QuorateRecord::without_data(input.current, fleet.ready, nodes, input.now);
-        // One failed query is no reason to start a node, which would then run for 15 minutes.
-        if input.current == 0
-            && allows_none
-            && !has_backlog
-            && let Some(..=BLIND_EVALUATIONS) = state.meter.skip_after_empty_queue()
-        {
-            return without_data(0);
-        }
-        let Some(served) = served(input.observation, fleet) else {
-            // An empty fleet without metrics would never notice new work.
-            return without_data(input.current.max(1));
-        };
         let queue_milli = if input.bugs.injects(Bug::QuorateIgnoresQueue) {
             None
         } else {
             self.queued_work(input.observation, fleet, input.interval)
         };
+        let served = served(input.observation, fleet);
+        if served.is_none() && fleet.ready == 0 && input.current > 0 {
+            state.evidence.note_outage(state.meter.age());
+        }
+        if queue_milli.is_none()
+            && let Some((skipped, earlier)) = state.meter.skip()
+        {
+            // One failed query is no reason to start a node, which would then run for 15 minutes. Nor is it one to take
+            // the nodes that clear a queue for overloaded, and to double them.
+            let waits = match input.current {
+                0 => allows_none && earlier == 0 && skipped <= BLIND_EVALUATIONS,
+                _ => served.is_some() && earlier > 0 && skipped == 1,
+            };
+            if waits {
+                return QuorateRecord {
+                    rule: QuorateRule::LostMetric,
+                    ..without_data(input.current)
+                };
+            }
+        }
+        let Some(served) = served else {
+            // An empty fleet without metrics would never notice new work.
+            return without_data(input.current.max(1));
+        };
         let tick = Tick {
-            served_milli: served.milli,
+            served_milli: served.milli.min(most_served(fleet.ready, input.current)),
             queue_milli,
             ready: fleet.ready,
             current: input.current,
@@ -71,6 +83,9 @@ impl Quorate {
             may_be_empty: allows_none && has_backlog,
             unready: fleet.unready,
             jobs_milli: fleet.queue_total.value(),
+            cpu_milli: fleet.cpu_total.value().unwrap_or(0),
+            has_served: input.observation.metric(SERVED).fresh().is_some(),
+            has_backlog,
             bugs: input.bugs,
         };
         let record = self.run_stages(state, &tick, context, input.now);
@@ -106,6 +121,12 @@ impl Quorate {
             .max(1);
         Some(scaled(requests_milli, 1_000_000, per_interval))
     }
+}
+
+/// Returns twice the work that a fleet can do, which allows for nodes that have just been removed. More is a faulty
+/// measurement, and would be learned as a daily peak.
+pub(super) fn most_served(ready: u32, current: u32) -> i64 {
+    2_000 * i64::from(ready.max(current))
 }
 
 /// Work that was served, in milli-nodes.

@@ -29,6 +29,9 @@ pub struct QuorateRecord {
     pub current: u32,
     /// The work that arrived during the interval (served work plus queue growth), in millionths of a node.
     pub demand: i64,
+    /// Whether `demand` is an estimate, because the nodes are full and no queue shows the rest.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "core::ops::Not::not"))]
+    pub is_estimate: bool,
     /// The demand forecast for the time when a node requested now will be ready.
     pub forecast: Forecast,
     /// The highest utilization that meets the service level, per mille.
@@ -53,7 +56,7 @@ pub enum Sight {
     Complete,
     /// Only some ready nodes reported their load. The others are assumed to be equally busy, and no node is removed.
     Partial,
-    /// No ready node reported its load, so the forecast and the fleet size stay unchanged.
+    /// The load is unknown, so the forecast and the fleet size stay unchanged.
     Nothing,
 }
 
@@ -96,8 +99,10 @@ pub enum QuorateRule {
     Outage,
     /// A scale-in was blocked because the ready nodes are full, so the demand is only an estimate.
     Estimate,
-    /// A scale-in was blocked by a long or growing queue whose work is unknown.
+    /// A scale-in was blocked by a long queue, by one that waits for full nodes, or by a growing one of unknown work.
     Queue,
+    /// A change was blocked because `served` or the queued work is no longer reported.
+    LostMetric,
 }
 
 impl QuorateRecord {
@@ -112,6 +117,7 @@ impl QuorateRecord {
             ready,
             current,
             demand: 0,
+            is_estimate: false,
             forecast: Forecast::default(),
             slo_utilization: 0,
             band: Band::default(),

@@ -6,6 +6,7 @@ use serde::Deserialize;
 
 use super::{Band, Forecast, QuorateRecord, QuorateRule, Sight};
 use crate::Micros;
+use crate::fixed::micro;
 
 #[derive(Deserialize)]
 pub(super) struct StoredRecord {
@@ -17,6 +18,8 @@ pub(super) struct StoredRecord {
     ready: u32,
     current: u32,
     demand: i64,
+    #[serde(default)]
+    is_estimate: bool,
     forecast: Forecast,
     slo_utilization: u32,
     band: Option<Band>,
@@ -59,6 +62,10 @@ impl From<StoredRecord> for QuorateRecord {
             ready: stored.ready,
             current: stored.current,
             demand: stored.demand,
+            // Versions up to 0.8.0 did not record it, and estimated only without a queue.
+            is_estimate: stored.is_estimate
+                || (stored.queue_milli.is_none()
+                    && stored.demand > micro(stored.served_milli.max(0))),
             forecast: stored.forecast,
             slo_utilization: stored.slo_utilization,
             band: stored.band.unwrap_or(earlier_band),

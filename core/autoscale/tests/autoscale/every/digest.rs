@@ -11,7 +11,7 @@ const EVALUATIONS: u64 = 400;
 
 /// What every platform must come to, in the order of the policies.
 const DIGESTS: [(&str, u64); 13] = [
-    ("quorate", 0xc943_26a3_afae_2124),
+    ("quorate", 0xf041_61e0_79c1_1d31),
     ("threshold", 0x3073_4c9e_67c1_c771),
     ("hpa", 0xf62c_a22f_f19e_f5e1),
     ("kpa", 0xf762_860b_5344_51da),
@@ -21,7 +21,7 @@ const DIGESTS: [(&str, u64); 13] = [
     ("hpa with behavior", 0xfe50_2dda_2653_fc6c),
     ("kpa every minute", 0x4855_bbcb_ac3e_91dd),
     ("nomad without a cooldown", 0xf801_e16f_93e9_7244),
-    ("quorate every five minutes", 0xec6d_dbf5_5a2e_c8ca),
+    ("quorate every five minutes", 0x6062_cb65_16c7_828d),
     ("keda", 0x939f_f2d7_41c3_62f8),
     ("application_scaling", 0x4582_19c0_7acb_0131),
 ];

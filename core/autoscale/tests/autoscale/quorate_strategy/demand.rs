@@ -67,7 +67,7 @@ fn a_queue_that_grew_before_a_start_or_during_a_gap_did_not_arrive_in_one_interv
 fn one_batch_of_jobs_is_no_rate_of_arrival_but_a_second_is() {
     let mut asked = Asked::new();
     asked.tick(2_000, 0, 3);
-    // A third of it, because a new node would be ready in three minutes.
-    assert_eq!(asked.tick(3_000, 30_000, 3).demand, 13_000_000);
-    assert_eq!(asked.tick(3_000, 60_000, 3).demand, 33_000_000);
+    // A tenth of it, because the queue is to be cleared in ten minutes.
+    assert_eq!(asked.tick(3_000, 60_000, 3).demand, 9_000_000);
+    assert_eq!(asked.tick(3_000, 120_000, 3).demand, 63_000_000);
 }

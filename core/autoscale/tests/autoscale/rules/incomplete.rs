@@ -11,14 +11,14 @@ use super::{START, Scaled};
 use crate::fleet::{at, busy, nodes};
 
 /// A fleet of the default strategy, which decides every 15 seconds.
-struct Service {
-    scaled: Scaled,
+pub(super) struct Service {
+    pub(super) scaled: Scaled,
     evaluations: u64,
 }
 
 impl Service {
     /// Returns a fleet that has run at 70% CPU for five minutes.
-    fn healthy(size: u32) -> Self {
+    pub(super) fn healthy(size: u32) -> Self {
         let policy = json!({ "strategy": { "kind": "quorate" }, "guards": { "bounds": { "min_nodes": 0 } } });
         let mut service = Self {
             scaled: Scaled::new(policy, size),
@@ -29,7 +29,11 @@ impl Service {
     }
 
     /// Returns the smallest size within `minutes`. `observe` gets the size and the number of the evaluation.
-    fn smallest(&mut self, minutes: i64, mut observe: impl FnMut(u32, i64) -> Observation) -> u32 {
+    pub(super) fn smallest(
+        &mut self,
+        minutes: i64,
+        mut observe: impl FnMut(u32, i64) -> Observation,
+    ) -> u32 {
         let sizes = (0..4 * minutes).map(|evaluation| {
             self.evaluations += 1;
             let observation = observe(self.scaled.size, evaluation);
@@ -39,7 +43,7 @@ impl Service {
         sizes.min().unwrap()
     }
 
-    fn explain(&self, observation: Observation) -> String {
+    pub(super) fn explain(&self, observation: Observation) -> String {
         let now = START + at(15 * self.evaluations + 15);
         self.scaled.clone().decide(observation, now).to_string()
     }
@@ -68,7 +72,7 @@ fn queued(size: u32, jobs: i64) -> Observation {
     Observation::new(vec![sample]).unwrap()
 }
 
-fn below(random: &mut Random, bound: u32) -> u32 {
+pub(super) fn below(random: &mut Random, bound: u32) -> u32 {
     u32::try_from(random.below(bound.into())).unwrap()
 }
 
@@ -88,15 +92,17 @@ fn no_node_is_removed_during_an_outage_or_just_after_it() {
         let mut service = Service::healthy(size);
         let minutes = 4 + i64::from(below(random, 60));
         let during = service.smallest(minutes, |size, _| partly_ready(size, ready, cpu, state));
-        let after = service.smallest(3, |size, _| busy(size, 50));
+        // A backlog that was reported during the outage is still reported.
+        let idle = |size, _| {
+            let metrics = partly_ready(size, ready, cpu, state).metrics().clone();
+            Observation::with_metrics(busy(size, 50).nodes().to_vec(), metrics).unwrap()
+        };
+        let after = service.smallest(3, idle);
         assert!(
             during.min(after) >= size,
             "seed {seed}: {size} to {during} and {after}"
         );
-        assert!(
-            service.smallest(20, |size, _| busy(size, 50)) < size / 2,
-            "seed {seed}"
-        );
+        assert!(service.smallest(20, idle) < size / 2, "seed {seed}");
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod clock;
 mod incomplete;
+mod queues;
 mod samples;
 
 use quorate::Micros;
