@@ -11,9 +11,9 @@ use crate::stored::{State, Stored};
 /// A majority of the voters has another result or another snapshot than this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "this node has diverged from the majority: the {} at index {index} differs; check that {}; then remove this \
-     node from its group, and add one with a new ID. If the difference is harmless, set the option `divergence` \
-     to warn",
+    "this node has diverged from the majority: the {} at index {index} differs; check that {}; then restart \
+     this node. If it still refuses, remove it from its group, and add one with a new ID. If the difference is \
+     harmless, set the option `divergence` to warn",
     kind_name(*kind), advice(*kind)
 )]
 pub struct Outvoted {

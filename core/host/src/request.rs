@@ -136,8 +136,8 @@ pub enum Refusal {
     DiskHangs,
     /// The deadline passed while a new group was waiting for some of its founders.
     #[error(
-        "the group has not started, so nothing was done: all founders must take part in its first start; start \
-         these with the same voters, and check their addresses: {}",
+        "the group has not started, so nothing was done: all founders must take part in its first start; check \
+         that these are running, were created with the same voters, and have the right addresses: {}",
         list(missing)
     )]
     MissingFounders {

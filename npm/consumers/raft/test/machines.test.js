@@ -105,3 +105,19 @@ test("timeouts in milliseconds are refused with the right value", LIMIT, async (
     await assert.rejects(nodes.open(2, { [option]: 9999 }), { code: "bad-argument", message });
   }
 });
+
+test("two running nodes cannot share an object inside their states, unless it is frozen", LIMIT, async (t) => {
+  const initial = { limits: Object.freeze({ most: 9 }), balances: new Map() };
+  const machineWith = (state) => ({ state, apply: (name) => state.balances.set(name, 1).size });
+  await startHost(t, "create", { machine: machineWith({ ...initial }) });
+  const sharing = startHost(t, "create", { machine: machineWith({ ...initial }) });
+  await assert.rejects(sharing, { code: "bad-argument", message: /shares an object.*structuredClone/ });
+  const own = await startHost(t, "create", { machine: machineWith({ ...initial, balances: new Map() }) });
+  assert.equal(await own.propose("ann"), 1);
+});
+
+test("a short timeout names its unit when it passes", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 2);
+  await nodes.all[1].close();
+  await assert.rejects(nodes.all[0].propose(1, { timeout: 5000 }), { message: /was 5 ms.*microseconds/ });
+});

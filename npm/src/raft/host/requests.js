@@ -10,8 +10,17 @@ import { refuse } from "./options.js";
  * @property {() => unknown} [view] What a read calls.
  * @property {Code[]} [timeouts] The codes that this kind of request reports as `timeout`.
  * @property {string} [late] The message for those.
- * @typedef {{ resolve(value: unknown): void, reject(error: unknown): void, details?: Details }} Request
  */
+/**
+ * @typedef {object} Request
+ * @property {(value: unknown) => void} resolve
+ * @property {(error: unknown) => void} reject
+ * @property {number} timeout
+ * @property {Details} [details]
+ */
+
+/** A shorter timeout was probably meant as milliseconds. It is not refused, because a quick call may need no more. */
+const SHORT_TIMEOUT = 100_000;
 
 export class Requests {
   #schedule;
@@ -40,7 +49,7 @@ export class Requests {
       refuse(Number.isNaN(Number(timeout)), "timeout must be a number of microseconds");
       const id = ++this.#lastId;
       submit(id, Number(timeout));
-      this.#open.set(id, { resolve, reject, details });
+      this.#open.set(id, { resolve, reject, timeout, details });
       this.#schedule();
     });
   }
@@ -55,8 +64,13 @@ export class Requests {
     // `close` follows, and knows the cause.
     if (code === "closed") return;
     const request = this.#take(id);
-    const { timeouts = [], late = message } = request?.details ?? {};
-    request?.reject(timeouts.includes(code) ? new QuorateError("timeout", late) : new QuorateError(code, message));
+    if (!request) return;
+    const { timeouts = [], late = message } = request.details ?? {};
+    const isLate = ["timeout", "no-leader", "busy", ...timeouts].includes(code);
+    const isShort = isLate && request.timeout < SHORT_TIMEOUT;
+    const unit = isShort ? `; the timeout was ${request.timeout / 1000} ms, because it counts microseconds` : "";
+    const [reported, reason] = timeouts.includes(code) ? /** @type {const} */ (["timeout", late]) : [code, message];
+    request.reject(new QuorateError(reported, reason + unit));
   }
 
   /** Tells each request what `apply` returned or threw. @param {Float64Array} ids @param {Uint8Array} replies */

@@ -6,6 +6,7 @@
 import { hex, sha256Now } from "./hash.js";
 import { refuse } from "./options.js";
 import { isManaged, noteInitial, snapshotWhole } from "./state.js";
+import { changeablePartsOf } from "./storable.js";
 
 /**
  * One node's use of a machine.
@@ -21,6 +22,8 @@ const ADVICE = "create a new machine with new variables for each start";
 
 /** By machine, and by the `state` of a managed one. @type {WeakMap<object, Use>} */
 const uses = new WeakMap();
+/** By each object inside a managed `state` at its start. @type {WeakMap<object, Use>} */
+const owners = new WeakMap();
 /**
  * The `fingerprint` with which the node of each disk has stopped. It finds a new machine around the old variables.
  *
@@ -38,6 +41,10 @@ export function claimMachine(machine, host) {
   const keys = () => (isManaged(machine) ? [machine, Object(machine.state)] : [machine]);
   const earlier = keys().flatMap((key) => uses.get(key) ?? []);
   refuse(earlier.some((it) => it.isRunning), `options.machine belongs to a node that still runs: ${ADVICE}`);
+  // Each node would apply every command to the shared object.
+  const parts = isManaged(machine) ? changeablePartsOf(machine.state) : [];
+  const shared = "options.machine shares an object in its `state` with a node that still runs: use `structuredClone`";
+  refuse(parts.some((it) => owners.get(it)?.isRunning), shared);
   noteInitial(machine);
   const now = fingerprint(machine);
   // The program may have reset the machine itself.
@@ -63,6 +70,7 @@ export function claimMachine(machine, host) {
     },
   };
   for (const key of keys()) uses.set(key, use);
+  for (const part of parts) owners.set(part, use);
   return use;
 }
 

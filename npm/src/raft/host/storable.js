@@ -13,6 +13,14 @@ export function requireStorable(state) {
   new Walk().visit(state);
 }
 
+/** Returns the objects in a storable `state` that can change. @param {unknown} state */
+export function changeablePartsOf(state) {
+  const walk = new Walk();
+  walk.visit(state);
+  // Freezing does not protect the contents of a `Map`, a `Set`, a `Date` or bytes.
+  return [...walk.seen].filter((it) => !(Object.isFrozen(it) && ["Object", "Array"].includes(typeOf(it))));
+}
+
 /** Returns the name of a built-in type, such as `Map`. An instance of a class is an `Object`. @param {unknown} value */
 export function typeOf(value) {
   return Object.prototype.toString.call(value).slice("[object ".length, -1);
@@ -21,7 +29,7 @@ export function typeOf(value) {
 /** Visits the values in the order of the encoder, so that it reaches each at the same depth. */
 class Walk {
   /** @type {Set<object>} */
-  #seen = new Set();
+  seen = new Set();
   /** Keys, indices, and the steps into a `Map` or a `Set`. @type {(string | number | { step(): string })[]} */
   #path = [];
   /** For each buffer, which of its bytes belong to a visited value. @type {Map<ArrayBufferLike, Uint8Array>} */
@@ -30,8 +38,8 @@ class Walk {
   /** @param {any} value */
   visit(value) {
     if (typeof value === "function" || typeof value === "symbol") this.#refuse(`is a ${typeof value}`, PLAIN);
-    if (typeof value !== "object" || value === null || this.#seen.has(value)) return;
-    this.#seen.add(value);
+    if (typeof value !== "object" || value === null || this.seen.has(value)) return;
+    this.seen.add(value);
     if (this.#path.length >= MOST_LEVELS) {
       this.#refuse(`is nested ${MOST_LEVELS} levels deep`, "keep objects in a Map, and refer to them by their keys");
     }
