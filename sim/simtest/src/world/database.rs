@@ -76,6 +76,8 @@ impl World {
         if changed_at.is_some_and(|at| now.since(at) > COMMIT_DELAY)
             && !tasks.iter().any(|it| matches!(it, Work::Commit(_)))
             && !is_being_replaced(process)
+            // An outvoted node runs until it has recorded that, and must not commit its wrong state meanwhile.
+            && !process.node.is_stopped()
         {
             return Err(format!("{} has left a change without a commit", life.node));
         }
