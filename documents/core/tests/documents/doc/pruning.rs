@@ -128,10 +128,18 @@ impl Run {
         if to == WRITERS {
             let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
             options[1].is_read_only = true;
+            let version = sender.doc.version();
             let wire = Wire::new(&mut receiver.doc, &mut sender.doc, options);
             wire.run(&mut receiver.doc, &mut sender.doc).unwrap();
             receiver.doc.disconnect(wire.left);
             sender.doc.disconnect(wire.right);
+            // The server has swept hidden edits. Only the tombstone of that tells an undo history that no user removed
+            // them, so the writers get it before it can be pruned, as connected clients do.
+            if sender.doc.version() != version {
+                for writer in (0..WRITERS).filter(|&it| it != from) {
+                    self.pull(writer, from);
+                }
+            }
         } else if let Some(update) = sender.doc.update_for(&receiver.doc.version()).unwrap() {
             assert_eq!(receiver.doc.apply(at(0), &update, Origin::REMOTE), Ok(true));
         }
