@@ -26,7 +26,7 @@ export function importDocuments(settings) {
 /** @param {Settings} settings */
 export function exportDocuments(settings) {
   // As in `quorate-server export | head`.
-  process.stdout.on("error", (error) => {
+  process.stdout.on("error", (/** @type {NodeJS.ErrnoException} */ error) => {
     if (error.code !== "EPIPE") console.error(`quorate-server: cannot write the output: ${messageOf(error)}`);
     process.exit(1);
   });

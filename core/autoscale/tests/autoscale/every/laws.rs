@@ -209,7 +209,8 @@ proptest! {
         (name, policy) in policy(),
         seed: u64,
         evaluations in 0..40u64,
-        ahead in 1..1_000_000_000u64,
+        // A sample that is up to a minute ahead counts as taken now.
+        ahead in 60_000_001..1_000_000_000u64,
     ) {
         let story = story(policy, seed, evaluations);
         let (mut nodes, metrics) = story.observation.clone().into_parts();

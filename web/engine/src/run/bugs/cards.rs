@@ -313,7 +313,7 @@ mod tests {
 
     use super::super::{Trial, cause};
     use super::*;
-    use crate::protocol::bugs::Comparison;
+    use crate::protocol::bugs::{Cause, Comparison};
 
     /// The comparison at the time of the harm, if the bug does visible harm and the run without it stays correct.
     fn shown_harm(card: &Card, seed: u64) -> Option<Comparison> {
@@ -324,7 +324,10 @@ mod tests {
         let is_harmless = card.harm.find(&mut correct, at).is_none();
         let comparison = trial.compare(&correct, &mut String::new());
         let differs = comparison.rows.iter().any(|row| row.with != row.without);
+        // Otherwise the card could only name the first difference between the runs.
+        let has_sign = |it: &Cause| !it.mistake.contains("first differ here");
         let shows = is_harmless
+            && comparison.cause.as_ref().is_some_and(has_sign)
             && !correct.world().is_violated()
             && !comparison.steps.is_empty()
             && differs;
