@@ -18,5 +18,8 @@ export async function readBuild(file) {
       .find((path) => path.endsWith(".rlib"));
   const programs = dirname(named("quorate").find(({ executable }) => executable).executable);
   const crates = CRATES.map((name) => `--extern '${name}=${library(name)}'`);
-  return { programs, rustc: `rustc --edition 2024 --deny warnings -L '${programs}/deps' ${crates.join(" ")}` };
+  // Cargo gives each dependency a folder of its own.
+  const folders = new Set(artifacts.flatMap(({ filenames }) => filenames).map((path) => dirname(path)));
+  const paths = [...folders].map((folder) => `-L 'dependency=${folder}'`);
+  return { programs, rustc: ["rustc --edition 2024 --deny warnings", ...paths, ...crates].join(" ") };
 }

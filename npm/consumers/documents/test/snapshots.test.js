@@ -88,9 +88,9 @@ test("a snapshot reads only what changed from WebAssembly", (t) => {
   cards.map(7).set("done", true);
   cards.move(3, 400);
   cards.insertMap(9);
-  const { mock } = t.mock.method(TextDecoder.prototype, "decode");
+  const { mock } = t.mock.method(JSON, "parse");
   snapshot(doc);
-  assert.deepEqual(mock.calls.map(({ result }) => result).sort(), ["true", "{}"]);
+  assert.deepEqual(mock.calls.map((call) => call.arguments[0]).sort(), ["true", "{}"]);
 });
 
 test("a snapshot is current in any listener, and inside a transaction", () => {

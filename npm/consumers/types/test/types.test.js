@@ -85,7 +85,10 @@ for (const compiler of latestAnd("typescript-5.0")) {
     const schema = importing(forEditors) + (await readFile("schema.mts", "utf8"));
     assert.equal(await complaints(compiler, schema, { types: [], lib: ["es2022", "dom"] }), "");
   });
+}
 
+// The types of Node need a later compiler than ours do.
+for (const compiler of latestAnd("typescript-5.9")) {
   test(`${compiler}, for a library`, async () => {
     const options = { noEmit: false, declaration: true, emitDeclarationOnly: true };
     assert.equal(await complaints(compiler, library, options), "");
@@ -94,9 +97,7 @@ for (const compiler of latestAnd("typescript-5.0")) {
   test(`${compiler}, for Node`, async () => {
     assert.equal(await complaints(compiler, importing(entries) + program, { types: ["node"] }), "");
   });
-}
 
-for (const compiler of latestAnd("typescript-5.9")) {
   test(`${compiler}, for browsers`, async () => {
     const options = { types: [], lib: ["es2022", "dom"] };
     assert.equal(await complaints(compiler, program + forPages, options), "");
@@ -163,7 +164,7 @@ test("a document is freed where its block ends", async () => {
 // Compilers before 7 have a way to find modules that knows no `exports`, and many programs ask for it.
 test("an old way to find modules", async () => {
   const options = { types: ["node"], module: "commonjs", moduleResolution: "node" };
-  assert.equal(await complaints("typescript-5.0", importing(entries), options), "");
+  assert.equal(await complaints("typescript-5.9", importing(entries), options), "");
 });
 
 test("a mistake is noticed", async () => {
