@@ -9,7 +9,7 @@ use super::paths::DecodedPaths;
 use super::{read_replica, read_state_and_history};
 use crate::codec::{self, Kind};
 use crate::event::live_list::LiveList;
-use crate::{Answer, Delta, Epoch, FullState, MergeReport, Store, VersionVector};
+use crate::{Answer, Delta, Epoch, FullState, Live, MergeReport, Store, VersionVector};
 
 impl Store {
     /// Merges an encoded update or sync response, if this store has seen no event. `accepts` gets the events as a
@@ -29,7 +29,7 @@ impl Store {
         let loaded =
             Self::assemble(self.replica(), self.table().clone(), None, &rest, &live).ok()?;
         let is_valid = accepts(&loaded)
-            && !live.by_path.iter().any(|event| event.is_text())
+            && !live.by_path.iter().any(Live::is_text)
             && content.is_none_or(|content| content == loaded.content_hash())
             // The merge below would reject these events too, but only after it has marked the ID as reused.
             && rest.context.get(self.author()) == 0;

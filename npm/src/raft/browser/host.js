@@ -24,10 +24,11 @@ const inUse = new WeakSet();
 /** @typedef {import("../host/storage.js").RaftStorage} RaftStorage */
 /**
  * @template Command, Result
+ * @template [Machine=import("../host/commands.js").StateMachine<Command, Result>]
  * @typedef {object} RaftHostOptions
  * @property {number} id The ID of this member, a whole number. Never reuse it with another storage.
  * @property {number[]} [members] The IDs of all founders, including this one. Only `create` uses them.
- * @property {import("../host/commands.js").WholeStateMachine<Command, Result>} machine The state machine, in its
+ * @property {Machine} machine The state machine, in its
  *   initial state.
  * @property {RaftStorage} storage The files of this member. The host closes it when it stops, or fails to start.
  * @property {import("../host/links.js").RaftTransport} transport The network. The host closes it too.
@@ -44,6 +45,11 @@ const inUse = new WeakSet();
  *   `RaftNode`.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `console.warn` by default.
  */
+/**
+ * @template Command, Result
+ * @typedef {RaftHostOptions<Command, Result, import("../host/commands.js").WholeStateMachine<Command, Result>>}
+ *   WholeRaftHostOptions
+ */
 
 /**
  * A complete Raft member for browsers and workers, on your storage and transport. It replicates your state machine.
@@ -57,7 +63,7 @@ export class RaftHost extends Member {
    * Starts a founder of a new group for the first time. Use `open` for every later start.
    *
    * @template Command, Result
-   * @param {RaftHostOptions<Command, Result> & { members: number[] }} options
+   * @param {WholeRaftHostOptions<Command, Result> & { members: number[] }} options
    * @returns {Promise<RaftHost<Command, Result>>}
    */
   static async create(options) {
@@ -69,7 +75,7 @@ export class RaftHost extends Member {
    * Restarts a member from `options.storage`. It refuses a storage that holds none, unless `options.join` is set.
    *
    * @template Command, Result
-   * @param {RaftHostOptions<Command, Result>} options
+   * @param {WholeRaftHostOptions<Command, Result>} options
    * @returns {Promise<RaftHost<Command, Result>>}
    */
   static async open(options) {
@@ -97,7 +103,7 @@ export class RaftHost extends Member {
   }
 }
 
-/** @param {RaftHostOptions<any, any>} options @param {boolean} founds */
+/** @param {WholeRaftHostOptions<any, any>} options @param {boolean} founds */
 function checked(options, founds) {
   module.require(founds ? "RaftHost.create" : "RaftHost.open");
   const all = withDefaults(options, REQUIRED, DEFAULTS);
@@ -116,7 +122,7 @@ function checked(options, founds) {
   return all;
 }
 
-/** @param {RaftHostOptions<any, any>} options @param {boolean} founds */
+/** @param {WholeRaftHostOptions<any, any>} options @param {boolean} founds */
 async function start(options, founds) {
   const { storage, transport } = options ?? {};
   // Every other refusal closes the storage, which here would stop the other host.

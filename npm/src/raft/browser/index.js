@@ -9,7 +9,8 @@ export { PortTransport } from "./ports.js";
 
 /**
  * @template Command, Result
- * @typedef {import("./host.js").RaftHostOptions<Command, Result>} RaftHostOptions
+ * @template [Machine=StateMachine<Command, Result>]
+ * @typedef {import("./host.js").RaftHostOptions<Command, Result, Machine>} RaftHostOptions
  */
 /**
  * @template Command, Result

@@ -15,7 +15,8 @@ export * from "../../error.js";
 /** @typedef {import("../host/member.js").MemberChange} MemberChange */
 /**
  * @template Command, Result
- * @typedef {import("./options.js").RaftNodeOptions<Command, Result>} RaftNodeOptions
+ * @template [Machine=StateMachine<Command, Result>]
+ * @typedef {import("./options.js").RaftNodeOptions<Command, Result, Machine>} RaftNodeOptions
  */
 /**
  * @template Command, Result
@@ -66,10 +67,10 @@ export class RaftNode extends Member {
    *
    * @template Command, Result
    * @overload
-   * @param {RaftNodeOptions<Command, Result>} options
+   * @param {import("./options.js").WholeRaftNodeOptions<Command, Result>} options
    * @returns {Promise<RaftNode<Command, Result>>}
    */
-  /** @param {RaftNodeOptions<any, any> | StreamingRaftNodeOptions<any, any>} options */
+  /** @param {import("./options.js").WholeRaftNodeOptions<any, any> | StreamingRaftNodeOptions<any, any>} options */
   static async create(options) {
     const all = checked(options);
     refuse(all.join, "RaftNode.create founds a new group: to join an existing one, call RaftNode.open");
@@ -90,10 +91,10 @@ export class RaftNode extends Member {
    *
    * @template Command, Result
    * @overload
-   * @param {RaftNodeOptions<Command, Result>} options
+   * @param {import("./options.js").WholeRaftNodeOptions<Command, Result>} options
    * @returns {Promise<RaftNode<Command, Result>>}
    */
-  /** @param {RaftNodeOptions<any, any> | StreamingRaftNodeOptions<any, any>} options */
+  /** @param {import("./options.js").WholeRaftNodeOptions<any, any> | StreamingRaftNodeOptions<any, any>} options */
   static async open(options) {
     const all = checked(options);
     await load();
@@ -107,7 +108,8 @@ export class RaftNode extends Member {
    * `open` for every later start. The members and sessions of the old group are refused.
    *
    * @template Command, Result
-   * @param {RaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
+   * @param {import("./options.js").WholeRaftNodeOptions<Command, Result>
+   *   | StreamingRaftNodeOptions<Command, Result>} options
    * @param {string} source
    * @param {import("./options.js").RestoreOptions} [restoring]
    * @returns {Promise<RaftNode<Command, Result>>}

@@ -4,12 +4,13 @@ import { isWhole, refuse, withDefaults } from "../host/options.js";
 
 /**
  * @template Command, Result
+ * @template [Machine=import("../host/commands.js").StateMachine<Command, Result>]
  * @typedef {object} RaftNodeOptions
  * @property {number} id The ID of this node, a whole number. Never reuse it with another directory.
  * @property {Record<number, string>} peers The addresses of the others, such as `{ 2: "ws://b:7000" }`.
  * @property {string} dir The directory of this node's log. A first start creates it if there is none.
  * @property {string} secret The secret that the nodes share, of at least 16 characters.
- * @property {import("../host/commands.js").WholeStateMachine<Command, Result>} machine The state machine, in its
+ * @property {Machine} machine The state machine, in its
  *   initial state.
  * @property {boolean} [join] Lets `open` start on a directory that holds no node. The node then waits to be added to a
  *   group by `changeMembers`. Set it only for the first start.
@@ -33,6 +34,11 @@ import { isWhole, refuse, withDefaults } from "../host/options.js";
  *   (`stop-on-results`), a node whose results differ from those of a majority stops with the code `diverged`. With
  *   `stop`, so does one whose snapshot differs. With `warn`, none stops.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
+ */
+/**
+ * @template Command, Result
+ * @typedef {RaftNodeOptions<Command, Result, import("../host/commands.js").WholeStateMachine<Command, Result>>}
+ *   WholeRaftNodeOptions
  */
 /**
  * @template Command, Result
@@ -72,7 +78,7 @@ const SHORTEST_SECRET = 16;
  * The options with defaults for what is left out, or an error that says what is wrong.
  *
  * @template Command, Result
- * @param {RaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
+ * @param {WholeRaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
  */
 export function checked(options) {
   const all = withDefaults(options, REQUIRED, DEFAULTS);
