@@ -30,8 +30,10 @@ export async function runPage(query, read) {
   // Without a debugging port, the headless shell exits once the page has loaded.
   const browser = spawn(process.env.CHROME ?? "chromium", [...flags, "--remote-debugging-port=0", page], {
     stdio: "ignore",
+    detached: true,
   });
-  const stop = () => browser.kill();
+  // The command may be a script that starts the browser, so its whole process group has to end.
+  const stop = () => process.kill(-browser.pid);
   process.on("exit", stop);
   const [result] = await once(server, "result");
   stop();

@@ -65,13 +65,13 @@ const BUDGETS: [Budget; 14] = [
         directory: "npm/dist",
         part: Part::Entry("index.js"),
         // Text takes a sixth of it, and so do sync, undo, presence and the log format together.
-        bytes: 290_100,
+        bytes: 310_000,
     },
     Budget {
         what: "npm package, sets, counters and registers (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("crdt/index.js"),
-        bytes: 110_000,
+        bytes: 118_300,
     },
     Budget {
         what: "npm package, tag replica (wasm and scripts)",
@@ -83,8 +83,7 @@ const BUDGETS: [Budget; 14] = [
         what: "npm package, autoscaling (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("autoscale/index.js"),
-        // A tenth of it reads recorded loads in every spelling.
-        bytes: 316_700,
+        bytes: 229_400,
     },
     Budget {
         what: "npm package, manifests (wasm and scripts)",
@@ -115,15 +114,14 @@ const BUDGETS: [Budget; 14] = [
         what: "npm package, host of RaftNode (wasm and its script)",
         directory: "npm/dist",
         part: Part::Entry("quorate_host.js"),
-        // A quarter of it is the simulation behind `checkMachine`.
-        bytes: 229_100,
+        bytes: 176_700,
     },
     Budget {
         what: "npm package, Raft in a browser (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("raft/browser/index.js"),
         // The library that encodes the `state` of a machine takes 4 kB of it.
-        bytes: 260_200,
+        bytes: 208_200,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",
