@@ -37,6 +37,7 @@ pub(super) struct Meter {
 
 /// One measurement, as the later stages see it.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct Sample {
     pub(super) now: Micros,
     /// The evaluation interval. It is never zero.
