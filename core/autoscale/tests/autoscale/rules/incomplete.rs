@@ -183,3 +183,25 @@ fn the_explanation_says_what_is_missing() {
          show the demand."
     );
 }
+
+#[test]
+fn the_unready_extra_nodes_of_a_rolling_update_keep_no_idle_fleet() {
+    let mut service = Service::healthy(20);
+    let smallest = service.smallest(10, |size, _| {
+        partly_ready(2 * size, size, 100, Some(NodeState::Unready))
+    });
+    assert!(smallest < 10, "{smallest}");
+}
+
+#[test]
+fn a_negative_memory_is_reported_when_all_other_values_are_valid() {
+    let sample = NodeSample {
+        memory: Metric::Fresh(-1),
+        ..nodes(1, 10, NodeState::Ready, Metric::Fresh(700))
+    };
+    let explanation = Service::healthy(10).explain(Observation::new(vec![sample]).unwrap());
+    assert!(
+        explanation.contains("Negative values of memory"),
+        "{explanation}"
+    );
+}
