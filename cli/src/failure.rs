@@ -10,7 +10,7 @@ use quorate_advisor::sweep::SweepError;
 use quorate_lincheck::format::ReadError;
 use quorate_manifests::CloudError;
 use quorate_sim::ScenarioError;
-use quorate_traces::OpenError;
+use quorate_recordings::OpenError;
 
 /// Bad input: what it was, where, and what to do.
 #[derive(Debug, thiserror::Error)]

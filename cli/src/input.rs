@@ -8,7 +8,7 @@ use std::str::FromStr;
 use jiff::SignedDuration;
 use quorate::Micros;
 use quorate_sim::{Opened, Scenario, presets};
-use quorate_traces::{Encoding, decoded};
+use quorate_recordings::{Encoding, decoded};
 
 use crate::failure::Failure;
 
@@ -92,7 +92,7 @@ impl Limit {
     }
 }
 
-/// Decodes the bytes of a file. See [`quorate_traces::Decoder`].
+/// Decodes the bytes of a file. See [`quorate_recordings::Decoder`].
 pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
     let encoding = encoding_rs::Encoding::for_label(encoding.label().as_bytes());
     let encoding = encoding.expect("the label is a standard one");

@@ -7,10 +7,8 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use quorate_advisor::study::Columns;
-use quorate_traces::{
-    BadRows, Choice, Choices, DateOrder, DecimalSign, LoadUnit, Meaning, OpenError, Opened,
-    ReadReport, TextFile, TimeUnit, Trace,
-};
+use quorate_recordings::{BadRows, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, ReadReport, TextFile, TimeUnit};
+use quorate_traces::{LoadUnit, Trace};
 
 use crate::failure::Failure;
 use crate::input::{Limit, decode};
@@ -187,7 +185,7 @@ impl Source {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let (progress, length) = (Progress::new(READING, ""), self.file.length());
         let mut show = |done| progress.show(done, length);
-        let opened = Trace::open(&name, &mut self.file, &self.choices, &mut show)
+        let opened = quorate_recordings::open(&name, &mut self.file, &self.choices, &mut show)
             .map_err(|error| Failure::Load(path.into(), error))?;
         drop(progress);
         for note in &opened.notes {

@@ -5,12 +5,14 @@
 //! as a table (`objects.rs`).
 
 use serde_json::Value;
+use quorate_traces::time::{DateOrder, Clock, Instant};
+use quorate_traces::decimal::fixed_point;
 
-use super::choices::{Choices, DateOrder, DecimalSign, OpenError};
+use super::choices::{Choices, DecimalSign, OpenError};
 use super::number::{self, is_absent, seconds_of_rate};
 use super::series::{self, Labels};
 use super::time::TimeForm;
-use crate::trace::{Clock, Content, FieldFault, Instant, TraceError, cut, fixed_point};
+use crate::rows::{Content, FieldFault, TraceError, cut};
 
 /// One series: its name, its labels, and pairs of a time and a value.
 struct Series<'a> {
@@ -20,16 +22,16 @@ struct Series<'a> {
 }
 
 /// All series of an answer.
-pub(super) struct Found<'a> {
+pub(crate) struct Found<'a> {
     /// Which system answers so.
-    pub(super) system: &'static str,
+    pub(crate) system: &'static str,
     series: Vec<Series<'a>>,
     /// For how many seconds the numbers are, if they are rates.
-    pub(super) seconds: Option<u64>,
+    pub(crate) seconds: Option<u64>,
 }
 
 /// The answer that a value is, if it is one that is known here.
-pub(super) fn of(value: &Value) -> Option<Found<'_>> {
+pub(crate) fn of(value: &Value) -> Option<Found<'_>> {
     let forms: [fn(&Value) -> Option<Found<'_>>; 9] = [
         grafana,
         graphite,
@@ -48,7 +50,7 @@ pub(super) fn of(value: &Value) -> Option<Found<'_>> {
 }
 
 /// Whether a response declares its series to be cumulative counters.
-pub(super) fn has_counters(value: &Value) -> bool {
+pub(crate) fn has_counters(value: &Value) -> bool {
     is_cumulative(&value.get("timeSeries").unwrap_or(value)[0])
 }
 
@@ -58,7 +60,7 @@ fn is_cumulative(series: &Value) -> bool {
 
 impl Found<'_> {
     /// The load: the one series, the one that was chosen, or the sum.
-    pub(super) fn read(&self, choices: &Choices) -> Result<Content, OpenError> {
+    pub(crate) fn read(&self, choices: &Choices) -> Result<Content, OpenError> {
         let names = self
             .series
             .iter()
@@ -93,7 +95,7 @@ impl Series<'_> {
                 Err(fault) => content.bad(self.error(fault))?,
             }
         }
-        crate::arithmetic::sort_by(&mut points, |((_, a), _), ((_, b), _)| a.cmp(b));
+        quorate_traces::arithmetic::sort_by(&mut points, |((_, a), _), ((_, b), _)| a.cmp(b));
         for (time, milli) in points {
             if content.is_full() {
                 let limit = choices.limits.rows;
@@ -162,7 +164,7 @@ fn labels(value: Option<&Value>) -> Labels {
 
 /// `requests{job="web"}`, or the labels alone, which are put in order.
 fn named(name: &str, labels: &mut Labels) -> String {
-    crate::arithmetic::sort_by(labels, Ord::cmp);
+    quorate_traces::arithmetic::sort_by(labels, Ord::cmp);
     let pairs: Vec<String> = labels
         .iter()
         .map(|(name, value)| format!("{name}={value:?}"))

@@ -20,7 +20,7 @@ const COUNTERS: [&str; 5] = [
 const VERSION_1: &str = "rps.count";
 
 /// Returns `None` if `report` is not Artillery's.
-pub(super) fn read(report: &Value, choices: &Choices) -> Option<Result<Found, OpenError>> {
+pub(crate) fn read(report: &Value, choices: &Choices) -> Option<Result<Found, OpenError>> {
     let mut periods: Vec<&Value> = report.get("intermediate")?.as_array()?.iter().collect();
     let has = |name: &&str| periods.iter().any(|period| count(period, name).is_some());
     let load = COUNTERS.into_iter().chain([VERSION_1]).find(has)?;
@@ -29,7 +29,7 @@ pub(super) fn read(report: &Value, choices: &Choices) -> Option<Result<Found, Op
         let start = &period["period"];
         start.as_u64().or_else(|| start.as_str()?.parse().ok())
     };
-    crate::arithmetic::sort_by(&mut periods, |a, b| start(a).cmp(&start(b)));
+    quorate_traces::arithmetic::sort_by(&mut periods, |a, b| start(a).cmp(&start(b)));
     let mut objects = Objects::default();
     for period in periods {
         let mut row: Map<String, Value> = period.as_object()?.clone();

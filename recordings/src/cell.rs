@@ -3,9 +3,11 @@
 //! Whether a text is a number or a date is asked again and again while a table is understood, so it is found out
 //! once.
 
-use super::choices::{DateOrder, DecimalSign};
-use super::{moment, number};
-use crate::trace::FieldFault;
+use quorate_traces::time::{DateOrder, moment};
+
+use super::choices::DecimalSign;
+use super::number;
+use crate::rows::FieldFault;
 
 /// A cell of the beginning of a table.
 #[derive(Clone, Debug)]
@@ -13,20 +15,20 @@ use crate::trace::FieldFault;
     clippy::struct_excessive_bools,
     reason = "each answers a question of its own, and several may hold"
 )]
-pub(super) struct Cell {
-    pub(super) text: String,
+pub(crate) struct Cell {
+    pub(crate) text: String,
     /// It is a number, with any decimal sign.
-    pub(super) is_number: bool,
+    pub(crate) is_number: bool,
     /// It has a date, and more than digits.
-    pub(super) is_date: bool,
+    pub(crate) is_date: bool,
     /// It has a time of day.
-    pub(super) is_clock: bool,
+    pub(crate) is_clock: bool,
     /// Nothing was measured.
-    pub(super) is_absent: bool,
+    pub(crate) is_absent: bool,
 }
 
 impl Cell {
-    pub(super) fn of(text: &str) -> Self {
+    pub(crate) fn of(text: &str) -> Self {
         let is_number = |sign| {
             // Milliseconds since 1970 are larger than any load.
             let read = number::read(text, sign);
@@ -46,7 +48,7 @@ impl Cell {
     }
 
     /// Whether it is a text and nothing else.
-    pub(super) fn is_word(&self) -> bool {
+    pub(crate) fn is_word(&self) -> bool {
         !(self.is_number || self.is_date || self.is_clock || self.is_absent)
     }
 }

@@ -4,8 +4,10 @@ use std::borrow::Cow;
 use std::fmt;
 
 use quorate_base::Micros;
+use quorate_traces::LoadUnit;
+use quorate_traces::time::DateOrder;
 
-use crate::trace::{BadRows, Combine, Limits, LoadUnit, SeriesChoice, TraceError};
+use crate::rows::{BadRows, Combine, Limits, SeriesChoice, TraceError};
 
 /// Options for reading a load file. Omitted options are detected from the file, or requested by a [`Question`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,7 +29,7 @@ pub struct Choices {
     pub decimal: Option<DecimalSign>,
     /// The unit of times that are plain numbers.
     pub times: Option<TimeUnit>,
-    /// Whether to determine the [unit](crate::Trace::unit) of the load, which is otherwise taken for requests.
+    /// Whether to determine the [unit](quorate_traces::Trace::unit) of the load, which is otherwise taken for requests.
     ///
     /// CPU usage may be a total, one series for each pod, cumulative counters, or an average beside a column of replica
     /// counts.
@@ -65,7 +67,7 @@ impl Default for Choices {
 }
 
 impl Choices {
-    /// Returns the options of [`Trace::parse`](crate::Trace::parse), for a caller that can ask few questions.
+    /// Returns the options of [`parse`](crate::parse), for a caller that can ask few questions.
     ///
     /// If several columns could be the load, the first is taken. An implausible reading is a note. A file may have
     /// 256 MiB and 8,000,000 rows, which is three months of seconds.
@@ -81,7 +83,7 @@ impl Choices {
         }
     }
 
-    pub(super) fn is_cpu(&self) -> bool {
+    pub(crate) fn is_cpu(&self) -> bool {
         self.unit.is_some_and(|unit| unit != LoadUnit::Requests)
     }
 
@@ -117,22 +119,6 @@ pub enum Meaning {
     Events,
 }
 
-/// The order of day, month and year in a numeric date that does not begin with a four-digit year.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum DateOrder {
-    /// Day, month, year, as in `31/12/2025`.
-    DayFirst,
-    /// Month, day, year, as in `12/31/2025`.
-    MonthFirst,
-    /// Year, month, day, as in `25/12/31`.
-    YearFirst,
-}
-
-impl DateOrder {
-    pub(super) const ALL: [Self; 3] = [Self::DayFirst, Self::MonthFirst, Self::YearFirst];
-}
-
 /// The decimal separator of the numbers in a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -162,7 +148,7 @@ pub enum TimeUnit {
 }
 
 impl TimeUnit {
-    pub(super) const ALL: [Self; 6] = [
+    pub(crate) const ALL: [Self; 6] = [
         Self::Microseconds,
         Self::Milliseconds,
         Self::Seconds,
@@ -172,7 +158,7 @@ impl TimeUnit {
     ];
 
     /// The length of `count` units.
-    pub(super) fn times(self, count: u64) -> Micros {
+    pub(crate) fn times(self, count: u64) -> Micros {
         Micros(count.saturating_mul(match self {
             Self::Microseconds => 1,
             Self::Milliseconds => 1_000,
@@ -184,7 +170,7 @@ impl TimeUnit {
     }
 
     /// The unit's name, followed by its other spellings.
-    pub(super) fn names(self) -> &'static [&'static str] {
+    pub(crate) fn names(self) -> &'static [&'static str] {
         match self {
             Self::Microseconds => &["microseconds", "micros", "usec", "us"],
             Self::Milliseconds => &["milliseconds", "millis", "msec", "ms"],
@@ -264,7 +250,7 @@ pub struct Answer {
 }
 
 impl Answer {
-    pub(super) fn events() -> Self {
+    pub(crate) fn events() -> Self {
         Self {
             choice: Choice::Numbers(Meaning::Events),
             means: "count each row as one request".into(),

@@ -1,7 +1,8 @@
 //! Reads the columns that a recording has besides its load, such as the number of replicas.
 
+use quorate_traces::Row;
+
 use super::{Choices, Meaning, OpenError, Opened, TextFile, find, refused};
-use crate::Row;
 
 impl Opened {
     /// Returns the names of the file's numeric columns, other than the times and the load.
@@ -25,15 +26,15 @@ impl Opened {
     /// # Examples
     ///
     /// ```
-    /// use quorate_traces::{Choices, TextFile, Trace};
+    /// use quorate_recordings::{Choices, TextFile};
     ///
     /// let csv = "time,requests,replicas\n08:00,600,2\n08:01,900,\n08:02,1500,3\n";
     /// let (mut file, choices) = (TextFile::from_text(csv), Choices::default());
-    /// let opened = Trace::open("web", &mut file, &choices, &mut |_| {})?;
+    /// let opened = quorate_recordings::open("web", &mut file, &choices, &mut |_| {})?;
     /// assert_eq!(opened.columns(), ["replicas"]);
     /// let replicas = opened.column("replicas", &mut file, &choices)?;
     /// assert_eq!(replicas, [Some(2_000), None, Some(3_000)]);
-    /// # Ok::<(), quorate_traces::OpenError>(())
+    /// # Ok::<(), quorate_recordings::OpenError>(())
     /// ```
     pub fn column(
         &self,

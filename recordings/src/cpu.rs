@@ -1,11 +1,13 @@
 //! Recognizes recordings of CPU usage, and turns them into the total load of all replicas.
 
+use quorate_traces::LoadUnit;
+
 use super::names::{counts_replicas, counts_requests, has_word};
 use super::{Answer, Choice, Choices, Meaning, OpenError, Opened, Question, TextFile, read};
-use crate::{Combine, LoadUnit};
+use crate::Combine;
 
 /// Reads a recording and determines its unit. Asks if the names leave the column or the unit open.
-pub(super) fn read_with_unit(
+pub(crate) fn read_with_unit(
     name: &str,
     source: &mut TextFile<'_>,
     choices: &Choices,
@@ -38,7 +40,7 @@ pub(super) fn read_with_unit(
             multiply_by_replicas(&mut opened, source, &choices)?;
         }
     }
-    opened.trace.unit = choices.unit;
+    opened.trace.set_unit(choices.unit);
     Ok(opened)
 }
 
@@ -244,7 +246,8 @@ fn multiply_by_replicas(
         }));
     };
     let replicas = opened.column(column, source, choices)?;
-    opened.trace = opened.trace.multiplied(&replicas)?;
+    let total = opened.trace.multiplied(&replicas);
+    opened.trace = total.map_err(|rows| crate::TraceError::TooFewRows { rows })?;
     let mut counts = replicas.iter();
     opened
         .recorded_times

@@ -68,7 +68,7 @@ pub fn decoded(bytes: &[u8], decode: Decoder) -> io::Result<String> {
 /// Streams a file as UTF-8, and reads each line that is not UTF-8 as Windows-1252.
 ///
 /// The choice is made for each line, because logs and joined exports mix the two.
-pub(super) struct Utf8Reader<R> {
+pub(crate) struct Utf8Reader<R> {
     bytes: R,
     decode: Decoder,
     /// The start of a line whose end has not been read.
@@ -77,7 +77,7 @@ pub(super) struct Utf8Reader<R> {
 }
 
 impl<R: Read> Utf8Reader<R> {
-    pub(super) fn new(bytes: R, decode: Decoder) -> Self {
+    pub(crate) fn new(bytes: R, decode: Decoder) -> Self {
         Self {
             bytes,
             decode,

@@ -1,35 +1,37 @@
 //! Requests one by one, as logs have them, counted into steps.
 
 use quorate_base::Micros;
+use quorate_traces::time::{Clock, Instant};
+use quorate_traces::Sums;
 
 use super::choices::Choices;
-use crate::trace::{Clock, Content, Instant, Sums, TraceError};
+use crate::rows::{Content, TraceError};
 
 const SECOND: i64 = 1_000_000;
 
 /// How many requests came in each second, in thousandths.
 #[derive(Debug, Default)]
-pub(super) struct Events {
+pub(crate) struct Events {
     seconds: Sums,
     clock: Option<Clock>,
 }
 
 impl Events {
     /// Counts so many requests at a time. Logs are written when a request ends, so they come in no order.
-    pub(super) fn count(&mut self, (clock, Instant(micros)): (Clock, Instant), milli: u64) {
+    pub(crate) fn count(&mut self, (clock, Instant(micros)): (Clock, Instant), milli: u64) {
         self.clock.get_or_insert(clock);
         let count = self.seconds.entry(micros.div_euclid(SECOND)).or_default();
         *count = count.saturating_add(milli);
     }
 
     /// How many requests were counted.
-    pub(super) fn len(&self) -> u64 {
+    pub(crate) fn len(&self) -> u64 {
         self.seconds.values().sum::<u64>() / 1_000
     }
 
     /// The requests by second, minute or hour, whichever is enough for the length of the log. A step without
     /// any has a row, too: nothing came in.
-    pub(super) fn into_content(self, choices: &Choices) -> Result<Content, TraceError> {
+    pub(crate) fn into_content(self, choices: &Choices) -> Result<Content, TraceError> {
         let mut content = Content::new(choices.limits, choices.bad_rows);
         let (Some((&first, _)), Some((&last, _)), Some(clock)) = (
             self.seconds.first_key_value(),
@@ -63,7 +65,7 @@ impl Events {
 }
 
 /// How long a step of a log with this content is; for words only.
-pub(super) fn step(content: &Content) -> Micros {
+pub(crate) fn step(content: &Content) -> Micros {
     content
         .rows
         .get(1)

@@ -7,7 +7,7 @@ use super::sample::Sample;
 const AXIS: usize = 6;
 
 /// The advice for a file that starts with `head`.
-pub(super) fn of_head(head: &[u8]) -> Option<&'static str> {
+pub(crate) fn of_head(head: &[u8]) -> Option<&'static str> {
     let start = &head[..head.len().min(1_024)];
     let text = String::from_utf8_lossy(start);
     Some(match start {
@@ -41,7 +41,7 @@ pub(super) fn of_head(head: &[u8]) -> Option<&'static str> {
 }
 
 /// The advice for a table whose times run along its first row.
-pub(super) fn of_table(sample: &Sample) -> Option<&'static str> {
+pub(crate) fn of_table(sample: &Sample) -> Option<&'static str> {
     let [first, second, ..] = &sample.records[..] else {
         return None;
     };

@@ -4,9 +4,9 @@ use std::fmt;
 
 use jiff::civil::DateTime;
 use quorate_base::Micros;
+use quorate_traces::time::Clock;
 
 use super::choices::Meaning;
-use crate::trace::Clock;
 
 /// The detected layout of a load file: where its times and values are, and what the values mean.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,7 +57,7 @@ impl fmt::Display for Form {
 }
 
 /// `5 min`
-pub(super) fn span(span: Micros) -> String {
+pub(crate) fn span(span: Micros) -> String {
     let seconds = span.0 / 1_000_000;
     match seconds {
         _ if !span.0.is_multiple_of(1_000_000) => format!("{} ms", span.0 / 1_000),
@@ -70,7 +70,7 @@ pub(super) fn span(span: Micros) -> String {
 }
 
 /// The name of the time zone.
-pub(super) fn zone(clock: Clock) -> &'static str {
+pub(crate) fn zone(clock: Clock) -> &'static str {
     match clock {
         Clock::Civil => "none",
         Clock::Utc | Clock::Epoch => "UTC",

@@ -8,7 +8,7 @@ use super::objects::Objects;
 use super::outline::{Outline, syntax_error};
 use super::text_file::{TextFile, line_end};
 use super::{Found, Origin, answers, artillery, partial, prometheus, refused, starts_json};
-use crate::trace::{BadRows, LineHash, ReadReport};
+use crate::rows::{BadRows, LineHash, ReadReport};
 
 /// A list of rows may be wrapped in this many objects.
 const MOST_WRAPPERS: usize = 3;
@@ -16,14 +16,14 @@ const MOST_WRAPPERS: usize = 3;
 const MOST_BYTES: usize = 64 << 20;
 
 /// Whether a file that begins so is JSON.
-pub(super) fn is_json(head: &str) -> bool {
+pub(crate) fn is_json(head: &str) -> bool {
     let mut head = head.as_bytes().to_vec();
     put_right(&mut head);
     starts_json(&head)
 }
 
 /// Reads whichever it is.
-pub(super) fn find(
+pub(crate) fn find(
     source: &mut TextFile<'_>,
     choices: &Choices,
     progress: &mut dyn FnMut(u64),

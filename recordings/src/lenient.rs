@@ -6,7 +6,7 @@
 
 /// Puts white space where comments, fences and commas without a value are, and an empty text, which is no measured
 /// value, in the place of a number that is none.
-pub(super) fn put_right(json: &mut [u8]) {
+pub(crate) fn put_right(json: &mut [u8]) {
     let mut at = 0;
     // The last comma, if nothing has come after it.
     let mut comma = None;

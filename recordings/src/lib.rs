@@ -5,6 +5,18 @@
 //! asked for by a [`Question`]: a load that was misread looks like any other, and so do the decisions about it.
 //!
 //! A table is read row by row and never held whole. Its beginning tells where things are.
+//!
+//! ```
+//! use quorate_base::Micros;
+//!
+//! let csv = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
+//! let trace = quorate_recordings::parse("two minutes", csv)?;
+//! assert_eq!(trace.step(), Micros::from_secs(60));
+//! assert_eq!(trace.peak_milli(), 600_000);
+//! # Ok::<(), quorate_recordings::TraceError>(())
+//! ```
+#![warn(clippy::missing_errors_doc)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 mod cell;
 mod choices;
@@ -16,7 +28,7 @@ mod foreign;
 mod form;
 mod layout;
 mod log;
-mod moment;
+mod rows;
 mod names;
 mod number;
 mod plausibility;
@@ -29,40 +41,41 @@ mod table;
 mod text_file;
 mod time;
 mod writing;
-
-#[cfg(feature = "all-traces")]
 mod answers;
-#[cfg(feature = "all-traces")]
 mod artillery;
-#[cfg(feature = "all-traces")]
 mod json;
-#[cfg(feature = "all-traces")]
 mod lenient;
-#[cfg(feature = "all-traces")]
 mod objects;
-#[cfg(feature = "all-traces")]
 mod outline;
-#[cfg(feature = "all-traces")]
 mod partial;
-#[cfg(feature = "all-traces")]
 mod prometheus;
 
-pub use choices::{
-    Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question, TimeUnit,
-    shell_word,
-};
+pub use choices::{Answer, Choice, Choices, DecimalSign, Meaning, OpenError, Question, TimeUnit};
 pub use encoding::{Decoder, Encoding, decoded};
 pub use form::Form;
-pub use names::counts_replicas;
+pub use quorate_traces::time::DateOrder;
+pub use rows::{
+    BadRows, Column, Combine, FieldFault, Limits, MAX_REPORTED, ReadReport, SeriesChoice, TraceError,
+};
 pub use text_file::TextFile;
 
+// The workbench quotes its command line in the same way as a `Choice`.
+#[doc(hidden)]
+pub use choices::shell_word;
+
+// The advisor looks for the same column.
+#[doc(hidden)]
+pub use names::counts_replicas;
+
+use quorate_traces::Trace;
+use quorate_traces::time::Instant;
+
+use rows::{Content, LineHash};
 use layout::{Layout, Load};
 use sample::Sample;
 use spacing::Spacing;
 use time::TimeForm;
 use writing::Writing;
-
-use super::trace::{Content, Instant, LineHash, ReadReport, Trace, TraceError};
 
 /// A trace read from a file, with the detected layout and any warnings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -162,39 +175,57 @@ impl Found {
     }
 }
 
-impl Trace {
-    /// Reads a load trace in any supported format. `name` is its display name, and `progress` receives the number of
-    /// bytes read.
-    ///
-    /// The supported formats are:
-    ///
-    /// - tables with any delimiter, decimal separator and time format,
-    /// - JSON responses of Prometheus, Grafana, CloudWatch, Datadog, Azure Monitor, Google Cloud Monitoring,
-    ///   `InfluxDB`, Elasticsearch and Graphite,
-    /// - JSON objects, one per line,
-    /// - results of Artillery, k6, Locust and `JMeter`,
-    /// - any log with a timestamp on each line.
-    ///
-    /// # Errors
-    ///
-    /// Fails if `file` cannot be read, is not a valid trace within the limits, or has an ambiguity that `choices` does
-    /// not resolve.
-    pub fn open(
-        name: &str,
-        file: &mut TextFile<'_>,
-        choices: &Choices,
-        progress: &mut dyn FnMut(u64),
-    ) -> Result<Opened, OpenError> {
-        if choices.detects_unit {
-            cpu::read_with_unit(name, file, choices, progress)
-        } else {
-            read(name, file, choices, progress)
-        }
+/// Reads a load trace in any supported format. `name` is its display name, and `progress` receives the number of
+/// bytes read.
+///
+/// The supported formats are:
+///
+/// - tables with any delimiter, decimal separator and time format,
+/// - JSON responses of Prometheus, Grafana, CloudWatch, Datadog, Azure Monitor, Google Cloud Monitoring,
+///   `InfluxDB`, Elasticsearch and Graphite,
+/// - JSON objects, one per line,
+/// - results of Artillery, k6, Locust and `JMeter`,
+/// - any log with a timestamp on each line.
+///
+/// # Errors
+///
+/// Fails if `file` cannot be read, is not a valid trace within the limits, or has an ambiguity that `choices` does
+/// not resolve.
+pub fn open(
+    name: &str,
+    file: &mut TextFile<'_>,
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Opened, OpenError> {
+    if choices.detects_unit {
+        cpu::read_with_unit(name, file, choices, progress)
+    } else {
+        read(name, file, choices, progress)
+    }
+}
+
+/// Parses a trace from a file's text. `name` is its display name.
+///
+/// [`open`] lists the formats. If several columns could be the load, this takes the one named `count`, `value` or
+/// `requests`, or else the first numeric one.
+///
+/// # Errors
+///
+/// Fails if the text is not a valid trace, is ambiguous, or exceeds the limits of [`Choices::lenient`].
+pub fn parse(name: &str, text: &str) -> Result<Trace, TraceError> {
+    let mut file = TextFile::from_text(text);
+    match read(name, &mut file, &Choices::lenient(), &mut |_| {}) {
+        Ok(opened) => Ok(opened.trace),
+        Err(OpenError::Refused(error)) => Err(error),
+        Err(other) => Err(TraceError::Json {
+            line: 1,
+            what: other.to_string(),
+        }),
     }
 }
 
 /// Reads a trace in any format, without its unit.
-pub(crate) fn read(
+fn read(
     name: &str,
     file: &mut TextFile<'_>,
     choices: &Choices,
@@ -226,7 +257,6 @@ fn refused(what: &str) -> OpenError {
     })
 }
 
-#[cfg(feature = "all-traces")]
 fn find(
     source: &mut TextFile,
     head: &str,
@@ -235,19 +265,6 @@ fn find(
 ) -> Result<Found, OpenError> {
     if json::is_json(head) {
         return json::find(source, choices, progress);
-    }
-    table(source, head, choices, progress)
-}
-
-#[cfg(not(feature = "all-traces"))]
-fn find(
-    source: &mut TextFile,
-    head: &str,
-    choices: &Choices,
-    progress: &mut dyn FnMut(u64),
-) -> Result<Found, OpenError> {
-    if starts_json(head.as_bytes()) {
-        return Err(refused("this build cannot read JSON traces; use CSV"));
     }
     table(source, head, choices, progress)
 }
@@ -356,7 +373,7 @@ fn without_rows(sample: &Sample) -> TraceError {
             } else {
                 "To count the lines of a log, use --numbers events"
             };
-            let cells = super::trace::cut(&cells.collect::<Vec<_>>().join(", "));
+            let cells = rows::cut(&cells.collect::<Vec<_>>().join(", "));
             let what =
                 format!("no row has both a time and a number; this row is `{cells}`. {advice}");
             TraceError::Json {
@@ -417,7 +434,7 @@ fn finish(name: &str, mut found: Found, choices: &Choices) -> Result<Opened, Ope
     let seconds = (numbers == Meaning::Rates).then_some(found.seconds.unwrap_or(1));
     let zone = found.content.start.map(|(clock, _)| clock);
     let selection = found.selection(numbers, choices);
-    let (trace, report) = Trace::of(name, found.content, seconds, found.hash.finish(&selection))?;
+    let (trace, report) = rows::trace_of(name, found.content, seconds, found.hash.finish(&selection))?;
     let form = Form {
         times: found.times,
         load: found.load,
@@ -443,13 +460,4 @@ fn finish(name: &str, mut found: Found, choices: &Choices) -> Result<Opened, Ope
     }
     plausibility::annotate(&mut opened, choices);
     Ok(opened)
-}
-
-/// A date, with a time or without, as people type it; `None` if it can be read in two ways.
-pub(super) fn date_time(text: &str) -> Option<jiff::civil::DateTime> {
-    let read = |order| TimeForm::Text(order).read(text.trim(), None);
-    let first = read(DateOrder::DayFirst);
-    let is_one = || read(DateOrder::MonthFirst) == first && read(DateOrder::YearFirst) == first;
-    let (_, time) = first.filter(|_| is_one())?;
-    Some(time.date_time())
 }

@@ -1,13 +1,15 @@
 //! Counts the lines of any log that has a timestamp on each line.
 
+use quorate_traces::time::{DateOrder, Instant};
+
 use super::cell::Cell;
-use super::choices::{Choices, DateOrder, Meaning, OpenError};
+use super::choices::{Choices, Meaning, OpenError};
 use super::events::{self, Events};
 use super::sample::Sample;
 use super::stamp::{self, Stamp};
 use super::time::Orders;
 use super::{Found, TextFile, form, names, spacing};
-use crate::trace::{Instant, ReadReport, SeriesChoice, TraceError};
+use crate::rows::{ReadReport, SeriesChoice, TraceError};
 
 /// This many lines tell whether a file is a log.
 const SAMPLED: usize = 200;
@@ -18,7 +20,7 @@ const REQUESTS: [&str; 8] = [
 ];
 
 /// The kind of timestamp in a file that is a log. `None` if it is a table, or neither.
-pub(super) fn detect(head: &str, sample: &Sample, choices: &Choices) -> Option<Stamp> {
+pub(crate) fn detect(head: &str, sample: &Sample, choices: &Choices) -> Option<Stamp> {
     let lines = head.split(['\n', '\r']).filter(|line| !is_filler(line));
     let lines: Vec<&str> = lines.take(SAMPLED).collect();
     let are_most =
@@ -55,7 +57,7 @@ pub(super) fn detect(head: &str, sample: &Sample, choices: &Choices) -> Option<S
 }
 
 /// Counts the lines that are requests or, if hardly any look like one, all lines with a timestamp.
-pub(super) fn read(
+pub(crate) fn read(
     source: &mut TextFile,
     stamp: Stamp,
     choices: &Choices,

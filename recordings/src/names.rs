@@ -68,7 +68,7 @@ const LABELS: [&str; 18] = [
 ];
 
 /// How surely a column with this name has the time; less is surer.
-pub(super) fn rank_of_time(name: &str) -> usize {
+pub(crate) fn rank_of_time(name: &str) -> usize {
     let name = name.to_ascii_lowercase();
     let known = TIMES.iter().position(|known| *known == name);
     known.unwrap_or_else(|| {
@@ -78,12 +78,12 @@ pub(super) fn rank_of_time(name: &str) -> usize {
 }
 
 /// Whether the name is that of a time.
-pub(super) fn is_time(name: &str) -> bool {
+pub(crate) fn is_time(name: &str) -> bool {
     rank_of_time(name) <= TIMES.len() && !is_outcome(name)
 }
 
 /// Whether the name is that of something that a load test measures, such as `Response Time` or `Failure Count`.
-pub(super) fn is_outcome(name: &str) -> bool {
+pub(crate) fn is_outcome(name: &str) -> bool {
     has_word(
         name,
         &["response", "latency", "failure", "failures", "errors"],
@@ -91,7 +91,7 @@ pub(super) fn is_outcome(name: &str) -> bool {
 }
 
 /// Whether the whole name says that the column counts time from the start.
-pub(super) fn is_offset(name: &str) -> bool {
+pub(crate) fn is_offset(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     name == "offset"
         || TimeUnit::ALL
@@ -100,7 +100,7 @@ pub(super) fn is_offset(name: &str) -> bool {
 }
 
 /// How surely a column with this name has the load; less is surer, `None` is no hint.
-pub(super) fn rank_of_load(name: &str) -> Option<usize> {
+pub(crate) fn rank_of_load(name: &str) -> Option<usize> {
     let is_counted = counts_requests(name);
     let name = name.to_ascii_lowercase();
     let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
@@ -110,7 +110,7 @@ pub(super) fn rank_of_load(name: &str) -> Option<usize> {
 }
 
 /// Whether the name is that of a number of requests, unlike `request_id`, `requested_scale` or `cpu_requests`.
-pub(super) fn counts_requests(name: &str) -> bool {
+pub(crate) fn counts_requests(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let amounts = [
         "count", "cnt", "rate", "per", "s", "sec", "num", "number", "volume", "total", "sum",
@@ -139,7 +139,7 @@ pub fn counts_replicas(name: &str) -> bool {
 }
 
 /// What a column measures, if its name says that it is not a load.
-pub(super) fn other_quantity(name: &str) -> Option<&'static str> {
+pub(crate) fn other_quantity(name: &str) -> Option<&'static str> {
     let has = |words: &[&str]| has_word(name, words);
     let is_duration = has(&[
         "latency",
@@ -164,7 +164,7 @@ pub(super) fn other_quantity(name: &str) -> Option<&'static str> {
 }
 
 /// Whether the name is that of something that a log records about each request.
-pub(super) fn describes_request(name: &str) -> bool {
+pub(crate) fn describes_request(name: &str) -> bool {
     let words = [
         "bytes", "size", "length", "tokens", "id", "pid", "port", "level",
     ];
@@ -172,14 +172,14 @@ pub(super) fn describes_request(name: &str) -> bool {
 }
 
 /// The unit in the name of a time column, such as `minute` or `timestamp_ms`.
-pub(super) fn unit_of_time(name: &str) -> Option<TimeUnit> {
+pub(crate) fn unit_of_time(name: &str) -> Option<TimeUnit> {
     TimeUnit::ALL
         .into_iter()
         .find(|unit| has_word(name, unit.names()))
 }
 
 /// The power of ten in a name such as `requests (thousands)`, or 0.
-pub(super) fn power(name: &str) -> i32 {
+pub(crate) fn power(name: &str) -> i32 {
     let name = name
         .to_ascii_lowercase()
         .replace('[', "(")
@@ -204,7 +204,7 @@ pub(super) fn power(name: &str) -> i32 {
     }
 }
 
-pub(super) fn has_word(name: &str, wanted: &[&str]) -> bool {
+pub(crate) fn has_word(name: &str, wanted: &[&str]) -> bool {
     words(name)
         .iter()
         .any(|word| wanted.contains(&word.as_str()))
@@ -228,23 +228,23 @@ fn words(name: &str) -> Vec<String> {
 }
 
 /// Whether the name is that of a column that numbers rows.
-pub(super) fn is_numbering(name: &str) -> bool {
+pub(crate) fn is_numbering(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     NUMBERINGS.contains(&&*name) || name.ends_with("_id") || name.starts_with("unnamed")
 }
 
 /// Whether the name is that of a column with hours of a day.
-pub(super) fn is_hour(name: &str) -> bool {
+pub(crate) fn is_hour(name: &str) -> bool {
     ["hour", "hr", "stunde", "heure", "hora"].contains(&&*name.to_ascii_lowercase())
 }
 
 /// Whether the name is that of a label.
-pub(super) fn is_label(name: &str) -> bool {
+pub(crate) fn is_label(name: &str) -> bool {
     LABELS.contains(&&*name.to_ascii_lowercase())
 }
 
 /// Whether the name is that of a sum of other columns.
-pub(super) fn is_total(name: &str) -> bool {
+pub(crate) fn is_total(name: &str) -> bool {
     [
         "total",
         "sum",
@@ -258,7 +258,7 @@ pub(super) fn is_total(name: &str) -> bool {
 }
 
 /// Whether a cell in the place of a time ends a table: a total, or how many rows there were.
-pub(super) fn is_end(cell: &str) -> bool {
+pub(crate) fn is_end(cell: &str) -> bool {
     let cell = cell.to_ascii_lowercase();
     let words = [
         "total", "sum", "average", "avg", "mean", "gesamt", "mittel", "rows", "end of",
@@ -267,22 +267,22 @@ pub(super) fn is_end(cell: &str) -> bool {
 }
 
 /// Whether a cell starts an annotation row of `InfluxDB`.
-pub(super) fn is_annotation(cell: &str) -> bool {
+pub(crate) fn is_annotation(cell: &str) -> bool {
     matches!(cell, "#group" | "#datatype" | "#default")
 }
 
 /// Whether a cell starts a line about the table, such as `#Date:` in a W3C log. Such lines may recur between rows.
-pub(super) fn is_directive(cell: &str) -> bool {
+pub(crate) fn is_directive(cell: &str) -> bool {
     is_annotation(cell) || cell.starts_with('#') && cell.ends_with(':')
 }
 
 /// Whether a cell is the fence around a table in a Markdown file.
-pub(super) fn is_fence(cell: &str) -> bool {
+pub(crate) fn is_fence(cell: &str) -> bool {
     cell.starts_with("```") || cell.starts_with("~~~")
 }
 
 /// The labels in a name such as `requests{instance="web-1"}`.
-pub(super) fn labels(name: &str) -> Vec<(String, String)> {
+pub(crate) fn labels(name: &str) -> Vec<(String, String)> {
     let Some(labels) = name
         .split_once('{')
         .and_then(|(_, rest)| rest.strip_suffix('}'))
@@ -300,7 +300,7 @@ pub(super) fn labels(name: &str) -> Vec<(String, String)> {
 }
 
 /// Whether this is the name of a counter that only grows.
-pub(super) fn is_counter(name: &str) -> bool {
+pub(crate) fn is_counter(name: &str) -> bool {
     let metric = name.split('{').next().unwrap_or_default();
     ["_total", "_count", "_sum", "_bucket"]
         .iter()

@@ -6,11 +6,11 @@
 use std::fmt::Write as _;
 
 use super::choices::{Answer, Choice, DecimalSign, Question};
-use crate::trace::{FieldFault, count_milli, cut};
+use crate::rows::{FieldFault, count_milli, cut};
 
 /// What a column has shown about its decimal sign.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Signs {
+pub(crate) struct Signs {
     point: bool,
     comma: bool,
     /// The first number that may be either, shown by its sign and what it is.
@@ -19,7 +19,7 @@ pub(super) struct Signs {
 
 impl Signs {
     /// Learns from a cell.
-    pub(super) fn see(&mut self, text: &str) {
+    pub(crate) fn see(&mut self, text: &str) {
         let number = &text[..length(text)];
         let (Some(last), signs) = (number.rfind(['.', ',']), number.matches(['.', ',']).count())
         else {
@@ -53,13 +53,13 @@ impl Signs {
     }
 
     /// Whether a number could be read in one way only.
-    pub(super) fn are_clear(self) -> bool {
+    pub(crate) fn are_clear(self) -> bool {
         self.point || self.comma
     }
 
     /// The decimal sign of the column. In a file with commas between its cells a number without quotes has a
     /// point, and one in quotes has them because of its thousands.
-    pub(super) fn decide(self, separator: u8) -> Result<DecimalSign, Question> {
+    pub(crate) fn decide(self, separator: u8) -> Result<DecimalSign, Question> {
         match (self.point, self.comma, self.open) {
             (false, true, _) => Ok(DecimalSign::Comma),
             (false, false, Some((sign, [whole, rest]))) if separator != b',' => {
@@ -113,7 +113,7 @@ fn length(text: &str) -> usize {
 }
 
 /// What a cell without a number holds: nothing was measured.
-pub(super) fn is_absent(text: &str) -> bool {
+pub(crate) fn is_absent(text: &str) -> bool {
     let text = text.trim_start_matches(['+', '-']);
     if [
         "#DIV/0!", "#N/A", "#VALUE!", "#REF!", "#NUM!", "#NAME?", "#NULL!",
@@ -142,7 +142,7 @@ pub(super) fn is_absent(text: &str) -> bool {
 }
 
 /// A cell of at most twelve digits in thousandths: most are nothing else.
-pub(super) fn whole(cell: &[u8]) -> Option<u64> {
+pub(crate) fn whole(cell: &[u8]) -> Option<u64> {
     let digit = |number: u64, &byte: &u8| {
         byte.is_ascii_digit()
             .then(|| 10 * number + u64::from(byte - b'0'))
@@ -155,12 +155,12 @@ pub(super) fn whole(cell: &[u8]) -> Option<u64> {
 }
 
 /// A cell in thousandths, and the unit behind it.
-pub(super) fn read(text: &str, decimal: DecimalSign) -> Result<(u64, &str), FieldFault> {
+pub(crate) fn read(text: &str, decimal: DecimalSign) -> Result<(u64, &str), FieldFault> {
     read_scaled(text, decimal, 0)
 }
 
 /// Like [`read`], for a column whose numbers are multiplied by ten to `scale`. A cell's own multiplier replaces that.
-pub(super) fn read_scaled(
+pub(crate) fn read_scaled(
     text: &str,
     decimal: DecimalSign,
     scale: i32,
@@ -230,7 +230,7 @@ pub(super) fn read_scaled(
     })?;
     let milli = milli
         .checked_mul(factor)
-        .filter(|&milli| milli <= crate::trace::MAX_COUNT_MILLI);
+        .filter(|&milli| milli <= quorate_traces::MAX_COUNT_MILLI);
     Ok((milli.ok_or_else(|| FieldFault::TooLarge(cut(text)))?, unit))
 }
 
@@ -268,7 +268,7 @@ fn multiple(unit: &str) -> (i32, u64, &str) {
 
 /// How many seconds the numbers are for, if a name or a unit says that they are rates: `req/s`,
 /// `requests per minute`, `rpm`.
-pub(super) fn seconds_of_rate(name: &str) -> Option<u64> {
+pub(crate) fn seconds_of_rate(name: &str) -> Option<u64> {
     let name = name.to_ascii_lowercase();
     let name = name.trim_end_matches([')', ']', ' ']);
     let rest = name.trim_end_matches(char::is_alphabetic);

@@ -8,14 +8,14 @@ use serde_json::{Map, Value};
 use super::choices::{Choices, OpenError};
 use super::text_file::{MOST_HELD, TextFile};
 use super::{Found, refused, table};
-use crate::trace::TraceError;
+use crate::rows::TraceError;
 
 /// So many objects tell which columns there are.
 const FIRST: usize = 1_000;
 
 /// Objects, converted one by one to CSV with a column for each name.
 #[derive(Default)]
-pub(super) struct Objects {
+pub(crate) struct Objects {
     /// Objects that wait until the columns are known.
     pending: Vec<Value>,
     names: Vec<String>,
@@ -26,7 +26,7 @@ pub(super) struct Objects {
 
 impl Objects {
     /// Takes the value that starts on `line`, if it is a row.
-    pub(super) fn push(&mut self, line: u64, object: Value) {
+    pub(crate) fn push(&mut self, line: u64, object: Value) {
         if is_row(&object) && !self.is_full() {
             self.lines.push(u32::try_from(line).unwrap_or(u32::MAX));
             self.pending.push(object);
@@ -36,12 +36,12 @@ impl Objects {
         }
     }
 
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.lines.is_empty()
     }
 
     /// Reads the objects as a table. Errors name lines of the original file.
-    pub(super) fn read(mut self, choices: &Choices) -> Result<Found, OpenError> {
+    pub(crate) fn read(mut self, choices: &Choices) -> Result<Found, OpenError> {
         self.flush();
         if self.is_full() {
             return Err(refused(

@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-use crate::trace::TraceError;
+use crate::rows::TraceError;
 
 /// A field longer than this holds data, not metadata.
 const MOST_METADATA: usize = 1 << 16;
 
 /// An array or an object whose members are still text.
-pub(super) enum Outline<'a> {
+pub(crate) enum Outline<'a> {
     List(Vec<&'a RawValue>),
     Object(BTreeMap<String, &'a RawValue>),
 }
 
 impl<'a> Outline<'a> {
-    pub(super) fn parse(text: &'a str) -> serde_json::Result<Self> {
+    pub(crate) fn parse(text: &'a str) -> serde_json::Result<Self> {
         if text.trim_start().starts_with('[') {
             serde_json::from_str(text).map(Self::List)
         } else {
@@ -26,21 +26,21 @@ impl<'a> Outline<'a> {
     }
 
     /// The outline of a member. A scalar is an empty list.
-    pub(super) fn of(member: &'a RawValue) -> Self {
+    pub(crate) fn of(member: &'a RawValue) -> Self {
         Self::parse(member.get()).unwrap_or(Self::List(Vec::new()))
     }
 
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         matches!(self, Self::Object(fields) if fields.contains_key(name))
     }
 
     /// Whether this is a list of rows, unlike a list of series, each of which would hold an array.
-    pub(super) fn is_flat(&self) -> bool {
+    pub(crate) fn is_flat(&self) -> bool {
         matches!(self, Self::List(items) if !items.iter().any(|item| item.get().contains('[')))
     }
 
     /// The short fields of an object.
-    pub(super) fn metadata(&self) -> Value {
+    pub(crate) fn metadata(&self) -> Value {
         let Self::Object(fields) = self else {
             return Value::Null;
         };
@@ -54,7 +54,7 @@ impl<'a> Outline<'a> {
     }
 
     /// The list in the longest field, at most `depth` objects down, and the path to it.
-    pub(super) fn into_rows(self, depth: usize) -> Option<(String, Vec<&'a RawValue>)> {
+    pub(crate) fn into_rows(self, depth: usize) -> Option<(String, Vec<&'a RawValue>)> {
         match self {
             Self::List(items) => (items.len() > 1).then_some((String::new(), items)),
             Self::Object(fields) => {
@@ -70,7 +70,7 @@ impl<'a> Outline<'a> {
 }
 
 /// The error for a text that starts on `first_line` of its file.
-pub(super) fn syntax_error(error: &serde_json::Error, first_line: u64) -> TraceError {
+pub(crate) fn syntax_error(error: &serde_json::Error, first_line: u64) -> TraceError {
     let message = error.to_string();
     let what = message
         .rsplit_once(" at line ")

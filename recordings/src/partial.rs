@@ -24,7 +24,7 @@ const CUT_SHORT: [&str; 5] = [
 const DEPTH: usize = 5;
 
 /// One note for each sign in `response`.
-pub(super) fn notes(response: &Value) -> Vec<String> {
+pub(crate) fn notes(response: &Value) -> Vec<String> {
     let mut notes = Vec::new();
     visit(response, DEPTH, &mut notes);
     notes

@@ -8,10 +8,10 @@ use super::form::span;
 use super::spacing::Spacing;
 use super::time::YEARS;
 use super::{Found, Opened, Origin, names};
-use crate::trace::Combine;
+use crate::rows::Combine;
 
 /// The question to ask if the values do not look like a load.
-pub(super) fn of_values(found: &Found, spacing: Spacing, choices: &Choices) -> Option<Question> {
+pub(crate) fn of_values(found: &Found, spacing: Spacing, choices: &Choices) -> Option<Question> {
     if choices.numbers.is_some() {
         return None;
     }
@@ -42,7 +42,7 @@ pub(super) fn of_values(found: &Found, spacing: Spacing, choices: &Choices) -> O
 }
 
 /// Checks times that count from the start in a column whose `name` gives no unit. They were read as seconds.
-pub(super) fn of_unit(name: &str, opened: &mut Opened, choices: &Choices) -> Result<(), Question> {
+pub(crate) fn of_unit(name: &str, opened: &mut Opened, choices: &Choices) -> Result<(), Question> {
     let step = opened.trace.step().as_secs();
     let is_numbering = step == 1 && !(name.is_empty() || name == "t" || names::is_time(name));
     let is_milliseconds = step > 0 && step.is_multiple_of(1_000);
@@ -70,7 +70,7 @@ pub(super) fn of_unit(name: &str, opened: &mut Opened, choices: &Choices) -> Res
 }
 
 /// Notes what is unusual about a finished reading.
-pub(super) fn annotate(opened: &mut Opened, choices: &Choices) {
+pub(crate) fn annotate(opened: &mut Opened, choices: &Choices) {
     let Opened {
         trace,
         report,

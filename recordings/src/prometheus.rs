@@ -19,7 +19,7 @@ use super::number::is_absent;
 use super::outline::{Outline, syntax_error};
 use super::series;
 use super::time::TimeForm;
-use crate::trace::{Content, FieldFault, TraceError, count_milli, cut};
+use crate::rows::{Content, FieldFault, TraceError, count_milli, cut};
 
 /// The response, or its `data`.
 #[derive(Deserialize)]
@@ -43,7 +43,7 @@ struct Series<'a> {
 }
 
 /// Whether a document has the structure of such a response.
-pub(super) fn is_answer(outline: &Outline) -> bool {
+pub(crate) fn is_answer(outline: &Outline) -> bool {
     match outline {
         Outline::List(series) => series
             .first()
@@ -58,7 +58,7 @@ pub(super) fn is_answer(outline: &Outline) -> bool {
 }
 
 /// Reads the series that `choices` name.
-pub(super) fn read(text: &str, choices: &Choices) -> Result<Content, OpenError> {
+pub(crate) fn read(text: &str, choices: &Choices) -> Result<Content, OpenError> {
     let file = File { text };
     let all: Vec<Series> = file.part(file.result(text)?)?;
     let names = all

@@ -11,20 +11,20 @@ const MOST_RECORDS: usize = 2_000;
 
 /// The first records of a table.
 #[derive(Debug)]
-pub(super) struct Sample {
-    pub(super) separator: u8,
-    pub(super) records: Vec<Vec<Cell>>,
+pub(crate) struct Sample {
+    pub(crate) separator: u8,
+    pub(crate) records: Vec<Vec<Cell>>,
     /// Where each record begins, in bytes.
-    pub(super) places: Vec<u64>,
+    pub(crate) places: Vec<u64>,
     /// There are no others.
-    pub(super) is_whole: bool,
+    pub(crate) is_whole: bool,
     /// A row has a date or a time of day in words, and not numbers alone.
     has_dates: bool,
 }
 
 impl Sample {
     /// Takes the text at the beginning of a file apart, at the sign that makes the most rows.
-    pub(super) fn of(head: &str, is_whole: bool) -> Self {
+    pub(crate) fn of(head: &str, is_whole: bool) -> Self {
         let head = head.as_bytes();
         let first = head.split(|&byte| byte == b'\n').next().unwrap_or_default();
         let said = first.trim_ascii().strip_prefix(b"sep=");
@@ -81,13 +81,13 @@ impl Sample {
     }
 
     /// The records that have a time and, in another cell, a number or a place for one.
-    pub(super) fn rows(&self) -> impl Iterator<Item = &[Cell]> {
+    pub(crate) fn rows(&self) -> impl Iterator<Item = &[Cell]> {
         let records = self.records.iter().map(Vec::as_slice);
         records.filter(|record| self.is_row(record))
     }
 
     /// Whether a record is one of [`Self::rows`].
-    pub(super) fn is_row(&self, record: &[Cell]) -> bool {
+    pub(crate) fn is_row(&self, record: &[Cell]) -> bool {
         let (mut times, mut numbers, mut absent) = (0, 0, 0);
         for cell in record {
             times += usize::from(cell.is_date || cell.is_clock);
@@ -102,7 +102,7 @@ impl Sample {
     }
 
     /// The commonest number of cells of a row; of equals the largest.
-    pub(super) fn width(&self) -> Option<usize> {
+    pub(crate) fn width(&self) -> Option<usize> {
         let mut counts = Vec::new();
         for row in self.rows() {
             if counts.len() <= row.len() {
@@ -133,7 +133,7 @@ impl Sample {
     /// How many records stand above the rows, and the names of the columns if one of these has them.
     ///
     /// There may be fewer names than `width`.
-    pub(super) fn header(&self, width: usize) -> (usize, Option<Vec<String>>) {
+    pub(crate) fn header(&self, width: usize) -> (usize, Option<Vec<String>>) {
         let mut best: Option<(_, usize, &[Cell])> = None;
         for (at, record) in self.records.iter().enumerate() {
             let names_times = record.len() == width && self.names_times(at);

@@ -1,19 +1,20 @@
 //! One load out of several series: the one that was chosen, or their sum.
 
+use quorate_traces::time::Instant;
+use quorate_traces::{MAX_COUNT_MILLI, Sums};
+
 use super::choices::{Answer, Choice, Choices, Meaning, OpenError, Question};
 use super::spacing::Spacing;
-use crate::trace::{
-    Combine, Content, FieldFault, Instant, MAX_COUNT_MILLI, ReadReport, Sums, TraceError,
-};
+use crate::rows::{Combine, Content, FieldFault, ReadReport, TraceError};
 
 /// So many are named when there are several.
 const MOST_NAMED: usize = 10;
 
 /// The labels of a series: names and values.
-pub(super) type Labels = Vec<(String, String)>;
+pub(crate) type Labels = Vec<(String, String)>;
 
 /// The places of the series that are read: one, or all that fit if they are to be added.
-pub(super) fn choose(all: &[(String, Labels)], choices: &Choices) -> Result<Vec<usize>, OpenError> {
+pub(crate) fn choose(all: &[(String, Labels)], choices: &Choices) -> Result<Vec<usize>, OpenError> {
     let fits = |(_, labels): &(String, Labels)| {
         let mut wanted = choices.series.labels.iter();
         wanted.all(|label| labels.contains(label))
@@ -75,7 +76,7 @@ fn question(all: &[(String, Labels)], chosen: &[usize]) -> Question {
 }
 
 /// The sum of several series, time by time.
-pub(super) fn sum(several: Vec<Content>, choices: &Choices) -> Result<Content, TraceError> {
+pub(crate) fn sum(several: Vec<Content>, choices: &Choices) -> Result<Content, TraceError> {
     let (mut sums, mut parts) = (Sums::new(), Sums::new());
     let mut report = ReadReport::default();
     let mut clock = None;
@@ -127,7 +128,7 @@ pub(super) fn sum(several: Vec<Content>, choices: &Choices) -> Result<Content, T
 }
 
 /// Adds the rows that one report left out to another.
-pub(super) fn add(report: &mut ReadReport, of_one: ReadReport) {
+pub(crate) fn add(report: &mut ReadReport, of_one: ReadReport) {
     report.repeats += of_one.repeats;
     report.absent += of_one.absent;
     let unlisted = of_one.skipped - of_one.first_skipped.len() as u64;
@@ -139,7 +140,7 @@ pub(super) fn add(report: &mut ReadReport, of_one: ReadReport) {
 }
 
 /// The terms of a sum, shortened if there are many.
-pub(super) fn listed(names: &[String]) -> String {
+pub(crate) fn listed(names: &[String]) -> String {
     match names {
         [first, others @ ..] if others.len() > 3 => format!("{first} + {} more", others.len()),
         _ => names.join(" + "),

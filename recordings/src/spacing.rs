@@ -1,19 +1,21 @@
 //! How rows are spaced in time, and how rows that miss their step are put on it.
 
 use quorate_base::Micros;
+use quorate_traces::time::Instant;
+use quorate_traces::{MAX_COUNT_MILLI, Row};
 
-use crate::trace::{Content, Instant, MAX_COUNT_MILLI, Row};
+use crate::rows::Content;
 
 const SECOND: u64 = 1_000_000;
 const DAY: u64 = 86_400 * SECOND;
 /// About this many intervals, from all over the file, decide the spacing.
 const SAMPLED: usize = 2_000;
 /// Fewer intervals than this cannot show that there is no step.
-pub(super) const FEWEST_INTERVALS: usize = 8;
+pub(crate) const FEWEST_INTERVALS: usize = 8;
 
 /// How rows are spaced in time. Spans are in microseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Spacing {
+pub(crate) enum Spacing {
     /// The rows need no correction, though some may be missing.
     Even,
     /// Most intervals are close to this one, as when a script polls.
@@ -23,7 +25,7 @@ pub(super) enum Spacing {
 }
 
 impl Spacing {
-    pub(super) fn of(rows: &[Row]) -> Self {
+    pub(crate) fn of(rows: &[Row]) -> Self {
         let sampled = intervals(rows).step_by(1 + rows.len() / SAMPLED);
         let sorted = sorted(sampled);
         // Months differ in length without being late.
@@ -50,7 +52,7 @@ impl Spacing {
 
 /// Whether these times, in any order, look like the arrivals of single requests: they have no step, or many share
 /// their second.
-pub(super) fn are_arrivals(times: &[Instant]) -> bool {
+pub(crate) fn are_arrivals(times: &[Instant]) -> bool {
     let first = times.iter().min().map_or(0, |time| time.0);
     let mut offsets = sorted(times.iter().map(|time| time.0.abs_diff(first)));
     // Series that share their times put the same number of rows at each. The last time may be cut off.
@@ -73,7 +75,7 @@ pub(super) fn are_arrivals(times: &[Instant]) -> bool {
 }
 
 /// Moves jittered rows onto a round step near `median`, and returns that step.
-pub(super) fn align(content: &mut Content, median: u64) -> Micros {
+pub(crate) fn align(content: &mut Content, median: u64) -> Micros {
     let step = round_step(&content.rows, median);
     let (mut previous, mut aligned) = (0, 0);
     for row in content.rows.iter_mut().skip(1) {
@@ -98,7 +100,7 @@ pub(super) fn align(content: &mut Content, median: u64) -> Micros {
 
 /// Groups irregular rows into round steps of at least `shortest`, and returns the step. Counts are added, and rates
 /// averaged.
-pub(super) fn group(content: &mut Content, shortest: u64, are_rates: bool) -> Micros {
+pub(crate) fn group(content: &mut Content, shortest: u64, are_rates: bool) -> Micros {
     let steps = [1, 5, 15, 60, 300, 900, 3_600, 21_600].map(|seconds| seconds * SECOND);
     let step = steps
         .into_iter()

@@ -3,13 +3,13 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use super::choices::DateOrder;
+use quorate_traces::time::{DateOrder, Clock, Instant};
+
 use super::time::{TimeForm, is_unix_time};
-use crate::trace::{Clock, Instant};
 
 /// How a log writes its timestamps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stamp {
+pub(crate) enum Stamp {
     /// A date and a time of day.
     Dated,
     /// `Jun 16 08:00:00`, as in syslog. It is read as a date in 1970.
@@ -20,10 +20,10 @@ pub(super) enum Stamp {
 
 impl Stamp {
     /// The most reliable comes first.
-    pub(super) const ALL: [Self; 3] = [Self::Dated, Self::Yearless, Self::Unix];
+    pub(crate) const ALL: [Self; 3] = [Self::Dated, Self::Yearless, Self::Unix];
 
     /// The first timestamp of this kind in `line`: its text, and its time with dates in `order`.
-    pub(super) fn find(
+    pub(crate) fn find(
         self,
         line: &str,
         order: DateOrder,
@@ -52,7 +52,7 @@ impl Stamp {
 }
 
 /// Where the words of a line are.
-pub(super) fn words(line: &str) -> impl Iterator<Item = Range<usize>> {
+pub(crate) fn words(line: &str) -> impl Iterator<Item = Range<usize>> {
     let is_delimiter = |byte: &u8| *byte <= b' ' || b"\"'(),;<=>[]|".contains(byte);
     let mut next = 0;
     line.as_bytes().split(is_delimiter).filter_map(move |word| {

@@ -3,6 +3,8 @@
 use std::io::Read;
 
 use csv::StringRecord;
+use quorate_traces::time::{Clock, Instant};
+use quorate_traces::{Row, Sums};
 
 use super::choices::{Choices, Meaning, OpenError};
 use super::events::Events;
@@ -13,12 +15,10 @@ use super::record::{self, Records};
 use super::series::{self, Labels};
 use super::time::TimeForm;
 use super::writing::Writing;
-use crate::trace::{
-    BadRows, Clock, Column, Content, FieldFault, Instant, ReadReport, Row, Sums, TraceError, cut,
-};
+use crate::rows::{BadRows, Column, Content, FieldFault, ReadReport, TraceError, cut};
 
 /// Reads a table to its end. Errors have the place of their row in bytes where their line belongs.
-pub(super) fn read(
+pub(crate) fn read(
     source: &mut dyn Read,
     layout: &Layout,
     writing: Writing,

@@ -5,16 +5,16 @@ use std::io::{self, BufRead, BufReader, Cursor, Read, Seek, SeekFrom};
 
 use super::choices::OpenError;
 use super::encoding::{Decoder, Encoding, Utf8Reader, decoded};
-use crate::trace::{LineHash, TraceError};
+use crate::rows::{LineHash, TraceError};
 
 /// The number of bytes from which the layout of a file is detected.
 const HEAD: usize = 256 << 10;
 /// The size limit of a file that cannot be streamed.
-pub(super) const MOST_HELD: u64 = 1 << 30;
+pub(crate) const MOST_HELD: u64 = 1 << 30;
 const TOO_LARGE: &str = "the file exceeds 1 GiB; convert it to CSV in UTF-8";
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
-/// A load file as text, for [`Trace::open`](crate::Trace::open).
+/// A load file as text, for [`open`](crate::open).
 ///
 /// The file may be in UTF-8, UTF-16 or Windows-1252. Only UTF-16 is held in memory.
 pub struct TextFile<'a> {
@@ -47,7 +47,7 @@ impl<'a> TextFile<'a> {
         Self::of_utf8(Cursor::new(text), text.len())
     }
 
-    /// Returns the number of bytes that [`Trace::open`](crate::Trace::open) counts up to in its progress.
+    /// Returns the number of bytes that [`open`](crate::open) counts up to in its progress.
     pub const fn length(&self) -> u64 {
         self.length
     }
@@ -100,14 +100,14 @@ impl<'a> TextFile<'a> {
     }
 
     /// The first bytes, which may turn out to be no text.
-    pub(super) fn head_bytes(&mut self) -> io::Result<Vec<u8>> {
+    pub(crate) fn head_bytes(&mut self) -> io::Result<Vec<u8>> {
         let mut head = Vec::new();
         self.raw()?.take(HEAD as u64).read_to_end(&mut head)?;
         Ok(head)
     }
 
     /// The start of the text, or all of it.
-    pub(super) fn head(&mut self) -> io::Result<String> {
+    pub(crate) fn head(&mut self) -> io::Result<String> {
         let mut head = Vec::new();
         self.rewound()?.take(HEAD as u64).read_to_end(&mut head)?;
         // The last character may be cut.
@@ -116,7 +116,7 @@ impl<'a> TextFile<'a> {
     }
 
     /// The whole text, and the hash of its lines.
-    pub(super) fn held(&mut self) -> Result<(String, LineHash), OpenError> {
+    pub(crate) fn held(&mut self) -> Result<(String, LineHash), OpenError> {
         if self.length > MOST_HELD {
             return Err(super::refused(TOO_LARGE));
         }
@@ -124,13 +124,13 @@ impl<'a> TextFile<'a> {
         Ok((text?, hash))
     }
 
-    pub(super) fn rewound(&mut self) -> io::Result<Utf8Reader<&mut dyn Read>> {
+    pub(crate) fn rewound(&mut self) -> io::Result<Utf8Reader<&mut dyn Read>> {
         let decode = self.decode;
         Ok(Utf8Reader::new(self.raw()?, decode))
     }
 
     /// Lets `read` read the text from its start to its end. Returns its result, and the hash of the lines.
-    pub(super) fn watched<T>(
+    pub(crate) fn watched<T>(
         &mut self,
         progress: &mut dyn FnMut(u64),
         read: impl FnOnce(&mut dyn Read) -> T,
@@ -147,7 +147,7 @@ impl<'a> TextFile<'a> {
     }
 
     /// Passes each line to `take`, with its number.
-    pub(super) fn lines(
+    pub(crate) fn lines(
         &mut self,
         progress: &mut dyn FnMut(u64),
         take: &mut dyn FnMut(u64, &str),
@@ -168,7 +168,7 @@ impl<'a> TextFile<'a> {
     }
 
     /// Replaces the byte offset in an error of a table with its line.
-    pub(super) fn located(&mut self, error: TraceError) -> OpenError {
+    pub(crate) fn located(&mut self, error: TraceError) -> OpenError {
         let mut errors = [error];
         match self.name_lines(&mut errors) {
             Ok(()) => {
@@ -180,7 +180,7 @@ impl<'a> TextFile<'a> {
     }
 
     /// Replaces the byte offsets in errors with their lines. The errors must be in the order of the file.
-    pub(super) fn name_lines(&mut self, errors: &mut [TraceError]) -> io::Result<()> {
+    pub(crate) fn name_lines(&mut self, errors: &mut [TraceError]) -> io::Result<()> {
         let mut file = BufReader::new(self.rewound()?);
         let (mut line, mut at) = (1, 0);
         for error in errors {
@@ -222,12 +222,12 @@ impl From<io::Error> for OpenError {
 }
 
 /// Whether the [head](TextFile::head) is the whole text. Otherwise it is full, but for a cut character.
-pub(super) const fn is_whole(head: &str) -> bool {
+pub(crate) const fn is_whole(head: &str) -> bool {
     head.len() + 4 <= HEAD
 }
 
 /// The byte that ends the lines of a file with this head: a line feed, or the carriage return of old Macs.
-pub(super) fn line_end(head: &[u8]) -> u8 {
+pub(crate) fn line_end(head: &[u8]) -> u8 {
     if head.contains(&b'\n') { b'\n' } else { b'\r' }
 }
 

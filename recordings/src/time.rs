@@ -3,23 +3,23 @@
 use std::ops::Range;
 
 use jiff::Timestamp;
+use quorate_traces::time::{DateOrder, Clock, Instant, moment, read_text};
+use quorate_traces::decimal::fixed_point;
 
-use super::choices::{Answer, Choice, DateOrder, Question, TimeUnit};
-use super::moment::{self, Moment};
+use super::choices::{Answer, Choice, Question, TimeUnit};
 use super::names;
-use crate::trace::{Clock, Instant, fixed_point, usual_date};
 
 /// The years in which a recording is plausible.
-pub(super) const YEARS: Range<i16> = 1990..2100;
+pub(crate) const YEARS: Range<i16> = 1990..2100;
 /// Smaller numbers count from the start of the recording: as Unix time they would lie before 1974.
-pub(super) const FIRST_UNIX_SECOND: u64 = 100_000_000;
+pub(crate) const FIRST_UNIX_SECOND: u64 = 100_000_000;
 const DAY: i64 = 86_400_000_000;
 /// From the day 0 of spreadsheets, 1899-12-30, to 1970-01-01.
 const SPREADSHEET_DAYS: i64 = 25_569;
 
 /// How times are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TimeForm {
+pub(crate) enum TimeForm {
     /// In words and numbers.
     Text(DateOrder),
     /// A time of day without a date: that of 1970-01-01 in their place.
@@ -36,7 +36,7 @@ pub(super) enum TimeForm {
 
 impl TimeForm {
     /// Unix time in the unit that the size of this number suggests.
-    pub(super) fn unix(cell: &str) -> Self {
+    pub(crate) fn unix(cell: &str) -> Self {
         Self::Since1970(match fixed_point(cell, 0) {
             Err(_) | Ok(0..100_000_000_000) => 0,
             Ok(100_000_000_000..100_000_000_000_000) => 3,
@@ -46,42 +46,9 @@ impl TimeForm {
     }
 
     /// Reads the time of a row; the second cell is its time of day, if that has a column of its own.
-    pub(super) fn read(self, cell: &str, clock: Option<&str>) -> Option<(Clock, Instant)> {
+    pub(crate) fn read(self, cell: &str, clock: Option<&str>) -> Option<(Clock, Instant)> {
         match self {
-            Self::Text(order) => {
-                if clock.is_none()
-                    && let Some(usual) = usual_date(cell)
-                {
-                    return Some(usual);
-                }
-                let Moment {
-                    day,
-                    clock: own,
-                    mut ahead,
-                } = moment::read(cell, order)?;
-                let second = clock.filter(|text| !text.is_empty());
-                let mut clock = own.unwrap_or(0);
-                if let Some(text) = second {
-                    // `8` in a column of hours.
-                    let hours = text
-                        .parse()
-                        .ok()
-                        .filter(|hours: &i64| (0..24).contains(hours));
-                    if let Some(hours) = hours {
-                        clock = hours * 3_600_000_000;
-                    } else {
-                        let part = moment::read(text, order).filter(|part| part.day.is_none())?;
-                        clock = part.clock?;
-                        ahead = part.ahead.or(ahead);
-                    }
-                }
-                let kind = if ahead.is_some() {
-                    Clock::Utc
-                } else {
-                    Clock::Civil
-                };
-                Some((kind, Instant(day? + clock - ahead.unwrap_or(0))))
-            }
+            Self::Text(order) => read_text(cell, clock, order),
             Self::OfDay => {
                 let clock = moment::read(cell, DateOrder::DayFirst)?.clock?;
                 Some((Clock::Civil, Instant(clock)))
@@ -119,7 +86,7 @@ impl TimeForm {
 }
 
 /// How a column of numbers with this name writes time.
-pub(super) fn form_of_numbers(name: &str, cells: &[&str]) -> TimeForm {
+pub(crate) fn form_of_numbers(name: &str, cells: &[&str]) -> TimeForm {
     let is_date = |cell: &&str| {
         matches!(cell.len(), 8 | 14) && moment::read(cell, DateOrder::DayFirst).is_some()
     };
@@ -153,7 +120,7 @@ pub(super) fn form_of_numbers(name: &str, cells: &[&str]) -> TimeForm {
 }
 
 /// Whether a number is recognizable as Unix time without a name: from 2001 to 2033, in seconds or a finer unit.
-pub(super) fn is_unix_time(text: &str) -> bool {
+pub(crate) fn is_unix_time(text: &str) -> bool {
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
     text.starts_with('1') && matches!(digits, 10 | 13 | 16 | 19) && fixed_point(text, 0).is_ok()
 }
@@ -188,13 +155,13 @@ struct Candidate {
 
 /// Finds out in which order the dates of a column are written.
 #[derive(Debug)]
-pub(super) struct Orders {
+pub(crate) struct Orders {
     candidates: [Candidate; 3],
     first: Option<String>,
 }
 
 impl Orders {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self {
             candidates: DateOrder::ALL.map(|order| Candidate {
                 order,
@@ -208,7 +175,7 @@ impl Orders {
     }
 
     /// Learns from a row. True if nothing is open any more.
-    pub(super) fn see(&mut self, cell: &str, clock: Option<&str>) -> bool {
+    pub(crate) fn see(&mut self, cell: &str, clock: Option<&str>) -> bool {
         let read = |order| {
             TimeForm::Text(order)
                 .read(cell, clock)
@@ -245,7 +212,7 @@ impl Orders {
     }
 
     /// The order, or the question that is left.
-    pub(super) fn decide(&self) -> Result<DateOrder, Question> {
+    pub(crate) fn decide(&self) -> Result<DateOrder, Question> {
         let text = self.first.as_deref().unwrap_or_default();
         let mut possible: Vec<&Candidate> = self.possible().collect();
         let has_years = text
@@ -326,7 +293,10 @@ fn words(date: Option<jiff::civil::Date>) -> String {
 mod tests {
     use proptest::prelude::*;
 
-    use super::{Clock, DateOrder, Instant, Moment, form_of_numbers, moment, usual_date};
+    use quorate_traces::time::moment::Moment;
+    use quorate_traces::time::usual;
+
+    use super::{Clock, DateOrder, Instant, form_of_numbers, moment};
 
     #[test]
     fn numbers_are_told_by_their_size() {
@@ -358,7 +328,7 @@ mod tests {
         fn both_readers_agree(
             text in "(19[789]|20[0-9])[0-9]-[01][0-9]-[0-3][0-9]([Tt ][012][0-9]:[0-6][0-9](:[0-5][0-9]([.][0-9]{1,6})?)?(|Z|z|[+-][012][0-9]:?[0-6][0-9]))?"
         ) {
-            if let Some((clock, Instant(time))) = usual_date(&text) {
+            if let Some((clock, Instant(time))) = usual::read(&text) {
                 let Moment { day, clock: of_day, ahead } = moment::read(&text, DateOrder::DayFirst).expect("a date");
                 let read = day.expect("a day") + of_day.unwrap_or(0) - ahead.unwrap_or(0);
                 prop_assert_eq!((clock == Clock::Utc, time), (ahead.is_some(), read), "{}", text);

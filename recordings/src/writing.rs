@@ -12,15 +12,15 @@ use super::time::{Orders, TimeForm};
 
 /// How the cells of a table are written.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Writing {
-    pub(super) separator: u8,
-    pub(super) form: TimeForm,
-    pub(super) decimal: DecimalSign,
+pub(crate) struct Writing {
+    pub(crate) separator: u8,
+    pub(crate) form: TimeForm,
+    pub(crate) decimal: DecimalSign,
 }
 
 impl Writing {
     /// What the first rows tell or, if they leave it open, the rest of the file.
-    pub(super) fn of(
+    pub(crate) fn of(
         source: &mut TextFile<'_>,
         sample: &Sample,
         layout: &Layout,

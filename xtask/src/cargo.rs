@@ -51,7 +51,7 @@ pub(crate) const WASM_ONLY: [&str; 6] = [
 pub(crate) const OPTIMIZED_CRDTS: (&str, &str) = ("CARGO_PROFILE_WASM_DEV_OPT_LEVEL", "1");
 
 /// The libraries that do the work of a simulation.
-const LIBRARIES: [&str; 15] = [
+const LIBRARIES: &[&str] = &[
     "quorate-autoscale",
     "quorate-base",
     "quorate-crdt",
@@ -63,6 +63,7 @@ const LIBRARIES: [&str; 15] = [
     "quorate-lincheck",
     "quorate-advisor",
     "quorate-manifests",
+    "quorate-recordings",
     "quorate-traces",
     "quorate-sim",
     "quorate-simtest",
@@ -197,8 +198,9 @@ pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
 }
 
 /// The arguments that set the optimization level of the libraries in a profile. The level is a TOML value.
-pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 15] {
-    LIBRARIES.map(|name| format!("--config=profile.{profile}.package.{name}.opt-level={level}"))
+pub(crate) fn optimized_at(profile: &str, level: &str) -> Vec<String> {
+    let setting = |name| format!("--config=profile.{profile}.package.{name}.opt-level={level}");
+    LIBRARIES.iter().map(setting).collect()
 }
 
 #[cfg(test)]

@@ -20,8 +20,8 @@ const TICKS: u64 = 125_300;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let trace = match std::env::args().nth(1) {
-        Some(path) => Trace::parse(&path, &std::fs::read_to_string(&path)?)?,
-        None => Trace::parse("made.csv", &made())?,
+        Some(path) => quorate_recordings::parse(&path, &std::fs::read_to_string(&path)?)?,
+        None => quorate_recordings::parse("made.csv", &made())?,
     };
     let ticks = u128::try_from(trace.rows().len())?;
     let mut total = Duration::ZERO;

@@ -6,11 +6,10 @@
 //!
 //! ```
 //! use quorate::autoscale::{Guards, Policy, Strategy};
-//! use quorate_traces::Trace;
 //! use quorate_advisor::{Model, PolicyScaler, replay};
 //!
 //! let recording = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
-//! let trace = Trace::parse("two minutes", recording)?;
+//! let trace = quorate_recordings::parse("two minutes", recording)?;
 //! let policy = Policy::new(Strategy::of_kind("hpa").unwrap(), Guards::default())?;
 //! let mut scaler = PolicyScaler::new(&policy, trace.step())?;
 //! let counts = trace.rows().iter().map(|row| row.count_milli);

@@ -9,7 +9,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use quorate_traces::{Decimal, take_digits};
+use quorate_traces::decimal::{Decimal, take_digits};
 
 /// A Kubernetes resource quantity, such as `500m` or `1Gi`, stored in thousandths.
 ///

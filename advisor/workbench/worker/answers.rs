@@ -3,7 +3,8 @@
 //! An answer is a command-line option. The name of a column or a series comes from the file, so it is hashed.
 
 use quorate_base::codec::hash;
-use quorate_traces::{Choice, DateOrder, DecimalSign, LoadUnit, Meaning, TimeUnit};
+use quorate_recordings::{Choice, DateOrder, DecimalSign, Meaning, TimeUnit};
+use quorate_traces::LoadUnit;
 
 use crate::source::Part;
 

@@ -5,7 +5,7 @@ use quorate_advisor::{Timing, decimal};
 use quorate_autoscale::Strategy;
 use quorate_base::Micros;
 use quorate_manifests::Pod;
-use quorate_traces::shell_word;
+use quorate_recordings::shell_word;
 
 use super::export::PREFIX;
 use super::results::Results;

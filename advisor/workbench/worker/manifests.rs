@@ -8,7 +8,7 @@ use quorate_advisor::study::{Manifest, Subject};
 use quorate_engine::run::file::{GivenFile, decode};
 use quorate_manifests::hpa::NodeSize;
 use quorate_manifests::{CloudError, Found, Pod};
-use quorate_traces::{Encoding, decoded};
+use quorate_recordings::{Encoding, decoded};
 use web_sys::File;
 
 use super::store::Store;

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use quorate_traces::{Choice, LoadUnit, Meaning};
+use quorate_recordings::{Choice, Meaning};
+use quorate_traces::LoadUnit;
 
 use super::answers;
 use super::combine::{self, Method};

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_engine::format::sentence;
-use quorate_traces::{BadRows, Choice, Meaning, OpenError, TraceError};
+use quorate_recordings::{BadRows, Choice, Meaning, OpenError, TraceError};
 use web_sys::File;
 
 use super::answers;

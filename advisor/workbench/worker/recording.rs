@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 use quorate_advisor::report::duration_text;
 use quorate_engine::format::{sentence, thousands};
 use quorate_engine::run::file::text_file;
-use quorate_traces::{BadRows, Choice, Choices, LoadUnit, Meaning, OpenError, Opened, Trace};
+use quorate_recordings::{BadRows, Choice, Choices, Meaning, OpenError, Opened};
+use quorate_traces::{LoadUnit, Trace};
 use web_sys::File;
 
 use super::Slices;
@@ -130,7 +131,7 @@ impl Attempt {
         let (name, mut source) = (&self.name, text_file(self.file.clone().into())?);
         let (activity, length, mut slices) =
             (format!("Reading {name}"), source.length(), Slices::new());
-        let opened = Trace::open(name, &mut source, &self.choices(), &mut |done| {
+        let opened = quorate_recordings::open(name, &mut source, &self.choices(), &mut |done| {
             slices.report(&activity, done, length);
         })?;
         Ok(Recording {

@@ -13,7 +13,7 @@ use std::{fs, thread};
 use quorate_advisor::study::{Findings, Manifest, Study, Subject, Tuning};
 use quorate_manifests::Excerpt;
 use quorate_manifests::hpa::NodeSize;
-use quorate_traces::{Choices, TextFile, Trace};
+use quorate_recordings::{Choices, TextFile};
 
 use super::options::StudyArguments;
 use super::overview::{Judged, Overview};
@@ -161,7 +161,7 @@ impl Survey<'_> {
         // The recording takes the way of a file, so that the saved one gives the same answer.
         let (mut file, mut choices) = (TextFile::from_text(&csv), Choices::default());
         choices.detects_unit = true;
-        let opened = Trace::open(&stem, &mut file, &choices, &mut |_| {})?;
+        let opened = quorate_recordings::open(&stem, &mut file, &choices, &mut |_| {})?;
         let subject = Subject::imported(
             &excerpt.name,
             found,

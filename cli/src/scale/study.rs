@@ -6,7 +6,8 @@ use quorate::autoscale::Policy;
 use quorate_advisor::comparison::Recording;
 use quorate_advisor::study::{Study, StudyError, Subject, Unscored};
 use quorate_manifests::hpa::NodeSize;
-use quorate_traces::{OpenError, Opened, Refinement};
+use quorate_recordings::{OpenError, Opened};
+use quorate_traces::Refinement;
 
 use super::options::StudyArguments;
 use crate::failure::Failure;

@@ -1,11 +1,11 @@
 //! Finds what a table's header and its rows disagree about, or what only the header says about the numbers.
 
 use super::{Draft, Load};
-use crate::file::cell::Cell;
-use crate::file::choices::OpenError;
-use crate::file::sample::Sample;
-use crate::file::{names, refused};
-use crate::trace::TraceError;
+use crate::cell::Cell;
+use crate::choices::OpenError;
+use crate::sample::Sample;
+use crate::{names, refused};
+use crate::rows::TraceError;
 
 /// Refuses a table in which every row has more fields than the header. The error has a place in bytes for its line.
 pub(super) fn of_width(sample: &Sample, skipped: usize, width: usize) -> Result<(), TraceError> {

@@ -7,13 +7,16 @@
 mod checks;
 mod requests;
 
+use quorate_traces::time::DateOrder;
+use quorate_traces::decimal::fixed_point;
+
 use super::cell::Cell;
-use super::choices::{Answer, Choice, Choices, DateOrder, DecimalSign, OpenError, Question};
+use super::choices::{Answer, Choice, Choices, DecimalSign, OpenError, Question};
 use super::names;
 use super::number::{self, seconds_of_rate};
 use super::sample::Sample;
 use super::time::{TimeForm, form_of_numbers, is_unix_time};
-use crate::trace::{Combine, Content, SeriesChoice, fixed_point};
+use crate::rows::{Combine, Content, SeriesChoice};
 
 /// What each row adds to the load.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,12 +1,14 @@
 //! Tells a table with one row per request from one with one row per time step.
 
+use quorate_traces::time::DateOrder;
+
 use super::{Draft, Load};
-use crate::file::cell::Cell;
-use crate::file::choices::{Answer, Choices, DateOrder, Meaning, Question};
-use crate::file::names;
-use crate::file::spacing::{self, FEWEST_INTERVALS};
-use crate::file::time::TimeForm;
-use crate::trace::SeriesChoice;
+use crate::cell::Cell;
+use crate::choices::{Answer, Choices, Meaning, Question};
+use crate::names;
+use crate::spacing::{self, FEWEST_INTERVALS};
+use crate::time::TimeForm;
+use crate::rows::SeriesChoice;
 
 /// The metric of k6 that counts requests.
 const REQUESTS_OF_K6: &str = "http_reqs";

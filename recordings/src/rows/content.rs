@@ -1,16 +1,12 @@
 //! Rows in the order in which they come, under the rules of [`super::options`].
 
 use quorate_base::Micros;
+use quorate_traces::decimal::{NumberFault, fixed_point};
+use quorate_traces::time::{Clock, Instant};
+use quorate_traces::{MAX_COUNT_MILLI, Row, most_common_distance};
 
-use super::error::FieldFault;
-#[cfg(feature = "all-traces")]
-use super::error::TraceError;
-use super::instant::{Clock, Instant};
-use super::number::{NumberFault, fixed_point};
+use super::error::{FieldFault, TraceError};
 use super::options::{BadRows, Limits, ReadReport};
-
-/// The largest count of a row, in thousandths: 10^12 requests.
-pub(crate) const MAX_COUNT_MILLI: u64 = 1_000_000_000_000_000;
 
 /// The rows read so far.
 pub(crate) struct Content {
@@ -24,10 +20,6 @@ pub(crate) struct Content {
     /// The values of a counter have been replaced by its increases.
     pub(crate) has_increases: bool,
     limits: Limits,
-    #[cfg_attr(
-        not(feature = "all-traces"),
-        expect(dead_code, reason = "only answers in JSON ask for it")
-    )]
     bad_rows: BadRows,
 }
 
@@ -75,7 +67,7 @@ impl Content {
         if std::mem::replace(&mut self.has_increases, true) {
             return;
         }
-        let step = super::most_common_distance(&self.rows).0;
+        let step = most_common_distance(&self.rows).0;
         for at in 1..self.rows.len() {
             let next = self.rows[at];
             let row = &mut self.rows[at - 1];
@@ -146,7 +138,6 @@ impl Content {
 
     /// Counts a bad row whose place does not matter: it is to be skipped, and enough are
     /// listed. Finding the line takes a walk through the file.
-    #[cfg(feature = "all-traces")]
     pub(crate) fn counted_only(&mut self) -> bool {
         let full = self.bad_rows == BadRows::Skip && self.report.list_is_full();
         self.report.skipped += u64::from(full);
@@ -154,7 +145,6 @@ impl Content {
     }
 
     /// What becomes of a bad row.
-    #[cfg(feature = "all-traces")]
     pub(crate) fn bad(&mut self, error: TraceError) -> Result<(), TraceError> {
         match self.bad_rows {
             BadRows::Refuse => Err(error),
@@ -179,13 +169,4 @@ pub(crate) fn count_milli(text: &str) -> Result<u64, FieldFault> {
 /// The first forty characters: enough to find the place, and no more than fits into a message.
 pub(crate) fn cut(text: &str) -> String {
     text.chars().take(40).collect()
-}
-
-/// One data point of a recorded load: a time, and the number of requests in the time step that starts there.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Row {
-    /// The time since the first row.
-    pub offset: Micros,
-    /// The number of requests in one step, in thousandths of a request.
-    pub count_milli: u64,
 }

@@ -11,7 +11,7 @@
 //!   that cannot be read are *bad*: an error, or skipped and reported. The row that came first stays.
 //! - A sample of Prometheus that is not a number (`NaN`, an infinity, the marker of a stale series) is
 //!   *absent*: there is no row, and the place is a gap.
-//! - A gap stays a gap. What is played in its place is for [`Refinement`](crate::Refinement)
+//! - A gap stays a gap. What is played in its place is for [`Refinement`](quorate_traces::Refinement)
 //!   to say, and is never decided here.
 
 use std::fmt::Write as _;

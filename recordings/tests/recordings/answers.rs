@@ -1,13 +1,13 @@
 //! What monitoring systems answer in JSON: the same three hours from each.
 
-use quorate::Micros;
-use quorate_traces::{Choices, TextFile, Trace};
+use quorate_base::Micros;
+use quorate_recordings::{Choices, TextFile};
 
 use crate::support::{assert_noted, opened};
 
 /// Thousandths of requests in the hours from 2025-06-16 08:00 on.
 fn read(text: &str) -> Vec<u64> {
-    let opened = Trace::open(
+    let opened = quorate_recordings::open(
         "answer.json",
         &mut TextFile::from_text(text),
         &Choices::default(),
@@ -100,7 +100,7 @@ fn requests_of_k6_are_counted() {
         + &point("http_req_duration", 0)
         + &point("http_reqs", 0)
         + &point("http_reqs", 2);
-    let opened = Trace::open(
+    let opened = quorate_recordings::open(
         "k6.json",
         &mut TextFile::from_text(&text),
         &Choices::default(),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use quorate_traces::{Choice, Choices, Meaning, TextFile};
+use quorate_recordings::{Choice, Choices, Meaning, TextFile};
 use serde_json::json;
 
 use crate::support::{open, opened, requests};

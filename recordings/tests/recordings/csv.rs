@@ -1,10 +1,9 @@
 //! Traces from CSV: what is found, what is counted, and what is refused with line and column.
 
 use proptest::prelude::*;
-use quorate::Micros;
-use quorate_traces::{
-    Choices, Column, FieldFault, Gaps, Limits, OpenError, Opened, Trace, TraceError,
-};
+use quorate_base::Micros;
+use quorate_recordings::{Choices, Column, FieldFault, Limits, OpenError, Opened, TraceError};
+use quorate_traces::{Gaps, Trace};
 
 use crate::support::open;
 
@@ -13,11 +12,11 @@ const fn secs(secs: u64) -> Micros {
 }
 
 fn parse(text: &str) -> Trace {
-    Trace::parse("test.csv", text).unwrap()
+    quorate_recordings::parse("test.csv", text).unwrap()
 }
 
 fn refuse(text: &str) -> String {
-    Trace::parse("test.csv", text).unwrap_err().to_string()
+    quorate_recordings::parse("test.csv", text).unwrap_err().to_string()
 }
 
 #[test]

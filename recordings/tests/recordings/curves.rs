@@ -3,17 +3,17 @@
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_traces::{Gaps, LoadCurve, LoadError, LoadSpec, Trace, TraceSpec};
 
-const FLASH_DAY: &str = include_str!("../../data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../../sim/traces/data/flash_day.csv");
 
 const fn secs(secs: u64) -> Micros {
     Micros::from_secs(secs)
 }
 
 fn parse(text: &str) -> Trace {
-    Trace::parse("test.csv", text).unwrap()
+    quorate_recordings::parse("test.csv", text).unwrap()
 }
 
 fn synthetic(json: &str) -> LoadCurve {
@@ -31,7 +31,7 @@ fn played(trace: &Arc<Trace>, from: Option<&str>, speed: u32) -> Result<LoadCurv
 
 #[test]
 fn the_invented_day_follows_its_formula() {
-    let trace = Trace::parse("flash_day.csv", FLASH_DAY).unwrap();
+    let trace = quorate_recordings::parse("flash_day.csv", FLASH_DAY).unwrap();
     let day = synthetic(r#"{ "kind": "diurnal", "low": 2, "high": 8, "period_s": 86400 }"#);
     let crowd = synthetic(
         r#"{ "kind": "flash_crowd", "base": 0, "peak": 30, "at_s": 46800, "rise_s": 900,
@@ -53,7 +53,7 @@ fn the_invented_day_follows_its_formula() {
 
 #[test]
 fn a_trace_is_played_from_somewhere_at_some_speed() {
-    let trace = Arc::new(Trace::parse("flash_day.csv", FLASH_DAY).unwrap());
+    let trace = Arc::new(quorate_recordings::parse("flash_day.csv", FLASH_DAY).unwrap());
     let real = played(&trace, None, 1).unwrap();
     let fast = played(&trace, None, 60).unwrap();
     for second in [0, 1, 4, 5, 6, 787, 1_439, 1_440, 9_999] {
@@ -84,7 +84,7 @@ fn a_trace_is_played_from_somewhere_at_some_speed() {
 
 #[test]
 fn a_wrong_start_says_what_the_trace_covers() {
-    let trace = Arc::new(Trace::parse("flash_day.csv", FLASH_DAY).unwrap());
+    let trace = Arc::new(quorate_recordings::parse("flash_day.csv", FLASH_DAY).unwrap());
     let refuse = |from| played(&trace, Some(from), 1).unwrap_err().to_string();
     for from in ["2025-01-16", "2025-01-14T23:59:59", "2025-01-15T23:55:01"] {
         let message = refuse(from);

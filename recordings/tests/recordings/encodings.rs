@@ -1,6 +1,6 @@
 //! Files in other encodings than plain UTF-8.
 
-use quorate_traces::{Choice, Choices, decoded};
+use quorate_recordings::{Choice, Choices, decoded};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::support::{decode, open, requests};
@@ -70,7 +70,6 @@ fn the_lines_of_a_long_file_may_differ_in_their_encoding() {
     assert_eq!(requests(&open(&file, &choices).unwrap()), vec![7; rows]);
 }
 
-#[cfg(feature = "all-traces")]
 #[test]
 fn a_very_long_line_keeps_its_characters() {
     let name = "€€€€€€€€€€€€€€€€€€€€ requests";

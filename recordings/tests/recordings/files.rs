@@ -3,10 +3,8 @@
 use std::fmt::Write as _;
 use std::io::{self, Cursor, Read, Seek, SeekFrom};
 
-use quorate::Micros;
-use quorate_traces::{
-    Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, TextFile, Trace,
-};
+use quorate_base::Micros;
+use quorate_recordings::{Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, TextFile};
 
 use crate::support::{ask, decode, open};
 
@@ -261,7 +259,7 @@ fn the_column_with_the_load() {
         assert_eq!(counts(text.as_bytes(), &choices), HOURS);
     }
     // Programs that were written before there was a question get the answer that they got.
-    let trace = Trace::parse("load", &text).unwrap();
+    let trace = quorate_recordings::parse("load", &text).unwrap();
     assert_eq!(trace.rows()[0].count_milli, 329_000);
 }
 
@@ -452,7 +450,7 @@ fn an_interrupted_read_is_repeated() {
             is_due: false,
         };
         let mut file = TextFile::new(source, decode).unwrap();
-        let interrupted = Trace::open("load", &mut file, &Choices::default(), &mut |_| {});
+        let interrupted = quorate_recordings::open("load", &mut file, &Choices::default(), &mut |_| {});
         let expected = open(text.as_bytes(), &Choices::default());
         assert_eq!(format!("{interrupted:?}"), format!("{expected:?}"));
     }

@@ -1,6 +1,6 @@
 //! Tables whose header says more, or less, than their rows.
 
-use quorate_traces::{BadRows, Choices};
+use quorate_recordings::{BadRows, Choices};
 
 use crate::support::{assert_noted, open, opened, requests};
 

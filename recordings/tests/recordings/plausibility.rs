@@ -1,7 +1,8 @@
 //! Tables whose most obvious reading is wrong.
 
-use quorate::Micros;
-use quorate_traces::{Choice, Choices, Gaps, Meaning, TimeUnit, Trace};
+use quorate_base::Micros;
+use quorate_recordings::{Choice, Choices, Meaning, TimeUnit};
+use quorate_traces::Gaps;
 
 use crate::support::{answered, ask, assert_noted, open, opened, requests};
 
@@ -108,7 +109,7 @@ fn a_column_that_is_not_a_load_is_a_question() {
     let latency = table("time,p99Latency", 2, |n| format!("{},7", START + 60 * n));
     assert!(ask(&latency).what.contains("a response time"));
     assert_eq!(requests(&answered(&latency, "--numbers counts")), [7, 7]);
-    assert!(Trace::parse("load", &latency).is_ok());
+    assert!(quorate_recordings::parse("load", &latency).is_ok());
     for name in ["requested_pods", "cpu_requests", "request_length"] {
         let text = table(&format!("time,{name},other"), 2, |n| {
             format!("{},7,9", START + n)

@@ -3,11 +3,9 @@
 use std::fmt::Write as _;
 
 use proptest::prelude::*;
-use quorate::Micros;
-use quorate_traces::{
-    BadRows, Choice, Choices, Combine, Limits, MAX_REPORTED, Meaning, OpenError, Opened, Row,
-    SeriesChoice, TextFile, Trace,
-};
+use quorate_base::Micros;
+use quorate_recordings::{BadRows, Choice, Choices, Combine, Limits, MAX_REPORTED, Meaning, OpenError, Opened, SeriesChoice, TextFile};
+use quorate_traces::Row;
 
 fn options() -> Choices {
     Choices::lenient()
@@ -30,7 +28,7 @@ fn choosing(labels: &[(&str, &str)], combine: Combine) -> Choices {
 }
 
 fn open(text: &str, options: &Choices) -> Result<Opened, OpenError> {
-    Trace::open(
+    quorate_recordings::open(
         "x.json",
         &mut TextFile::from_text(text),
         options,
@@ -107,7 +105,7 @@ fn the_answer_may_be_bare() {
         let reading = read(text, &options());
         assert_eq!(rows(&reading), [(0, 60_000), (60, 120_000), (120, 180_000)]);
         assert_eq!(reading.report.series, ["{}"]);
-        assert_eq!(Trace::parse("x.json", text).unwrap(), reading.trace);
+        assert_eq!(quorate_recordings::parse("x.json", text).unwrap(), reading.trace);
     }
     let counts = options().with(Choice::Numbers(Meaning::Counts));
     let counted = read(result, &counts);

@@ -2,7 +2,7 @@
 
 use std::io::Cursor;
 
-use quorate_traces::{Choices, Encoding, OpenError, Opened, Question, TextFile, Trace};
+use quorate_recordings::{Choices, Encoding, OpenError, Opened, Question, TextFile};
 
 pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
     let encoding = encoding_rs::Encoding::for_label(encoding.label().as_bytes()).unwrap();
@@ -11,7 +11,7 @@ pub(crate) fn decode(encoding: Encoding, bytes: &[u8]) -> String {
 
 pub(crate) fn open(bytes: &[u8], choices: &Choices) -> Result<Opened, OpenError> {
     let mut file = TextFile::new(Cursor::new(bytes), decode)?;
-    Trace::open("load", &mut file, choices, &mut |_| {})
+    quorate_recordings::open("load", &mut file, choices, &mut |_| {})
 }
 
 pub(crate) fn opened(text: &str) -> Opened {

@@ -1,13 +1,13 @@
 //! A trace in ticks of another length: nothing is lost, and what is invented is what was asked for.
 
 use proptest::prelude::*;
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_traces::{GapRule, Interpolation, Refinement, Trace};
 
-const FLASH_DAY: &str = include_str!("../../data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../../sim/traces/data/flash_day.csv");
 
 fn trace(text: &str) -> Trace {
-    Trace::parse("test.csv", text).unwrap()
+    quorate_recordings::parse("test.csv", text).unwrap()
 }
 
 fn asking(tick_s: u64, within: Interpolation, gaps: GapRule) -> Refinement {
@@ -165,7 +165,7 @@ fn what_cannot_be_cut_is_refused() {
 
 #[test]
 fn a_whole_day_keeps_its_requests() {
-    let trace = Trace::parse("flash_day.csv", FLASH_DAY).unwrap();
+    let trace = quorate_recordings::parse("flash_day.csv", FLASH_DAY).unwrap();
     for within in [
         Interpolation::Hold,
         Interpolation::Linear,

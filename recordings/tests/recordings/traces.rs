@@ -3,15 +3,15 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_traces::{Gaps, LoadCurve, LoadSpec, Trace, TraceSpec};
 
 fn read(name: &str) -> Trace {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../../shared/data/traces")
+        .join("../../shared/data/traces")
         .join(name);
     let text = std::fs::read_to_string(&path).unwrap();
-    Trace::parse(name, &text).unwrap()
+    quorate_recordings::parse(name, &text).unwrap()
 }
 
 #[test]

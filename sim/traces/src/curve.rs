@@ -164,7 +164,7 @@ impl TraceLoad {
 
 /// Where `text` lies in the trace.
 fn from_offset(text: &str, trace: &Trace) -> Result<Micros, LoadError> {
-    let from = super::file::date_time(text).ok_or_else(|| LoadError::FromUnreadable {
+    let from = crate::time::date_time(text).ok_or_else(|| LoadError::FromUnreadable {
         from: text.to_owned(),
     })?;
     trace.offset(from).ok_or_else(|| LoadError::FromOutside {

@@ -5,7 +5,7 @@
 
 /// Why a text is not a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum NumberFault {
+pub enum NumberFault {
     /// It is not written as one.
     NotANumber,
     /// It is below zero.
@@ -63,7 +63,7 @@ pub fn take_digits(digits: &mut impl Iterator<Item = u8>, count: i64) -> Option<
 }
 
 /// `text` times `10^places`, rounded half up: `12`, `+0.5`, `3.2e-5`.
-pub(crate) fn fixed_point(text: &str, places: u8) -> Result<u64, NumberFault> {
+pub fn fixed_point(text: &str, places: u8) -> Result<u64, NumberFault> {
     let (number, rest) = Decimal::split(text).ok_or(NumberFault::NotANumber)?;
     let exponent = match rest.strip_prefix(['e', 'E']) {
         Some(exponent) => parse_exponent(exponent)?,

@@ -5,6 +5,8 @@
 //! travel inside a scenario, only its name, row count and hash: a run that silently used another
 //! file than the one it was recorded with would be worse than one that asks for the file.
 //!
+//! This crate reads no files. The crate `quorate-recordings` turns a file into a [`Trace`].
+//!
 //! Everything is integer arithmetic, so that the curve is the same natively and in a browser.
 //! Rates are thousandths of a request per second.
 //!
@@ -16,35 +18,25 @@
 #![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
-#[doc(hidden)]
-pub mod arithmetic;
 mod curve;
-mod file;
 mod spec;
 mod synthetic;
 mod trace;
 
+// These serve the readers of recorded files, the advisor and its manifests.
+#[doc(hidden)]
+pub mod arithmetic;
+#[doc(hidden)]
+pub mod decimal;
+#[doc(hidden)]
+pub mod time;
+
 pub use curve::{LoadCurve, LoadError, MAX_REQUESTS_PER_SECOND, TraceLoad};
-pub use file::{
-    Answer, Choice, Choices, DateOrder, DecimalSign, Decoder, Encoding, Form, Meaning, OpenError,
-    Opened, Question, TextFile, TimeUnit, decoded,
-};
 pub use spec::{LoadSpec, TraceSpec};
 pub use synthetic::{Diurnal, FlashCrowd};
 pub use trace::{
-    BadRows, Column, Combine, FieldFault, GapRule, Gaps, Interpolation, Limits, LoadUnit,
-    MAX_PARTS, MAX_REPORTED, MAX_TICKS, ReadReport, Refinement, RefinementError, Row, SeriesChoice,
-    Ticks, Trace, TraceError, TraceHash,
+    GapRule, Gaps, Interpolation, LoadUnit, MAX_PARTS, MAX_TICKS, Refinement, RefinementError, Row,
+    Ticks, Trace, TraceHash,
 };
-
-// The advisor looks for the same column.
 #[doc(hidden)]
-pub use file::counts_replicas;
-
-// The workbench quotes its command line in the same way as a `Choice`.
-#[doc(hidden)]
-pub use file::shell_word;
-
-// Manifests parse their quantities with these.
-#[doc(hidden)]
-pub use trace::{Decimal, take_digits};
+pub use trace::{MAX_COUNT_MILLI, Sums, most_common_distance};

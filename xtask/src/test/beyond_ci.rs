@@ -11,7 +11,7 @@ pub(super) const UNIT_TESTS: [&str; 4] = [
     "quorate-advisor",
     "quorate-manifests",
     "quorate-sim",
-    "quorate-traces",
+    "quorate-recordings",
 ];
 
 /// Modules of the integration tests outside the kernel: faults in real processes, and long replays.

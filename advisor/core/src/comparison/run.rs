@@ -66,10 +66,10 @@ pub struct Progress {
 /// ```
 /// use quorate::autoscale::{Guards, Policy, Strategy};
 /// use quorate_advisor::comparison::{ComparisonOptions, Contender, Recording, compare};
-/// use quorate_traces::{Refinement, Trace};
+/// use quorate_traces::Refinement;
 ///
 /// let csv = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
-/// let trace = Trace::parse("two minutes", csv)?;
+/// let trace = quorate_recordings::parse("two minutes", csv)?;
 /// let recording = Recording::new(&trace, Refinement::default())?;
 /// let policy = Policy::new(Strategy::of_kind("hpa").unwrap(), Guards::default())?;
 /// let contenders = [Contender { name: "hpa".into(), policy }];

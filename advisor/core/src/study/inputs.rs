@@ -3,7 +3,7 @@
 use quorate_autoscale::{Bounds, Guards, Policy};
 use quorate_base::Micros;
 use quorate_manifests::{Found, Note, NoteKind, Pod};
-use quorate_traces::{Choices, Opened, TextFile};
+use quorate_recordings::{Choices, Opened, TextFile};
 use serde::{Deserialize, Serialize};
 
 use crate::{MetricMapping, Timing};

@@ -6,14 +6,13 @@
 //!
 //! ```
 //! use quorate_manifests::{hpa::NodeSize};
-//! use quorate_traces::Trace;
 //! use quorate_advisor::study::{Inputs, Manifest, NoColumns, Study, Subject, Tuning, own_period};
 //!
 //! let text = "{apiVersion: autoscaling/v1, kind: HorizontalPodAutoscaler, metadata: {name: web},
 //!     spec: {scaleTargetRef: {kind: Deployment, name: web}, minReplicas: 30, maxReplicas: 40}}";
 //! let found = quorate_manifests::read(text, None, NodeSize::default())?;
 //! let subject = Subject::imported("web", found, Manifest::new("web.yaml", text, None));
-//! let trace = Trace::parse("day", include_str!("../../../../sim/traces/data/flash_day.csv"))?;
+//! let trace = quorate_recordings::parse("day", include_str!("../../../../sim/traces/data/flash_day.csv"))?;
 //!
 //! let ticks = own_period(&trace, &subject.policy);
 //! let study = Study::new(&trace, ticks, &mut NoColumns, &[subject], &Inputs::default())?;
@@ -56,7 +55,8 @@ pub use tuning::Tuning;
 use quorate_autoscale::{Bounds, Policy};
 use quorate_base::Micros;
 use quorate_manifests::Pod;
-use quorate_traces::{Interpolation, LoadUnit, MAX_PARTS, Refinement, Trace, counts_replicas};
+use quorate_recordings::counts_replicas;
+use quorate_traces::{Interpolation, LoadUnit, MAX_PARTS, Refinement, Trace};
 
 use self::cpu::Levels;
 use self::evidence::Evidence;

@@ -34,11 +34,11 @@ const MAX_REPORTED: usize = 16;
 /// ```
 /// use quorate::autoscale::{Guards, Policy, Strategy};
 /// use quorate_advisor::comparison::Recording;
-/// use quorate_traces::{Refinement, Trace};
+/// use quorate_traces::Refinement;
 /// use quorate_advisor::sweep::{Setting, SweepOptions, sweep};
 ///
 /// let csv = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
-/// let trace = Trace::parse("two minutes", csv)?;
+/// let trace = quorate_recordings::parse("two minutes", csv)?;
 /// let recording = Recording::new(&trace, Refinement::default())?;
 /// let policy = Policy::new(Strategy::of_kind("quorate").unwrap(), Guards::default())?;
 /// let settings: [Setting; 1] = ["/strategy/cover=250,2000".parse().unwrap()];

@@ -124,7 +124,7 @@ fn the_safest_settings_have_less_overload_at_no_more_cost() {
 
 #[test]
 fn an_unchecked_replay_does_not_justify_a_higher_cost() {
-    let sale = Trace::parse(
+    let sale = quorate_recordings::parse(
         "sale",
         include_str!("../../../../sim/traces/data/flash_day.csv"),
     )

@@ -1,7 +1,7 @@
 //! Advice within a minimum and a maximum that the user gives.
 
 use quorate_advisor::study::{Findings, Inputs, Proposal, Tuning};
-use quorate_traces::Choices;
+use quorate_recordings::Choices;
 
 use crate::pods::{advise, declared, manifest, open, table};
 

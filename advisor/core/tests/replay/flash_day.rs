@@ -12,7 +12,7 @@ use crate::quorate_scaler::QuorateScaler;
 const FLASH_DAY: &str = include_str!("../../../../sim/traces/data/flash_day.csv");
 
 fn trace() -> Trace {
-    Trace::parse("flash_day.csv", FLASH_DAY).unwrap()
+    quorate_recordings::parse("flash_day.csv", FLASH_DAY).unwrap()
 }
 
 fn service(trace: &Trace) -> Service {

@@ -5,7 +5,7 @@ use quorate_advisor::comparison::Timeline;
 use quorate_advisor::study::{Inputs, Tuning, WarningKind};
 use quorate_manifests::edit::{self, Role};
 use quorate_testing::scaled;
-use quorate_traces::Choices;
+use quorate_recordings::Choices;
 
 use crate::pods::{advise, declared, manifest, open, table};
 

@@ -8,7 +8,8 @@ use quorate::Micros;
 use quorate_advisor::comparison::{Figures, Timeline};
 use quorate_advisor::study::{Capacity, Findings, Inputs, Study, Tuning, WarningKind, own_period};
 use quorate_manifests::Pod;
-use quorate_traces::{Choice, Choices, TextFile, Trace};
+use quorate_recordings::{Choice, Choices, TextFile};
+use quorate_traces::Trace;
 
 use crate::study::subject;
 
@@ -55,7 +56,7 @@ pub(crate) fn open(
     let (mut file, mut choices) = (TextFile::from_text(csv), choices.clone());
     choices.detects_unit = true;
     let opened =
-        Trace::open("load", &mut file, &choices, &mut |_| {}).map_err(|it| it.to_string())?;
+        quorate_recordings::open("load", &mut file, &choices, &mut |_| {}).map_err(|it| it.to_string())?;
     let subject = subject(manifest);
     let ticks = own_period(&opened.trace, &subject.policy);
     let study = Study::new(

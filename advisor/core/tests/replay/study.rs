@@ -22,7 +22,7 @@ pub(crate) fn trace(step: u64, rates: impl IntoIterator<Item = Option<u64>>) -> 
         .into_iter()
         .chain(rows)
         .collect();
-    Trace::parse("load", &text).unwrap()
+    quorate_recordings::parse("load", &text).unwrap()
 }
 
 pub(crate) fn subject(text: &str) -> Subject {

@@ -6,7 +6,7 @@ use quorate_traces::{Refinement, Trace};
 use serde_json::json;
 
 pub(crate) fn flash_day(name: &str) -> Trace {
-    Trace::parse(
+    quorate_recordings::parse(
         name,
         include_str!("../../../../sim/traces/data/flash_day.csv"),
     )

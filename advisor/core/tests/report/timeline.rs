@@ -1,7 +1,7 @@
 //! A timeline agrees with a comparison.
 
 use quorate_advisor::comparison::{ComparisonOptions, Recording, Timeline, explain};
-use quorate_traces::{Refinement, Trace};
+use quorate_traces::Refinement;
 
 use super::support::{compared, contenders};
 
@@ -11,7 +11,7 @@ fn scores_and_decisions_equal_those_of_a_comparison_across_checkpoints_and_gaps(
     let rows: Vec<_> = minutes
         .map(|it| format!("{},{}", 1_750_000_020 + 60 * it, it % 97 * (it % 13)))
         .collect();
-    let trace = Trace::parse("gaps", &rows.join("\n")).unwrap();
+    let trace = quorate_recordings::parse("gaps", &rows.join("\n")).unwrap();
     let recording = Recording::new(&trace, Refinement::default()).unwrap();
     let comparison = compared(&trace, ComparisonOptions::default());
     for (contender, run) in contenders().iter().zip(&comparison.policies) {

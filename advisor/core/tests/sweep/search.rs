@@ -6,7 +6,7 @@ use quorate_advisor::sweep::{
     Refusals, Search, Setting, Split, Sweep, SweepError, SweepOptions, sweep,
 };
 use quorate_testing::{is_full, scaled};
-use quorate_traces::{Refinement, Trace};
+use quorate_traces::Refinement;
 use serde_json::json;
 
 const FLASH_DAY: &str = include_str!("../../../../sim/traces/data/flash_day.csv");
@@ -20,7 +20,7 @@ fn settings(texts: &[&str]) -> Vec<Setting> {
 }
 
 fn search(texts: &[&str], options: SweepOptions) -> Result<Sweep, SweepError> {
-    let trace = Trace::parse("flash_day.csv", FLASH_DAY).unwrap();
+    let trace = quorate_recordings::parse("flash_day.csv", FLASH_DAY).unwrap();
     let recording = Recording::new(&trace, Refinement::default()).unwrap();
     sweep(&recording, &quorate(), &settings(texts), options, |_| ())
 }
@@ -60,7 +60,7 @@ fn a_grid_is_played_in_its_order_after_the_policy_as_it_was() {
 fn a_point_has_the_axes_of_its_policy() {
     let texts = ["/strategy/cover=250,2000"];
     let found = search(&texts, SweepOptions::default()).unwrap();
-    let trace = Trace::parse("flash_day.csv", FLASH_DAY).unwrap();
+    let trace = quorate_recordings::parse("flash_day.csv", FLASH_DAY).unwrap();
     let recording = Recording::new(&trace, Refinement::default()).unwrap();
     for (place, point) in found.points.iter().enumerate() {
         let contender = Contender {

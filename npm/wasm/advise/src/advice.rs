@@ -6,7 +6,8 @@ use quorate_advisor::study::{
 use quorate_base::Micros;
 use quorate_manifests::Quantity;
 use quorate_manifests::hpa::NodeSize;
-use quorate_traces::{Choices, LoadUnit, Trace};
+use quorate_recordings::Choices;
+use quorate_traces::LoadUnit;
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::plain::plain;
@@ -55,7 +56,7 @@ pub fn advise(
         };
         choices.unit = Some(LoadUnit::named(&unit).ok_or_else(unknown)?);
     }
-    let opened = Trace::open(&name, &mut file, &choices, &mut |_| {}).map_err(trace::refusal)?;
+    let opened = quorate_recordings::open(&name, &mut file, &choices, &mut |_| {}).map_err(trace::refusal)?;
 
     let refused = |error: StudyError| QuorateError::bad_argument(error.to_string());
     let ticks = own_period(&opened.trace, &subject.policy);

@@ -7,10 +7,8 @@ use std::fmt::Write as _;
 use std::io::Cursor;
 
 use js_sys::JSON;
-use quorate_traces::{
-    Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Question,
-    TextFile, TimeUnit, Trace,
-};
+use quorate_recordings::{Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Question, TextFile, TimeUnit};
+use quorate_traces::Trace;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::argument::{self, Fields, shown};
@@ -62,7 +60,7 @@ pub fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
     let name = argument::text(&fields.get("name")?, "trace.name")?;
     let mut file = file(fields)?;
     let choices = said(fields, Choices::default())?;
-    let opened = Trace::open(&name, &mut file, &choices, &mut |_| {});
+    let opened = quorate_recordings::open(&name, &mut file, &choices, &mut |_| {});
     opened.map(|opened| opened.trace).map_err(refusal)
 }
 

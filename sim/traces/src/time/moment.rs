@@ -6,24 +6,23 @@
 
 use jiff::civil::Date;
 
-use super::choices::DateOrder;
-use crate::trace::Instant;
+use super::{DateOrder, Instant};
 
 const MINUTE: i64 = 60_000_000;
 
 /// What a text says about a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Moment {
+pub struct Moment {
     /// Microseconds from 1970 to the beginning of the day.
-    pub(super) day: Option<i64>,
+    pub day: Option<i64>,
     /// Microseconds since the beginning of the day.
-    pub(super) clock: Option<i64>,
+    pub clock: Option<i64>,
     /// Microseconds by which the clock is ahead of UTC, where the text says it.
-    pub(super) ahead: Option<i64>,
+    pub ahead: Option<i64>,
 }
 
 /// Reads `text`; `None` if anything in it is no part of a moment.
-pub(super) fn read(text: &str, order: DateOrder) -> Option<Moment> {
+pub fn read(text: &str, order: DateOrder) -> Option<Moment> {
     let mut parts = Parts {
         rest: text.trim(),
         ..Parts::default()
@@ -323,8 +322,7 @@ impl Parts<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::{DateOrder, Moment, read};
-    use crate::trace::Instant;
+    use super::{DateOrder, Instant, Moment, read};
 
     /// The date and time that a text says, in UTC if it says where it is.
     fn said(text: &str, order: DateOrder) -> Option<String> {

@@ -8,7 +8,7 @@ use jiff::civil::DateTime;
 use super::instant::{Clock, Instant};
 
 /// Reads `text`; `None` if it is not written in a usual way.
-pub(crate) fn read(text: &str) -> Option<(Clock, Instant)> {
+pub fn read(text: &str) -> Option<(Clock, Instant)> {
     let mut rest = Rest(text.as_bytes());
     let year = rest.digits(4)?;
     rest.take(b"-")?;

@@ -93,11 +93,14 @@ mod tests {
 
     #[test]
     fn gaps_fractions_and_early_dates_survive() {
-        for count in ["7", "0.25"] {
-            let text = format!(
-                "time,count\n1969-12-31 23:58:00,5\n1969-12-31 23:59:00,{count}\n1970-01-02 00:00:00,0"
-            );
-            let trace = Trace::parse("load.csv", &text).unwrap();
+        for count_milli in [7_000, 250] {
+            let row = |(seconds, count_milli)| Row {
+                offset: Micros::from_secs(seconds),
+                count_milli,
+            };
+            let rows = [(0, 5_000), (60, count_milli), (86_520, 0)].map(row);
+            let (step, start) = (Micros::from_secs(60), Instant(-120_000_000));
+            let trace = Trace::with_rows("load.csv", rows.into(), step, start, TraceHash(9));
             assert_eq!(Trace::decode("load.csv", &trace.encode()), Ok(trace));
         }
     }

@@ -1,50 +1,44 @@
-//! A recorded load: counts per time step, read from a CSV file or from the answer to a range query
-//! of Prometheus.
+//! A recorded load: counts per time step.
 //!
 //! Rows are points on a staircase. A row's count is what came in during one *step*, the most
 //! common distance between two rows; its rate holds until the next row begins, over a gap too,
 //! however long. A gap is thus neither zero load nor an invented slope, and [`Trace::gaps`] says
 //! how many there are. Nothing is interpolated here; [`Trace::ticks`] does when it is asked.
 
-mod date;
 mod encoding;
-mod error;
 mod hash;
-mod instant;
-mod number;
-mod options;
 mod refinement;
-mod rows;
 mod spread;
 mod ticks;
 mod unit;
 
-pub use error::{Column, FieldFault, TraceError};
 pub use hash::TraceHash;
-pub use options::{BadRows, Combine, Limits, MAX_REPORTED, ReadReport, SeriesChoice};
 pub use refinement::{GapRule, Interpolation, MAX_PARTS, MAX_TICKS, Refinement, RefinementError};
-pub use rows::Row;
 pub use ticks::Ticks;
 pub use unit::LoadUnit;
-
-pub use number::{Decimal, take_digits};
-
-pub(super) use date::read as usual_date;
-pub(super) use hash::LineHash;
-pub(super) use instant::{Clock, Instant};
-pub(super) use number::fixed_point;
-pub(super) use rows::{Content, MAX_COUNT_MILLI, count_milli, cut};
 
 use std::collections::BTreeMap;
 
 use jiff::civil::DateTime;
 use quorate_base::Micros;
 
-use super::{Choices, OpenError, TextFile, file};
+use crate::time::Instant;
+
+/// The largest count of a row, in thousandths: 10^12 requests.
+pub const MAX_COUNT_MILLI: u64 = 1_000_000_000_000_000;
 
 /// Numbers by a time or a span in microseconds or seconds. One type for all that is added up, so that a
 /// WebAssembly module has its code once.
-pub(super) type Sums = BTreeMap<i64, u64>;
+pub type Sums = BTreeMap<i64, u64>;
+
+/// One data point of a recorded load: a time, and the number of requests in the time step that starts there.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// The time since the first row.
+    pub offset: Micros,
+    /// The number of requests in one step, in thousandths of a request.
+    pub count_milli: u64,
+}
 
 /// Statistics on the irregular time steps of a trace.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -60,19 +54,6 @@ pub struct Gaps {
 }
 
 /// A recorded load: request counts over time.
-///
-/// # Examples
-///
-/// ```
-/// use quorate::Micros;
-/// use quorate_traces::Trace;
-///
-/// let csv = "period,count\n2026-01-01 00:00:00,60\n2026-01-01 00:01:00,600\n";
-/// let trace = Trace::parse("two minutes", csv)?;
-/// assert_eq!(trace.step(), Micros::from_secs(60));
-/// assert_eq!(trace.peak_milli(), 600_000);
-/// # Ok::<(), quorate_traces::TraceError>(())
-/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trace {
     name: String,
@@ -85,59 +66,14 @@ pub struct Trace {
     total_milli: u128,
     gaps: Gaps,
     hash: TraceHash,
-    pub(crate) unit: Option<LoadUnit>,
+    unit: Option<LoadUnit>,
 }
 
 impl Trace {
-    /// Parses a trace from a file's text. `name` is its display name.
-    ///
-    /// [`Trace::open`] lists the formats. If several columns could be the load, this takes the one named `count`,
-    /// `value` or `requests`, or else the first numeric one.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the text is not a valid trace, is ambiguous, or exceeds the limits of [`Choices::lenient`].
-    pub fn parse(name: &str, text: &str) -> Result<Self, TraceError> {
-        let mut file = TextFile::from_text(text);
-        match file::read(name, &mut file, &Choices::lenient(), &mut |_| {}) {
-            Ok(opened) => Ok(opened.trace),
-            Err(OpenError::Refused(error)) => Err(error),
-            Err(other) => Err(TraceError::Json {
-                line: 1,
-                what: other.to_string(),
-            }),
-        }
-    }
-
-    /// A trace with these rows, whose numbers are rates for so many seconds, or counts.
-    pub(super) fn of(
-        name: &str,
-        content: Content,
-        seconds: Option<u64>,
-        hash: TraceHash,
-    ) -> Result<(Self, ReadReport), TraceError> {
-        let Content {
-            mut rows,
-            start,
-            report,
-            ..
-        } = content;
-        let Some((_, start)) = start.filter(|_| rows.len() >= 2) else {
-            // The report is lost with the trace, so the error must tell why rows were skipped.
-            let cause = report.first_skipped.into_iter().next();
-            return Err(cause.unwrap_or(TraceError::TooFewRows { rows: rows.len() }));
-        };
-        let step = most_common_distance(&rows);
-        if let Some(seconds) = seconds {
-            for row in &mut rows {
-                row.count_milli = count_of(row.count_milli, step, seconds);
-            }
-        }
-        let trace = Self::with_rows(name, rows, step, start, hash);
-        Ok((trace, report))
-    }
-
-    fn with_rows(
+    /// Creates a trace. The caller has checked that there are at least two rows, that their offsets ascend strictly
+    /// from zero, and that `step` is not zero.
+    #[doc(hidden)]
+    pub fn with_rows(
         name: &str,
         rows: Vec<Row>,
         step: Micros,
@@ -157,8 +93,10 @@ impl Trace {
         }
     }
 
-    /// Multiplies each row by a factor in thousandths, and drops the rows that have none.
-    pub(crate) fn multiplied(&self, factors: &[Option<u64>]) -> Result<Self, TraceError> {
+    /// Multiplies each row by a factor in thousandths, and drops the rows that have none. If fewer than two
+    /// rows remain, the error is their number.
+    #[doc(hidden)]
+    pub fn multiplied(&self, factors: &[Option<u64>]) -> Result<Self, usize> {
         let multiply = |(row, factor): (&Row, &Option<u64>)| {
             let count = crate::arithmetic::scaled(row.count_milli, (*factor)?, 1_000);
             Some(Row {
@@ -168,7 +106,7 @@ impl Trace {
         };
         let mut rows: Vec<Row> = self.rows.iter().zip(factors).filter_map(multiply).collect();
         let [Row { offset: first, .. }, _, ..] = rows[..] else {
-            return Err(TraceError::TooFewRows { rows: rows.len() });
+            return Err(rows.len());
         };
         for row in &mut rows {
             row.offset = row.offset - first;
@@ -182,7 +120,13 @@ impl Trace {
         ))
     }
 
-    /// Returns the unit of the file, or `None` if [`Choices::detects_unit`] found no sign of one.
+    /// Sets the unit that a reader has detected.
+    #[doc(hidden)]
+    pub const fn set_unit(&mut self, unit: Option<LoadUnit>) {
+        self.unit = unit;
+    }
+
+    /// Returns the unit of the file, or `None` if its reader looked for one and found no sign of it.
     ///
     /// For CPU usage, a row's count is the total of all replicas, times the seconds of a step.
     pub const fn unit(&self) -> Option<LoadUnit> {
@@ -210,7 +154,8 @@ impl Trace {
     }
 
     /// Returns the time of the first row.
-    pub(super) const fn start_instant(&self) -> Instant {
+    #[doc(hidden)]
+    pub const fn start_instant(&self) -> Instant {
         self.start
     }
 
@@ -265,20 +210,12 @@ impl Trace {
     }
 }
 
-/// What a rate for so many seconds comes to in one step, rounded half up; at most what one row may hold.
-fn count_of(rate_milli: u64, step: Micros, seconds: u64) -> u64 {
-    let micros = u128::from(seconds) * 1_000_000;
-    let count = (u128::from(rate_milli) * u128::from(step.0)).saturating_add(micros / 2) / micros;
-    u64::try_from(count)
-        .unwrap_or(u64::MAX)
-        .min(MAX_COUNT_MILLI)
-}
-
 fn distances(rows: &[Row]) -> impl Iterator<Item = Micros> {
     rows.windows(2).map(|pair| pair[1].offset - pair[0].offset)
 }
 
-fn most_common_distance(rows: &[Row]) -> Micros {
+/// Returns the most common time between two rows, or the shorter one in a tie.
+pub fn most_common_distance(rows: &[Row]) -> Micros {
     let mut times_seen = Sums::new();
     for Micros(distance) in distances(rows) {
         // Times have 64 bits with a sign, and so have their distances within a trace.

@@ -2,7 +2,6 @@
 
 /// The unit of a recorded load.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LoadUnit {
     /// Requests, messages or other pieces of work.
     Requests,

@@ -3,7 +3,7 @@
 use std::io::{self, Read, Seek, SeekFrom};
 
 use js_sys::Uint8Array;
-use quorate_traces::{Encoding, TextFile};
+use quorate_recordings::{Encoding, TextFile};
 use wasm_bindgen::prelude::wasm_bindgen;
 use web_sys::{Blob, FileReaderSync};
 
@@ -19,7 +19,7 @@ extern "C" {
     fn decode(this: &TextDecoder, bytes: &[u8]) -> String;
 }
 
-/// Decodes the bytes of a file. See [`quorate_traces::Decoder`].
+/// Decodes the bytes of a file. See [`quorate_recordings::Decoder`].
 pub fn decode(encoding: Encoding, bytes: &[u8]) -> String {
     TextDecoder::new(encoding.label()).decode(bytes)
 }

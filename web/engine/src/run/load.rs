@@ -210,7 +210,7 @@ mod tests {
             let count = 60 * (minute + 1);
             writeln!(csv, "2020-01-01 00:{minute:02}:00,{count}").expect("strings take all");
         }
-        Arc::new(Trace::parse("ten.csv", &csv).expect("a valid trace"))
+        Arc::new(quorate_recordings::parse("ten.csv", &csv).expect("a valid trace"))
     }
 
     #[test]

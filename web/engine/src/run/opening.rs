@@ -8,9 +8,8 @@ use std::sync::Arc;
 use quorate_base::Micros;
 use quorate_sim::presets::{self, Preset};
 use quorate_sim::{Lab, Mutant, Opened, Scenario, ScenarioError};
-use quorate_traces::{
-    Answer, Choice, Choices, LoadError, OpenError, Question, TextFile, Trace, TraceSpec,
-};
+use quorate_recordings::{Answer, Choice, Choices, OpenError, Question, TextFile};
+use quorate_traces::{LoadError, Trace, TraceSpec};
 
 use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};
@@ -269,7 +268,7 @@ impl Engine {
         choices: Choices,
         progress: &mut dyn FnMut(u64),
     ) {
-        let mut opened = Trace::open(name, &mut file, &choices, progress);
+        let mut opened = quorate_recordings::open(name, &mut file, &choices, progress);
         // A link may have been made from the first of several columns. If that column has the hash that the pending
         // scenario wants, there is no need to ask.
         if matches!(opened, Err(OpenError::Unclear(_)))
@@ -277,7 +276,7 @@ impl Engine {
                 .pending
                 .as_ref()
                 .and_then(|pending| load::wanted_trace(&pending.scenario))
-            && let Ok(first) = Trace::open(name, &mut file, &Choices::lenient(), progress)
+            && let Ok(first) = quorate_recordings::open(name, &mut file, &Choices::lenient(), progress)
             && first.trace.hash() == wanted.hash
         {
             opened = Ok(first);

@@ -6,7 +6,7 @@ use std::io::Cursor;
 use quorate_base::{Micros, NodeId, Random};
 use quorate_sim::{Action, Scenario};
 use quorate_testing::scaled;
-use quorate_traces::TextFile;
+use quorate_recordings::TextFile;
 
 use super::{Visit, act, add, online, remove};
 use crate::protocol::builder::{Intent, Submission};
