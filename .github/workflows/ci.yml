@@ -43,5 +43,5 @@ jobs:
       - run: cargo check --all-targets
       - run: cargo test -p quorate
       - run: cargo run -p quorate-cli -- run five-nodes
-      # Builds the site and the npm package, and runs their quick tests.
-      - run: cargo xtask test --except native
+      # Builds the site and the npm package, and checks the package's exports.
+      - run: cargo xtask test page exports

@@ -9,8 +9,8 @@ use quorate_advisor::study::StudyError;
 use quorate_advisor::sweep::SweepError;
 use quorate_lincheck::format::ReadError;
 use quorate_manifests::CloudError;
-use quorate_sim::ScenarioError;
 use quorate_recordings::OpenError;
+use quorate_sim::ScenarioError;
 
 /// Bad input: what it was, where, and what to do.
 #[derive(Debug, thiserror::Error)]

@@ -7,8 +7,8 @@ use std::str::FromStr;
 
 use jiff::SignedDuration;
 use quorate::Micros;
-use quorate_sim::{Opened, Scenario, presets};
 use quorate_recordings::{Encoding, decoded};
+use quorate_sim::{Opened, Scenario, presets};
 
 use crate::failure::Failure;
 

@@ -7,7 +7,10 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use quorate_advisor::study::Columns;
-use quorate_recordings::{BadRows, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, ReadReport, TextFile, TimeUnit};
+use quorate_recordings::{
+    BadRows, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, ReadReport,
+    TextFile, TimeUnit,
+};
 use quorate_traces::{LoadUnit, Trace};
 
 use crate::failure::Failure;

@@ -4,9 +4,9 @@
 //! answers of Prometheus, which are the longest, are read apart (`prometheus.rs`), and rows that are objects
 //! as a table (`objects.rs`).
 
-use serde_json::Value;
-use quorate_traces::time::{DateOrder, Clock, Instant};
 use quorate_traces::decimal::fixed_point;
+use quorate_traces::time::{Clock, DateOrder, Instant};
+use serde_json::Value;
 
 use super::choices::{Choices, DecimalSign, OpenError};
 use super::number::{self, is_absent, seconds_of_rate};

@@ -1,8 +1,8 @@
 //! Requests one by one, as logs have them, counted into steps.
 
 use quorate_base::Micros;
-use quorate_traces::time::{Clock, Instant};
 use quorate_traces::Sums;
+use quorate_traces::time::{Clock, Instant};
 
 use super::choices::Choices;
 use crate::rows::{Content, TraceError};

@@ -18,6 +18,8 @@
 #![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
+mod answers;
+mod artillery;
 mod cell;
 mod choices;
 mod columns;
@@ -26,13 +28,19 @@ mod encoding;
 mod events;
 mod foreign;
 mod form;
+mod json;
 mod layout;
+mod lenient;
 mod log;
-mod rows;
 mod names;
 mod number;
+mod objects;
+mod outline;
+mod partial;
 mod plausibility;
+mod prometheus;
 mod record;
+mod rows;
 mod sample;
 mod series;
 mod spacing;
@@ -41,21 +49,14 @@ mod table;
 mod text_file;
 mod time;
 mod writing;
-mod answers;
-mod artillery;
-mod json;
-mod lenient;
-mod objects;
-mod outline;
-mod partial;
-mod prometheus;
 
 pub use choices::{Answer, Choice, Choices, DecimalSign, Meaning, OpenError, Question, TimeUnit};
 pub use encoding::{Decoder, Encoding, decoded};
 pub use form::Form;
 pub use quorate_traces::time::DateOrder;
 pub use rows::{
-    BadRows, Column, Combine, FieldFault, Limits, MAX_REPORTED, ReadReport, SeriesChoice, TraceError,
+    BadRows, Column, Combine, FieldFault, Limits, MAX_REPORTED, ReadReport, SeriesChoice,
+    TraceError,
 };
 pub use text_file::TextFile;
 
@@ -70,8 +71,8 @@ pub use names::counts_replicas;
 use quorate_traces::Trace;
 use quorate_traces::time::Instant;
 
-use rows::{Content, LineHash};
 use layout::{Layout, Load};
+use rows::{Content, LineHash};
 use sample::Sample;
 use spacing::Spacing;
 use time::TimeForm;
@@ -434,7 +435,8 @@ fn finish(name: &str, mut found: Found, choices: &Choices) -> Result<Opened, Ope
     let seconds = (numbers == Meaning::Rates).then_some(found.seconds.unwrap_or(1));
     let zone = found.content.start.map(|(clock, _)| clock);
     let selection = found.selection(numbers, choices);
-    let (trace, report) = rows::trace_of(name, found.content, seconds, found.hash.finish(&selection))?;
+    let (trace, report) =
+        rows::trace_of(name, found.content, seconds, found.hash.finish(&selection))?;
     let form = Form {
         times: found.times,
         load: found.load,

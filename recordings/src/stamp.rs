@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use quorate_traces::time::{DateOrder, Clock, Instant};
+use quorate_traces::time::{Clock, DateOrder, Instant};
 
 use super::time::{TimeForm, is_unix_time};
 

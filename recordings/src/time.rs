@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use jiff::Timestamp;
-use quorate_traces::time::{DateOrder, Clock, Instant, moment, read_text};
 use quorate_traces::decimal::fixed_point;
+use quorate_traces::time::{Clock, DateOrder, Instant, moment, read_text};
 
 use super::choices::{Answer, Choice, Question, TimeUnit};
 use super::names;

@@ -15,7 +15,6 @@ export default defineConfig({
   reporter: "list",
   // `tests/tags.mjs` explains the tags.
   projects: [
-    { name: "quick", grep: /@quick/ },
     { name: "ci", grep: /@ci/ },
     { name: "development", grepInvert: /@release/ },
     { name: "release-check", grep: /@release|@both/ },

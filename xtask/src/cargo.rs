@@ -13,20 +13,6 @@ use crate::{process, rustc_wrapper};
 /// The package that gives every selection of native crates the same features.
 const FEATURES: &str = "quorate-features";
 
-/// The kernel, with the simulation of its host and the tools of its tests.
-pub(crate) const KERNEL: [&str; 10] = [
-    "quorate",
-    "quorate-autoscale",
-    "quorate-base",
-    "quorate-crdt",
-    "quorate-doc",
-    "quorate-host",
-    "quorate-raft",
-    "quorate-replica",
-    "quorate-simtest",
-    "quorate-testkit",
-];
-
 /// The native crates that are not default members.
 pub(crate) const SCHEMA_TESTS: &str = "quorate-schema-tests";
 pub(crate) const BINDGEN: &str = "quorate-bindgen";
@@ -207,7 +193,7 @@ pub(crate) fn optimized_at(profile: &str, level: &str) -> Vec<String> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::{FEATURES, KERNEL, Profile, SCHEMA_TESTS, WASM, command, native};
+    use super::{FEATURES, Profile, SCHEMA_TESTS, WASM, command, native};
     use crate::process;
     use crate::workspace::Workspace;
 
@@ -238,7 +224,11 @@ mod tests {
     #[test]
     fn every_selection_of_native_crates_shares_one_build_of_the_libraries() {
         let workspace = Workspace::locate().unwrap();
-        for packages in [&[][..], &KERNEL, &[SCHEMA_TESTS]] {
+        for packages in [
+            &[][..],
+            &["quorate-raft", "quorate-crdt", "quorate-sim"],
+            &[SCHEMA_TESTS],
+        ] {
             let mut alone = native(&workspace, &[FEATURES]);
             // The test of the schema uses only the libraries.
             alone.extend((packages == [SCHEMA_TESTS]).then(|| "--edges=no-dev".into()));

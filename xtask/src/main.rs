@@ -55,7 +55,7 @@ struct Arguments {
 enum Command {
     /// Install what is missing, build the page and serve it on <http://127.0.0.1:8080>
     Serve(page::ServeOptions),
-    /// Install what is missing and run the quick tier of the tests, or all with --full
+    /// Test the kernel and the simulator, or the named parts, or everything with --full
     Test(test::Options),
     /// Check format, lints, tidy, documentation and the listings of the Rust API
     Check,

@@ -157,14 +157,6 @@ const LOADING: &str = "export type InitInput";
 /// The same for our own scripts, which are the only ones that load it.
 const LOAD: &str = "declare const load: import(\"./module.js\").Load;\nexport default load;\n";
 
-/// What a build for tests contains.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Contents {
-    Everything,
-    /// The scripts and the main module, without types. It shares its libraries with the home page.
-    MainModule,
-}
-
 /// What to build.
 #[derive(Debug, Default, Args)]
 pub(crate) struct PackOptions {
@@ -186,13 +178,7 @@ pub(crate) fn pack_alone(workspace: &Workspace, options: &PackOptions) -> Result
     for (file, bytes) in kept {
         fs::write(&file, bytes).map_err(Error::file(&file))?;
     }
-    let tarball = build(
-        workspace,
-        &tools,
-        Profile::Release,
-        &wanted,
-        Contents::Everything,
-    )?;
+    let tarball = build(workspace, &tools, Profile::Release, &wanted)?;
     println!("{}", tarball.display());
     Ok(())
 }
@@ -202,13 +188,11 @@ pub(crate) fn pack(
     workspace: &Workspace,
     tools: &Toolbox,
     profile: Profile,
-    contents: Contents,
 ) -> Result<PathBuf, Error> {
     tools.require(self::tools(profile))?;
-    let is_wanted = |module: &&Module| contents == Contents::Everything || module.name == "quorate";
-    let wanted: Vec<&Module> = MODULES.iter().filter(is_wanted).collect();
+    let wanted: Vec<&Module> = MODULES.iter().collect();
     empty_directory(&workspace.path("npm/dist"))?;
-    let tarball = build(workspace, tools, profile, &wanted, contents);
+    let tarball = build(workspace, tools, profile, &wanted);
     if profile == Profile::Development {
         // npm installs and publishes whatever is there, which must never be a development build.
         empty_directory(&workspace.path("npm/dist"))?;
@@ -234,14 +218,13 @@ fn build(
     tools: &Toolbox,
     profile: Profile,
     wanted: &[&Module],
-    contents: Contents,
 ) -> Result<PathBuf, Error> {
     let dist = workspace.path("npm/dist");
     // For a release, Cargo compiles one module at a time, and the last step of that takes one core.
     thread::scope(|scope| {
         let mut finishing = Vec::new();
         for module in wanted {
-            let compiled = compile(workspace, module, profile, contents)?;
+            let compiled = compile(workspace, module, profile)?;
             let dist = &dist;
             finishing.push(scope.spawn(move || {
                 finish(workspace, module, profile, &compiled, dist, tools)?;
@@ -257,10 +240,8 @@ fn build(
     })?;
     copy_entries(&workspace.path("npm/src"), &dist)?;
     tools.install_locked(&workspace.path("npm"))?;
-    if contents == Contents::Everything {
-        write_types(workspace, tools)?;
-        declare(workspace, tools, profile)?;
-    }
+    write_types(workspace, tools)?;
+    declare(workspace, tools, profile)?;
     process::run(
         tools
             .command("node")
@@ -315,23 +296,14 @@ fn generated(dist: &Path, modules: &[&Module]) -> Result<Vec<(PathBuf, Vec<u8>)>
 }
 
 /// Compiles a module, and returns its file.
-fn compile(
-    workspace: &Workspace,
-    module: &Module,
-    profile: Profile,
-    contents: Contents,
-) -> Result<PathBuf, Error> {
+fn compile(workspace: &Workspace, module: &Module, profile: Profile) -> Result<PathBuf, Error> {
     let mut cargo = cargo::command(workspace);
     let mut directory = workspace.target();
     if profile == Profile::Development {
         // The first call builds all modules, with the page's features, and so with the page's kernel.
         cargo.arg("build").args(cargo::page(profile));
         cargo.envs([cargo::OPTIMIZED_CRDTS]);
-        let packages = match contents {
-            Contents::MainModule => "--package=quorate-wasm-main",
-            Contents::Everything => "--package=quorate-wasm-*",
-        };
-        cargo.args([packages, "--lib"]);
+        cargo.args(["--package=quorate-wasm-*", "--lib"]);
     } else {
         // Cargo locks its directory, and the page is linked at the same time.
         directory.push("npm-build");

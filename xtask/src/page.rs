@@ -13,9 +13,6 @@ use crate::process;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
-/// The variable that keeps trunk's hook from building the other pages.
-pub(crate) const FIRST_SCREEN_ONLY: &str = "QUORATE_FIRST_SCREEN_ONLY";
-
 /// What a build of the page needs.
 pub(crate) const fn tools(profile: Profile) -> &'static [Tool] {
     match profile {
@@ -94,13 +91,6 @@ pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) ->
     tools.require(self::tools(profile))?;
     // The site shares its libraries with the npm package, whose tests need them optimized.
     process::run(trunk(workspace, tools, "build", profile).envs([cargo::OPTIMIZED_CRDTS]))
-}
-
-/// Builds only the dashboard and the laboratory into `dist/`.
-pub(crate) fn build_first_screen(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
-    tools.require(self::tools(Profile::Development))?;
-    let mut trunk = trunk(workspace, tools, "build", Profile::Development);
-    process::run(trunk.envs([cargo::OPTIMIZED_CRDTS, (FIRST_SCREEN_ONLY, "1")]))
 }
 
 /// Installs the tools and compiles the page at the same time, because each alone leaves a core idle for long stretches.

@@ -39,7 +39,7 @@ pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Erro
     copy_directory(&workspace.path("dist"), &site)?;
     archive(workspace, &site, &notices, &files)?;
 
-    pack::pack(workspace, &tools, profile, pack::Contents::Everything)?;
+    pack::pack(workspace, &tools, profile)?;
     copy_directory(&notices, &workspace.path("npm/dist/notices"))?;
     let tarball = pack::archive(workspace, &tools, profile)?;
     // npm silently leaves out whatever `files` in its manifest does not cover.

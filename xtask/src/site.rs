@@ -14,7 +14,7 @@ use crate::error::Error;
 use crate::other_pages::{WITH_MODULES, WITHOUT_MODULES};
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
-use crate::{background, pack, page, process};
+use crate::{background, pack, process};
 
 /// Part of the script for reloading, which only `trunk serve` adds to the page.
 const SERVED: &str = "__TRUNK_ADDRESS__";
@@ -57,15 +57,11 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
         page.build(workspace, profile, &staged)?;
     }
     finish_modules(workspace, profile, &staged)?;
-    let is_alone = env::var_os(page::FIRST_SCREEN_ONLY).is_some();
-    if !html.contains(SERVED) && !is_alone {
+    if !html.contains(SERVED) {
         return build(workspace, profile, &staged);
     }
     write_pages(&staged, &WITH_MODULES.map(|page| page.name), PLACEHOLDER)?;
     write_pages(&staged, &MANUAL, PLACEHOLDER)?;
-    if is_alone {
-        return Ok(());
-    }
     let program = env::current_exe().map_err(Error::file(workspace.root()))?;
     let mut rest = process::command(&program);
     rest.args(["site", "--into"]);

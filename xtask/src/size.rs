@@ -164,12 +164,7 @@ pub(crate) fn run(workspace: &Workspace) -> Result<(), Error> {
     let needed = [page::tools(Profile::Release), pack::tools(Profile::Release)];
     let tools = Toolbox::complete(workspace, &needed.concat())?;
     page::build(workspace, &tools, Profile::Release)?;
-    pack::pack(
-        workspace,
-        &tools,
-        Profile::Release,
-        pack::Contents::Everything,
-    )?;
+    pack::pack(workspace, &tools, Profile::Release)?;
     let counts = measure(workspace)?;
     match counts.failed {
         0 => Ok(()),

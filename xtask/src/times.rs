@@ -9,9 +9,8 @@ use crate::error::Error;
 use crate::process;
 
 /// A step, its row in CI's tables, the number of tables to add up, and its most CPU time in reference builds.
-const BUDGETS: [(&str, &str, usize, f64); 3] = [
-    ("The home page", "page", 1, 1.39),
-    ("The quick tier", "total", 1, 6.22),
+const BUDGETS: [(&str, &str, usize, f64); 2] = [
+    ("The quick tier", "total", 1, 3.11),
     ("CI", "total", 2, 22.43),
 ];
 
@@ -74,7 +73,7 @@ mod tests {
     #[test]
     fn a_budget_scales_with_the_reference_build() {
         let log = "page  done 9.0 18.0\ntotal  20.0\npage  done 9.0 20.0\ntotal  30.0\n";
-        let least = 18.0 / BUDGETS[0].3;
+        let least = 20.0 / BUDGETS[0].3;
         assert!(compare(log, least * 1.01).is_ok());
         assert!(compare(log, least * 0.99).is_err());
         assert!(compare("page  18.0\ntotal  20.0\n", 99.0).is_err());

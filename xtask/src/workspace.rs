@@ -14,6 +14,14 @@ pub(crate) struct Workspace {
     root: PathBuf,
 }
 
+/// A crate of the workspace.
+#[derive(Debug)]
+pub(crate) struct Member {
+    pub(crate) name: String,
+    /// Its folder, from the root.
+    pub(crate) folder: PathBuf,
+}
+
 impl Workspace {
     /// The workspace that holds this crate.
     pub(crate) fn locate() -> Result<Self, Error> {
@@ -48,6 +56,37 @@ impl Workspace {
             || self.root.join("target"),
             |directory| self.root.join(directory),
         )
+    }
+
+    /// The default members, which are the crates that are tested natively.
+    pub(crate) fn native_crates(&self) -> Result<Vec<Member>, Error> {
+        let root = self.manifest("")?;
+        let folders = root.get("workspace").and_then(|table| {
+            let members = table.get("default-members")?;
+            members.as_array()
+        });
+        let folders = folders
+            .into_iter()
+            .flatten()
+            .filter_map(toml::Value::as_str);
+        let mut members = Vec::new();
+        for folder in folders {
+            let manifest = self.manifest(folder)?;
+            let name = manifest.get("package").and_then(|it| text(it, "name"));
+            let name = name.ok_or_else(|| Error::Other(format!("{folder} has no package")))?;
+            members.push(Member {
+                name: name.to_owned(),
+                folder: folder.into(),
+            });
+        }
+        Ok(members)
+    }
+
+    fn manifest(&self, folder: &str) -> Result<Table, Error> {
+        let path = self.path(folder).join("Cargo.toml");
+        let text = fs::read_to_string(&path).map_err(Error::file(&path))?;
+        text.parse()
+            .map_err(|error| Error::Other(format!("{}: {error}", path.display())))
     }
 
     /// The version of a package in `Cargo.lock`, which is the one that gets compiled.

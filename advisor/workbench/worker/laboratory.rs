@@ -122,5 +122,8 @@ fn excerpt(
         let count = recording.rate(row.count_milli) * factor * STEP.as_secs() as f64;
         writeln!(csv, "{},{count:.0}", trace.date_time(at))?;
     }
-    Ok(quorate_recordings::parse(&format!("{} (excerpt)", trace.name()), &csv)?)
+    Ok(quorate_recordings::parse(
+        &format!("{} (excerpt)", trace.name()),
+        &csv,
+    )?)
 }

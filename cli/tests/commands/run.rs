@@ -226,8 +226,7 @@ fn a_scenario_may_have_a_byte_order_mark() {
 #[test]
 fn a_recorded_scenario_asks_for_its_trace() {
     let mut scenario = quorate_sim::presets::find("flash-crowd").unwrap().scenario;
-    let trace =
-        quorate_recordings::parse("flash_day.csv", &fs::read_to_string(FLASH_DAY).unwrap());
+    let trace = quorate_recordings::parse("flash_day.csv", &fs::read_to_string(FLASH_DAY).unwrap());
     let spec = quorate_traces::TraceSpec::of(&trace.unwrap());
     scenario.load = quorate_traces::LoadSpec::Trace(spec);
     let path = file("recorded.json", &scenario.to_json());

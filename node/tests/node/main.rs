@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 mod backups;
-mod chaos;
+mod chaos_slow;
 mod database;
 mod existing_data;
 mod machine;

@@ -3,9 +3,9 @@
 use super::{Draft, Load};
 use crate::cell::Cell;
 use crate::choices::OpenError;
+use crate::rows::TraceError;
 use crate::sample::Sample;
 use crate::{names, refused};
-use crate::rows::TraceError;
 
 /// Refuses a table in which every row has more fields than the header. The error has a place in bytes for its line.
 pub(super) fn of_width(sample: &Sample, skipped: usize, width: usize) -> Result<(), TraceError> {

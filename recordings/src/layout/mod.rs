@@ -7,8 +7,8 @@
 mod checks;
 mod requests;
 
-use quorate_traces::time::DateOrder;
 use quorate_traces::decimal::fixed_point;
+use quorate_traces::time::DateOrder;
 
 use super::cell::Cell;
 use super::choices::{Answer, Choice, Choices, DecimalSign, OpenError, Question};

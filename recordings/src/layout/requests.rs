@@ -6,9 +6,9 @@ use super::{Draft, Load};
 use crate::cell::Cell;
 use crate::choices::{Answer, Choices, Meaning, Question};
 use crate::names;
+use crate::rows::SeriesChoice;
 use crate::spacing::{self, FEWEST_INTERVALS};
 use crate::time::TimeForm;
-use crate::rows::SeriesChoice;
 
 /// The metric of k6 that counts requests.
 const REQUESTS_OF_K6: &str = "http_reqs";

@@ -16,7 +16,9 @@ fn parse(text: &str) -> Trace {
 }
 
 fn refuse(text: &str) -> String {
-    quorate_recordings::parse("test.csv", text).unwrap_err().to_string()
+    quorate_recordings::parse("test.csv", text)
+        .unwrap_err()
+        .to_string()
 }
 
 #[test]

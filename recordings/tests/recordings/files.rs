@@ -450,7 +450,8 @@ fn an_interrupted_read_is_repeated() {
             is_due: false,
         };
         let mut file = TextFile::new(source, decode).unwrap();
-        let interrupted = quorate_recordings::open("load", &mut file, &Choices::default(), &mut |_| {});
+        let interrupted =
+            quorate_recordings::open("load", &mut file, &Choices::default(), &mut |_| {});
         let expected = open(text.as_bytes(), &Choices::default());
         assert_eq!(format!("{interrupted:?}"), format!("{expected:?}"));
     }

@@ -4,7 +4,10 @@ use std::fmt::Write as _;
 
 use proptest::prelude::*;
 use quorate_base::Micros;
-use quorate_recordings::{BadRows, Choice, Choices, Combine, Limits, MAX_REPORTED, Meaning, OpenError, Opened, SeriesChoice, TextFile};
+use quorate_recordings::{
+    BadRows, Choice, Choices, Combine, Limits, MAX_REPORTED, Meaning, OpenError, Opened,
+    SeriesChoice, TextFile,
+};
 use quorate_traces::Row;
 
 fn options() -> Choices {
@@ -105,7 +108,10 @@ fn the_answer_may_be_bare() {
         let reading = read(text, &options());
         assert_eq!(rows(&reading), [(0, 60_000), (60, 120_000), (120, 180_000)]);
         assert_eq!(reading.report.series, ["{}"]);
-        assert_eq!(quorate_recordings::parse("x.json", text).unwrap(), reading.trace);
+        assert_eq!(
+            quorate_recordings::parse("x.json", text).unwrap(),
+            reading.trace
+        );
     }
     let counts = options().with(Choice::Numbers(Meaning::Counts));
     let counted = read(result, &counts);

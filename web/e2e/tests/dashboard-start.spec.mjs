@@ -3,7 +3,7 @@ import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { DIST } from "../serve.mjs";
 import { Dashboard } from "./dashboard.mjs";
-import { CI, QUICK } from "./tags.mjs";
+import { CI } from "./tags.mjs";
 
 // What a service worker fetches cannot be changed here.
 test.use({ serviceWorkers: "block" });
@@ -14,7 +14,7 @@ async function expectNoData({ root }) {
   await expect(root.locator(".journal")).toContainText("No events yet.");
 }
 
-test("the cluster starts, and downloads nothing of documents", QUICK, async ({ page }) => {
+test("the cluster starts, and downloads nothing of documents", CI, async ({ page }) => {
   const modules = [];
   page.on("request", (request) => request.url().endsWith(".wasm") && modules.push(new URL(request.url()).pathname));
   await new Dashboard(page).open();

@@ -1,12 +1,6 @@
 // Tags that choose the tiers in which a test runs. An untagged test runs in the full tier, on the development build.
 
 /**
- * Runs in every tier, and on the release build. The quick tier builds only the dashboard and the laboratory.
- * @type {import("@playwright/test").TestDetails}
- */
-export const QUICK = { tag: ["@quick", "@both"] };
-
-/**
  * Runs in CI and the full tier, and on the release build: one test for each page and subject, and released links.
  * @type {import("@playwright/test").TestDetails}
  */

@@ -52,7 +52,7 @@ pub(crate) fn update(workspace: &Workspace, options: &Options) -> Result<(), Err
     if options.only != Some(Part::Rust) {
         let profile = Profile::Development;
         let tools = Toolbox::complete(workspace, pack::tools(profile))?;
-        pack::pack(workspace, &tools, profile, pack::Contents::Everything)?;
+        pack::pack(workspace, &tools, profile)?;
         listings.push(package(workspace, &tools, profile)?);
     }
     print!("{}", differences(workspace, &listings));

@@ -3,6 +3,7 @@
 use std::env;
 use std::process::Command;
 
+use super::part::Part;
 use super::plan::Selection;
 use crate::cargo::Profile;
 use crate::counts::Counts;
@@ -25,6 +26,8 @@ pub(super) struct Context<'a> {
     /// How the page and the npm package are built.
     pub(super) profile: Profile,
     pub(super) selection: Selection,
+    /// The parts whose tests run, of the suites that several parts share.
+    pub(super) parts: &'a [Part],
     /// Whether tests use all their seeds and cases.
     pub(super) is_full: bool,
     /// Whether other suites run at the same time.
@@ -32,11 +35,6 @@ pub(super) struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// Whether only the home page and the main module of the npm package are built.
-    pub(super) fn is_minimal(&self) -> bool {
-        self.selection == Selection::Quick && self.profile == Profile::Development
-    }
-
     /// A command in the root of the workspace, with the tools and the tier's number of seeds.
     pub(super) fn command(&self, program: &str) -> Command {
         let mut command = self.tools.command(program);

@@ -22,15 +22,6 @@ pub(super) const PLATFORMS: &str = "npm/consumers/platforms";
 pub(super) const RUST_CLIENT: &str = "npm/consumers/rust-client";
 pub(super) const TAGS: &str = "npm/consumers/tags";
 
-/// The consumers of the quick tier, with the test files that need only the main module.
-const QUICK: [(&str, &str); 2] = [
-    (
-        "documents",
-        "containers documents marks presence snapshots undo updates versions",
-    ),
-    ("node", "counters errors sets"),
-];
-
 /// The file in the target directory that describes the native build to a consumer.
 const NATIVE_BUILD: &str = "native-build.json";
 
@@ -55,10 +46,9 @@ fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
 /// The suite `consumers`.
 pub(super) fn run_selected_consumers(context: &Context) -> Ran {
     let mut selected = consumers(context.workspace);
-    selected.retain(|path| match context.selection {
-        Selection::Quick => QUICK.iter().any(|(name, _)| path.ends_with(name)),
-        Selection::Ci => !beyond_ci::CONSUMERS.iter().any(|name| path.ends_with(name)),
-        Selection::All | Selection::ReleaseCheck => true,
+    selected.retain(|path| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        context.parts.iter().any(|part| part.has_consumer(&name))
     });
     run_consumers(context, &selected)
 }
@@ -85,7 +75,7 @@ pub(super) fn run_with_native_build(context: &Context, consumer: &str) -> Ran {
 
 /// Writes Cargo's JSON messages, which tell a consumer where the libraries and the programs are.
 fn describe_native_build(context: &Context) -> Result<(), Error> {
-    let mut cargo = rust::programs(context);
+    let mut cargo = rust::programs(context)?;
     cargo.args(["--no-run", "--message-format=json-render-diagnostics"]);
     let file = context.workspace.target().join(NATIVE_BUILD);
     fs::write(&file, process::capture(&mut cargo)?).map_err(Error::file(&file))
@@ -100,8 +90,11 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
         let name = consumer.file_name().unwrap_or_default();
         let files =
             test_files(consumer, context.selection).map_err(|error| (total.clone(), error))?;
+        // Without files, Node would run all of them.
+        if files.is_empty() {
+            continue;
+        }
         let needed: &[Tool] = match name.to_str() {
-            _ if context.selection == Selection::Quick => &[],
             Some("tags") => &[Tool::Proxies, Tool::Postgres],
             Some("documents") => &[Tool::Postgres],
             Some("editors" | "kanban" | "raft-browser") => &[Tool::Browser],
@@ -141,24 +134,17 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
     }
 }
 
-/// The test files of a consumer that a tier runs. CI does not repeat those of the quick tier.
+/// The test files of a consumer that a tier runs.
 fn test_files(consumer: &Path, selection: Selection) -> Result<Vec<PathBuf>, Error> {
-    let is_in = |list: &[(&str, &str)], file: &PathBuf| {
-        let own = list.iter().filter(|(name, _)| consumer.ends_with(name));
-        own.flat_map(|(_, stems)| stems.split(' '))
-            .any(|stem| file.ends_with(format!("{stem}.test.js")))
-    };
     let directory = consumer.join("test");
     let mut files = Vec::new();
     for entry in fs::read_dir(&directory).map_err(Error::file(&directory))? {
         let name = entry.map_err(Error::file(&directory))?.file_name();
         files.push(Path::new("test").join(name));
     }
-    files.retain(|file| match selection {
-        Selection::Quick => is_in(&QUICK, file),
-        Selection::Ci => !is_in(&QUICK, file) && !is_in(&beyond_ci::FILES, file),
-        Selection::All | Selection::ReleaseCheck => true,
-    });
+    if selection == Selection::Ci {
+        files.retain(|file| !file.to_string_lossy().ends_with(beyond_ci::FILE_ENDING));
+    }
     files.sort();
     Ok(files)
 }
@@ -171,15 +157,16 @@ pub(super) fn end_to_end(context: &Context) -> Ran {
         .install_locked(&directory)
         .map_err(before_counting)?;
     let project = match (context.selection, context.profile) {
-        (Selection::Quick, _) => "quick",
-        (Selection::Ci, _) => "ci",
+        (Selection::Quick | Selection::Ci, _) => "ci",
         (Selection::All, Profile::Development) => "development",
         (Selection::All, Profile::Release) => "release",
         (Selection::ReleaseCheck, _) => "release-check",
     };
     let mut playwright = context.tools.command("npx");
     playwright
-        .args(["--no-install", "playwright", "test", "--project", project])
+        .args(["--no-install", "playwright", "test"])
+        .arg(format!("--project={project}"))
+        .args(context.parts.iter().filter_map(|part| part.browser_tests()))
         .current_dir(&directory);
     if let Some(browser) = tools::headless_shell() {
         playwright.env("CHROME", browser);
@@ -223,29 +210,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_test_file_of_a_consumer_belongs_to_one_tier() {
-        let workspace = Workspace::locate().unwrap();
-        for (name, stems) in beyond_ci::FILES {
-            let consumer = workspace.path("npm/consumers").join(name);
-            let files = |selection| test_files(&consumer, selection).unwrap();
-            let mut all = [files(Selection::Quick), files(Selection::Ci)].concat();
-            all.extend(
-                stems
-                    .split(' ')
-                    .map(|stem| format!("test/{stem}.test.js").into()),
-            );
-            all.sort();
-            assert_eq!(all, files(Selection::All), "{name}");
-        }
-    }
-
-    #[test]
-    fn the_quick_tier_finds_each_of_its_files() {
-        let workspace = Workspace::locate().unwrap();
-        for (name, stems) in QUICK {
-            let consumer = workspace.path("npm/consumers").join(name);
-            let files = test_files(&consumer, Selection::Quick).unwrap();
-            assert_eq!(files.len(), stems.split(' ').count(), "{name}");
-        }
+    fn ci_leaves_out_only_the_files_that_are_marked_as_slow() {
+        let consumer = Workspace::locate().unwrap().path("npm/consumers/raft");
+        let mut left_out = test_files(&consumer, Selection::All).unwrap();
+        let in_ci = test_files(&consumer, Selection::Ci).unwrap();
+        left_out.retain(|file| !in_ci.contains(file));
+        let slow = ["test/crashes.slow.test.js", "test/hung-disk.slow.test.js"];
+        assert_eq!(left_out, slow.map(Path::new));
     }
 }

@@ -8,34 +8,36 @@ mod install;
 mod javascript;
 mod licences;
 mod node_upgrade;
+mod part;
 mod plan;
 mod rust;
 mod suite;
 
 use std::thread;
 
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum as _};
 
 use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
-use crate::pack::Contents;
 use crate::report::Report;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 use crate::{api, bench, check, pack, page, process, schema, size};
 use context::{Context, Ran, before_counting, counted};
+use part::Part;
 use plan::{Plan, Selection};
 use suite::{Lane, Suite};
 
 /// Which tests to run.
 #[derive(Debug, Default, Args)]
 pub(crate) struct Options {
-    /// Every test of these suites, after the builds they need [default: the quick tier]
-    #[arg(value_enum)]
-    suites: Vec<Suite>,
-    /// The tier's suites without these
-    #[arg(long, value_enum, num_args = 1.., value_name = "SUITES", conflicts_with = "suites")]
+    /// Every test of these parts or suites, after the builds they need [default: the kernel and the simulator]
+    #[arg(value_name = "PART_OR_SUITE", value_parser = Subject::parser())]
+    subjects: Vec<Subject>,
+    /// Leave out these suites
+    #[arg(long, value_enum, num_args = 1.., value_name = "SUITES")]
     #[arg(hide_possible_values = true)]
     except: Vec<Suite>,
     /// Test release builds of the page and the npm package; the suites `size` and `install` imply this
@@ -46,25 +48,57 @@ pub(crate) struct Options {
     full: bool,
     /// Only one native crate, followed by any arguments of `cargo test`, as in `-p quorate-raft election`
     #[arg(short, long, num_args = 1.., allow_hyphen_values = true, value_name = "CRATE")]
-    #[arg(conflicts_with_all = ["suites", "except", "release"])]
+    #[arg(conflicts_with_all = ["subjects", "except", "release"])]
     package: Vec<String>,
 }
 
 impl Options {
     fn plan(&self) -> Plan {
+        let (mut parts, mut suites) = (Vec::new(), Vec::new());
+        for subject in &self.subjects {
+            match *subject {
+                Subject::Part(part) => parts.push(part),
+                Subject::Suite(suite) => suites.push(suite),
+            }
+        }
         let mut plan = if self.full {
             Plan::full()
         } else {
             Plan::quick()
         };
-        plan.suites.retain(|suite| !self.except.contains(suite));
-        if !self.suites.is_empty() {
-            plan.suites.clone_from(&self.suites);
+        if !parts.is_empty() {
+            plan = Plan::of_parts(&parts, self.full);
+            plan.suites.extend(&suites);
+        } else if !suites.is_empty() {
+            plan.suites.clone_from(&suites);
             plan.selection = Selection::All;
         }
+        plan.suites.retain(|suite| !self.except.contains(suite));
         let needs_release = |suite: &Suite| matches!(suite, Suite::Size | Suite::Install);
-        plan.profile = Profile::release_if(self.release || self.suites.iter().any(needs_release));
+        plan.profile = Profile::release_if(self.release || suites.iter().any(needs_release));
         plan
+    }
+}
+
+/// A name on the command line.
+#[derive(Clone, Copy, Debug)]
+enum Subject {
+    Part(Part),
+    Suite(Suite),
+}
+
+impl Subject {
+    fn parser() -> impl TypedValueParser<Value = Self> {
+        let parts = Part::value_variants()
+            .iter()
+            .filter_map(Part::to_possible_value);
+        let suites = Suite::value_variants()
+            .iter()
+            .filter_map(Suite::to_possible_value);
+        PossibleValuesParser::new(parts.chain(suites)).try_map(|name| {
+            let part = Part::from_str(&name, false).map(Self::Part);
+            part.or_else(|_| Suite::from_str(&name, false).map(Self::Suite))
+        })
     }
 }
 
@@ -155,6 +189,7 @@ fn run_plan(workspace: &Workspace, plan: &Plan) -> Report {
         tools,
         profile,
         selection: plan.selection,
+        parts: &plan.parts,
         is_full: plan.is_full,
         has_several_lanes: suites.windows(2).any(|two| two[0].lane() != two[1].lane()),
     };
@@ -204,15 +239,7 @@ impl Context<'_> {
             }
             Suite::Check => check::run_checks(self.workspace, check::Scope::All, report),
             Suite::Package => report.check(suite.name(), || {
-                let contents = if self.is_minimal() {
-                    Contents::MainModule
-                } else {
-                    Contents::Everything
-                };
-                pack::pack(self.workspace, self.tools, self.profile, contents).map(drop)
-            }),
-            Suite::Page if self.is_minimal() => report.check(suite.name(), || {
-                page::build_first_screen(self.workspace, self.tools)
+                pack::pack(self.workspace, self.tools, self.profile).map(drop)
             }),
             Suite::Page => report.check(suite.name(), || {
                 page::build(self.workspace, self.tools, self.profile)
@@ -266,25 +293,28 @@ impl Context<'_> {
 mod tests {
     use clap::ValueEnum as _;
 
-    use super::{Lane, Options, Plan, Profile, Selection, Suite, require_suites};
+    use super::{Lane, Options, Part, Plan, Profile, Selection, Subject, Suite, require_suites};
 
     fn named(suites: &[Suite]) -> Options {
         Options {
-            suites: suites.to_vec(),
+            subjects: suites.iter().copied().map(Subject::Suite).collect(),
             ..Options::default()
         }
     }
 
     #[test]
-    fn some_suites_and_all_but_these_are_the_default_suites_once() {
-        let some = [Suite::E2e, Suite::Native];
-        let others = Options {
-            except: some.to_vec(),
+    fn a_part_brings_its_own_suites_and_others_can_be_added_or_left_out() {
+        let options = Options {
+            subjects: vec![Subject::Part(Part::Tags), Subject::Suite(Suite::Check)],
+            except: vec![Suite::Seeds],
             ..Options::default()
         };
-        let mut both = [named(&some).plan().suites, others.plan().suites].concat();
-        both.sort();
-        assert_eq!(both, Options::default().plan().suites);
+        let plan = options.plan();
+        assert_eq!(plan.suites, [Suite::Native, Suite::TagServer, Suite::Check]);
+        assert_eq!(
+            (plan.parts, plan.selection),
+            (vec![Part::Tags], Selection::All)
+        );
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use clap::ValueEnum as _;
 
+use super::part::Part;
 use super::suite::Suite;
 use crate::cargo::Profile;
 use crate::tools::Tool;
@@ -11,6 +12,8 @@ use crate::tools::Tool;
 pub(super) struct Plan {
     pub(super) suites: Vec<Suite>,
     pub(super) selection: Selection,
+    /// The parts whose tests run, of the suites that several parts share.
+    pub(super) parts: Vec<Part>,
     /// How the page and the npm package are built.
     pub(super) profile: Profile,
     /// Whether tests use all their seeds and cases.
@@ -20,7 +23,7 @@ pub(super) struct Plan {
 /// Which tests to run of the suites that several tiers share.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Selection {
-    /// The kernel, the main module of the npm package and the dashboard.
+    /// The kernel and the simulator.
     Quick,
     /// What CI adds to those.
     Ci,
@@ -34,8 +37,9 @@ impl Plan {
     /// `cargo xtask test`.
     pub(super) fn quick() -> Self {
         Self {
-            suites: vec![Suite::Native, Suite::Consumers, Suite::E2e],
+            suites: vec![Suite::Native],
             selection: Selection::Quick,
+            parts: Part::value_variants().to_vec(),
             profile: Profile::Development,
             is_full: false,
         }
@@ -68,8 +72,8 @@ impl Plan {
         Self {
             suites,
             selection: Selection::All,
-            profile: Profile::Development,
             is_full: true,
+            ..Self::quick()
         }
     }
 
@@ -83,7 +87,19 @@ impl Plan {
             suites,
             selection: Selection::ReleaseCheck,
             profile: Profile::Release,
-            is_full: true,
+            ..Self::full()
+        }
+    }
+
+    /// Every test of these parts. Without `is_full`, it leaves out the suites that CI does not run.
+    pub(super) fn of_parts(parts: &[Part], is_full: bool) -> Self {
+        let mut plan = if is_full { Self::full() } else { Self::ci() };
+        let is_wanted = |suite: &Suite| parts.iter().any(|part| part.suites().contains(suite));
+        plan.suites.retain(is_wanted);
+        Self {
+            selection: Selection::All,
+            parts: parts.to_vec(),
+            ..plan
         }
     }
 
@@ -137,12 +153,18 @@ mod tests {
     }
 
     #[test]
-    fn the_quick_tier_asks_the_system_only_for_a_browser() {
+    fn the_quick_tier_needs_no_tool() {
         let plan = Plan::quick();
         let tools = |suite: Suite| [suite.tools(plan.profile), plan.extra_tools(suite)].concat();
-        let all = plan.steps(|_| true).into_iter().flat_map(tools);
-        assert!(all.filter(|tool| tool.is_optional()).eq([Tool::Browser]));
-        assert!(!plan.insists_on(Tool::Browser));
+        assert_eq!(plan.steps(|_| true).into_iter().flat_map(tools).count(), 0);
+    }
+
+    #[test]
+    fn the_parts_together_have_every_suite_but_those_of_the_whole_project() {
+        let mut full = Plan::full().suites;
+        full.retain(|suite| ![Suite::Check, Suite::Manual].contains(suite));
+        let plan = Plan::of_parts(Part::value_variants(), true);
+        assert_eq!(plan.steps(|_| true), full);
     }
 
     #[test]

@@ -8,6 +8,7 @@ use clap::ValueEnum as _;
 
 use super::beyond_ci;
 use super::context::{Context, Ran, before_counting, counted, use_all_seeds};
+use super::part::{self, Part};
 use super::plan::Selection;
 use crate::cargo::{self, Profile};
 use crate::counts::Counts;
@@ -16,17 +17,16 @@ use crate::process;
 use crate::sweep::Simulation;
 use crate::workspace::Workspace;
 
-/// Unit, property and integration tests of the native crates. The quick tier has the kernel's, and CI the others.
+/// Unit, property and integration tests of the native crates. The quick tier has those of the kernel and the
+/// simulator, and CI the others.
 pub(super) fn native(context: &Context) -> Ran {
-    let mut counts = match context.selection {
-        Selection::Quick => return counted(cargo_test(context, &cargo::KERNEL).arg("--tests")),
-        Selection::Ci => native_in_ci(context)?,
-        _ => {
-            let mut counts = counted(cargo_test(context, &[]).arg("--tests"))?;
-            counts += counted(cargo_test(context, &[cargo::SCHEMA_TESTS]).arg("--tests"))?;
-            counts
+    let mut counts = Counts::default();
+    for mut cargo in native_commands(context).map_err(before_counting)? {
+        if matches!(context.selection, Selection::Quick | Selection::Ci) {
+            cargo.args(["--", beyond_ci::SKIP_MODULES]);
         }
-    };
+        counts += counted(&mut cargo)?;
+    }
     if !cargo::has_public_data(context.workspace) {
         counts += Counts::skipped(
             "the tests on public traces and histories",
@@ -36,32 +36,52 @@ pub(super) fn native(context: &Context) -> Ran {
     Ok(counts)
 }
 
-fn native_in_ci(context: &Context) -> Ran {
-    let skips = beyond_ci::MODULES.map(|module| format!("--skip={module}"));
-    let mut integration = cargo_test(context, &beyond_ci::UNIT_TESTS);
-    let mut counts = counted(integration.args(["--test=*", "--"]).args(&skips))?;
-    counts += counted(programs(context).arg("--").args(&skips))?;
-    Ok(counts)
+fn native_commands(context: &Context) -> Result<Vec<Command>, Error> {
+    let workspace = context.workspace;
+    let test = |packages: &[String], targets: &str| {
+        let mut cargo = cargo_test(context, packages);
+        cargo.arg(targets);
+        cargo
+    };
+    Ok(match context.selection {
+        Selection::Quick => vec![test(&part::quick_crates(workspace)?, "--tests")],
+        Selection::Ci => {
+            let integration_only = beyond_ci::UNIT_TESTS.map(String::from);
+            let elsewhere = [
+                part::quick_crates(workspace)?,
+                part::crates(workspace, &Part::PROGRAMS)?,
+                integration_only.to_vec(),
+            ];
+            let mut libraries = part::crates(workspace, Part::value_variants())?;
+            libraries.retain(|name| !elsewhere.iter().any(|list| list.contains(name)));
+            vec![
+                test(&libraries, "--tests"),
+                test(&integration_only, "--test=*"),
+                programs(context)?,
+            ]
+        }
+        Selection::All | Selection::ReleaseCheck => {
+            let mut commands = vec![test(&selected_crates(context)?, "--tests")];
+            if context.parts.contains(&Part::Sim) {
+                commands.push(test(&[cargo::SCHEMA_TESTS.into()], "--tests"));
+            }
+            commands
+        }
+    })
 }
 
-/// The command that tests the programs, and the other crates outside the kernel of which CI builds every test.
-pub(super) fn programs(context: &Context) -> Command {
-    let mut cargo = cargo_test(context, &[]);
-    let others = [
-        &cargo::KERNEL[..],
-        &cargo::WASM_ONLY,
-        &[cargo::SCHEMA_TESTS, cargo::BINDGEN],
-        &beyond_ci::CRATES,
-        &beyond_ci::UNIT_TESTS,
-    ];
-    cargo.args(["--tests", "--workspace"]);
-    cargo.args(
-        others
-            .concat()
-            .iter()
-            .map(|name| format!("--exclude={name}")),
-    );
-    cargo
+/// The native crates of the parts that are tested.
+fn selected_crates(context: &Context) -> Result<Vec<String>, Error> {
+    part::crates(context.workspace, context.parts)
+}
+
+/// The command that tests the programs and the tools.
+pub(super) fn programs(context: &Context) -> Result<Command, Error> {
+    let mut names = part::crates(context.workspace, &Part::PROGRAMS)?;
+    names.retain(|name| name != beyond_ci::CRATE);
+    let mut cargo = cargo_test(context, &names);
+    cargo.arg("--tests");
+    Ok(cargo)
 }
 
 /// The tests of one crate, in the build of the `native` suite.
@@ -73,7 +93,7 @@ pub(super) fn one_crate(
 ) -> Result<(), Error> {
     // Cargo would suggest the name of some dependency.
     if workspace.locked_version(package).is_err() {
-        let names = cargo::KERNEL.join(", ");
+        let names = part::quick_crates(workspace)?.join(", ");
         let text = format!("no crate is named `{package}`; pass a name such as {names}");
         return Err(Error::Other(text));
     }
@@ -110,7 +130,12 @@ pub(super) fn one_crate(
 /// More seeds of each simulation than the `native` suite runs, in the same build.
 pub(super) fn seeds(context: &Context) -> Ran {
     let mut counts = Counts::default();
+    let crates = selected_crates(context).map_err(before_counting)?;
     for simulation in Simulation::value_variants() {
+        let [package, ..] = simulation.tests();
+        if !crates.iter().any(|name| name == package) {
+            continue;
+        }
         let mut cargo = context.in_background("cargo");
         simulation.select(context.workspace, cargo.arg("test"), simulation.ci_seeds());
         let ran = counted(&mut cargo)?;
@@ -125,7 +150,8 @@ pub(super) fn seeds(context: &Context) -> Ran {
 
 /// The examples in the documentation.
 pub(super) fn documentation(context: &Context) -> Ran {
-    counted(cargo_test(context, &[]).arg("--doc"))
+    let crates = selected_crates(context).map_err(before_counting)?;
+    counted(cargo_test(context, &crates).arg("--doc"))
 }
 
 /// A minute of fuzzing each for what CRDTs decode, what documents receive and load, and what Raft
@@ -224,10 +250,11 @@ fn with_browser(capabilities: &str, browser: &Path) -> String {
     capabilities.replacen("\"args\"", &format!("\"binary\": \"{path}\", \"args\""), 1)
 }
 
-fn cargo_test(context: &Context, packages: &[&str]) -> Command {
+fn cargo_test(context: &Context, packages: &[String]) -> Command {
+    let packages: Vec<&str> = packages.iter().map(String::as_str).collect();
     let mut cargo = context.in_background("cargo");
     cargo.args(["test", "--no-fail-fast"]);
-    cargo::native_tests(context.workspace, &mut cargo, packages);
+    cargo::native_tests(context.workspace, &mut cargo, &packages);
     cargo
 }
 

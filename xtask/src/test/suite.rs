@@ -13,7 +13,6 @@ use crate::{pack, page};
 pub(crate) enum Suite {
     /// Unit, property and integration tests of native crates; with the public load traces and recorded histories, where
     /// they lie beside the checkout
-    #[value(alias = "traces")]
     Native,
     /// About a CPU minute of seeds for each simulation
     Seeds,

@@ -8,7 +8,12 @@ use super::tree::Tree;
 const BROWSER: &[&str] = &["js-sys", "wasm-bindgen", "web-sys"];
 const KERNEL_PARTS: &[&str] = &["quorate-autoscale", "quorate-crdt", "quorate-raft"];
 const KERNEL: &[&str] = &["quorate"];
-/// The crates of the products that are built on the kernel, and the facade, which re-exports documents.
+/// The crates that are built on the CRDTs.
+const ABOVE_CRDTS: &[&str] = &["quorate-replica", "quorate-sim"];
+/// The crates that are built on Raft.
+const ABOVE_RAFT: &[&str] = &["quorate-host", "quorate-sim", "quorate-simtest"];
+const READERS: &[&str] = &["quorate-recordings"];
+/// The crates of the products that are built on the kernel, and the facade, which re-exports some of them.
 const PRODUCTS: &[&str] = &[
     "quorate",
     "quorate-advisor",
@@ -21,8 +26,8 @@ const PRODUCTS: &[&str] = &[
     "quorate-workbench",
 ];
 
-/// The start of a manifest's path, and the dependencies that it must not have. Tests may have them.
-const FORBIDDEN: [(&str, &[&str]); 16] = [
+/// The start of a manifest's path, and the dependencies that it must not have.
+const FORBIDDEN: &[(&str, &[&str])] = &[
     ("core/", BROWSER),
     ("sim/", BROWSER),
     ("advisor/core/", BROWSER),
@@ -31,6 +36,15 @@ const FORBIDDEN: [(&str, &[&str]); 16] = [
     ("core/autoscale/", KERNEL_PARTS),
     ("core/crdt/", KERNEL_PARTS),
     ("core/raft/", KERNEL_PARTS),
+    ("core/base/", KERNEL_PARTS),
+    ("core/autoscale/", ABOVE_CRDTS),
+    ("core/autoscale/", ABOVE_RAFT),
+    ("core/crdt/", ABOVE_CRDTS),
+    ("core/crdt/", ABOVE_RAFT),
+    ("core/raft/", ABOVE_CRDTS),
+    ("core/raft/", ABOVE_RAFT),
+    ("core/", READERS),
+    ("sim/", READERS),
     // Through the facade, these would be rebuilt after an edit to any part.
     ("advisor/core/", KERNEL),
     ("advisor/manifests/", KERNEL),
@@ -42,7 +56,10 @@ const FORBIDDEN: [(&str, &[&str]); 16] = [
     ("web/", PRODUCTS),
 ];
 
-/// The facade re-exports documents. The fuzz targets are tests, which call the facade as users do.
+/// The folders in which the rules also hold for tests, so that the kernel and the simulator are tested without the rest.
+const TESTED_ALONE: [&str; 2] = ["core/", "sim/"];
+
+/// The facade re-exports products. The fuzz targets are tests, which call the facade as users do.
 const MAY_USE_PRODUCTS: [&str; 2] = ["core/Cargo.toml", "core/fuzz/Cargo.toml"];
 
 /// The kernel's parts are independent of each other, and only the bindings and the page use the browser.
@@ -58,7 +75,10 @@ pub(super) fn dependency_directions(tree: &Tree) -> Vec<Problem> {
             .iter()
             .filter(|rule| file.path.starts_with(rule.0))
             .filter(|rule| rule.1 != PRODUCTS || !MAY_USE_PRODUCTS.contains(&file.path.as_str()));
-        let names = dependencies(&manifest);
+        let mut names = dependencies(&manifest, "dependencies");
+        if TESTED_ALONE.iter().any(|it| file.path.starts_with(it)) {
+            names.extend(dependencies(&manifest, "dev-dependencies"));
+        }
         for name in rules
             .flat_map(|rule| rule.1)
             .filter(|name| names.contains(name))
@@ -70,12 +90,12 @@ pub(super) fn dependency_directions(tree: &Tree) -> Vec<Problem> {
     problems
 }
 
-/// The packages that a library depends on, for any target.
-fn dependencies(manifest: &Table) -> Vec<&str> {
+/// The packages in one kind of table, for any target.
+fn dependencies<'a>(manifest: &'a Table, kind: &str) -> Vec<&'a str> {
     let targets = manifest.get("target").and_then(Value::as_table);
     let targets = targets.into_iter().flat_map(Table::values);
     (targets.filter_map(Value::as_table).chain([manifest]))
-        .filter_map(|table| table.get("dependencies")?.as_table())
+        .filter_map(|table| table.get(kind)?.as_table())
         .flatten()
         // A renamed dependency has its real name inside.
         .map(|(key, value)| value.get("package").and_then(Value::as_str).unwrap_or(key))
@@ -92,12 +112,18 @@ mod tests {
     }
 
     #[test]
-    fn a_part_of_the_kernel_may_use_another_only_in_tests() {
+    fn a_part_of_the_kernel_uses_no_other() {
         assert_eq!(problems("[dependencies]\nquorate-base.workspace = true"), 0);
         assert_eq!(problems("[dependencies]\nquorate-crdt.workspace = true"), 1);
+    }
+
+    #[test]
+    fn the_tests_of_the_kernel_import_only_what_is_below_them() {
+        let of_tests = |name| problems(&format!("[dev-dependencies]\n{name}.workspace = true"));
+        assert_eq!(of_tests("quorate-testkit"), 0);
         assert_eq!(
-            problems("[dev-dependencies]\nquorate-crdt.workspace = true"),
-            0
+            ["quorate", "quorate-crdt", "quorate-host"].map(of_tests),
+            [1; 3]
         );
     }
 

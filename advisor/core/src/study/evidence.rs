@@ -6,8 +6,8 @@ use std::ops::RangeInclusive;
 
 use quorate_base::Micros;
 use quorate_manifests::Pod;
-use quorate_traces::arithmetic::scaled;
 use quorate_recordings::counts_replicas;
+use quorate_traces::arithmetic::scaled;
 use quorate_traces::{LoadUnit, Trace};
 
 use super::history::{History, Sample, quantile, settled_size};

@@ -2,8 +2,8 @@
 
 use quorate_base::Micros;
 use quorate_manifests::Pod;
-use quorate_traces::arithmetic::{product, scaled, scaled_up};
 use quorate_recordings::counts_replicas;
+use quorate_traces::arithmetic::{product, scaled, scaled_up};
 use quorate_traces::{LoadUnit, Trace};
 
 use super::dials;

@@ -4,8 +4,8 @@ use quorate::{Micros, Random};
 use quorate_advisor::comparison::Timeline;
 use quorate_advisor::study::{Inputs, Tuning, WarningKind};
 use quorate_manifests::edit::{self, Role};
-use quorate_testing::scaled;
 use quorate_recordings::Choices;
+use quorate_testing::scaled;
 
 use crate::pods::{advise, declared, manifest, open, table};
 

@@ -14,9 +14,9 @@ mod harm;
 mod model;
 mod pods;
 #[cfg(feature = "traces")]
-mod published;
+mod published_slow;
 mod quorate_scaler;
-mod rounds;
+mod rounds_slow;
 mod study;
 mod timing;
 #[cfg(feature = "traces")]

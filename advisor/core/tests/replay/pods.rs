@@ -55,8 +55,8 @@ pub(crate) fn open(
 ) -> Result<(Trace, Study), String> {
     let (mut file, mut choices) = (TextFile::from_text(csv), choices.clone());
     choices.detects_unit = true;
-    let opened =
-        quorate_recordings::open("load", &mut file, &choices, &mut |_| {}).map_err(|it| it.to_string())?;
+    let opened = quorate_recordings::open("load", &mut file, &choices, &mut |_| {})
+        .map_err(|it| it.to_string())?;
     let subject = subject(manifest);
     let ticks = own_period(&opened.trace, &subject.policy);
     let study = Study::new(

@@ -119,5 +119,8 @@ pub(crate) fn read(directory: &Path, name: &str) -> Result<Option<Trace>, Box<dy
     if !path.exists() {
         return Ok(None);
     }
-    Ok(Some(quorate_recordings::parse(name, &std::fs::read_to_string(path)?)?))
+    Ok(Some(quorate_recordings::parse(
+        name,
+        &std::fs::read_to_string(path)?,
+    )?))
 }

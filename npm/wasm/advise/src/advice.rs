@@ -56,7 +56,8 @@ pub fn advise(
         };
         choices.unit = Some(LoadUnit::named(&unit).ok_or_else(unknown)?);
     }
-    let opened = quorate_recordings::open(&name, &mut file, &choices, &mut |_| {}).map_err(trace::refusal)?;
+    let opened = quorate_recordings::open(&name, &mut file, &choices, &mut |_| {})
+        .map_err(trace::refusal)?;
 
     let refused = |error: StudyError| QuorateError::bad_argument(error.to_string());
     let ticks = own_period(&opened.trace, &subject.policy);

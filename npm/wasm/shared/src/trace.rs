@@ -7,7 +7,10 @@ use std::fmt::Write as _;
 use std::io::Cursor;
 
 use js_sys::JSON;
-use quorate_recordings::{Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Question, TextFile, TimeUnit};
+use quorate_recordings::{
+    Answer, Choice, Choices, DateOrder, DecimalSign, Encoding, Meaning, OpenError, Question,
+    TextFile, TimeUnit,
+};
 use quorate_traces::Trace;
 use wasm_bindgen::prelude::wasm_bindgen;
 

@@ -28,38 +28,38 @@ impl DateOrder {
 
 /// Reads a date, with or without a time. `clock` is the time of day, if a table has that in a column of its own.
 pub fn read_text(cell: &str, clock: Option<&str>, order: DateOrder) -> Option<(Clock, Instant)> {
-                if clock.is_none()
-                    && let Some(usual) = usual::read(cell)
-                {
-                    return Some(usual);
-                }
-                let Moment {
-                    day,
-                    clock: own,
-                    mut ahead,
-                } = moment::read(cell, order)?;
-                let second = clock.filter(|text| !text.is_empty());
-                let mut clock = own.unwrap_or(0);
-                if let Some(text) = second {
-                    // `8` in a column of hours.
-                    let hours = text
-                        .parse()
-                        .ok()
-                        .filter(|hours: &i64| (0..24).contains(hours));
-                    if let Some(hours) = hours {
-                        clock = hours * 3_600_000_000;
-                    } else {
-                        let part = moment::read(text, order).filter(|part| part.day.is_none())?;
-                        clock = part.clock?;
-                        ahead = part.ahead.or(ahead);
-                    }
-                }
-                let kind = if ahead.is_some() {
-                    Clock::Utc
-                } else {
-                    Clock::Civil
-                };
-                Some((kind, Instant(day? + clock - ahead.unwrap_or(0))))
+    if clock.is_none()
+        && let Some(usual) = usual::read(cell)
+    {
+        return Some(usual);
+    }
+    let Moment {
+        day,
+        clock: own,
+        mut ahead,
+    } = moment::read(cell, order)?;
+    let second = clock.filter(|text| !text.is_empty());
+    let mut clock = own.unwrap_or(0);
+    if let Some(text) = second {
+        // `8` in a column of hours.
+        let hours = text
+            .parse()
+            .ok()
+            .filter(|hours: &i64| (0..24).contains(hours));
+        if let Some(hours) = hours {
+            clock = hours * 3_600_000_000;
+        } else {
+            let part = moment::read(text, order).filter(|part| part.day.is_none())?;
+            clock = part.clock?;
+            ahead = part.ahead.or(ahead);
+        }
+    }
+    let kind = if ahead.is_some() {
+        Clock::Utc
+    } else {
+        Clock::Civil
+    };
+    Some((kind, Instant(day? + clock - ahead.unwrap_or(0))))
 }
 
 /// Reads a date whose order is unknown. Returns `None` if it can be read in two ways.

@@ -40,7 +40,8 @@ mod tests {
         let mut random = Random::new(1);
         let row = |minute| format!("{},{}", 60 * minute, random.below(1_000_000));
         let rows: Vec<_> = (0..count).map(row).collect();
-        quorate_recordings::parse("day.csv", &format!("seconds,requests\n{}", rows.join("\n"))).unwrap()
+        quorate_recordings::parse("day.csv", &format!("seconds,requests\n{}", rows.join("\n")))
+            .unwrap()
     }
 
     #[test]

@@ -6,9 +6,9 @@
 use std::sync::Arc;
 
 use quorate_base::Micros;
+use quorate_recordings::{Answer, Choice, Choices, OpenError, Question, TextFile};
 use quorate_sim::presets::{self, Preset};
 use quorate_sim::{Lab, Mutant, Opened, Scenario, ScenarioError};
-use quorate_recordings::{Answer, Choice, Choices, OpenError, Question, TextFile};
 use quorate_traces::{LoadError, Trace, TraceSpec};
 
 use super::breakpoints::MergeBreakpoint;
@@ -276,7 +276,8 @@ impl Engine {
                 .pending
                 .as_ref()
                 .and_then(|pending| load::wanted_trace(&pending.scenario))
-            && let Ok(first) = quorate_recordings::open(name, &mut file, &Choices::lenient(), progress)
+            && let Ok(first) =
+                quorate_recordings::open(name, &mut file, &Choices::lenient(), progress)
             && first.trace.hash() == wanted.hash
         {
             opened = Ok(first);

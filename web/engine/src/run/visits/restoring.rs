@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::io::Cursor;
 
 use quorate_base::{Micros, NodeId, Random};
+use quorate_recordings::TextFile;
 use quorate_sim::{Action, Scenario};
 use quorate_testing::scaled;
-use quorate_recordings::TextFile;
 
 use super::{Visit, act, add, online, remove};
 use crate::protocol::builder::{Intent, Submission};

@@ -20,7 +20,7 @@ use self::clients::{Clients, Record};
 use self::cluster::Cluster;
 
 /// The name under which the child processes run this test.
-const TEST: &str = "chaos::no_acknowledged_write_is_lost";
+const TEST: &str = "chaos_slow::no_acknowledged_write_is_lost";
 
 #[derive(Clone, Copy, Debug)]
 enum Fault {

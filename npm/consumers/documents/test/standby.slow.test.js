@@ -1,5 +1,5 @@
 // While the synchronous standby is away, no server acknowledges or relays anything, however a commit's wait ends.
-// A standby that never connects stands for one that is down. `cluster.test.js` has the failovers.
+// A standby that never connects stands for one that is down. `cluster.slow.test.js` has the failovers.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
