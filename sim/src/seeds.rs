@@ -4,6 +4,7 @@
 //! threads. To run many different scenarios instead, use [`fuzz`](crate::fuzz).
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; }
 //! use quorate::Micros;
 //! use quorate_sim::seeds::{Summary, measure};
 //! use quorate_sim::{Mutant, Scenario};

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use quorate::autoscale::Strategy;
+use quorate_autoscale::Strategy;
 use serde_json::Value;
 
 fn path(file: &str) -> PathBuf {

@@ -13,9 +13,8 @@ use crate::{process, rustc_wrapper};
 /// The package that gives every selection of native crates the same features.
 const FEATURES: &str = "quorate-features";
 
-/// The native crates that are not default members.
+/// The native crate that is tested, but is not a default member.
 pub(crate) const SCHEMA_TESTS: &str = "quorate-schema-tests";
-pub(crate) const BINDGEN: &str = "quorate-bindgen";
 
 /// Lints and documentation also cover the code that writes the schema.
 pub(crate) const SCHEMA: [&str; 2] = ["--features", "quorate-sim/schema"];

@@ -16,6 +16,7 @@ use crate::Micros;
 /// may change between releases, so programs should read the fields.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 /// use quorate::Micros;
 /// use quorate::autoscale::{Policy, State, decide};
 /// # use quorate::NodeId;

@@ -9,6 +9,7 @@ use super::Decision;
 /// A ring buffer of the most recent decisions, oldest first.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 /// use quorate::Micros;
 /// use quorate::autoscale::history::History;
 /// use quorate::autoscale::{Observation, Policy, State, decide};

@@ -6,6 +6,7 @@
 //! clock and calls no cloud API, so you can replay any decision.
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 //! use quorate::autoscale::{
 //!     Executed, Guards, Metric, NodeSample, NodeState, Observation, Policy, State, Strategy,
 //!     Threshold, decide,
@@ -133,6 +134,7 @@ use self::counterfactual::CounterfactualSearch;
 /// Use [`evaluate`] if you do not need a counterfactual.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 /// use quorate::Micros;
 /// use quorate::autoscale::{Action, Policy, State, decide};
 /// # use quorate::NodeId;

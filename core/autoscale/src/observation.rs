@@ -144,6 +144,7 @@ impl NodeSample {
 /// [`State::executed`](super::State::executed).
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 /// use quorate::NodeId;
 /// use quorate::autoscale::{Metric, NodeSample, NodeState, Observation};
 ///

@@ -6,6 +6,7 @@
 //! fields that it recognizes, keeps the others, and writes them back in place.
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 //! use quorate::autoscale::{Saved, State};
 //!
 //! let mut saved = Saved::<State>::read(r#"{"last_evaluation_micros": 5, "weather": "fine"}"#)?;
@@ -36,6 +37,7 @@ use super::quorate::is_retired_state;
 /// versions can share saved state without losing each other's fields.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 /// use quorate::autoscale::{Saved, State};
 ///
 /// let saved = Saved::<State>::read(r#"{"weather": "fine"}"#)?;

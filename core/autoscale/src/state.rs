@@ -17,6 +17,7 @@ use crate::{Micros, clock};
 /// budgets survive a restart. Its maximum size depends only on the policy.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 /// use quorate::Micros;
 /// use quorate::autoscale::{Executed, Policy, State};
 ///

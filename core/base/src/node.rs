@@ -7,6 +7,7 @@ use core::fmt;
 /// You choose the numbers, and they must be unique in the cluster.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; }
 /// use quorate::NodeId;
 ///
 /// assert_eq!(NodeId(3).to_string(), "n3");

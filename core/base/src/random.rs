@@ -11,6 +11,7 @@ use crate::Micros;
 /// whatever the width of `usize`. Do not use it for secrets.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; }
 /// use quorate::Random;
 ///
 /// let (mut first, mut second) = (Random::new(7), Random::new(7));

@@ -12,6 +12,7 @@ use core::ops::{Add, Sub};
 /// Arithmetic saturates, so a clock that jumps backwards gives a duration of zero instead of a panic.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; }
 /// use quorate::Micros;
 ///
 /// let start = Micros::from_secs(2);

@@ -22,6 +22,7 @@ const NUMBERED_SESSIONS: u64 = 1 << 10;
 /// tombstones of an ID that you chose, because a sync needs them to detect that the ID was used twice.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::NodeId;
 /// use quorate::crdt::ReplicaId;
 ///
@@ -61,6 +62,7 @@ impl ReplicaId {
     /// eight bytes.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
     /// use quorate::NodeId;
     /// use quorate::crdt::ReplicaId;
     ///

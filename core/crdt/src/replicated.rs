@@ -14,6 +14,7 @@ use crate::Micros;
 /// Incoming events are checked against the type's [`Layout`]. For example, a set rejects a counter's delta.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{Answer, Greeting, OrSet, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///

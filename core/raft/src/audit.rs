@@ -48,6 +48,7 @@ pub struct Divergence {
 /// A detector of diverging state machines, which compares this node's recent digests with those of its peers.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 /// use quorate::NodeId;
 /// use quorate::raft::Membership;
 /// use quorate::raft::audit::{Audit, Digest};

@@ -17,6 +17,7 @@ use crate::{Micros, NodeId};
 /// The membership is not a setting. It is stored with the log: see [`Restored`](super::Restored).
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 /// use quorate::raft::Config;
 /// use quorate::{Micros, NodeId};
 ///

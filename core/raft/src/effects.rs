@@ -261,6 +261,7 @@ pub struct HardState {
 /// an existing group, and [`Restored::replay`] after a restart.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 /// use quorate::NodeId;
 /// use quorate::raft::{Membership, Record, Restored};
 ///

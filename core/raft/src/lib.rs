@@ -15,6 +15,7 @@
 //! returns. This example runs a group of one node, and keeps its *journal* (write-ahead log) in memory:
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 //! use std::collections::VecDeque;
 //!
 //! use quorate::raft::{Config, EntryKind, Input, Membership, Raft, Record, Restored, Role};
@@ -218,6 +219,7 @@ use self::timer::ElectionTimer;
 /// shows the whole host loop. Cloning a node copies its log entries but shares their payloads.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 /// use quorate::raft::{Config, Input, Membership, Raft, Restored, Role, StepError};
 /// use quorate::{Micros, NodeId};
 ///

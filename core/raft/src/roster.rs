@@ -79,6 +79,7 @@ pub enum ReceiveError {
 /// One node's durable record of the disks in its group, and of the nodes that were removed.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 /// use quorate::raft::roster::{DiskId, Exclusion, Roster};
 /// use quorate::raft::{Config, Membership, Raft, Restored};
 /// use quorate::{Micros, NodeId};

@@ -61,6 +61,7 @@ impl Raft {
     /// it just before you pass `request` to `step`. Unlike `step`, this function does not validate the message.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
     /// use quorate::raft::{Body, Cause, Config, Input, Membership, Message, Raft, Restored, VoteDecision};
     /// use quorate::{Micros, NodeId};
     ///

@@ -13,7 +13,7 @@ mod allocations;
 use std::error::Error;
 use std::time::{Duration, Instant};
 
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 use quorate_sim::{CHECKPOINT_BYTES, Lab, Progress, Recording, Scenario, World, presets};
 
 /// Clusters of five voters under a mixed workload: one that scales, one that loses messages and

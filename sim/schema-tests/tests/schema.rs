@@ -354,7 +354,7 @@ fn every_strategy_is_judged_alike() {
     }
     assert_eq!(
         taken.len(),
-        quorate::autoscale::Strategy::ALL_KINDS.len(),
+        quorate_autoscale::Strategy::ALL_KINDS.len(),
         "{taken:?}"
     );
 }

@@ -36,6 +36,7 @@ use crate::world::World;
 /// # Examples
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; }
 /// use quorate::Micros;
 /// use quorate_sim::{Lab, Scenario};
 ///

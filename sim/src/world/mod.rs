@@ -73,6 +73,7 @@ use writes::Writes;
 /// # Examples
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; }
 /// use quorate::Micros;
 /// use quorate_sim::{Recording, Scenario, World};
 ///

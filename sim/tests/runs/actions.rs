@@ -1,6 +1,6 @@
 //! The actions that are not faults: loads, writes, forced pruning and timers. Also nodes that are named by role.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{
     Action, ActionError, Focus, Lab, NoticeKind, Opened, ProcessState, Recording, Scenario, Target,
     World, presets,

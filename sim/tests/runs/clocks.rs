@@ -1,6 +1,6 @@
 //! Local clocks in whole runs: fast followers call elections, and a jump wakes who waits.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Lab, Scenario};
 
 use crate::cluster::{assert_sound, at, five, run, run_until, world};

@@ -1,6 +1,6 @@
 //! Five voters, faults, and what the tests ask of them.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Recording, Scenario, TimedAction, World, presets};
 
 /// Five voters on a network of the defaults, for so many seconds.

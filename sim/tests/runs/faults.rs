@@ -1,6 +1,6 @@
 //! Runs with faults: nothing breaks, and afterwards the cluster works again.
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_sim::{Action, Recording, Scenario, TimedAction, World, presets};
 use quorate_testing::scaled;
 

@@ -1,7 +1,7 @@
 //! Whole clusters under every fault inside of the model: nothing breaks, and when it is over the
 //! cluster works.
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_sim::{Action, DiskChange, FaultSpec, LinkChange, Scenario, Verdict};
 use quorate_testing::scaled;
 

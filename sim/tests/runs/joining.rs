@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_lincheck::{Call, Value};
 use quorate_sim::{
     Action, Focus, Lab, Operation, Recording, Reply, Scenario, Snapshot, TimedAction, World,

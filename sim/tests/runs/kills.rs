@@ -1,6 +1,6 @@
 //! The peers of a killed process notice that it is gone. Those of a crashed machine do not.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::measure::{self, Change, Subject};
 use quorate_sim::{Action, LinkChange, ReadSpec, Scenario, World, fuzz};
 

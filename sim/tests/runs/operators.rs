@@ -1,8 +1,8 @@
 //! What an operator may do all day. None of it is a fault of the program, so none of it may be told as one,
 //! however often it is done.
 
-use quorate::raft::Role;
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::Role;
 use quorate_sim::{
     Action, DiskChange, LinkChange, NoticeKind, Recording, Scenario, TimedAction, Verdict, World,
 };

@@ -1,6 +1,6 @@
 //! A cluster that does nothing says so, and why.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, LinkChange, OutageCause, Scenario, Verdict};
 
 use crate::cluster::{at, run};

@@ -1,6 +1,6 @@
 //! Faults outside of the model: what breaks is named with the assumption that broke before it.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{
     Action, Assumption, DiskChange, FaultSpec, Loss, ReadSpec, Recording, Scenario, TimedAction,
     Verdict, World,

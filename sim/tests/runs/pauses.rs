@@ -1,6 +1,6 @@
 //! A paused process takes no step and loses nothing.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, ActionError, Focus, Lab, ProcessState, Scenario};
 use quorate_testing::scaled;
 

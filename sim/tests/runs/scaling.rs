@@ -1,7 +1,7 @@
 //! The fleet follows the load through the log, and nothing is lost when it shrinks.
 
-use quorate::autoscale::{Policy, Strategy};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::{Policy, Strategy};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, DecisionOutcome, Recording, Scenario, TimedAction, World, presets};
 use quorate_traces::LoadSpec;
 
@@ -237,7 +237,7 @@ fn a_scale_in_that_holds_up_a_scale_out_violates_an_invariant() {
     without_fencing.sets.fence_after = Micros::ZERO;
     let is_draining: fn(&World) -> bool = |world| world.scalings().draining > 0;
     for (mut scenario, is_time) in [(without_fencing, is_draining), (scenario, is_leaving)] {
-        let bug = quorate::autoscale::Bug::ScaleOutWaitsForDrain;
+        let bug = quorate_autoscale::Bug::ScaleOutWaitsForDrain;
         scenario.autoscale = scenario.autoscale.with_bug(bug);
         let rows = burst_with_a_follower_away(scenario, is_time).invariants();
         let broken = rows.iter().filter(|row| row.witness.is_some());

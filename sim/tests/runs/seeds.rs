@@ -1,6 +1,6 @@
 //! The measurements of `quorate_sim::seeds`, compared with the runs that they describe.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_sim::seeds::{Measurement, Period, Summary, measure};
 use quorate_sim::{Lab, Mutant, Recording, Scenario, World, presets};
 

@@ -1,6 +1,6 @@
 //! Going back, going on, acting in the past, and passing a run on as a link.
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_sim::{
     Action, DiskChange, Focus, Lab, LinkChange, Progress, Recording, Scenario, World, presets,
 };

@@ -1,6 +1,6 @@
 //! Bad input at every entry point of the simulator: an error that says what and where, nothing changed.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{
     Action, ActionError, FragmentError, Lab, Recording, Scenario, ScenarioError, World, presets,
 };

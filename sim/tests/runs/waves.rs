@@ -1,6 +1,6 @@
 //! Several waves of load: workers leave and return, and every scaling order comes to an end.
 
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{
     Action, Lab, LaneRole, NoticeKind, Recording, Scenario, Situation, Verdict, World, presets,
 };

@@ -16,6 +16,7 @@ pub const MAX_REQUESTS_PER_SECOND: u64 = 1_000_000_000;
 /// # Examples
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; }
 /// use quorate::Micros;
 /// use quorate_traces::{LoadCurve, LoadSpec};
 ///

@@ -17,6 +17,7 @@ use crate::{Micros, NodeId};
 /// Ready nodes share the load evenly. Clones are handles to the same fleet.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 /// use quorate::Micros;
 /// use quorate::autoscale::controller::{InMemoryFleet, MetricProvider};
 /// use quorate::autoscale::{Fleet, Level};

@@ -23,6 +23,7 @@
 //!   counts against the policy's budgets as if it had succeeded.
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 //! use quorate::Micros;
 //! use quorate::autoscale::Policy;
 //! use quorate::autoscale::controller::{

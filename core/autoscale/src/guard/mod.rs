@@ -4,6 +4,7 @@
 //! means the same for every strategy, and no strategy can bypass a limit.
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 //! use quorate::autoscale::guard::{Bounds, GuardSettings, Guards, ReadyShare};
 //!
 //! // Keep 2 to 20 nodes, and scale in only while 90% of them are ready.

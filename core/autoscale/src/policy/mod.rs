@@ -59,6 +59,7 @@ use crate::Micros;
 /// An autoscaling policy: a strategy, the guards that limit it, and an evaluation interval.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 /// use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold};
 ///
 /// let strategy = Strategy::Threshold(Threshold::default());

@@ -1,13 +1,13 @@
 //! The autoscaler by example: the vectors of the system it copies, the words of its decisions,
 //! and hostile input. Its laws are in `autoscale_laws.rs`.
-use quorate::autoscale::threshold::{Reading, ThresholdRecord, ThresholdRule};
-use quorate::autoscale::{
+use quorate_autoscale::threshold::{Reading, ThresholdRecord, ThresholdRule};
+use quorate_autoscale::{
     Action, BindingRule, Bounds, BoundsError, Decision, Executed, GuardReason, Guards, Level,
     Metric, MetricName, NodeSample, NodeState, Observation, ObservationError, Policy, PolicyError,
     Resource, State, Strategy, StrategyRecord, StrategyRule, Threshold, ThresholdError,
     ThresholdSettings, decide,
 };
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 #[path = "../vectors/seed_threshold.rs"]
 mod seed_threshold;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::{
+use quorate_autoscale::{
     Guards, Metric, MetricName, NodeSample, NodeState, Observation, Policy, State, Strategy,
 };
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! The strategy in its place: from an observation to an explained decision.
 
-use quorate::autoscale::hpa::{Hpa, HpaRule, HpaSettings};
-use quorate::autoscale::{Decision, StepName, Strategy, StrategyRule};
+use quorate_autoscale::hpa::{Hpa, HpaRule, HpaSettings};
+use quorate_autoscale::{Decision, StepName, Strategy, StrategyRule};
 
 use crate::fleet::{self, Asked, busy};
 

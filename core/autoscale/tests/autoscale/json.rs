@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::{
+use quorate_autoscale::{
     Guards, Metric, MetricName, NodeSample, NodeState, Observation, Policy, State, Strategy,
     Threshold, ThresholdSettings, decide,
 };
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use serde_json::{from_str, from_value, json, to_value};
 
 #[test]
@@ -109,7 +109,7 @@ fn everything_survives_the_way_there_and_back() {
         json!({ "strategy": { "threshold": { "up_threshold": "cpu" } } })
     );
     assert_eq!(
-        from_value::<quorate::autoscale::Decision>(value).unwrap(),
+        from_value::<quorate_autoscale::Decision>(value).unwrap(),
         decision
     );
     assert_eq!(

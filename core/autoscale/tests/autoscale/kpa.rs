@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use quorate::autoscale::kpa::{
+use quorate_autoscale::kpa::{
     Kpa, KpaError, KpaRecord, KpaRule, KpaSettings, Mode, Percentage, SpecError,
 };
-use quorate::autoscale::{
+use quorate_autoscale::{
     BindingRule, Bounds, Decision, GuardReason, Guards, Metric, MetricName, Observation, Policy,
     Signal, Strategy, StrategyRecord, StrategyRule,
 };

@@ -1,12 +1,12 @@
 //! The laws of the threshold rule, on random settings and fleets. Those of all strategies are in `every`.
 use proptest::prelude::*;
-use quorate::autoscale::threshold::{Reading, ThresholdRecord, ThresholdRule};
-use quorate::autoscale::{
+use quorate_autoscale::threshold::{Reading, ThresholdRecord, ThresholdRule};
+use quorate_autoscale::{
     Action, BindingRule, Bounds, Change, Decision, Executed, Fleet, Guards, Level, Metric,
     NodeSample, NodeState, Observation, Policy, Resource, State, Strategy as Scaling,
     StrategyRecord, StrategyRule, Threshold, ThresholdSettings, decide,
 };
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_testing::scaled;
 
 fn policy((settings, bounds): (ThresholdSettings, Bounds)) -> Policy {

@@ -1,10 +1,10 @@
 //! The autoscaler on a fleet of nodes, through `decide`.
 
-use quorate::autoscale::nomad::{
+use quorate_autoscale::nomad::{
     Check, FixedValue, Nomad, NomadCheck, NomadError, NomadRule, NomadSettings, OnError,
     StrategyError, TargetValue, Tier, TierChange,
 };
-use quorate::autoscale::{
+use quorate_autoscale::{
     Decision, Metric, NodeSample, NodeState, Observation, Signal, Strategy, StrategyRule,
 };
 

@@ -1,9 +1,9 @@
 //! Saved state that another version wrote, or that is damaged.
-use quorate::autoscale::controller::{
+use quorate_autoscale::controller::{
     Controller, ControllerSettings, ControllerState, Driver, InMemoryFleet,
 };
-use quorate::autoscale::{Executed, Policy, Saved, State, decide};
-use quorate::{Micros, Random};
+use quorate_autoscale::{Executed, Policy, Saved, State, decide};
+use quorate_base::{Micros, Random};
 use serde_json::{Value, json};
 
 use super::every::{fleets, policies};

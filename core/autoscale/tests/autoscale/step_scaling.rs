@@ -1,13 +1,11 @@
 //! The group on a fleet of nodes, through `decide`.
 
-use quorate::Micros;
-use quorate::autoscale::step_scaling::{
+use quorate_autoscale::step_scaling::{
     AdjustmentType, Alarm, Bands, Comparison, StepAdjustment, StepPolicy, StepScaling,
     StepScalingError, StepScalingRule, StepScalingSettings,
 };
-use quorate::autoscale::{
-    Decision, Metric, NodeState, Observation, Signal, Strategy, StrategyRule,
-};
+use quorate_autoscale::{Decision, Metric, NodeState, Observation, Signal, Strategy, StrategyRule};
+use quorate_base::Micros;
 
 use crate::fleet::{self, Asked, at, busy, nodes, silent};
 

@@ -1,12 +1,10 @@
 //! The autoscaler on a fleet of nodes, through `decide`.
 
-use quorate::autoscale::wpa::{
+use quorate_autoscale::wpa::{
     Algorithm, Converge, Patience, WatermarkError, Watermarks, Wpa, WpaError, WpaMetric, WpaRule,
     WpaSettings,
 };
-use quorate::autoscale::{
-    Decision, Metric, NodeState, Observation, Signal, Strategy, StrategyRule,
-};
+use quorate_autoscale::{Decision, Metric, NodeState, Observation, Signal, Strategy, StrategyRule};
 
 use crate::fleet::{self, Asked, at, busy, nodes, silent};
 

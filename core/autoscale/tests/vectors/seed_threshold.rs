@@ -5,9 +5,9 @@
 //! `84936b2f3184c3e891af85952d9f73349b815b17`. Every case uses the default settings: CPU 80 and
 //! 30 %, memory 85 and 40 %, queue 100 and 10 per node, 60 s of cooldown, 1 to 100 nodes.
 
-use quorate::Micros;
-use quorate::autoscale::threshold::Reading;
-use quorate::autoscale::{Action, Bounds, Level, Threshold};
+use quorate_autoscale::threshold::Reading;
+use quorate_autoscale::{Action, Bounds, Level, Threshold};
+use quorate_base::Micros;
 
 /// One decision: what was read, and what came out.
 pub(crate) struct Case {

@@ -14,6 +14,7 @@
 //! Write a frame with [`frame`] and read it with [`unframe`]:
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; }
 //! use quorate::codec::{self, DecodeError, Kind};
 //!
 //! let mut bytes = codec::frame(Kind::Command, |body| {

@@ -5,6 +5,7 @@ use super::DecodeError;
 /// Reads values from a byte slice, usually the body of a frame.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; }
 /// use quorate::codec::{Reader, put_varint};
 ///
 /// let mut bytes = Vec::new();

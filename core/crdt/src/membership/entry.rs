@@ -204,6 +204,7 @@ impl Table {
     /// two.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
     /// use quorate::NodeId;
     /// use quorate::crdt::{Acks, Entry, EntryRefused, Epoch, ReplicaId, Table, VersionVector};
     ///

@@ -18,6 +18,7 @@ use crate::{Dot, ReplicaId, VersionVector};
 /// Looking up one replica takes O(log replicas).
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::NodeId;
 /// use quorate::crdt::{Entry, Epoch, ReplicaId, Table};
 ///

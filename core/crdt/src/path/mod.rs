@@ -22,6 +22,7 @@ use crate::path::order::{compare, is_equal, order_of, strip_prefix};
 /// Cloning is cheap: a short path is stored inline, and a longer one shares its bytes.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::Path;
 ///
 /// let cart = Path::of(["cart"]);

@@ -14,6 +14,7 @@ use crate::Random;
 /// [`prune`](Self::prune).
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::seed::{Timestamp, TombstoneOrSet};
 ///
 /// let now = Timestamp::UNIX_EPOCH;

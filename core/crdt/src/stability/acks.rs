@@ -21,6 +21,7 @@ use crate::{Epoch, Member, ReplicaId, Table, VersionVector};
 /// that the new table excludes.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::NodeId;
 /// use quorate::crdt::{Acks, ReplicaId, Table, VersionVector};
 ///

@@ -166,6 +166,7 @@ impl Store {
     /// `false` if there is a membership table, which retires replicas itself.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
     /// use quorate::crdt::{OrSet, ReplicaId, Replicated};
     /// use quorate::{Micros, NodeId};
     ///

@@ -12,6 +12,7 @@ use crate::{Event, Path, PathRef, Payload, ReplicaId, Replicated, Store, StoreEr
 /// An enable-wins flag: enabling wins over a concurrent disabling.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{EwFlag, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///

@@ -18,6 +18,7 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 /// [`OrMap`](super::OrMap).
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{GCounter, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///

@@ -24,6 +24,7 @@ pub struct Stamp {
 /// A hybrid logical clock, which issues timestamps later than all that it has issued or observed.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::Micros;
 /// use quorate::crdt::HybridClock;
 ///

@@ -31,6 +31,7 @@ use crate::{
 /// one with the latest [`HybridClock`] timestamp wins.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{LwwRegister, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///

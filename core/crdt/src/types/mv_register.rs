@@ -19,6 +19,7 @@ use crate::{Dot, Event, Path, PathRef, ReplicaId, Replicated, Store, StoreError,
 /// one.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{MvRegister, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///

@@ -26,6 +26,7 @@ use crate::{
 /// Pruning is safe even while another replica is offline. The removed element does not come back:
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///
@@ -51,6 +52,7 @@ use crate::{
 /// An add wins over a concurrent removal:
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{OrSet, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///
@@ -197,6 +199,7 @@ impl<E: Element> OrSet<E> {
     /// already in the set. [`prune`](Replicated::prune) discards tombstones.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
     /// use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
     /// use quorate::{Micros, NodeId};
     ///

@@ -23,6 +23,7 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, Write};
 /// [`OrMap`](super::OrMap).
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{PnCounter, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///

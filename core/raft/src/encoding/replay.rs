@@ -83,6 +83,7 @@ impl Restored {
     /// Any further bytes belong to a write that a crash interrupted. Truncate them before you append.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
     /// # use quorate::raft::{HardState, JournalError, Record, Restored};
     /// # fn main() -> Result<(), JournalError> {
     /// # let mut journal = Vec::new();

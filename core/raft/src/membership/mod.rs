@@ -34,6 +34,7 @@ use crate::NodeId;
 /// To change a running group, use [`Input::ProposeMembership`](super::Input::ProposeMembership).
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 /// use quorate::NodeId;
 /// use quorate::raft::{MemberChange, Membership, MembershipChange, Standing};
 ///

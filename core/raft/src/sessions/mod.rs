@@ -8,6 +8,7 @@
 //! too many sessions, the one whose last use has the lowest log index expires.
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 //! use quorate::raft::sessions::{Call, Command, Limits, Outcome, Sessions};
 //!
 //! let mut sessions = Sessions::new(Limits::default());

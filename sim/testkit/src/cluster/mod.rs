@@ -40,6 +40,7 @@ pub const HEARTBEAT: Micros = Micros::from_millis(50);
 /// a node that does not exist, or one that is down when they need it to run.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 /// use quorate::Micros;
 /// use quorate_testkit::{Cluster, n};
 ///

@@ -49,6 +49,7 @@ const FAR_BEHIND: u64 = 1 << 16;
 /// Report each node with [`Consensus::started`] before you report its steps or writes. Otherwise the checker panics.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_raft as raft; }
 /// use quorate::Micros;
 /// use quorate::raft::{Input, Raft, Restored};
 /// use quorate_testkit::{Consensus, Ledger, config, group, n};

@@ -11,7 +11,6 @@ use moment::Moment;
 
 /// The order of day, month and year in a numeric date that does not begin with a four-digit year.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum DateOrder {
     /// Day, month, year, as in `31/12/2025`.
     DayFirst,

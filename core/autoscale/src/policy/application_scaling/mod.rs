@@ -11,6 +11,7 @@
 //! tracking policies agree.
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 //! use quorate::Micros;
 //! use quorate::autoscale::application_scaling::{ApplicationScaling, ApplicationScalingSettings, TargetTracking};
 //! use quorate::autoscale::{Guards, Policy, Signal, Strategy};

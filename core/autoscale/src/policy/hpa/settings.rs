@@ -248,6 +248,7 @@ impl Hpa {
     /// Validates `settings` and creates a scaling strategy that reproduces the Kubernetes Horizontal Pod Autoscaler.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
     /// use quorate::autoscale::hpa::{Hpa, HpaMetric, HpaSettings, ResourceName};
     /// use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
     ///

@@ -7,6 +7,7 @@
 //! a fixed size while its time window is open. A metric that keeps failing proposes the configured fallback size.
 //!
 //! ```
+//! # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
 //! use quorate::Micros;
 //! use quorate::autoscale::keda::{CronTrigger, Keda, KedaSettings};
 //! use quorate::autoscale::{Bounds, Guards, Observation, Policy, State, Strategy, decide};

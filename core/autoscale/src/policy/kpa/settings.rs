@@ -109,6 +109,7 @@ impl Kpa {
     /// Validates `settings` and creates a scaling strategy that reproduces the Knative Pod Autoscaler.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
     /// use quorate::autoscale::kpa::{Kpa, KpaSettings};
     /// use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
     ///

@@ -215,6 +215,7 @@ impl Nomad {
     /// Validates `settings` and creates a scaling strategy that reproduces the Nomad Autoscaler.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
     /// use quorate::autoscale::Signal;
     /// use quorate::autoscale::nomad::{Check, Nomad, NomadCheck, NomadSettings, TargetValue};
     ///

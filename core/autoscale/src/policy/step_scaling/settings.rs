@@ -143,6 +143,7 @@ impl StepScaling {
     /// Validates `settings` and creates a scaling strategy that reproduces the step scaling of EC2 Auto Scaling.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
     /// use quorate::autoscale::step_scaling::{StepScaling, StepScalingSettings};
     ///
     /// let scaling = StepScaling::new(StepScalingSettings::default())?;

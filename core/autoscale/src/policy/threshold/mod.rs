@@ -106,6 +106,7 @@ impl Threshold {
     /// Validates `settings` and creates the strategy.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
     /// use quorate::autoscale::threshold::Reading;
     /// use quorate::autoscale::{Level, Threshold, ThresholdSettings};
     ///

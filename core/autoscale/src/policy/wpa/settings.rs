@@ -100,6 +100,7 @@ impl Wpa {
     /// keeps metrics between a low and a high threshold.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub use quorate_autoscale as autoscale; }
     /// use quorate::autoscale::Signal;
     /// use quorate::autoscale::wpa::{Watermarks, Wpa, WpaMetric, WpaSettings};
     ///

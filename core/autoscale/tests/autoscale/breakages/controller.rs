@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use quorate::autoscale::Policy;
-use quorate::autoscale::controller::{Controller, Effect, Input, OrderId};
-use quorate::autoscale::guard::Guards;
-use quorate::{NodeId, Random};
+use quorate_autoscale::Policy;
+use quorate_autoscale::controller::{Controller, Effect, Input, OrderId};
+use quorate_autoscale::guard::Guards;
+use quorate_base::{NodeId, Random};
 
 use crate::breakages::bench::{HIGH, LOW, MIDDLE, SETTINGS, policy, ready, secs};
 use crate::breakages::fleet::budget;

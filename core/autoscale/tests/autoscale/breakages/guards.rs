@@ -1,10 +1,10 @@
 //! The laws of the guards.
 
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     CostCeiling, CostSettings, Distrust, DistrustSettings, FlapBudget, FlapSettings, GuardSettings,
 };
-use quorate::autoscale::{Bounds, Metric, NodeSample, NodeState};
-use quorate::{Micros, NodeId, Random};
+use quorate_autoscale::{Bounds, Metric, NodeSample, NodeState};
+use quorate_base::{Micros, NodeId, Random};
 
 use crate::breakages::fleet::{Bench, budget, nodes, secs};
 use crate::breakages::subject::{Check, Finding, Subject, checks, ensure};

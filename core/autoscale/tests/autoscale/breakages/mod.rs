@@ -8,7 +8,7 @@ mod strategies;
 pub(crate) mod subject;
 mod threshold;
 
-use quorate::autoscale::Bug;
+use quorate_autoscale::Bug;
 
 use super::controller::bench;
 use super::guards::fleet;

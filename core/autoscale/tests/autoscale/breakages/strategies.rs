@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::hpa::{Hpa, HpaMetric, HpaSettings};
-use quorate::autoscale::kpa::{Kpa, KpaSettings};
-use quorate::autoscale::nomad::{
+use quorate_autoscale::hpa::{Hpa, HpaMetric, HpaSettings};
+use quorate_autoscale::kpa::{Kpa, KpaSettings};
+use quorate_autoscale::nomad::{
     Check as NomadStrategy, Nomad, NomadCheck, NomadSettings, OnError, TargetValue,
 };
-use quorate::autoscale::quorate::{Quorate, QuorateSettings};
-use quorate::autoscale::step_scaling::{StepScaling, StepScalingSettings};
-use quorate::autoscale::wpa::{Watermarks, Wpa, WpaMetric, WpaSettings};
-use quorate::autoscale::{
+use quorate_autoscale::quorate::{Quorate, QuorateSettings};
+use quorate_autoscale::step_scaling::{StepScaling, StepScalingSettings};
+use quorate_autoscale::wpa::{Watermarks, Wpa, WpaMetric, WpaSettings};
+use quorate_autoscale::{
     Executed, Guards, Metric, MetricName, NodeState, Observation, Policy, Signal, State, Strategy,
     StrategyRecord, evaluate,
 };

@@ -6,8 +6,8 @@ use proptest::prelude::*;
 use proptest::test_runner::{Config, TestRunner};
 #[cfg(feature = "mutants")]
 use proptest::test_runner::{RngAlgorithm, TestRng};
-use quorate::autoscale::guard::{GuardSettings, GuardState, Guards};
-use quorate::autoscale::{Bug, Policy};
+use quorate_autoscale::guard::{GuardSettings, GuardState, Guards};
+use quorate_autoscale::{Bug, Policy};
 
 use crate::breakages::fleet::Bench;
 
@@ -78,7 +78,7 @@ macro_rules! checks {
     ($($law:ident: $($bug:ident)*;)+) => {
         &[$(Check {
             name: stringify!($law),
-            bugs: &[$(quorate::autoscale::Bug::$bug),*],
+            bugs: &[$(quorate_autoscale::Bug::$bug),*],
             law: $law,
         }),+]
     };

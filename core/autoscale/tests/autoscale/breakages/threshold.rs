@@ -1,10 +1,10 @@
 //! The laws of the threshold strategy, and of what it is told.
 
-use quorate::autoscale::{
+use quorate_autoscale::{
     Bounds, Executed, Guards, Metric, NodeSample, NodeState, Observation, Policy, State, Strategy,
     Threshold, ThresholdSettings, evaluate,
 };
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 
 use crate::breakages::fleet::secs;
 use crate::breakages::subject::{Check, Finding, Subject, checks, ensure};

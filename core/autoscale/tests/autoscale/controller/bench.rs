@@ -1,13 +1,13 @@
 //! A controller on a bench: fleets in a few words, effects as short lines.
 
-use quorate::autoscale::controller::{
+use quorate_autoscale::controller::{
     Controller, ControllerSettings, Effect, Effects, Event, Input, OrderId,
 };
-use quorate::autoscale::{
+use quorate_autoscale::{
     Bounds, Guards, Metric, NodeSample, NodeState, Observation, Policy, Strategy, Threshold,
     ThresholdSettings,
 };
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 pub(crate) use crate::fleet::at as secs;
 use crate::fleet::nodes;

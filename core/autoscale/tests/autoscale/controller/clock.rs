@@ -1,6 +1,6 @@
 //! A step of the clock neither freezes a controller nor shortens its waits.
 
-use quorate::autoscale::controller::Input;
+use quorate_autoscale::controller::Input;
 
 use crate::controller::bench::{Bench, HIGH, LOW, MIDDLE, order, secs};
 

@@ -1,8 +1,8 @@
 //! A scale-in asks for a drain first.
 
-use quorate::autoscale::controller::{Controller, ControllerSettings, Effect, Input};
-use quorate::autoscale::{Metric, NodeSample, NodeState, Observation};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::controller::{Controller, ControllerSettings, Effect, Input};
+use quorate_autoscale::{Metric, NodeSample, NodeState, Observation};
+use quorate_base::{Micros, NodeId};
 
 use crate::controller::bench::{Bench, HIGH, LOW, MIDDLE, SETTINGS, order, policy, ready, secs};
 

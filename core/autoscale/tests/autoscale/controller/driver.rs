@@ -1,7 +1,7 @@
 //! A controller against an in-memory fleet, run by hand.
 
-use quorate::autoscale::controller::{Controller, Driver, Event, InMemoryFleet, ScalingExecutor};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::controller::{Controller, Driver, Event, InMemoryFleet, ScalingExecutor};
+use quorate_base::{Micros, NodeId};
 
 use crate::controller::bench::{SETTINGS, order, policy, secs};
 

@@ -1,7 +1,8 @@
 //! Failures back off.
 
-use quorate::autoscale::controller::{ControllerSettings, Event, Failure, Input};
-use quorate::{Micros, autoscale::controller::Controller};
+use quorate_autoscale::controller::Controller;
+use quorate_autoscale::controller::{ControllerSettings, Event, Failure, Input};
+use quorate_base::Micros;
 
 use crate::controller::bench::{Bench, HIGH, LOW, SETTINGS, order, policy, ready, secs};
 

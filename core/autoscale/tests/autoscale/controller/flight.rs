@@ -1,6 +1,6 @@
 //! At most one order, and none before the last one shows.
 
-use quorate::autoscale::controller::Input;
+use quorate_autoscale::controller::Input;
 
 use crate::controller::bench::{Bench, HIGH, LOW, MIDDLE, order, secs};
 

@@ -1,6 +1,6 @@
 //! The latest decisions, so many and no more.
 
-use quorate::autoscale::controller::ControllerSettings;
+use quorate_autoscale::controller::ControllerSettings;
 
 use crate::controller::bench::{Bench, MIDDLE, SETTINGS, policy, secs};
 
@@ -33,7 +33,7 @@ fn the_oldest_go_and_are_counted() {
 #[cfg(feature = "serde")]
 #[test]
 fn it_comes_back_from_json_unless_it_cannot_be_one() {
-    use quorate::autoscale::history::History;
+    use quorate_autoscale::history::History;
     use serde_json::{Value, from_value, to_value};
 
     let bench = three_of_five();

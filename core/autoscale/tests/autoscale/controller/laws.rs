@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
-use quorate::autoscale::controller::{
+use quorate_autoscale::controller::{
     Controller, ControllerState, Effect, Effects, Event, Input, OrderId,
 };
-use quorate::autoscale::guard::{GuardSettings, Guards};
-use quorate::autoscale::{Bounds, Metric, NodeSample, NodeState, Observation, Policy};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::guard::{GuardSettings, Guards};
+use quorate_autoscale::{Bounds, Metric, NodeSample, NodeState, Observation, Policy};
+use quorate_base::{Micros, NodeId};
 
 use crate::breakages::subject::{Check, Finding, Subject, checks};
 use crate::controller::bench::{SETTINGS, order, policy, ready, secs};

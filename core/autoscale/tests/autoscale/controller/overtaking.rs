@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::controller::{Controller, ControllerSettings, Effect, Input};
-use quorate::autoscale::{Executed, Metric, NodeSample, NodeState, Observation};
-use quorate::{NodeId, Random};
+use quorate_autoscale::controller::{Controller, ControllerSettings, Effect, Input};
+use quorate_autoscale::{Executed, Metric, NodeSample, NodeState, Observation};
+use quorate_base::{NodeId, Random};
 
 use crate::controller::bench::{Bench, HIGH, LOW, MIDDLE, SETTINGS, order, policy, ready, secs};
 

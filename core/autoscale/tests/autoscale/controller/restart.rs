@@ -1,8 +1,8 @@
 //! A restart is no restart.
 
-use quorate::NodeId;
-use quorate::autoscale::controller::{Controller, ControllerState, Input};
-use quorate::autoscale::{NodeSample, NodeState, Observation};
+use quorate_autoscale::controller::{Controller, ControllerState, Input};
+use quorate_autoscale::{NodeSample, NodeState, Observation};
+use quorate_base::NodeId;
 
 use crate::controller::bench::{Bench, HIGH, LOW, MIDDLE, SETTINGS, order, policy, ready};
 

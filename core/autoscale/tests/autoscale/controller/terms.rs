@@ -1,6 +1,6 @@
 //! Orders are fenced by the term of their author.
 
-use quorate::autoscale::controller::{Controller, ControllerError, Input};
+use quorate_autoscale::controller::{Controller, ControllerError, Input};
 
 use crate::controller::bench::{Bench, HIGH, LOW, SETTINGS, lines, order, policy, secs};
 

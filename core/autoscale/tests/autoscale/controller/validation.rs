@@ -1,8 +1,8 @@
 //! Settings and states that make no sense are refused.
 
-use quorate::Micros;
-use quorate::autoscale::controller::{Controller, ControllerSettings, ControllerSettingsError};
-use quorate::autoscale::history::{History, HistoryError};
+use quorate_autoscale::controller::{Controller, ControllerSettings, ControllerSettingsError};
+use quorate_autoscale::history::{History, HistoryError};
+use quorate_base::Micros;
 
 use crate::controller::bench::{SETTINGS, policy, secs};
 

@@ -1,8 +1,8 @@
 //! The same decisions on every platform: a digest of fixed runs, compared with what was written
 //! down. The test runs natively and, in another crate, in WebAssembly.
 
-use quorate::Micros;
-use quorate::autoscale::{Executed, Policy, State, decide};
+use quorate_autoscale::{Executed, Policy, State, decide};
+use quorate_base::Micros;
 
 use super::{fleets, policies, test};
 

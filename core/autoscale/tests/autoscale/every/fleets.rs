@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::{Metric, MetricName, NodeSample, NodeState, Observation};
-use quorate::{Micros, NodeId, Random};
+use quorate_autoscale::{Metric, MetricName, NodeSample, NodeState, Observation};
+use quorate_base::{Micros, NodeId, Random};
 
 /// A day in the life of a fleet of `size` nodes: seeded, with nodes that come and go, exporters
 /// that fail, and a load that moves.

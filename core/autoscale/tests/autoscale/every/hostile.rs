@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::{
+use quorate_autoscale::{
     Executed, Metric, MetricName, NodeSample, NodeState, Observation, State, decide, evaluate,
 };
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_testing::scaled;
 
 use super::policies;

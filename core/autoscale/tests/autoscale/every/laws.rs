@@ -1,11 +1,11 @@
 //! Laws of every strategy behind every guard, on random fleets.
 
 use proptest::prelude::*;
-use quorate::autoscale::{
+use quorate_autoscale::{
     Bounds, Change, Decision, Executed, Guards, Metric, NodeSample, NodeState, Observation, Policy,
     State, decide, evaluate, target,
 };
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 use quorate_testing::scaled;
 
 use super::fleets::Day;

@@ -1,6 +1,6 @@
 //! One policy per strategy, and some with guards.
 
-use quorate::autoscale::Policy;
+use quorate_autoscale::Policy;
 
 /// Name and policy. The names of the first ones are those of the strategies.
 pub(crate) fn all() -> Vec<(&'static str, Policy)> {

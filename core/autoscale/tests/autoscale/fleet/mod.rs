@@ -3,11 +3,11 @@
 //! What holds for all strategies (words, JSON there and back, hostile fleets and clocks) is in `every`.
 #![allow(dead_code, reason = "without some features, some of it is not needed")]
 
-use quorate::autoscale::{
+use quorate_autoscale::{
     Bounds, Decision, Executed, Guards, Metric, NodeSample, NodeState, Observation, Policy, State,
     Strategy, StrategyRule, decide,
 };
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
 
 pub(crate) const fn at(seconds: u64) -> Micros {
     Micros::from_secs(seconds)

@@ -1,9 +1,9 @@
 //! Nodes added and removed per sliding window.
 
-use quorate::Micros;
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     ChangeBudget, ChangeLimit, ChangeWindow, GuardNumbers, GuardReason, GuardSettings,
 };
+use quorate_base::Micros;
 
 use crate::guards::fleet::{Bench, secs};
 

@@ -1,10 +1,10 @@
 //! What the fleet may cost.
 
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     CostCeiling, CostError, CostPeriod, CostSettings, GuardNumbers, GuardReason, GuardSettings,
     Guards, GuardsError,
 };
-use quorate::autoscale::{Bounds, Metric, NodeState};
+use quorate_autoscale::{Bounds, Metric, NodeState};
 
 use crate::guards::fleet::{Bench, nodes, secs};
 

@@ -2,14 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     Disagreement, Distrust, DistrustHold, DistrustSettings, Doubt, GuardNumbers, GuardReason,
     GuardRecord, GuardSettings, SummedMetric,
 };
-use quorate::autoscale::{
-    Bounds, Metric, MetricName, NodeSample, NodeState, Observation, Resource,
-};
-use quorate::{Micros, NodeId};
+use quorate_autoscale::{Bounds, Metric, MetricName, NodeSample, NodeState, Observation, Resource};
+use quorate_base::{Micros, NodeId};
 
 use crate::guards::fleet::{Bench, nodes, secs};
 

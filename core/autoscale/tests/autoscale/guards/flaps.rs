@@ -1,6 +1,6 @@
 //! How often the direction may change.
 
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     FlapBudget, FlapSettings, GuardNumbers, GuardReason, GuardSettings,
 };
 

@@ -1,11 +1,11 @@
 //! A fleet in a few words, and a bench on which guards judge proposals for it.
 
-use quorate::Micros;
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     ChangeBudget, ChangeLimit, ChangeWindow, GuardInput, GuardRecord, GuardSettings, GuardState,
     Guards,
 };
-use quorate::autoscale::{Executed, Fleet, Metric, NodeSample, NodeState, Observation};
+use quorate_autoscale::{Executed, Fleet, Metric, NodeSample, NodeState, Observation};
+use quorate_base::Micros;
 
 pub(crate) use crate::fleet::{at as secs, nodes};
 

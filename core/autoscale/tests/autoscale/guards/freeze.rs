@@ -1,9 +1,9 @@
 //! When the fleet is not touched.
 
-use quorate::Micros;
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     FreezeDirection, FreezeSchedule, FreezeWindow, GuardReason, GuardSettings,
 };
+use quorate_base::Micros;
 
 use crate::guards::fleet::{Bench, secs};
 

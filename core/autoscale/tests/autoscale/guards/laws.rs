@@ -1,12 +1,12 @@
 //! The laws of the guards, on random settings and histories.
 
 use proptest::prelude::*;
-use quorate::Micros;
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     ChangeBudget, ChangeLimit, ChangeWindow, CostCeiling, CostSettings, Distrust, FlapBudget,
     FlapSettings, FreezeDirection, FreezeSchedule, FreezeWindow, GuardSettings, ReadyShare,
 };
-use quorate::autoscale::{Action, Bounds, Metric, NodeSample, NodeState, Observation};
+use quorate_autoscale::{Action, Bounds, Metric, NodeSample, NodeState, Observation};
+use quorate_base::Micros;
 
 use crate::breakages::subject::{Check, Finding, Subject, checks};
 use crate::guards::fleet::{Bench, nodes, secs};

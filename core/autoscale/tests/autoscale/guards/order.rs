@@ -1,7 +1,7 @@
 //! Which guard comes before which, and what follows.
 
-use quorate::autoscale::Bounds;
-use quorate::autoscale::guard::{
+use quorate_autoscale::Bounds;
+use quorate_autoscale::guard::{
     ChangeBudget, ChangeLimit, ChangeWindow, CostCeiling, CostSettings, FreezeDirection,
     FreezeSchedule, FreezeWindow, GuardReason, GuardSettings,
 };

@@ -1,8 +1,8 @@
 //! How much of the fleet must be ready for a removal.
 
-use quorate::NodeId;
-use quorate::autoscale::guard::{GuardNumbers, GuardReason, GuardSettings, ReadyShare};
-use quorate::autoscale::{Metric, NodeSample, NodeState};
+use quorate_autoscale::guard::{GuardNumbers, GuardReason, GuardSettings, ReadyShare};
+use quorate_autoscale::{Metric, NodeSample, NodeState};
+use quorate_base::NodeId;
 
 use crate::guards::fleet::{Bench, nodes, secs};
 

@@ -1,13 +1,13 @@
 //! Settings that make no sense are refused, with what is wrong; the rest comes back from JSON as it
 //! went in.
 
-use quorate::Micros;
-use quorate::autoscale::guard::{
+use quorate_autoscale::guard::{
     ChangeBudget, ChangeBudgetError, ChangeLimit, ChangeWindow, CostCeiling, CostError,
     CostSettings, Distrust, DistrustError, DistrustSettings, FlapBudget, FlapError, FlapSettings,
     FreezeDirection, FreezeError, FreezeSchedule, FreezeWindow, GuardSettings, Guards, GuardsError,
     ReadyShare,
 };
+use quorate_base::Micros;
 
 use crate::guards::fleet::secs;
 
@@ -125,7 +125,7 @@ fn a_flap_budget_has_flaps_and_time() {
 
 #[cfg(feature = "serde")]
 mod json {
-    use quorate::autoscale::guard::{GuardRecord, GuardState, Guards};
+    use quorate_autoscale::guard::{GuardRecord, GuardState, Guards};
 
     use crate::guards::fleet::{Bench, secs};
 

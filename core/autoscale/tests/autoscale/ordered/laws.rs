@@ -1,7 +1,7 @@
 //! Whatever is seen beside what was ordered, no order is undone.
 
 use proptest::prelude::*;
-use quorate::autoscale::{Executed, State, Strategy as Scaling, decide};
+use quorate_autoscale::{Executed, State, Strategy as Scaling, decide};
 use quorate_testing::scaled;
 
 use super::{at, fleet, policy};

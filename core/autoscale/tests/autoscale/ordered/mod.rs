@@ -4,8 +4,8 @@ mod laws;
 mod orders;
 mod updates;
 
-use quorate::NodeId;
-use quorate::autoscale::{Guards, Metric, NodeSample, NodeState, Observation, Policy, Strategy};
+use quorate_autoscale::{Guards, Metric, NodeSample, NodeState, Observation, Policy, Strategy};
+use quorate_base::NodeId;
 
 use crate::fleet::at;
 

@@ -1,8 +1,6 @@
 //! Orders that the autoscaler was not told of, and nodes that are lost.
 
-use quorate::autoscale::{
-    Action, Decision, Executed, Observation, ObservationError, State, decide,
-};
+use quorate_autoscale::{Action, Decision, Executed, Observation, ObservationError, State, decide};
 
 use super::{at, calm, fleet, policy, strategies};
 

@@ -1,7 +1,7 @@
 //! Rolling updates: nodes come and go, and the fleet stays as large as it was ordered.
 
-use quorate::autoscale::controller::{Controller, ControllerSettings, Effect, Input};
-use quorate::autoscale::{Action, Observation, State, decide};
+use quorate_autoscale::controller::{Controller, ControllerSettings, Effect, Input};
+use quorate_autoscale::{Action, Observation, State, decide};
 
 use super::{at, calm, fleet, policy, strategies};
 
@@ -136,7 +136,7 @@ fn nothing_is_removed_while_there_are_more_nodes_than_were_ordered() {
     );
     let text = serde_json::to_string(&decision).unwrap();
     assert_eq!(
-        serde_json::from_str::<quorate::autoscale::Decision>(&text).unwrap(),
+        serde_json::from_str::<quorate_autoscale::Decision>(&text).unwrap(),
         decision
     );
     let done = decide(&policy, &mut state, &fleet(4, 0, 0, 100), at(1_030));

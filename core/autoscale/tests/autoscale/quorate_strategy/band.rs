@@ -1,7 +1,7 @@
 //! The edges of the band.
 
-use quorate::Micros;
-use quorate::autoscale::quorate::{QuorateRule, QuorateSettings};
+use quorate_autoscale::quorate::{QuorateRule, QuorateSettings};
+use quorate_base::Micros;
 
 use super::Asked;
 

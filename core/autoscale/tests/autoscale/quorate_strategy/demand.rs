@@ -1,7 +1,7 @@
 //! What arrived, though a full fleet reports 100 % whatever is asked of it.
 
-use quorate::Micros;
-use quorate::autoscale::quorate::{Quorate, QuorateState, Tick};
+use quorate_autoscale::quorate::{Quorate, QuorateState, Tick};
+use quorate_base::Micros;
 
 use super::{Asked, tick};
 

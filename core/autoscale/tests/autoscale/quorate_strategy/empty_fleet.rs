@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::Random;
-use quorate::autoscale::{Metric, MetricName, NodeState, Observation, Strategy};
+use quorate_autoscale::{Metric, MetricName, NodeState, Observation, Strategy};
+use quorate_base::Random;
 
 use crate::fleet::{Asked, nodes};
 

@@ -1,8 +1,8 @@
 //! Numbers that nobody should send, and clocks that nobody should have.
 
 use proptest::prelude::*;
-use quorate::Micros;
-use quorate::autoscale::quorate::{Quorate, QuorateSettings, QuorateState, Tick};
+use quorate_autoscale::quorate::{Quorate, QuorateSettings, QuorateState, Tick};
+use quorate_base::Micros;
 
 use super::{Asked, tick};
 

@@ -1,8 +1,8 @@
 //! What holds for every load.
 
 use proptest::prelude::*;
-use quorate::Micros;
-use quorate::autoscale::quorate::{Quorate, QuorateRecord, QuorateState};
+use quorate_autoscale::quorate::{Quorate, QuorateRecord, QuorateState};
+use quorate_base::Micros;
 
 use super::{MINUTE, tick};
 

@@ -11,8 +11,8 @@ mod settings;
 mod upgrade;
 mod words;
 
-use quorate::Micros;
-use quorate::autoscale::quorate::{Quorate, QuorateRecord, QuorateSettings, QuorateState, Tick};
+use quorate_autoscale::quorate::{Quorate, QuorateRecord, QuorateSettings, QuorateState, Tick};
+use quorate_base::Micros;
 
 const MINUTE: Micros = Micros::from_secs(60);
 

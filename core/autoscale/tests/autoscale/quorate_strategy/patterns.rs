@@ -1,6 +1,6 @@
 //! The daily and the weekly pattern.
 
-use quorate::autoscale::quorate::{Pattern, QuorateRecord, QuorateRule};
+use quorate_autoscale::quorate::{Pattern, QuorateRecord, QuorateRule};
 
 use super::Asked;
 

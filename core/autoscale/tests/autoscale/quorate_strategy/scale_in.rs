@@ -1,6 +1,6 @@
 //! When spare nodes are removed.
 
-use quorate::autoscale::quorate::QuorateRule;
+use quorate_autoscale::quorate::QuorateRule;
 
 use super::Asked;
 

@@ -1,7 +1,7 @@
 //! Settings that make no sense are refused by name.
 
-use quorate::Micros;
-use quorate::autoscale::quorate::{Quorate, QuorateError, QuorateSettings};
+use quorate_autoscale::quorate::{Quorate, QuorateError, QuorateSettings};
+use quorate_base::Micros;
 
 fn refused(settings: QuorateSettings) -> QuorateError {
     Quorate::new(settings).unwrap_err()

@@ -1,7 +1,7 @@
 //! Policies and states of version 0.7.0.
 
-use quorate::autoscale::quorate::{Quorate, QuorateSettings};
-use quorate::autoscale::{Saved, State, Strategy};
+use quorate_autoscale::quorate::{Quorate, QuorateSettings};
+use quorate_autoscale::{Saved, State, Strategy};
 
 use crate::fleet::{Asked, busy};
 

@@ -1,6 +1,6 @@
 //! The sentences and the steps that explain a decision.
 
-use quorate::autoscale::Strategy;
+use quorate_autoscale::Strategy;
 
 use crate::fleet::busy;
 use crate::quorate_strategy::Asked;

@@ -1,9 +1,9 @@
 //! A step of the clock freezes no strategy and no guard.
 
-use quorate::autoscale::{
+use quorate_autoscale::{
     Executed, Metric, NodeSample, NodeState, Observation, State, Strategy, target,
 };
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 use quorate_testing::scaled;
 use serde_json::{Value, json};
 

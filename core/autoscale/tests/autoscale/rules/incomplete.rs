@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::Random;
-use quorate::autoscale::{Metric, MetricName, NodeSample, NodeState, Observation};
+use quorate_autoscale::{Metric, MetricName, NodeSample, NodeState, Observation};
+use quorate_base::Random;
 use quorate_testing::scaled;
 use serde_json::json;
 

@@ -5,8 +5,8 @@ mod incomplete;
 mod queues;
 mod samples;
 
-use quorate::Micros;
-use quorate::autoscale::{Decision, Executed, Observation, Policy, State, decide};
+use quorate_autoscale::{Decision, Executed, Observation, Policy, State, decide};
+use quorate_base::Micros;
 use serde_json::Value;
 
 /// A time in 2027, at midnight.
@@ -39,7 +39,7 @@ impl Scaled {
     /// Decides without the search for a counterfactual, which takes most of the time.
     fn follow(&mut self, observation: Observation, now: Micros) -> u32 {
         let observation = observation.with_ordered(self.size).unwrap();
-        let target = quorate::autoscale::target(&self.policy, &mut self.state, &observation, now);
+        let target = quorate_autoscale::target(&self.policy, &mut self.state, &observation, now);
         self.resize(target, now);
         target
     }

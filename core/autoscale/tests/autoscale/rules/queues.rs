@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::Random;
-use quorate::autoscale::{Metric, MetricName, NodeState, Observation};
+use quorate_autoscale::{Metric, MetricName, NodeState, Observation};
+use quorate_base::Random;
 use quorate_testing::scaled;
 
 use super::incomplete::{Service, below};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::autoscale::{Metric, MetricName, NodeSample, NodeState, Observation, Strategy};
-use quorate::{Micros, Random};
+use quorate_autoscale::{Metric, MetricName, NodeSample, NodeState, Observation, Strategy};
+use quorate_base::{Micros, Random};
 use quorate_testing::scaled;
 use serde_json::{Value, json};
 

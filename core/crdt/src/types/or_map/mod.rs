@@ -39,6 +39,7 @@ pub use write::MapMut;
 /// This is a low-level type. For application data, prefer a `Doc`, which also has lists.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub use quorate_crdt as crdt; }
 /// use quorate::crdt::{OrMap, ReplicaId, Replicated};
 /// use quorate::{Micros, NodeId};
 ///
