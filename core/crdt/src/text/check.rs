@@ -20,7 +20,8 @@ pub struct StoredCharacter<'a> {
 
 impl Texts {
     pub fn check_invariants(&self) {
-        let (mut totals, mut entries) = (Totals::default(), 0);
+        let mut totals = Totals::default();
+        let mut entries = 0;
         for (path, text) in self.by_path.under(&Path::root()) {
             assert!(!text.layers.0.is_empty(), "an empty text is kept");
             text.layers.check_invariants();

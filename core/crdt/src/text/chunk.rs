@@ -41,10 +41,13 @@ impl<'a> Query<'a> {
                 highest: u64::MAX,
             };
         }
-        let (mut filter, mut lowest, mut highest) = (Filter::default(), u64::MAX, 0);
+        let mut filter = Filter::default();
+        let mut lowest = u64::MAX;
+        let mut highest = 0;
         for &span in spans.iter() {
             filter.add(span);
-            (lowest, highest) = (lowest.min(span.first), highest.max(span.last));
+            lowest = lowest.min(span.first);
+            highest = highest.max(span.last);
         }
         Self {
             spans,
@@ -68,7 +71,8 @@ impl Filter {
     }
 
     fn meets(&self, other: &Self) -> bool {
-        let (own, other) = (&self.0, &other.0);
+        let own = &self.0;
+        let other = &other.0;
         own[0] & other[0] | own[1] & other[1] | own[2] & other[2] | own[3] & other[3] != 0
     }
 }
@@ -119,22 +123,19 @@ impl Chunk {
             return;
         }
         // A run has fewer than 256 dots, so its first one rules most runs out.
-        let (low, high) = (
-            query.lowest.saturating_sub(255),
-            query.highest.saturating_add(255),
-        );
+        let low = query.lowest.saturating_sub(255);
+        let high = query.highest.saturating_add(255);
         for index in 0..self.runs.len() {
             let run = &self.runs[index];
             if run.dot.counter < low || run.dot.counter > high {
                 continue;
             }
-            let (own, start) = (run.span(), found.len());
+            let own = run.span();
+            let start = found.len();
             for span in query.spans.overlapping(own) {
                 let offset = |counter: u64| counter.abs_diff(run.dot.counter).to_le_bytes()[0];
-                let (one, other) = (
-                    offset(span.first.max(own.first)),
-                    offset(span.last.min(own.last)),
-                );
+                let one = offset(span.first.max(own.first));
+                let other = offset(span.last.min(own.last));
                 let piece = run.slice(self.get(index).1, one.min(other), one.max(other) + 1);
                 found.insert(if run.rank < 0 { start } else { found.len() }, piece.into());
             }
@@ -151,7 +152,8 @@ impl Chunk {
     pub(super) fn insert(&mut self, index: usize, run: Run, text: &[u8]) {
         debug_assert!(run.measures(text));
         self.count(&run);
-        let (start, end) = (self.byte(index), self.text.len());
+        let start = self.byte(index);
+        let end = self.text.len();
         self.text.extend_from_slice(text);
         self.text.copy_within(start..end, start + text.len());
         self.text[start..][..text.len()].copy_from_slice(text);
@@ -162,7 +164,8 @@ impl Chunk {
     }
 
     pub(super) fn remove(&mut self, index: usize) -> Piece {
-        let (start, run) = (self.byte(index), self.runs.remove(index));
+        let start = self.byte(index);
+        let run = self.runs.remove(index);
         let text = self.text[start..][..run.bytes.into()].to_vec();
         self.text.copy_within(start + text.len().., start);
         self.text.truncate(self.text.len() - text.len());
@@ -175,10 +178,8 @@ impl Chunk {
     pub(super) fn split(&mut self, index: usize, offset: u8) {
         if offset > 0 && offset < self.runs[index].chars {
             let (run, text) = self.get(index);
-            let (head, tail) = (
-                run.slice(text, 0, offset).0,
-                run.slice(text, offset, run.chars).0,
-            );
+            let head = run.slice(text, 0, offset).0;
+            let tail = run.slice(text, offset, run.chars).0;
             self.runs[index] = head;
             self.runs.insert(index + 1, tail);
         }

@@ -53,7 +53,8 @@ impl Live<'_> {
     }
 
     pub(crate) fn refusal(&self, expected: &'static str) -> ApplyError {
-        let (dot, path) = (self.dot, self.path.to_path());
+        let dot = self.dot;
+        let path = self.path.to_path();
         ApplyError::Foreign(ForeignEvent {
             dot,
             path,
@@ -101,7 +102,8 @@ impl Fragments {
             (_, Some(dot)) => Err(ApplyError::OutOfOrder { dot }),
             (spans, None) => Ok(spans),
         };
-        let (mut all, mut listed) = (Vec::new(), Vec::new());
+        let mut all = Vec::new();
+        let mut listed = Vec::new();
         for event in events.iter().filter(|event| event.is_text()) {
             let malformed = || event.refusal("well-formed text");
             let layers = format::decode(event.payload, event.dot.replica).ok_or_else(malformed)?;
@@ -147,7 +149,8 @@ impl Deletion {
     /// `None` for a tombstone that does not concern a text.
     pub fn of(tombstone: &Tombstone) -> Option<Self> {
         let lengths = tombstone.deletes_text().then(|| tombstone.path.last())??;
-        let (mut lengths, mut spans) = (Reader::new(&lengths), Vec::new());
+        let mut lengths = Reader::new(&lengths);
+        let mut spans = Vec::new();
         for &last in tombstone.removes.iter() {
             // Every replica reads a malformed length in the same way, so it needs no validation.
             let more = lengths.varint().unwrap_or(1).saturating_sub(1);
@@ -171,7 +174,8 @@ impl Deletion {
         for deletion in &deletions {
             paths.push(deletion.path.as_bytes());
         }
-        let (mut joined, mut spans) = (Vec::new(), Vec::new());
+        let mut joined = Vec::new();
+        let mut spans = Vec::new();
         let order = order_of(&paths);
         for (place, &index) in order.iter().enumerate() {
             spans.extend_from_slice(&deletions[index].spans);
@@ -190,7 +194,8 @@ impl Deletion {
     }
 
     pub(crate) fn to_tombstone(&self, dot: Dot, at: Micros) -> Tombstone {
-        let (mut lengths, mut removes) = (Vec::new(), Vec::new());
+        let mut lengths = Vec::new();
+        let mut removes = Vec::new();
         for span in self.spans.iter() {
             put_varint(&mut lengths, span.last - span.first + 1);
             removes.push(span.end());

@@ -42,7 +42,8 @@ struct Entry {
 
 /// Encodes layers of characters for an event of `replica`.
 pub(super) fn encode(layers: &[Vec<Piece>], replica: ReplicaId) -> Vec<u8> {
-    let (mut out, mut writers) = (Vec::with_capacity(64), Writers::new(replica));
+    let mut out = Vec::with_capacity(64);
+    let mut writers = Writers::new(replica);
     for pieces in layers {
         let mut text = Vec::new();
         for piece in pieces {
@@ -73,7 +74,8 @@ pub(super) fn encode(layers: &[Vec<Piece>], replica: ReplicaId) -> Vec<u8> {
 ///
 /// Each layer is in order, but nothing is checked between layers.
 pub(super) fn decode(payload: &[u8], replica: ReplicaId) -> Option<Layers> {
-    let (mut reader, mut writers) = (Reader::new(payload), Writers::new(replica));
+    let mut reader = Reader::new(payload);
+    let mut writers = Writers::new(replica);
     let mut layers = Vec::with_capacity(1);
     while reader.rest() > 0 {
         let mut text = str::from_utf8(reader.bytes().ok()?).ok()?.as_bytes();
@@ -194,7 +196,8 @@ impl Writers {
         } else {
             head % 4
         };
-        let (mut group, mut rank) = (from.group.cloned(), from.rank);
+        let mut group = from.group.cloned();
+        let mut rank = from.rank;
         if let Some(group) = &group {
             rank = rank.checked_add_unsigned(reader.varint().ok()?)?;
             is_rank(group, rank).then_some(())?;

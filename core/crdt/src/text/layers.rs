@@ -60,7 +60,8 @@ impl Layers {
 
     /// Adds characters with new dots.
     pub(crate) fn add(&mut self, pieces: Vec<Piece>, observer: Observer<'_>) {
-        let (mut duplicates, mut adopted) = (Vec::new(), None);
+        let mut duplicates = Vec::new();
+        let mut adopted = None;
         for mut piece in pieces {
             let visible = self.layer(0);
             if piece.run.group.depth > SHALLOW {
@@ -101,7 +102,8 @@ impl Layers {
 
     /// Puts each character into the first layer that lacks its position, by a binary search from `low` to `high`.
     fn stack(&mut self, run: &Run, text: &[u8], low: usize, high: usize) {
-        let (middle, mut parts) = (low.midpoint(high), Parts::of(run, text));
+        let middle = low.midpoint(high);
+        let mut parts = Parts::of(run, text);
         while let Some(part) = parts.next_in(self.layer(middle)) {
             if low == high {
                 self.layer(middle).insert(part.gap, part.run, part.text);
@@ -131,7 +133,8 @@ impl Layers {
 
     /// The same in the layers from `first` on. The observer sees what that layer loses.
     fn erase_from(&mut self, first: usize, pieces: &[Piece], observer: Observer<'_>) -> Vec<Piece> {
-        let (mut erased, mut above) = (Vec::new(), 0);
+        let mut erased = Vec::new();
+        let mut above = 0;
         for (depth, layer) in self.0[first..].iter_mut().enumerate() {
             // A layer has no position that the one above it lacks.
             let mut found = Vec::new();

@@ -84,10 +84,8 @@ impl Group {
 
     /// The groups on the path to this one that are deeper than `depth`, from the deepest.
     pub(super) fn below(&self, depth: usize) -> Vec<&Self> {
-        let (mut groups, mut next) = (
-            Vec::with_capacity(self.depth.saturating_sub(depth)),
-            Some(self),
-        );
+        let mut groups = Vec::with_capacity(self.depth.saturating_sub(depth));
+        let mut next = Some(self);
         while let Some(group) = next.filter(|group| group.depth > depth) {
             groups.push(group);
             next = group.parent.as_deref();
@@ -97,7 +95,8 @@ impl Group {
 
     /// An equal group that uses `ancestor` in place of its own copy of that group.
     pub(super) fn sharing(&self, ancestor: &Arc<Self>) -> Arc<Self> {
-        let (mut shared, mut rest) = (Arc::clone(ancestor), self.below(ancestor.depth));
+        let mut shared = Arc::clone(ancestor);
+        let mut rest = self.below(ancestor.depth);
         while let Some(group) = rest.pop() {
             shared = Self::new(Some(shared), group.anchor, group.lane);
         }
@@ -152,7 +151,8 @@ impl<'a> At<'a> {
     ///
     /// O(log depth), plus a step for each common group of which they have separate copies.
     pub(super) fn fork(self, other: Self) -> (Branch<'a>, Branch<'a>) {
-        let (mut own, mut theirs) = (self.branch(), other.branch());
+        let mut own = self.branch();
+        let mut theirs = other.branch();
         own.ascend_to(other.group.depth);
         theirs.ascend_to(self.group.depth);
         if own.depth() > NEAR {
@@ -184,7 +184,9 @@ impl<'a> Branch<'a> {
     /// Moves to the parent's group.
     pub(super) fn ascend(&mut self) {
         if let Some(group) = self.group {
-            (self.group, self.rank, self.lane) = (group.parent.as_ref(), group.anchor, group.lane);
+            self.group = group.parent.as_ref();
+            self.rank = group.anchor;
+            self.lane = group.lane;
         }
     }
 
@@ -220,7 +222,8 @@ impl<'a> Branch<'a> {
             && let Some(above) =
                 differ(&own.jump, &theirs.jump).or(differ(&own.parent, &theirs.parent))
         {
-            (self.group, other.group) = (Some(above.0), Some(above.1));
+            self.group = Some(above.0);
+            other.group = Some(above.1);
         }
     }
 

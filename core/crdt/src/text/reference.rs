@@ -64,8 +64,10 @@ impl Texts {
         neighbour: Dot,
         reader: &mut Reader<'_>,
     ) -> Result<Option<Vec<u8>>, DecodeError> {
-        let (front, unshared) = (read_front(reader)?, reader.varint()?);
-        let (rest, expected) = (reader.bytes()?, reader.take(2)?);
+        let front = read_front(reader)?;
+        let unshared = reader.varint()?;
+        let rest = reader.bytes()?;
+        let expected = reader.take(2)?;
         // Most keystrokes follow the one before.
         let recent = self.visible(path).find_recent(neighbour);
         let position = recent.map(Position::from).or_else(|| {

@@ -40,7 +40,8 @@ impl Run {
         }
         let taken;
         (taken, *text) = text.split_at(bytes.into());
-        let (mut chars, mut pairs) = (bytes, 0);
+        let mut chars = bytes;
+        let mut pairs = 0;
         if !taken.is_ascii() {
             for &byte in taken {
                 chars -= u8::from(is_continuation(byte));
@@ -116,7 +117,8 @@ impl Run {
 
     /// The parts of this run whose dots are in `spans`, given its text.
     pub fn within(&self, text: &[u8], spans: &Spans) -> Vec<Piece> {
-        let (mut pieces, mut start) = (Vec::new(), 0);
+        let mut pieces = Vec::new();
+        let mut start = 0;
         for offset in 0..=self.chars {
             if offset == self.chars || !spans.has(self.dot_at(offset)) {
                 if start < offset {
@@ -179,12 +181,14 @@ impl Run {
         let author = mix(mix(self.dot.replica.node.0) ^ self.dot.replica.incarnation);
         let seed = mix(mix(author ^ self.shift()) ^ self.group.hash);
         let mut name = seed.wrapping_add(self.rank.cast_unsigned().wrapping_mul(STRIDE));
-        let (mut sum, mut character) = (0_u64, 0);
+        let mut sum = 0_u64;
+        let mut character = 0;
         for &byte in text {
             if is_continuation(byte) {
                 character = character << 8 | u64::from(byte);
             } else {
-                (name, character) = (name.wrapping_add(STRIDE), byte.into());
+                name = name.wrapping_add(STRIDE);
+                character = byte.into();
             }
             sum = sum.wrapping_add((name ^ name >> 32).wrapping_mul(character + 1));
         }

@@ -47,7 +47,8 @@ impl Spans {
         if let [only] = spans {
             return (Self(Vec::from([*only])), None);
         }
-        let (mut union, mut duplicate) = (Vec::<Span>::with_capacity(spans.len()), None);
+        let mut union = Vec::<Span>::with_capacity(spans.len());
+        let mut duplicate = None;
         for index in order_of(spans) {
             let span = spans[index];
             match union.last_mut() {
@@ -165,7 +166,8 @@ pub fn order_of(spans: &[Span]) -> Vec<usize> {
         }
         return order;
     }
-    let (mut keys, mut replicas) = (Vec::with_capacity(spans.len()), Vec::new());
+    let mut keys = Vec::with_capacity(spans.len());
+    let mut replicas = Vec::new();
     for span in spans {
         keys.push(span.first);
     }
@@ -186,7 +188,8 @@ fn sort_by_keys(order: &mut Vec<usize>, keys: &[u64]) {
     let mut sorted = order.clone();
     for byte in 0..bits.div_ceil(8) {
         let digit = |key: u64| usize::from((key >> (8 * byte)).to_le_bytes()[0]);
-        let (mut starts, mut total) = ([0; 256], 0);
+        let mut starts = [0; 256];
+        let mut total = 0;
         for &key in keys {
             starts[digit(key)] += 1;
         }

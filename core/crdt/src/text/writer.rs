@@ -197,7 +197,9 @@ impl Writer {
         };
         let lane = sign * self.number;
         let is_foreign = !self.owns(neighbour);
-        let (mut branch, mut own, mut older) = (neighbour.branch(), None, None);
+        let mut branch = neighbour.branch();
+        let mut own = None;
+        let mut older = None;
         while let Some(group) = branch.group.filter(|group| Some(group.depth) > shared) {
             if group.lane == lane && branch.rank.abs() < counter {
                 own = Some((group, None));
@@ -246,7 +248,9 @@ fn leave_last_lane<'a>(left: Option<At<'a>>, right: &mut At<'a>) -> i64 {
         let inner = branch.rank;
         branch.ascend();
         if let (Some(group), LAST_LANE) = (branch.group, branch.lane) {
-            (right.group, right.rank, rank) = (group, branch.rank, inner - 1);
+            right.group = group;
+            right.rank = branch.rank;
+            rank = inner - 1;
         }
     }
     rank

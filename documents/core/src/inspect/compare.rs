@@ -119,11 +119,13 @@ pub fn compare(
     let sides = [Side::new(first, second), Side::new(second, first)];
     let mut conflicts = Page::EMPTY;
     let mut compare_side = |own: usize| {
-        let (side, other) = (&sides[own], &sides[1 - own]);
+        let side = &sides[own];
+        let other = &sides[1 - own];
         let mut finder = Finder::new([side, other], &merged, own == 0, &mut conflicts, limit);
         side.missing(&mut finder, limit)
     };
-    let (second_lacks, first_lacks) = (compare_side(0), compare_side(1));
+    let second_lacks = compare_side(0);
+    let first_lacks = compare_side(1);
     Ok(Comparison {
         first_lacks,
         second_lacks,
@@ -176,7 +178,9 @@ pub(super) struct Side<'a> {
 
 impl<'a> Side<'a> {
     fn new(doc: &'a Doc, other: &'a Doc) -> Self {
-        let (removed, mut tombstones, mut paths) = (Removed::of(doc), Vec::new(), Vec::new());
+        let removed = Removed::of(doc);
+        let mut tombstones = Vec::new();
+        let mut paths = Vec::new();
         for tombstone in doc.store().tombstones() {
             if !other.context().contains(tombstone.dot) && !removed.is_overwrite(tombstone) {
                 tombstones.push(tombstone);
@@ -293,9 +297,12 @@ impl<'a> Side<'a> {
 
     /// Lists what the other copy has and this one has deleted, as far as no tombstone says so.
     fn list_pruned(&self, edits: &mut Page<Edit>, limit: usize) {
-        let (store, mut walker, mut last) = (self.doc.store(), Walker::new(self.doc), None);
+        let store = self.doc.store();
+        let mut walker = Walker::new(self.doc);
+        let mut last = None;
         each_event(self.other, &mut |event| {
-            let (path, levels) = (event.path.to_path(), Level::all(event.path));
+            let path = event.path.to_path();
+            let levels = Level::all(event.path);
             let events = if is_text_path(event.path) {
                 let gone = dots_of(self.other, &path).within(store.context());
                 count(

@@ -123,7 +123,8 @@ impl<'a, 'list> Finder<'a, 'list> {
         let owned = path.to_path();
         let [own, other, merged] =
             [self.own.doc, self.other.doc, self.merged].map(|it| it.store().texts.visible(&owned));
-        let (rivals, deletions) = (self.other.passages(&owned), self.deleted_spans(path));
+        let rivals = self.other.passages(&owned);
+        let deletions = self.deleted_spans(path);
         for passage in passages {
             let write = passage.event(path);
             if let [_, Some((next, dot))] = passage.neighbours(merged)
@@ -134,7 +135,8 @@ impl<'a, 'list> Finder<'a, 'list> {
                 let rival = Rival::Write(rival.event(path));
                 self.report(ConflictRule::InsertionsBothSurvive, level, write, rival);
             }
-            let (mut deleted, mut is_inside) = (None, true);
+            let mut deleted = None;
+            let mut is_inside = true;
             for (position, dot) in passage.neighbours(own).into_iter().flatten() {
                 is_inside &= !self.own.new_dots.has(dot) && !has_position(other, &position);
                 deleted = Some(dot);
@@ -162,7 +164,8 @@ impl<'a, 'list> Finder<'a, 'list> {
         let deletion = self.other.deletion_among(levels);
         if let Some((depth, tombstone)) = deletion.filter(|&(depth, _)| depth + 1 < levels.len()) {
             // If this copy wrote the register around the write, the conflict is reported there.
-            let (level, store) = (levels[depth], self.own.doc.store());
+            let level = levels[depth];
+            let store = self.own.doc.store();
             let winner = self.in_merged.register(depth, level.entry).winner;
             let own = self.own.doc.register(level.entry).winner;
             // A container whose creation was undone shows without a write.
@@ -241,7 +244,8 @@ impl<'a, 'list> Finder<'a, 'list> {
 
     /// The characters that the other copy's new tombstones delete from a text, sorted by dot.
     fn deleted_spans(&self, text: PathRef<'_>) -> Vec<(Span, &'a Tombstone)> {
-        let (mut spans, mut tombstones) = (Vec::new(), Vec::new());
+        let mut spans = Vec::new();
+        let mut tombstones = Vec::new();
         for &tombstone in self.other.deletions_under(text) {
             for &span in Deletion::of(tombstone).map_or_default(|it| it.spans).iter() {
                 spans.push(span);
@@ -273,7 +277,10 @@ impl<'a, 'list> Finder<'a, 'list> {
         if !is_separate && self.last.replace(at) == Some(at) {
             return;
         }
-        let (own, other, merged, is_first) = (self.own, self.other, self.merged, self.is_first);
+        let own = self.own;
+        let other = self.other;
+        let merged = self.merged;
+        let is_first = self.is_first;
         self.conflicts.push(self.limit, &|| {
             let mut edits = [own.describe_write(write), other.describe(rival, at)];
             edits.swap(0, usize::from(!is_first));

@@ -78,7 +78,8 @@ impl Inspection {
     ///
     /// The children of the empty path are the top-level containers.
     pub fn children(&self, path: &str, offset: usize, limit: usize) -> Option<Page<Node>> {
-        let (children, mut items) = (self.index.children(self.find(path)?), Vec::new());
+        let children = self.index.children(self.find(path)?);
+        let mut items = Vec::new();
         for &id in children.iter().skip(offset).take(limit) {
             items.push(self.describe(id));
         }
@@ -96,10 +97,12 @@ impl Inspection {
     }
 
     pub(super) fn find(&self, path: &str) -> Option<usize> {
-        let (mut keys, mut id) = (path.as_bytes().split(|&byte| byte == b'/'), 0);
+        let mut keys = path.as_bytes().split(|&byte| byte == b'/');
+        let mut id = 0;
         keys.next().filter(|first| first.is_empty())?;
         for key in keys {
-            let (key, children) = (unescape(key)?, self.index.children(id));
+            let key = unescape(key)?;
+            let children = self.index.children(id);
             let own = |child: usize| self.key_of(child).into_bytes();
             let index = match self.index.slots[id].shape {
                 // The suffixes of top-level names disturb their order.
@@ -122,7 +125,9 @@ impl Inspection {
     }
 
     pub(super) fn describe(&self, id: usize) -> Node {
-        let (doc, slot, key) = (&self.doc, &self.index.slots[id], self.key_of(id));
+        let doc = &self.doc;
+        let slot = &self.index.slots[id];
+        let key = self.key_of(id);
         let event = match self.index.slots[slot.parent].shape {
             None => None,
             Some(Shape::Set) => doc.store().live_under(&slot.path).next(),

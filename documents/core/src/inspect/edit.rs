@@ -116,7 +116,8 @@ impl Edit {
                 events: 1,
             };
         }
-        let (level, mut events) = (Level::all(live.path).pop(), 1);
+        let level = Level::all(live.path).pop();
+        let mut events = 1;
         let (action, preview) = match level.and_then(|level| level.shape) {
             None => (Action::Moved, String::new()),
             Some(Shape::Set) => (
@@ -156,7 +157,8 @@ impl Edit {
             tombstone.path.as_ref(),
             tombstone.removes.len() as u64,
         );
-        (edit.dot, edit.at) = (Some(tombstone.dot), time(tombstone.at));
+        edit.dot = Some(tombstone.dot);
+        edit.at = time(tombstone.at);
         if let Some(deletion) = Deletion::of(tombstone) {
             edit.events = count(&deletion.spans);
         } else if is_overwrite {
@@ -286,7 +288,8 @@ pub(super) fn time(at: Micros) -> Option<Micros> {
 }
 
 pub(super) fn preview(text: &[u8]) -> String {
-    let (mut rest, mut preview) = (utf8(text).chars(), String::new());
+    let mut rest = utf8(text).chars();
+    let mut preview = String::new();
     for character in rest.by_ref().take(PREVIEW) {
         preview.push(character);
     }

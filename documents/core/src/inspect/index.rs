@@ -71,7 +71,8 @@ impl Index {
 
     /// Adds bytes to the writer of an event, and returns the writer.
     fn credit(&mut self, dot: Dot, at: Micros, bytes: usize) -> &mut Writer {
-        let (writers, replica) = (&mut self.summary.writers, dot.replica);
+        let writers = &mut self.summary.writers;
+        let replica = dot.replica;
         let index = position(writers, replica, |writer| writer.replica).unwrap_or_else(|index| {
             // A membership table can close a replica, which then has events but no counter.
             writers.insert(index, Writer::new(replica, 0));
@@ -184,7 +185,8 @@ pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
         index.credit(tombstone.dot, tombstone.at, bytes).tombstones += 1;
     }
     let summary = &mut index.summary;
-    (summary.hidden, summary.content_bytes) = (index.hidden.len(), index.slots[0].bytes);
+    summary.hidden = index.hidden.len();
+    summary.content_bytes = index.slots[0].bytes;
     summary.other_bytes =
         summary.bytes - summary.content_bytes - summary.hidden_bytes - summary.tombstone_bytes;
     index
@@ -206,7 +208,8 @@ fn measure(store: &Store, file_bytes: Option<usize>, summary: &mut Summary) -> u
         tombstones: Vec::new(),
     };
     let pruned = pruned.min(image);
-    (summary.bytes, summary.image_bytes) = (file_bytes.unwrap_or(image), image);
+    summary.bytes = file_bytes.unwrap_or(image);
+    summary.image_bytes = image;
     let mut shares = Shares::new(summary.bytes.min(image), image);
     summary.tombstone_bytes = shares.take(image - pruned);
     summary.tombstones = store.journal_len();
@@ -224,7 +227,8 @@ fn weights(doc: &Doc, is_compressed: bool) -> Vec<usize> {
     doc.store().texts.export(&VersionVector::new(), &mut texts);
     let paths: Vec<&[u8]> = texts.iter().map(|text| text.path.as_bytes()).collect();
     let mut order = order_of(&paths).into_iter();
-    let (mut weights, mut previous) = (Vec::new(), &[][..]);
+    let mut weights = Vec::new();
+    let mut previous = &[][..];
     each_event(doc, &mut |event| {
         let payload = if is_text_path(event.path) {
             order.next().map_or(&[][..], |index| &texts[index].payload)
@@ -255,7 +259,8 @@ impl<'a> Builder<'a> {
     }
 
     fn add(&mut self, event: Live<'a>, mut bytes: usize) {
-        let (levels, mut dot) = (Level::all(event.path), event.dot);
+        let levels = Level::all(event.path);
+        let mut dot = event.dot;
         let is_hidden = self.walker.obstacle(&levels, event).is_some();
         // Bookkeeping belongs to no value, so its bytes count as other bytes.
         if (is_hidden && is_bookkeeping(event))

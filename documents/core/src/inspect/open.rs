@@ -216,14 +216,16 @@ fn open_log(bytes: &[u8], format: u8, replica: ReplicaId) -> Result<Opened, Open
         },
         _ => OpenError::DamagedLog { offset: 0 },
     })?;
-    let (records, mut version) = (contents.updates.len(), VersionVector::new());
+    let records = contents.updates.len();
+    let mut version = VersionVector::new();
     if records == 0 {
         return Err(OpenError::DamagedLog { offset: 0 });
     }
     for (_, update) in &contents.updates {
         version.join(update.context());
     }
-    let (mut doc, mut warnings) = (Doc::new(unused(replica, &version)), Vec::new());
+    let mut doc = Doc::new(unused(replica, &version));
+    let mut warnings = Vec::new();
     for (offset, update) in contents.updates {
         match (doc.join_stored(&update), warnings.first_mut()) {
             (Ok(_), _) => {}

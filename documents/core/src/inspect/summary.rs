@@ -124,7 +124,8 @@ impl Inspection {
     /// The candidates are the top-level containers, and every value or nested container that holds more than a tenth
     /// of the contents.
     pub fn largest(&self, limit: usize) -> Vec<Part> {
-        let (slots, total) = (&self.index.slots, self.summary().content_bytes);
+        let slots = &self.index.slots;
+        let total = self.summary().content_bytes;
         let is_candidate = |id: usize| slots[id].parent == 0 || slots[id].bytes > total / 10;
         let mut ranks = Vec::new();
         for id in (1..slots.len()).filter(|&id| is_candidate(id)) {
@@ -136,12 +137,14 @@ impl Inspection {
         sort(&mut ranks);
         ranks.truncate(limit);
         // A candidate without a row counts towards the nearest container around it that has one.
-        let (mut rows, mut parts) = (Vec::new(), Vec::new());
+        let mut rows = Vec::new();
+        let mut parts = Vec::new();
         for id in ranks.iter().map(|&rank| ranked(rank)).chain([0]) {
             rows.push((id, slots[id].bytes));
         }
         for row in 0..ranks.len() {
-            let (mut outer, bytes) = (rows[row].0, slots[rows[row].0].bytes);
+            let mut outer = rows[row].0;
+            let bytes = slots[rows[row].0].bytes;
             loop {
                 outer = slots[outer].parent;
                 // The last row is that of the whole document.
@@ -159,7 +162,8 @@ impl Inspection {
         for row in ranks.iter().map(|&rank| ranked(rank)).chain([ranks.len()]) {
             let (id, bytes) = rows[row];
             if bytes > 0 {
-                let (path, is_rest) = (self.path_of(id), bytes < slots[id].bytes);
+                let path = self.path_of(id);
+                let is_rest = bytes < slots[id].bytes;
                 parts.push(Part {
                     path,
                     bytes,
@@ -173,7 +177,8 @@ impl Inspection {
     /// Lists at most `limit` of the tombstones at, under or around a [path](super#paths), newest first.
     /// O(tombstones).
     pub fn tombstones(&self, path: &str, limit: usize) -> Page<Edit> {
-        let (removed, mut page) = (Removed::of(&self.doc), Page::EMPTY);
+        let removed = Removed::of(&self.doc);
+        let mut page = Page::EMPTY;
         let tombstones: Vec<&Tombstone> = self.doc.store().tombstones().collect();
         let mut ranks = Vec::new();
         for (index, tombstone) in tombstones.iter().enumerate().rev() {
@@ -197,8 +202,10 @@ impl Inspection {
     /// A value that lost a conflict stays until its key is written again. [`Doc::sweep`] removes the values inside
     /// deleted containers.
     pub fn hidden(&self, path: &str, limit: usize) -> Page<Hidden> {
-        let (docs, mut page) = ([&self.doc], Page::EMPTY);
-        let (store, mut walker) = (self.doc.store(), Walker::new(&self.doc));
+        let docs = [&self.doc];
+        let mut page = Page::EMPTY;
+        let store = self.doc.store();
+        let mut walker = Walker::new(&self.doc);
         for (stored, dot) in &self.index.hidden {
             if !self.concerns(stored, path) {
                 continue;

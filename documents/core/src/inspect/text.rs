@@ -51,7 +51,8 @@ impl Passage {
     pub(super) fn all(sequence: &Sequence, dots: &Spans) -> Vec<Self> {
         let mut passages = Vec::<Self>::new();
         for piece in sequence.select(dots) {
-            let (first, last) = (piece.run.at(0), piece.run.last().into());
+            let first = piece.run.at(0);
+            let last = piece.run.last().into();
             let before = sequence.before(sequence.find(first));
             match passages.last_mut() {
                 Some(passage)

@@ -76,7 +76,8 @@ impl<'a> Parts<'a> {
     }
 
     pub fn next_in(&mut self, sequence: &Sequence) -> Option<Part<'a>> {
-        let (run, from) = (self.run, self.done);
+        let run = self.run;
+        let from = self.done;
         let gap = (from < run.chars).then(|| sequence.find(run.at(from)))?;
         self.done = sequence
             .after(gap)
@@ -139,7 +140,8 @@ impl Sequence {
 
     /// The characters that have one of these dots, in order.
     pub fn select(&self, spans: &Spans) -> Vec<Piece> {
-        let (query, mut found) = (Query::new(spans, self.chunks.len()), Vec::new());
+        let query = Query::new(spans, self.chunks.len());
+        let mut found = Vec::new();
         for chunk in &self.chunks {
             chunk.select(&query, &mut found);
         }
@@ -156,20 +158,23 @@ impl Sequence {
     pub fn seek(&self, mut index: usize) -> Option<Gap> {
         let mut gap = Gap::default();
         if let Some(rest) = index.checked_sub(self.recent.1) {
-            (gap.chunk, index) = (self.recent.0, rest);
+            gap.chunk = self.recent.0;
+            index = rest;
         }
         while let Some(chunk) = self
             .chunks
             .get(gap.chunk)
             .filter(|chunk| chunk.units <= index)
         {
-            (index, gap.chunk) = (index - chunk.units, gap.chunk + 1);
+            index = index - chunk.units;
+            gap.chunk = gap.chunk + 1;
         }
         let Some(chunk) = self.chunks.get(gap.chunk) else {
             return (index == 0).then_some(gap);
         };
         while let Some(rest) = index.checked_sub(chunk.runs[gap.run].units.into()) {
-            (index, gap.run) = (rest, gap.run + 1);
+            index = rest;
+            gap.run = gap.run + 1;
         }
         if chunk.runs[gap.run].units == chunk.runs[gap.run].chars {
             gap.offset = u8::try_from(index).ok()?;
@@ -178,7 +183,8 @@ impl Sequence {
         let mut rest = chunk.get(gap.run).1;
         while index > 0 {
             let bytes = first_char_len(rest);
-            (index, rest) = (index.checked_sub(1 + bytes / 4)?, &rest[bytes..]);
+            index = index.checked_sub(1 + bytes / 4)?;
+            rest = &rest[bytes..];
             gap.offset += 1;
         }
         Some(gap)
@@ -205,7 +211,8 @@ impl Sequence {
             let (source, target) = sides(bytes, units);
             let fits = source <= rest;
             if fits {
-                (rest, converted) = (rest - source, converted + target);
+                rest = rest - source;
+                converted = converted + target;
             }
             fits
         };
@@ -285,13 +292,16 @@ impl Sequence {
         version: &VersionVector,
     ) -> Option<(Dot, Position)> {
         let start = self.find(run.at(0));
-        let (mut closest, mut depth) = (None, 0);
+        let mut closest = None;
+        let mut depth = 0;
         for position in [self.before(start), self.after(self.skip(start, run.chars))] {
             let Some(position) = position else { continue };
-            let (gap, shared) = (self.find(position), position.fork(run.at(0)).0.depth());
+            let gap = self.find(position);
+            let shared = position.fork(run.at(0)).0.depth();
             let dot = self.dot_after(gap)?;
             if shared > depth && version.contains(dot) {
-                (closest, depth) = (Some((dot, position.into())), shared);
+                closest = Some((dot, position.into()));
+                depth = shared;
             }
         }
         closest
@@ -303,10 +313,12 @@ impl Sequence {
         gap.offset += chars;
         debug_assert!(gap.offset <= runs[gap.run].chars);
         if gap.offset == runs[gap.run].chars {
-            (gap.run, gap.offset) = (gap.run + 1, 0);
+            gap.run = gap.run + 1;
+            gap.offset = 0;
         }
         if gap.run == runs.len() {
-            (gap.chunk, gap.run) = (gap.chunk + 1, 0);
+            gap.chunk = gap.chunk + 1;
+            gap.run = 0;
         }
         gap
     }
@@ -331,7 +343,8 @@ impl Sequence {
     }
 
     pub fn pieces(&self) -> Vec<Piece> {
-        let (start, chunk) = (Gap::default(), self.chunks.len());
+        let start = Gap::default();
+        let chunk = self.chunks.len();
         self.range(start, Gap { chunk, ..start })
     }
 
@@ -419,7 +432,8 @@ impl Sequence {
 
     /// Removes the characters at the positions of a part that is present.
     pub fn remove(&mut self, part: &Part<'_>) {
-        let (gap, chars) = (part.gap, part.run.chars);
+        let gap = part.gap;
+        let chars = part.run.chars;
         let first = self.after(gap).expect("the part is present");
         debug_assert!(first.compare(part.run.at(0)).is_eq(), "the gap is outdated");
         let (_, shared) = self.nearest(first, gap, self.skip(gap, chars));
@@ -452,7 +466,8 @@ impl Sequence {
             );
             chunk.check_invariants();
         }
-        let (mut rebuilt, mut previous) = (Self::default(), None::<At<'_>>);
+        let mut rebuilt = Self::default();
+        let mut previous = None::<At<'_>>;
         for (run, text) in self.iter() {
             let fork = previous.map(|previous| previous.fork(run.at(0)));
             assert!(
@@ -531,7 +546,8 @@ impl Sequence {
         } else {
             return;
         };
-        let (mut first, mut second) = (Chunk::default(), Chunk::default());
+        let mut first = Chunk::default();
+        let mut second = Chunk::default();
         for _ in 0..replaced {
             for (run, text) in self.chunks.remove(index).iter() {
                 let half = if first.runs.len() <= CHUNK / 2 {

@@ -48,7 +48,8 @@ impl ReadError {
             let start = value.as_ptr().addr() - json.as_ptr().addr();
             (start..=start + value.len()).contains(&offset)
         };
-        let (mut path, mut value) = (String::new(), json);
+        let mut path = String::new();
+        let mut value = json;
         loop {
             let mut fields = members(value).into_iter().flatten();
             let mut items = elements(value).into_iter().flatten().enumerate();
@@ -94,7 +95,8 @@ impl Json {
 
     /// The text, with an array of numbers for each binary value, and U+FFFD for each lone surrogate.
     pub(super) fn with_arrays(&self) -> String {
-        let (mut whole, mut from) = (String::new(), 0);
+        let mut whole = String::new();
+        let mut from = 0;
         for (at, bytes) in &self.bytes {
             whole.push_str(self.text.get(from..*at).unwrap_or_default());
             whole.push_str(&serde_json::to_string(bytes).unwrap_or_default());

@@ -35,7 +35,8 @@ impl<'a> Level<'a> {
         let bytes = path.as_bytes();
         let upto =
             |rest: PathRef<'_>| PathRef::trusted(&bytes[..bytes.len() - rest.as_bytes().len()]);
-        let (mut levels, mut rest) = (Vec::new(), path.below(1));
+        let mut levels = Vec::new();
+        let mut rest = path.below(1);
         while let Some((kind, inside)) = rest.and_then(PathRef::split_escaped) {
             let (key, below) = match kind {
                 b"M" | b"S" => inside.split_escaped().unwrap_or((&[], inside)),
@@ -99,14 +100,17 @@ impl Doc {
     }
 
     pub(crate) fn register(&self, entry: PathRef<'_>) -> Register<'_> {
-        let (path, mut register, mut best) = (register_path(entry), Register::default(), None);
+        let path = register_path(entry);
+        let mut register = Register::default();
+        let mut best = None;
         for live in self.store.live_from(&path) {
             if live.path != path.as_ref() {
                 break;
             }
             let written = Written::of(live);
             if written > best {
-                (best, register.winner) = (written, Some(live));
+                best = written;
+                register.winner = Some(live);
             }
             if let Some(Held::Container(shape)) = live.held() {
                 register.shapes |= 1 << shape as u8;

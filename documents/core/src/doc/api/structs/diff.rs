@@ -78,7 +78,8 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
     let start = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
     let end = ends.take_while(|(a, b)| a == b).count();
-    let (rows, columns) = (old.len() - start - end, new.len() - start - end);
+    let rows = old.len() - start - end;
+    let columns = new.len() - start - end;
     let mut sources: Vec<_> = (0..start).map(Some).collect();
     sources.resize(start + columns, None);
     sources.extend((start + rows..old.len()).map(Some));
@@ -98,11 +99,13 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
             };
         }
     }
-    let (mut row, mut column) = (0, 0);
+    let mut row = 0;
+    let mut column = 0;
     while row < rows && column < columns {
         if old[start + row] == new[start + column] {
             sources[start + column] = Some(start + row);
-            (row, column) = (row + 1, column + 1);
+            row = row + 1;
+            column = column + 1;
         } else if lengths[row + 1][column] >= lengths[row][column + 1] {
             row += 1;
         } else {
@@ -252,9 +255,12 @@ pub(super) fn splices<'a>(old: &str, new: &'a str) -> Vec<(Range<usize>, &'a str
             word.len(),
         ))
     });
-    let (mut splices, mut old_start, mut new_start) = (Vec::new(), 0, 0);
+    let mut splices = Vec::new();
+    let mut old_start = 0;
+    let mut new_start = 0;
     for (old_end, new_end, len) in kept.chain([(old.len(), new.len(), 0)]) {
-        let (removed, added) = (&old[old_start..old_end], &new[new_start..new_end]);
+        let removed = &old[old_start..old_end];
+        let added = &new[new_start..new_end];
         if removed != added {
             let start = equal_bytes(removed.chars(), added.chars());
             let end = equal_bytes(removed[start..].chars().rev(), added[start..].chars().rev());
@@ -263,7 +269,8 @@ pub(super) fn splices<'a>(old: &str, new: &'a str) -> Vec<(Range<usize>, &'a str
                 &added[start..added.len() - end],
             ));
         }
-        (old_start, new_start) = (old_end + len, new_end + len);
+        old_start = old_end + len;
+        new_start = new_end + len;
     }
     splices
 }

@@ -50,7 +50,8 @@ pub(super) fn edits<'a>(
     old: &'a Value,
     new: Site<'a>,
 ) -> Vec<FieldEdit<'a>> {
-    let (olds, update) = (old.by_key(), new.value.by_key());
+    let olds = old.by_key();
+    let update = new.value.by_key();
     let [old_enums, new_enums] = [new.with(old), new].map(enums);
     let is_same =
         |key: &str| olds.get(key).map(|it| &it.json) == update.get(key).map(|it| &it.json);
@@ -139,7 +140,8 @@ fn unknown_keys<'a>(
         .map(|it| &it.key)
         .collect();
     let may_switch = !old.value.outline().eq(new.value.outline()) && old.value.is_object();
-    let (mut removals, mut others) = (Vec::new(), Vec::new());
+    let mut removals = Vec::new();
+    let mut others = Vec::new();
     for (key, json) in stored
         .current
         .iter()

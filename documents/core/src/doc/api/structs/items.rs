@@ -42,7 +42,8 @@ pub(super) fn edits<'a>(
     is_set: bool,
     is_editable: &dyn Fn(usize, &str) -> bool,
 ) -> ItemEdits<'a> {
-    let (olds, update) = (old.texts(), new.texts());
+    let olds = old.texts();
+    let update = new.texts();
     // A struct may know only some fields, so its contents say less than its index. But a set has its own order.
     let is_in_place = |(stored, read): (&&str, &Value)| {
         // JavaScript writes `8` where Rust writes `8.0`.

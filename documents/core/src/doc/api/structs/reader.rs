@@ -91,7 +91,8 @@ impl Doc {
     fn without_leftovers(&self, place: &Place, falls_back: FallsBack<'_>) -> String {
         match place.shape {
             Shape::Map if self.exists(place) => {
-                let (leftovers, switchers) = (self.leftovers(place), self.switchers(place));
+                let leftovers = self.leftovers(place);
+                let switchers = self.switchers(place);
                 let entries = self
                     .entries(place)
                     .map(|it| (text(&it.key()).into(), it.path.to_path()))

@@ -77,7 +77,8 @@ impl Writer<'_> {
             // The draft has not read the stored value. Carrying or patching that would leave no readable one.
             if !self.rejected.is_empty() && self.rejected.contains(&map.entry(Key::Name(edit.key)))
             {
-                (edit.replaces, edit.carried) = (true, None);
+                edit.replaces = true;
+                edit.carried = None;
             }
             if !self.carry_over(map, &edit)? {
                 edits.push(edit);
@@ -197,7 +198,8 @@ impl Writer<'_> {
         stamp: Option<Stamp>,
     ) -> Result<(), DocError> {
         let Change { old, new, .. } = change;
-        let (seen, held) = (self.seen.get(entry), self.doc.held(entry));
+        let seen = self.seen.get(entry);
+        let held = self.doc.held(entry);
         // Writing a whole struct also stores the fields that were filled in by their defaults.
         let is_complete = match self.method {
             Method::Update => true,
@@ -224,7 +226,8 @@ impl Writer<'_> {
             Some(Held::Json(current)) if is_composite(current) || is_composite(change.seen) => {
                 let patched = plain::patch(self.method, [current, change.seen], old, new);
                 if self.method == Method::Store && self.shape_for(outer, new, stamp).is_some() {
-                    let (old, value) = (&Value::default(), new.value.extended(&patched));
+                    let old = &Value::default();
+                    let value = new.value.extended(&patched);
                     return self.create(
                         outer,
                         entry,
@@ -261,10 +264,8 @@ impl Writer<'_> {
         stamp: Option<Stamp>,
     ) -> Result<(), DocError> {
         let value = change.new.value;
-        let (shape, bytes) = (
-            self.shape_for(outer, change.new, stamp),
-            self.bytes_of(value),
-        );
+        let shape = self.shape_for(outer, change.new, stamp);
+        let bytes = self.bytes_of(value);
         self.hold(entry, held(shape, bytes.as_deref(), value), stamp)?;
         self.fill(entry, shape, change)
     }
@@ -279,7 +280,8 @@ impl Writer<'_> {
         let Some(place) = shape.map(|shape| Place::in_entry(entry, shape)) else {
             return Ok(());
         };
-        let (Change { old, new, .. }, absent) = (change, &Value::default());
+        let Change { old, new, .. } = change;
+        let absent = &Value::default();
         if place.shape == Shape::List {
             let has_defaults =
                 change.seen.is_empty() && old.kind == Kind::Sequence && !self.updates_template();
@@ -371,8 +373,10 @@ impl Writer<'_> {
         seen: Option<&Seen>,
         change: Change<'_>,
     ) -> Result<bool, DocError> {
-        let (now, value) = (self.now, change.new.value);
-        let (old, new) = (&*change.old.json, &*value.json);
+        let now = self.now;
+        let value = change.new.value;
+        let old = &*change.old.json;
+        let new = &*value.json;
         let written = match place.shape {
             Shape::Map => {
                 let is_other = value.kind == Kind::Variant
@@ -501,7 +505,8 @@ impl Writer<'_> {
 
     fn insert(&mut self, list: &Place, index: usize, new: Site<'_>) -> Result<(), DocError> {
         let was_in_new_item = core::mem::replace(&mut self.is_in_new_item, true);
-        let (shape, bytes) = (self.shape_for(list, new, None), self.bytes_of(new.value));
+        let shape = self.shape_for(list, new, None);
+        let bytes = self.bytes_of(new.value);
         let id = self.doc.insert(
             self.now,
             list,

@@ -15,7 +15,8 @@ const BASE: i64 = 256 - ZERO as i64;
 /// Its last digit is odd.
 pub(in crate::doc) fn between(low: &[u8], high: Option<&[u8]>) -> Vec<u8> {
     // The difference of both in units of the last of their first `len` digits.
-    let (mut gap, mut len) = (i64::from(high.is_none()), 0);
+    let mut gap = i64::from(high.is_none());
+    let mut len = 0;
     let high = high.unwrap_or_default();
     let refine = |gap: i64, len: usize| (gap * BASE + digit(high, len) - digit(low, len), len + 1);
     // Only faulty replicas make neighbours that have no gap.

@@ -210,7 +210,8 @@ impl Doc {
             self.position(list, index)
                 .is_some_and(|position| position.len() > ROOMY)
         };
-        let (mut start, mut entries) = (index, Vec::new());
+        let mut start = index;
+        let mut entries = Vec::new();
         while is_long(start.wrapping_sub(1)) {
             start -= 1;
         }
@@ -245,10 +246,8 @@ impl Doc {
             .positions
             .take()
             .unwrap_or_else(|| Positions::new(self.session_number(now)));
-        let (left, right) = (
-            self.position(list, index.wrapping_sub(1)),
-            self.position(list, index),
-        );
+        let left = self.position(list, index.wrapping_sub(1));
+        let right = self.position(list, index);
         // Every release has to derive the same events from a template.
         let new = if self.is_template {
             positions.between(left, right, Purpose::Insertion)

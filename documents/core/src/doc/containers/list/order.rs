@@ -131,7 +131,9 @@ impl<'a> OpenList<'a> {
     /// Takes a move or a value of the item with this key. The moves of an item come before its values.
     fn add(&mut self, key: PathRef<'a>, event: Live<'a>) {
         if compare(self.key, key.as_bytes()).is_ne() {
-            (self.key, self.moved, self.is_added) = (key.as_bytes(), None, false);
+            self.key = key.as_bytes();
+            self.moved = None;
+            self.is_added = false;
         }
         let value_len = self.path.as_bytes().len() + self.key.len() + REGISTER.len();
         if event.path.as_bytes().len() > value_len {

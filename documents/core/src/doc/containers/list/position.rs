@@ -165,7 +165,8 @@ impl Positions {
         right: Option<&[u8]>,
         purpose: Purpose,
     ) -> Option<Vec<u8>> {
-        let (before, behind) = (self.own(left), self.own(right));
+        let before = self.own(left);
+        let behind = self.own(right);
         let grows = |bunch: Bunch| bunch.purpose == purpose && bunch.shared_digits.is_none();
         if let (Some(left), Some((step, bunch))) = (left, before)
             && grows(self.bunches[bunch])
@@ -177,14 +178,16 @@ impl Positions {
                 return Some(next);
             }
         }
-        let (right, (step, bunch)) = (right?, behind?);
+        let right = right?;
+        let (step, bunch) = behind?;
         let index = self.bunches[bunch].first - 1;
         let next = with_index(right, step, index, &[]);
         if grows(self.bunches[bunch]) && left.is_none_or(|left| *left < next[..]) {
             self.bunches[bunch].first = index;
             return Some(next);
         }
-        let (left, (low, _)) = (left?, before?);
+        let left = left?;
+        let (low, _) = before?;
         if left[..low.index_start] != right[..step.index_start] {
             return None;
         }
@@ -216,7 +219,8 @@ impl Positions {
     }
 
     fn new_bunch(&mut self, left: &[u8], right: &[u8], purpose: Purpose) -> Vec<u8> {
-        let (mut lefts, mut rights) = (steps(left), steps(right));
+        let mut lefts = steps(left);
+        let mut rights = steps(right);
         let (mut position, low, high) = loop {
             match (lefts.next(), rights.next()) {
                 (Some(low), Some(high)) => {

@@ -73,7 +73,8 @@ impl Sequence {
         if index >= self.len {
             return None;
         }
-        let (mut run, mut before) = (0, 0);
+        let mut run = 0;
+        let mut before = 0;
         let mut step = (self.sums.len() + 1).next_power_of_two() / 2;
         while step > 0 {
             if let Some(&sum) = self.sums.get(run + step - 1)
@@ -246,7 +247,8 @@ impl Sequence {
 
     /// How many items there are before a run.
     fn before(&self, run: usize) -> usize {
-        let (mut at, mut sum) = (run, 0);
+        let mut at = run;
+        let mut sum = 0;
         while at > 0 {
             sum += self.sums[at - 1];
             at &= at - 1;

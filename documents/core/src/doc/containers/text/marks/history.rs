@@ -179,11 +179,13 @@ impl MarkDiff {
 
     /// The part of a range from the first to the last character that these marks cover.
     fn extent(&self, after: View<'_>, range: &Range<usize>) -> Range<usize> {
-        let (mut start, mut end) = (range.end, range.start);
+        let mut start = range.end;
+        let mut end = range.start;
         for marks in [&self.added, &self.removed] {
             for mark in &after.with(marks).overlapping(range) {
                 let covered = mark.range(after.characters);
-                (start, end) = (start.min(covered.start), end.max(covered.end));
+                start = start.min(covered.start);
+                end = end.max(covered.end);
             }
         }
         start.max(range.start)..end.min(range.end)

@@ -156,7 +156,9 @@ impl Doc {
     fn boundaries(&self, notes: &[Note]) -> Vec<Boundary> {
         let mut boundaries = Vec::new();
         let view = self.view(&notes[0].event.path);
-        let (mut index, mut depth, mut is_occupied) = (0, 0, false);
+        let mut index = 0;
+        let mut depth = 0;
+        let mut is_occupied = false;
         for (run, bytes) in TextDiff::of(&mut notes.iter()).added.iter() {
             let mut parts = Parts::of(run, bytes);
             while let Some(part) = parts.next_in(view.characters) {

@@ -87,7 +87,8 @@ impl Mark {
         put_bytes(&mut payload, self.name.as_bytes());
         put_bytes(&mut payload, self.value.as_bytes());
         put_bytes(&mut payload, &ids);
-        let (first, last) = (self.start.position.as_ref(), self.end.position.as_ref());
+        let first = self.start.position.as_ref();
+        let last = self.end.position.as_ref();
         if let Some(first) = first.or(last) {
             first.put_range(last.unwrap_or(first), &mut payload);
         }

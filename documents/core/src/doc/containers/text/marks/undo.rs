@@ -71,7 +71,8 @@ impl Doc {
         notes: &[Note],
         surrounding: &SurroundingMarks,
     ) -> Vec<Reversal> {
-        let (text, mut reversals) = (&notes[0].event.path, Vec::new());
+        let text = &notes[0].event.path;
+        let mut reversals = Vec::new();
         let mut by_name = ByPath::<Option<usize>>::default();
         for (mark, is_added) in marks_of(notes) {
             let key = key_of(text, &mark.name);
@@ -107,7 +108,8 @@ impl Doc {
         {
             return Ok(());
         }
-        let (characters, mut restored) = (self.store.texts.visible(text), Vec::new());
+        let characters = self.store.texts.visible(text);
+        let mut restored = Vec::new();
         for (run, bytes) in TextDiff::of(&mut notes.iter()).removed.iter() {
             let mut parts = Parts::of(run, bytes);
             while let Some(part) = parts.next_in(characters) {
@@ -166,7 +168,8 @@ impl Doc {
         ]
         .map(|marks| view.with(marks).divide(&range, true));
         let mut rests = lists.each_ref().map(Vec::as_slice);
-        let (mut corrections, mut start) = (Vec::<Correction>::new(), range.start);
+        let mut corrections = Vec::<Correction>::new();
+        let mut start = range.start;
         while let [Some(before), Some(after), Some(current), Some(reverted)] =
             rests.map(<[Segment]>::first)
         {

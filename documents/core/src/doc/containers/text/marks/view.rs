@@ -307,7 +307,8 @@ pub(super) fn units(string: &str) -> usize {
 /// Removes so many UTF-16 code units from the start of a string, and returns them.
 fn take<'a>(string: &mut &'a str, length: usize) -> &'a str {
     let bytes = string.as_bytes();
-    let (mut end, mut taken) = (0, 0);
+    let mut end = 0;
+    let mut taken = 0;
     while taken < length {
         let width = bytes[end].leading_ones().max(1) as usize;
         end += width;
