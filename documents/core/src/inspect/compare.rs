@@ -1,4 +1,7 @@
 //! The comparison of two copies of a document.
+//!
+//! Each copy is a [`Side`]. An event of one side is *new* if the other side's version does not contain it. A side lists
+//! its new events as what the other lacks, and passes each new write to a [`Finder`], which looks for a conflict.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -134,16 +137,19 @@ pub fn compare(
     })
 }
 
+/// Merges both copies into a new document. Fails if they hold different events under one dot.
 fn merge(first: &Doc, second: &Doc, replica: ReplicaId) -> Result<Doc, AnswerError> {
     let mut version = first.context().clone();
     version.join(second.context());
+    // A copy that has written nothing yet is missing from its version, but its ID is in use all the same.
     for doc in [first, second] {
         version.raise(doc.store().replica(), 1);
     }
     let fork = first.fork(unused(replica, &version));
     let mut merged = fork.map_err(|_| AnswerError::Clash { dot: None })?;
     for (own, other) in [(first, second), (second, first)] {
-        // A tombstone has the time of its event. A sync looks at this only for the last event that both sides have.
+        // A tombstone has the time of its event, so two times under one dot prove that an ID was reused. A sync
+        // compares only the last event that both sides have. Both copies are here, so every tombstone is compared.
         for tombstone in own.store().tombstones() {
             let at = other.store().made_at(tombstone.dot);
             if at.is_some_and(|at| at != tombstone.at) {
@@ -168,6 +174,7 @@ fn merge(first: &Doc, second: &Doc, replica: ReplicaId) -> Result<Doc, AnswerErr
 pub(super) struct Side<'a> {
     pub(super) doc: &'a Doc,
     other: &'a Doc,
+    /// The dots of this copy's version that the other's lacks.
     pub(super) new_dots: Spans,
     /// Whether tombstones that the other copy lacks may have been pruned.
     pub(super) is_pruned: bool,
@@ -197,7 +204,7 @@ impl<'a> Side<'a> {
         }
     }
 
-    /// The new deletions at and under a path.
+    /// Returns the new deletions at and under a path. They are adjacent, because `deletions` is sorted by path.
     pub(super) fn deletions_under(&self, path: PathRef<'_>) -> &[&'a Tombstone] {
         let start = self.deletions.partition_point(|it| it.path.as_ref() < path);
         let rest = &self.deletions[start..];
@@ -206,16 +213,19 @@ impl<'a> Side<'a> {
 
     /// The innermost new deletion of the register, the entry or the container of one of these levels, with its depth.
     pub(super) fn deletion_among(&self, levels: &[Level<'_>]) -> Option<(usize, &'a Tombstone)> {
-        self.deletions.first()?;
+        if self.deletions.is_empty() {
+            return None;
+        }
         for (depth, level) in levels.iter().enumerate().rev() {
             let register = register_path(level.entry);
             for path in [register.as_ref(), level.entry, level.container] {
-                let tombstones = self.deletions_under(path).iter();
-                let mut tombstones =
-                    tombstones.take_while(|tombstone| tombstone.path.as_ref() == path);
-                if let Some(tombstone) =
-                    tombstones.find(|tombstone| !self.is_beside(tombstone, depth, level))
-                {
+                // The deletions at the path itself sort before those under it.
+                let found = self
+                    .deletions_under(path)
+                    .iter()
+                    .take_while(|tombstone| tombstone.path.as_ref() == path)
+                    .find(|tombstone| !self.is_beside(tombstone, depth, level));
+                if let Some(tombstone) = found {
                     return Some((depth, tombstone));
                 }
             }
@@ -223,8 +233,11 @@ impl<'a> Side<'a> {
         None
     }
 
-    /// Whether a deletion is known to concern another container than a level's. A map, a list and a counter of one
-    /// name share their path, also with the marks of a nested text.
+    /// Returns whether a deletion is known to concern another container than a level's.
+    ///
+    /// A map, a list and a counter of one name share their path, also with the marks of a nested text. So the path of a
+    /// tombstone does not say which of them was cleared. The first event that it removes does, if the other copy still
+    /// has that event.
     fn is_beside(&self, tombstone: &Tombstone, depth: usize, level: &Level<'_>) -> bool {
         let removed = tombstone
             .removes
@@ -246,6 +259,7 @@ impl<'a> Side<'a> {
             .find(|live| self.new_dots.has(live.dot) && !is_bookkeeping(*live) && is_wanted(*live))
     }
 
+    /// Returns the new characters of a text, in order.
     pub(super) fn passages(&self, text: &Path) -> Vec<Passage> {
         Passage::all(self.doc.store().texts.visible(text), &self.new_dots)
     }
@@ -295,7 +309,10 @@ impl<'a> Side<'a> {
         Missing { events, edits }
     }
 
-    /// Lists what the other copy has and this one has deleted, as far as no tombstone says so.
+    /// Lists the deletions of this copy whose tombstones were pruned.
+    ///
+    /// They are inferred from the events of the other copy. If this copy has seen such an event, no longer stores it,
+    /// and has no tombstone for it, then it has deleted the event and pruned the tombstone.
     fn list_pruned(&self, edits: &mut Page<Edit>, limit: usize) {
         let store = self.doc.store();
         let mut walker = Walker::new(self.doc);
@@ -304,13 +321,11 @@ impl<'a> Side<'a> {
             let path = event.path.to_path();
             let levels = Level::all(event.path);
             let events = if is_text_path(event.path) {
-                let gone = dots_of(self.other, &path).within(store.context());
-                count(
-                    &gone
-                        .minus(&dots_of(self.doc, &path))
-                        .minus(&self.removed.dots),
-                )
+                let seen = dots_of(self.other, &path).within(store.context());
+                let gone = seen.minus(&dots_of(self.doc, &path));
+                count(&gone.minus(&self.removed.dots))
             } else {
+                // If another value is at the path, the event was overwritten rather than deleted.
                 let is_gone = store.context().contains(event.dot) && !store.is_live_under(&path);
                 u64::from(is_gone && !self.removed.dots.has(event.dot))
             };
@@ -326,13 +341,15 @@ impl<'a> Side<'a> {
                     .obstacle(&levels, event)
                     .is_some_and(|it| it.depth + 1 < levels.len()),
             };
-            if is_inside || level.shape.is_none() {
+            let is_move = level.shape.is_none();
+            if is_inside || is_move {
                 return;
             }
             let deleted = match level.shape {
                 Some(Shape::Counter) => level.container,
                 _ => level.entry,
             };
+            // The events of one entry or counter are adjacent in path order, and are listed as one deletion.
             if last.replace(deleted) != Some(deleted) {
                 edits.push(limit, &|| Edit::of_pruned(&[self.other], deleted, events));
             }
@@ -340,6 +357,7 @@ impl<'a> Side<'a> {
     }
 }
 
+/// Returns the dots of a text's characters, including the duplicates that concurrent undos have left.
 fn dots_of(doc: &Doc, text: &Path) -> Spans {
     let layers = doc.store().texts.under(text).next();
     Spans::new(&layers.map_or_else(Vec::new, |(_, layers)| layers.spans()))

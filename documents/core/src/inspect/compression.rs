@@ -1,17 +1,23 @@
 //! Estimates what each value takes in a compressed file, which stores repeated bytes only once.
+//!
+//! It imitates LZ77 without writing any output. Bytes that repeat earlier ones cost one *reference*, however many they
+//! are. Every other byte is a *literal*.
 
 use alloc::vec;
 use alloc::vec::Vec;
 
 use quorate_crdt::internal::path::common_prefix;
 
-/// The shortest repetition, and about what a reference to an earlier occurrence takes.
+/// The length of the shortest repetition that is replaced by a reference.
 const WINDOW: usize = 4;
+/// About what a reference takes.
 const REFERENCE_BYTES: usize = 2;
 
 pub(super) struct Compression {
+    /// All keys and values so far.
     seen: Vec<u8>,
-    /// Where each window last occurred, by its hash.
+    /// For each 16-bit hash, where in `seen` the last window with that hash starts. Different windows can have one
+    /// hash, so the bytes there still have to be compared.
     starts: Vec<usize>,
 }
 
@@ -48,11 +54,9 @@ impl Compression {
         }
         literals += self.seen.len() - at;
         // The entropy coder saves about a quarter of text.
-        references
-            + if value.is_ascii() {
-                literals - literals / 4
-            } else {
-                literals
-            }
+        if value.is_ascii() {
+            literals -= literals / 4;
+        }
+        references + literals
     }
 }

@@ -2,6 +2,12 @@
 //!
 //! Every edit that only one copy has is concurrent with every edit that only the other has. Nothing here decides a
 //! conflict: the outcome is read from the merged document, and the rule from what hides or accompanies an edit there.
+//!
+//! The search runs once for each copy, over that copy's new writes. Each conflict must be reported by only one run:
+//!
+//! - If a write is hidden by the merge, or meets a deletion, the copy that made the write reports it.
+//! - If two insertions are adjacent, the copy that made the left one reports it.
+//! - If both copies add to one counter or create one container, the first copy reports it.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -22,6 +28,7 @@ pub(super) struct Finder<'a, 'list> {
     own: &'a Side<'a>,
     other: &'a Side<'a>,
     merged: &'a Doc,
+    /// Whether `own` is the first copy of the comparison.
     is_first: bool,
     in_own: Walker<'a>,
     in_merged: Walker<'a>,
@@ -60,14 +67,15 @@ impl<'a, 'list> Finder<'a, 'list> {
         }
     }
 
+    /// Reports the conflicts of a new write that is neither typed text nor a mark.
     pub(super) fn check_write(&mut self, write: Live<'a>) {
         let levels = Level::all(write.path);
-        let Some(&level) = levels
-            .last()
-            .filter(|_| !self.check_removal(&levels, write))
-        else {
+        let Some(&level) = levels.last() else {
             return;
         };
+        if self.check_removal(&levels, write) {
+            return;
+        }
         // Both copies see these conflicts, so only the first reports them.
         if self.is_first && level.shape == Some(Shape::Counter) {
             let is_row = |live: Live<'_>| {
@@ -77,6 +85,7 @@ impl<'a, 'list> Finder<'a, 'list> {
             if let Some(row) = self.other.write_under(level.container, &is_row) {
                 let rule = match [write, row].map(is_baseline) {
                     [false, false] => ConflictRule::AdditionsAddUp,
+                    // A baseline clears a sum. If both copies have cleared, they agree.
                     [true, true] => return,
                     _ => ConflictRule::SumSurvivesClear,
                 };
@@ -101,7 +110,8 @@ impl<'a, 'list> Finder<'a, 'list> {
         }
     }
 
-    /// Reports formatting that is lost with its text. Marks merge with each other character by character.
+    /// Reports formatting that is lost with its text. Marks merge character by character, so two of them are never
+    /// reported as a conflict.
     pub(super) fn check_mark(&mut self, text: &Path, mark: Live<'a>) {
         let Some(stored) = self.own.doc.store().texts.placeholders(text).next() else {
             return;
@@ -112,6 +122,7 @@ impl<'a, 'list> Finder<'a, 'list> {
         }
     }
 
+    /// Reports the conflicts of the passages that this copy has typed into one text.
     pub(super) fn check_text(&mut self, path: PathRef<'a>, passages: &[Passage]) {
         let levels = Level::all(path);
         let (Some(&level), Some(first)) = (levels.last(), passages.first()) else {
@@ -121,12 +132,15 @@ impl<'a, 'list> Finder<'a, 'list> {
             return;
         }
         let owned = path.to_path();
-        let [own, other, merged] =
-            [self.own.doc, self.other.doc, self.merged].map(|it| it.store().texts.visible(&owned));
+        let own = self.own.doc.store().texts.visible(&owned);
+        let other = self.other.doc.store().texts.visible(&owned);
+        let merged = self.merged.store().texts.visible(&owned);
         let rivals = self.other.passages(&owned);
         let deletions = self.deleted_spans(path);
         for passage in passages {
             let write = passage.event(path);
+            // If a new character of the other copy follows in the merge, both have typed at one place. The rival is the
+            // passage with that character, which is the first that does not end before it.
             if let [_, Some((next, dot))] = passage.neighbours(merged)
                 && self.other.new_dots.has(dot)
                 && let Some(rival) =
@@ -135,6 +149,8 @@ impl<'a, 'list> Finder<'a, 'list> {
                 let rival = Rival::Write(rival.event(path));
                 self.report(ConflictRule::InsertionsBothSurvive, level, write, rival);
             }
+            // The passage lies inside a deleted range if the other copy has seen each of its neighbours, and no longer
+            // has it. At an end of the text, the one neighbour decides.
             let mut deleted = None;
             let mut is_inside = true;
             for (position, dot) in passage.neighbours(own).into_iter().flatten() {
@@ -148,8 +164,8 @@ impl<'a, 'list> Finder<'a, 'list> {
         }
     }
 
-    /// Checks whether the merge hides a write, or whether the other copy deleted its place. Returns whether either
-    /// is the case.
+    /// Reports a write that the merge hides, or whose place the other copy has deleted. Returns `true` if the write is
+    /// hidden or was reported, so that the caller looks for no further conflict.
     fn check_removal(&mut self, levels: &[Level<'a>], write: Live<'_>) -> bool {
         if let Some(obstacle) = self.in_merged.obstacle(levels, write) {
             // A write that its own copy hides already lost before this merge.
@@ -158,29 +174,24 @@ impl<'a, 'list> Finder<'a, 'list> {
             }
             return true;
         }
+        // A level without a shape is a move. A move that shows in the merge has not lost to a deletion.
         let Some(&last) = levels.last().filter(|last| last.shape.is_some()) else {
             return false;
         };
         let deletion = self.other.deletion_among(levels);
         if let Some((depth, tombstone)) = deletion.filter(|&(depth, _)| depth + 1 < levels.len()) {
-            // If this copy wrote the register around the write, the conflict is reported there.
-            let level = levels[depth];
-            let store = self.own.doc.store();
-            let winner = self.in_merged.register(depth, level.entry).winner;
-            let own = self.own.doc.register(level.entry).winner;
-            // A container whose creation was undone shows without a write.
-            let has_returned = winner.is_none_or(|winner| store.get(winner.dot).is_none())
-                && own.is_some_and(|own| !self.own.new_dots.has(own.dot));
+            // The other copy has deleted a container around the write, but the write shows.
+            let has_returned = self.has_returned(depth, levels[depth]);
             if has_returned {
                 let rival = Rival::Deletion(Some(tombstone));
-                self.report(ConflictRule::ContainerReturns, level, write, rival);
+                self.report(ConflictRule::ContainerReturns, levels[depth], write, rival);
             }
             return has_returned;
         }
         let tombstone = deletion.map(|(_, tombstone)| tombstone);
-        if tombstone.is_none() && !self.replaces_pruned(write)
-            || self.other.doc.store().is_live_under(&write.path.to_path())
-        {
+        let was_deleted = tombstone.is_some() || self.replaces_pruned(write);
+        // If the other copy has a value at this path all the same, the write competes with that value instead.
+        if !was_deleted || self.other.doc.store().is_live_under(&write.path.to_path()) {
             return false;
         }
         let is_clear = tombstone.is_some_and(|tombstone| tombstone.path.as_ref() == last.container);
@@ -195,17 +206,31 @@ impl<'a, 'list> Finder<'a, 'list> {
         true
     }
 
+    /// Returns whether the container in a level's entry, which the other copy has deleted, is back through no write of
+    /// this copy. If this copy has written the entry's register, the conflict is reported for that write instead.
+    fn has_returned(&mut self, depth: usize, level: Level<'a>) -> bool {
+        let winner = self.in_merged.register(depth, level.entry).winner;
+        let own = self.own.doc.register(level.entry).winner;
+        // Either the other copy has created the container again, with a write that this copy lacks. Or it has undone
+        // the creation, and the container shows without any write.
+        winner.is_none_or(|winner| self.own.doc.store().get(winner.dot).is_none())
+            && own.is_some_and(|own| !self.own.new_dots.has(own.dot))
+    }
+
+    /// Reports a write that shows in its own copy, but not in the merge.
     fn report_loss(&mut self, levels: &[Level<'a>], write: Live<'_>, obstacle: Obstacle<'a>) {
         let level = levels[obstacle.depth];
         if let Some(by) = obstacle.by.filter(|by| self.other.new_dots.has(by.dot)) {
-            // The contents of a container come before the write that created it.
+            // A conflict shows the first write that meets it, and the contents of a container can sort before the write
+            // that created it. If that write is new, it is the one that has lost, so it is shown instead.
             let created = self.own.doc.register(level.entry).winner;
             let write = created
                 .filter(|it| self.own.new_dots.has(it.dot))
                 .unwrap_or(write);
             return self.report(obstacle.rule, level, write, Rival::Write(by));
         }
-        // If a write is left, it only shows because the container that hid it was deleted.
+        // No new write of the other copy hides this one, so a deletion does. If the register still has a winner, that
+        // write shows only because the container that hid it was deleted.
         let rule = match obstacle.by {
             None => obstacle.rule,
             Some(_) => ConflictRule::DeletedContainerDiscardsEdit,
@@ -222,9 +247,12 @@ impl<'a, 'list> Finder<'a, 'list> {
             && tombstone.is_some_and(|tombstone| tombstone.removes.iter().any(is_known))
     }
 
-    /// If this copy inserted an item and the other copy inserted the next one: the write of that next item.
+    /// If this copy inserted the item at a level, and the other copy inserted the next one in the merged list, returns
+    /// the write of that next item.
     fn next_insertion(&self, level: &Level<'_>) -> Option<Live<'a>> {
-        self.other.doc.index_at(level).is_none().then_some(())?;
+        if self.other.doc.index_at(level).is_some() {
+            return None;
+        }
         let list = level.place();
         let next = self.merged.item(&list, self.merged.index_at(level)? + 1)?;
         let write = self
@@ -233,6 +261,7 @@ impl<'a, 'list> Finder<'a, 'list> {
             .register(list.entry(Key::Item(next)).as_ref())
             .winner?;
         let levels = Level::all(write.path);
+        // An item that this copy lacks can also be one that it has deleted, and that the other has overwritten.
         let is_inserted = self.other.new_dots.has(write.dot)
             && self.own.doc.index_at(levels.last()?).is_none()
             && self
@@ -259,7 +288,9 @@ impl<'a, 'list> Finder<'a, 'list> {
             .collect()
     }
 
+    /// Records a conflict at a level, unless it continues the previous one.
     fn report(&mut self, rule: ConflictRule, level: Level<'a>, write: Live<'_>, rival: Rival<'_>) {
+        // These conflicts concern the container as a whole, and the others one of its entries.
         let is_whole = matches!(
             rule,
             ConflictRule::WriteSurvivesClear | ConflictRule::InsertionsBothSurvive
@@ -269,7 +300,7 @@ impl<'a, 'list> Finder<'a, 'list> {
         } else {
             level.entry
         };
-        // Each of these concerns one passage or one item.
+        // Each of these concerns one passage or one item, so two in one container are separate conflicts.
         let is_separate = matches!(
             rule,
             ConflictRule::InsertionsBothSurvive | ConflictRule::TypedTextSurvivesDeletion
@@ -283,7 +314,9 @@ impl<'a, 'list> Finder<'a, 'list> {
         let is_first = self.is_first;
         self.conflicts.push(self.limit, &|| {
             let mut edits = [own.describe_write(write), other.describe(rival, at)];
-            edits.swap(0, usize::from(!is_first));
+            if !is_first {
+                edits.reverse();
+            }
             let [first, second] = edits;
             Conflict {
                 path: pointer_of(&[merged, own.doc], &Level::all(level.entry), !is_whole),
@@ -310,8 +343,10 @@ impl Side<'_> {
     }
 }
 
-/// Each rule is found either for a write that the merged document shows, or for one that it hides. `None` if the
-/// rival takes effect too.
+/// Returns whether the write for which a rule was reported wins over its rival, or `None` if both take effect.
+///
+/// The rule alone decides this, because each rule is reported either only for writes that the merged document shows, or
+/// only for writes that it hides.
 fn own_write_wins(rule: ConflictRule) -> Option<bool> {
     match rule {
         ConflictRule::WriteWinsOverDeletion | ConflictRule::AddWins | ConflictRule::TrueWins => {
@@ -334,17 +369,19 @@ fn own_write_wins(rule: ConflictRule) -> Option<bool> {
     }
 }
 
+/// Returns the tombstone that deletes a character. `deletions` is sorted by the first dot of each span.
 fn deleter<'a>(deletions: &[(Span, &'a Tombstone)], dot: Dot) -> Option<&'a Tombstone> {
     let earlier = &deletions[..deletions.partition_point(|it| it.0.start() <= dot)];
     let found = earlier.iter().rev().find(|it| it.0.end() >= dot);
     found.map(|it| it.1)
 }
 
-/// A preview of the container of a level, or of what its key holds.
+/// Returns the [preview](Conflict::merged) of a level's container if `is_whole` is set, or else that of its entry.
 fn shown(doc: &Doc, level: &Level<'_>, is_whole: bool) -> Option<String> {
     let place = if is_whole || !level.has_key() {
         let place = level.place();
-        // Like the JSON, the inspection leaves out a top-level counter at zero.
+        // Like the JSON, the inspection leaves out a blank top-level counter. A top-level container's path has two
+        // segments: its name and its type.
         if level.shape == Some(Shape::Counter)
             && level.container.segments().count() == 2
             && doc.is_blank(&place)
@@ -353,13 +390,14 @@ fn shown(doc: &Doc, level: &Level<'_>, is_whole: bool) -> Option<String> {
         }
         place
     } else if level.has_register() {
-        // The position of an item is stored inside the item.
+        // A level without a shape is the position of a moved item, which is stored two segments below that item.
         let entry = level.entry.above(if level.shape.is_none() { 2 } else { 0 });
         match doc.register(entry).winner?.held() {
             Some(Held::Container(shape)) => Place::in_entry(&entry.to_path(), shape),
             held => return Some(preview_value(held)),
         }
     } else {
+        // The key of a set is its element.
         return Some(preview(&level.key()));
     };
     Some(match place.shape() {

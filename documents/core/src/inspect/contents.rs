@@ -9,6 +9,7 @@ use quorate_crdt::collections::integers::decimal;
 use quorate_crdt::{Dot, Replicated};
 
 use super::edit::{PREVIEW, preview, preview_value, push_key, time, utf8};
+use super::index::ROOT;
 use super::{Inspection, Page};
 use crate::doc::{Doc, Held, Place, RegisterWrite as _, Shape, kind_of};
 
@@ -69,7 +70,7 @@ impl NodeKind {
 impl Inspection {
     /// Returns the node at a [path](super#paths), or `None` if nothing is visible there. The empty path has no node.
     pub fn node(&self, path: &str) -> Option<Node> {
-        let id = self.find(path).filter(|&id| id > 0)?;
+        let id = self.find(path).filter(|&id| id != ROOT)?;
         Some(self.describe(id))
     }
 
@@ -87,8 +88,9 @@ impl Inspection {
         Some(Page { items, total })
     }
 
+    /// Returns the JSON Pointer of a slot.
     pub(super) fn path_of(&self, id: usize) -> String {
-        if id == 0 {
+        if id == ROOT {
             return String::new();
         }
         let mut path = self.path_of(self.index.slots[id].parent);
@@ -96,25 +98,30 @@ impl Inspection {
         path
     }
 
+    /// Returns the ID of the slot at a JSON Pointer.
     pub(super) fn find(&self, path: &str) -> Option<usize> {
         let mut keys = path.as_bytes().split(|&byte| byte == b'/');
-        let mut id = 0;
+        let mut id = ROOT;
+        // A pointer is empty or starts with `/`, so nothing comes before the first separator.
         keys.next().filter(|first| first.is_empty())?;
         for key in keys {
             let key = unescape(key)?;
             let children = self.index.children(id);
             let own = |child: usize| self.key_of(child).into_bytes();
             let index = match self.index.slots[id].shape {
-                // The suffixes of top-level names disturb their order.
+                // Top-level containers are sorted by name, but a key can have a suffix, as in `x:list`. So the keys
+                // need not be sorted, and a binary search could miss one.
                 None => children.iter().position(|&child| own(child) == key)?,
                 Some(Shape::List) => utf8(&key).parse().ok()?,
                 Some(_) => children.partition_point(|&child| own(child) < key),
             };
+            // The comparison also refuses another spelling of a list index, such as `01`.
             id = *children.get(index).filter(|&&child| own(child) == key)?;
         }
         Some(id)
     }
 
+    /// Returns the key of a slot in its parent. The only parent without a shape is the document itself.
     pub(super) fn key_of(&self, id: usize) -> String {
         let slot = &self.index.slots[id];
         match self.index.slots[slot.parent].shape {
@@ -134,7 +141,8 @@ impl Inspection {
             Some(_) => doc.register(slot.path.as_ref()).winner,
         };
         let place = slot.shape.map(|shape| {
-            let outer = slot.path.as_ref().above(usize::from(slot.parent == 0));
+            // A nested container's slot has the path of its entry. A top-level one's has one more segment, its type.
+            let outer = slot.path.as_ref().above(usize::from(slot.parent == ROOT));
             Place::in_entry(&outer.to_path(), shape)
         });
         let (kind, preview) = match (&place, event.and_then(|event| event.held())) {
@@ -167,7 +175,7 @@ pub(super) fn preview_of(doc: &Doc, place: &Place) -> String {
         Shape::Flag => if doc.is_up(place) { "true" } else { "false" }.into(),
         Shape::Text => {
             let mut start = Vec::new();
-            // Each run has at least one character.
+            // Each run has at least one character. So these runs fill the preview, and show whether more follows.
             for (_, text) in doc.characters(place).iter().take(PREVIEW + 1) {
                 start.extend_from_slice(text);
             }
@@ -177,9 +185,10 @@ pub(super) fn preview_of(doc: &Doc, place: &Place) -> String {
     }
 }
 
+/// Returns the [attributes](Node::attributes) of a container.
 fn attributes_of(doc: &Doc, place: &Place) -> Vec<String> {
     let mut kinds = Vec::<String>::new();
-    // Any other container has no delta.
+    // This fails for a container that is not a text, which has no attributes.
     let delta = doc.text_delta(place, 0, doc.characters(place).len());
     for part in &delta.unwrap_or_default() {
         for kind in part.attributes.iter().map(|(name, _)| kind_of(name)) {
@@ -191,17 +200,19 @@ fn attributes_of(doc: &Doc, place: &Place) -> Vec<String> {
     kinds
 }
 
-fn unescape(mut key: &[u8]) -> Option<Vec<u8>> {
+/// Decodes one key of a JSON Pointer. Returns `None` if a `~` is followed by neither `0` nor `1`.
+fn unescape(key: &[u8]) -> Option<Vec<u8>> {
     let mut plain = Vec::new();
-    loop {
-        let byte;
-        (byte, key) = match key {
-            [] => return Some(plain),
-            [b'~', b'0', rest @ ..] => (b'~', rest),
-            [b'~', b'1', rest @ ..] => (b'/', rest),
-            [b'~', ..] => return None,
-            [byte, rest @ ..] => (*byte, rest),
-        };
-        plain.push(byte);
+    let mut bytes = key.iter();
+    while let Some(&byte) = bytes.next() {
+        plain.push(match byte {
+            b'~' => match bytes.next()? {
+                b'0' => b'~',
+                b'1' => b'/',
+                _ => return None,
+            },
+            _ => byte,
+        });
     }
+    Some(plain)
 }

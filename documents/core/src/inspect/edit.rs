@@ -104,7 +104,7 @@ impl Edit {
         self.dot.map(|dot| dot.replica)
     }
 
-    /// Describes a live event. For a text, the payload holds the typed characters.
+    /// Describes a live event. For a text, the payload holds the typed characters. [`pointer()`] explains `docs`.
     pub(super) fn of_write(docs: &[&Doc], live: Live<'_>) -> Self {
         if let Some(text) = marked_text(live) {
             return Self {
@@ -119,6 +119,7 @@ impl Edit {
         let level = Level::all(live.path).pop();
         let mut events = 1;
         let (action, preview) = match level.and_then(|level| level.shape) {
+            // Only the level of an item's position has no shape.
             None => (Action::Moved, String::new()),
             Some(Shape::Set) => (
                 Action::Added,
@@ -151,6 +152,7 @@ impl Edit {
         }
     }
 
+    /// Describes a tombstone. Its path does not show whether it overwrote a value, so the caller must say that.
     pub(super) fn of_tombstone(docs: &[&Doc], tombstone: &Tombstone, is_overwrite: bool) -> Self {
         let mut edit = Self::of_pruned(
             docs,
@@ -173,6 +175,7 @@ impl Edit {
             _ if unmarked_text(path).is_some() => Action::DeletedMarks,
             Some(level) if level.shape == Some(Shape::Text) => Action::DeletedText,
             Some(level) if level.shape == Some(Shape::Flag) => Action::Disabled,
+            // A deletion has the path of the whole entry. Undo removes single writes, at the path of their register.
             Some(level) if level.has_register_at(path) => Action::Undid,
             Some(level) if level.has_key() => Action::Deleted,
             _ => Action::Cleared,
@@ -230,18 +233,24 @@ impl<'a> Removed<'a> {
         Self { doc, dots }
     }
 
-    /// Whether the event of a tombstone wrote a value. Only such an event can be live, or be removed in turn.
+    /// Returns whether the event of a tombstone also wrote a value.
+    ///
+    /// An overwrite leaves a tombstone and a value under one dot. That value is either still live, or another tombstone
+    /// removes it. A plain deletion has no value, so neither holds for its dot.
     pub(super) fn is_overwrite(&self, tombstone: &Tombstone) -> bool {
         self.doc.store().get(tombstone.dot).is_some() || self.dots.has(tombstone.dot)
     }
 }
 
-/// The JSON Pointer of a stored path. The first document that has a list item supplies its index.
+/// Returns the JSON Pointer of a stored path.
+///
+/// A path names a list item by its ID, but a pointer needs its index. The first of `docs` that has the item supplies
+/// that.
 pub(super) fn pointer(docs: &[&Doc], path: PathRef<'_>) -> String {
     pointer_of(docs, &Level::all(path), true)
 }
 
-/// The same for the path of a tombstone. Deleted marks belong to their text.
+/// Returns the JSON Pointer of a tombstone's path. Deleted marks get the pointer of their text.
 pub(super) fn deleted_pointer(docs: &[&Doc], path: PathRef<'_>) -> String {
     pointer(
         docs,
@@ -249,11 +258,12 @@ pub(super) fn deleted_pointer(docs: &[&Doc], path: PathRef<'_>) -> String {
     )
 }
 
-/// The same for levels, with or without the key of the last one.
+/// Returns the JSON Pointer of the last level's entry if `has_last_key` is set, and otherwise that of its container.
 pub(super) fn pointer_of(docs: &[&Doc], levels: &[Level<'_>], has_last_key: bool) -> String {
     let mut pointer = String::new();
     if let Some(top) = levels.first() {
-        // The tombstone of a clearing does not say whether it was a map, a list or a counter.
+        // A map, a list and a counter of one name share their path, and only a key tells them apart. The tombstone of a
+        // clearing has no key. Its level then says "map", although the type is unknown.
         let shape = top.shape.filter(|&it| it != Shape::Map || top.has_key());
         push_key(&mut pointer, &docs[0].top_key(top.container, shape));
     }
@@ -271,6 +281,7 @@ pub(super) fn pointer_of(docs: &[&Doc], levels: &[Level<'_>], has_last_key: bool
     pointer
 }
 
+/// Appends a key to a JSON Pointer, with the escapes of RFC 6901.
 pub(super) fn push_key(pointer: &mut String, key: &str) {
     pointer.push('/');
     for character in key.chars() {
@@ -282,11 +293,15 @@ pub(super) fn push_key(pointer: &mut String, key: &str) {
     }
 }
 
-/// The time of an event, unless it is a placeholder: that of a repair, of `onCreate`, or of an event in a counter.
+/// Returns the time of an event, or `None` if no clock gave it.
+///
+/// Characters have the time 0, and the events of `onCreate` the time 1. An event in a counter has a label in place of a
+/// time, which lies above 2⁵⁶. The tombstones of repairs have reserved times.
 pub(super) fn time(at: Micros) -> Option<Micros> {
     ((2..=1 << 56).contains(&at.0) && !crate::doc::is_repair_time(at)).then_some(at)
 }
 
+/// Returns the first [`PREVIEW`] characters of UTF-8 text, followed by `…` if there are more.
 pub(super) fn preview(text: &[u8]) -> String {
     let mut rest = utf8(text).chars();
     let mut preview = String::new();
@@ -299,6 +314,7 @@ pub(super) fn preview(text: &[u8]) -> String {
     preview
 }
 
+/// Returns the preview of a plain value. Bytes are shown in hexadecimal.
 pub(super) fn preview_value(held: Option<Held<'_>>) -> String {
     match held {
         Some(Held::Json(json)) => preview(json.as_bytes()),
@@ -313,15 +329,17 @@ pub(super) fn preview_value(held: Option<Held<'_>>) -> String {
     }
 }
 
-/// Keys and texts were validated when they entered the document.
+/// Reads bytes as text. Keys and texts were validated when they entered the document, so this loses nothing.
 pub(super) fn utf8(bytes: &[u8]) -> &str {
     str::from_utf8(bytes).unwrap_or_default()
 }
 
+/// Counts the code points of UTF-8 text. Each has exactly one byte that is not a continuation byte, `10xxxxxx`.
 pub(super) fn characters(text: &[u8]) -> u64 {
     text.iter().filter(|&&byte| byte & 0xc0 != 0x80).count() as u64
 }
 
+/// Counts the dots in spans, which include both their ends.
 pub(super) fn count(spans: &[Span]) -> u64 {
     let add = |sum: u64, span: &Span| sum.saturating_add(span.last - span.first).saturating_add(1);
     spans.iter().fold(0, add)

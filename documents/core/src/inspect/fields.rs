@@ -3,18 +3,17 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate_crdt::collections::integers::sort;
 use quorate_crdt::internal::path::order_of;
 
 use super::edit::push_key;
-use super::summary::{rank, ranked};
+use super::summary::{Row, largest_first};
 use super::{Inspection, Node, Part};
 use crate::doc::Shape;
 
-/// A map is a collection, and no record with fields, if it has more keys than this, or if it holds at least so many
-/// maps and nothing else.
+/// A map with more keys than this counts as a collection, and not as a record with fields.
 const MOST_FIELDS: usize = 32;
-const FEWEST_TOMBSTONES: usize = 5;
+/// So does a map that holds at least this many maps and nothing else.
+const FEWEST_RECORDS: usize = 5;
 
 impl Inspection {
     /// Sums the bytes of each field over the collections at and under a [path](super#paths), and lists at most `limit`
@@ -27,15 +26,19 @@ impl Inspection {
             self.collect_fields(id, self.path_of(id), false, &mut values);
         }
         let patterns: Vec<&[u8]> = values.iter().map(|part| part.path.as_bytes()).collect();
-        let mut ranks = Vec::new();
+        // Values with equal patterns are one field. Its row refers to the first of them, which supplies the pattern.
+        let mut rows = Vec::new();
         for same in order_of(&patterns).chunk_by(|&one, &next| patterns[one] == patterns[next]) {
-            ranks.push((same.iter().map(|&index| values[index].bytes).sum(), same[0]));
+            rows.push(Row {
+                id: same[0],
+                bytes: same.iter().map(|&index| values[index].bytes).sum(),
+            });
         }
-        let part = |(bytes, index): (usize, usize)| Part {
-            bytes,
-            ..values[index].clone()
+        let part = |row: Row| Part {
+            bytes: row.bytes,
+            ..values[row.id].clone()
         };
-        largest(&ranks, limit).into_iter().map(part).collect()
+        largest_first(&rows, limit).into_iter().map(part).collect()
     }
 
     /// Lists at most `limit` children of a [path](super#paths), largest first.
@@ -43,16 +46,19 @@ impl Inspection {
         let children = self
             .find(path)
             .map_or(&[][..], |id| self.index.children(id));
-        let sizes: Vec<_> = children
-            .iter()
-            .map(|&id| (self.index.slots[id].bytes, id))
-            .collect();
-        largest(&sizes, limit)
+        let row_of = |&id: &usize| Row {
+            id,
+            bytes: self.index.slots[id].bytes,
+        };
+        let rows: Vec<Row> = children.iter().map(row_of).collect();
+        largest_first(&rows, limit)
             .into_iter()
-            .map(|(_, id)| self.describe(id))
+            .map(|row| self.describe(row.id))
             .collect()
     }
 
+    /// Appends each leaf at or under a slot that lies in a collection. `path` is the slot's pattern: its path, with `*`
+    /// for each key of a collection.
     fn collect_fields(
         &self,
         id: usize,
@@ -66,8 +72,9 @@ impl Inspection {
         let is_collection = match slots[id].shape {
             Some(Shape::Map) => {
                 children.len() > MOST_FIELDS
-                    || children.len() >= FEWEST_TOMBSTONES && children.iter().all(is_map)
+                    || children.len() >= FEWEST_RECORDS && children.iter().all(is_map)
             }
+            // Of the other containers, only lists and sets have children. The document itself has no shape.
             shape => shape.is_some(),
         };
         for &child in children {
@@ -90,18 +97,4 @@ impl Inspection {
             });
         }
     }
-}
-
-/// The pairs with the most bytes, which come first in each.
-fn largest(sizes: &[(usize, usize)], limit: usize) -> Vec<(usize, usize)> {
-    let mut ranks = Vec::new();
-    for (index, &(bytes, _)) in sizes.iter().enumerate() {
-        ranks.push(rank(bytes as u64, index));
-    }
-    sort(&mut ranks);
-    ranks
-        .iter()
-        .take(limit)
-        .map(|&rank| sizes[ranked(rank)])
-        .collect()
 }

@@ -1,4 +1,11 @@
 //! The pass over a document that builds its tree and attributes its bytes.
+//!
+//! **The tree.** The pass visits the events in path order, so all events under one entry are adjacent. It keeps the
+//! nodes around the previous event on a stack. A node that leaves the stack is complete, and is never searched for.
+//!
+//! **The bytes.** [`measure`] finds the bytes of all values and of all tombstones by encoding the document. Each event
+//! then gets a *weight*, which estimates its encoded size, and [`Shares`] divides the measured total in proportion to
+//! the weights. So the parts are estimates, but their sum is exact.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -9,7 +16,7 @@ use quorate_crdt::internal::path::{ByPath, common_prefix, order_of};
 use quorate_crdt::internal::version_vector::position;
 use quorate_crdt::text::is_text_path;
 use quorate_crdt::{
-    Dot, FullState, Live, Path, PathRef, ReplicaId, Replicated, Store, VersionVector,
+    Dot, FullState, Live, Path, PathRef, ReplicaId, Replicated, Store, Tombstone, VersionVector,
 };
 
 use super::compression::Compression;
@@ -18,41 +25,51 @@ use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{Summary, Writer};
 use crate::doc::{Doc, Held, Level, Place, RegisterWrite as _, Shape, marked_text};
 
+/// The ID of the slot of the document itself, which is its own parent.
+pub(super) const ROOT: usize = 0;
+
 /// About what an image spends on the lengths, the dot and the time of an event.
 const EVENT_BYTES: usize = 4;
 
+/// The visible contents of a document as a tree, with its totals and its hidden events.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Index {
     pub(super) summary: Summary,
-    /// The visible nodes, each after its parent. The first is the document itself.
+    /// The visible nodes, each after its parent. A slot's index here is its ID.
     pub(super) slots: Vec<Slot>,
-    /// The children of all slots, in the order of the slots.
+    /// The IDs of the children of all slots. Those of one slot are adjacent, in the order of the document's JSON.
     order: Vec<usize>,
-    /// The hidden events. A text has the dot of its first character.
+    /// The hidden events, in path order. A text is one event, with the dot of its first character.
     pub(super) hidden: Vec<(Path, Dot)>,
 }
 
+/// A visible value or container. Its `bytes` include those of its children, so they are at least their sum.
 #[derive(Clone, Debug)]
 pub(super) struct Slot {
     /// The path of the entry, or of a top-level container.
     pub(super) path: Path,
+    /// `None` for a plain value, an element of a set, and the document itself.
     pub(super) shape: Option<Shape>,
     pub(super) parent: usize,
-    /// The place among its siblings.
+    /// The place among its siblings. The children of a slot have each place in `0..children` once.
     pub(super) index: usize,
+    /// The number of children.
     pub(super) children: usize,
     pub(super) bytes: usize,
-    /// Where the children start in `order`.
+    /// Where the children start in [`Index::order`].
     first: usize,
 }
 
 impl Index {
+    /// Returns the IDs of a slot's children, in order.
     pub(super) fn children(&self, id: usize) -> &[usize] {
         let slot = &self.slots[id];
         &self.order[slot.first..slot.first + slot.children]
     }
 
+    /// Adds a slot as the last child of `parent`, and returns its ID.
     fn add(&mut self, parent: usize, path: PathRef<'_>, shape: Option<Shape>) -> usize {
+        // The root is added first, so only its parent is missing.
         let index = self.slots.get_mut(parent).map_or(0, |parent| {
             parent.children += 1;
             parent.children - 1
@@ -74,7 +91,8 @@ impl Index {
         let writers = &mut self.summary.writers;
         let replica = dot.replica;
         let index = position(writers, replica, |writer| writer.replica).unwrap_or_else(|index| {
-            // A membership table can close a replica, which then has events but no counter.
+            // `measure` has listed the replicas of the version vector. A replica that a membership table has closed
+            // is missing there, but can still have events.
             writers.insert(index, Writer::new(replica, 0));
             index
         });
@@ -84,6 +102,18 @@ impl Index {
         writer
     }
 
+    /// Divides the bytes of all tombstones among their writers. A tombstone weighs more for each dot that it lists.
+    fn credit_tombstones(&mut self, store: &Store) {
+        let weight_of = |tombstone: &Tombstone| EVENT_BYTES + tombstone.removes.len();
+        let total_weight = store.tombstones().map(weight_of).sum();
+        let mut shares = Shares::new(self.summary.tombstone_bytes, total_weight);
+        for tombstone in store.tombstones() {
+            let bytes = shares.take(weight_of(tombstone));
+            self.credit(tombstone.dot, tombstone.at, bytes).tombstones += 1;
+        }
+    }
+
+    /// Fills `order`, once every slot knows its number of children and its place among its siblings.
     fn order_children(&mut self) {
         let mut next = 0;
         for slot in &mut self.slots {
@@ -107,35 +137,41 @@ impl Writer {
     }
 }
 
-/// Divides a number of bytes in proportion to weights, and carries each remainder forward so that none is lost.
+/// Divides a number of bytes in proportion to weights.
+///
+/// Each share is rounded down, and its remainder is carried to the next. So once weights that add up to `total_weight`
+/// are taken, their shares add up to exactly `bytes`.
 struct Shares {
     bytes: u64,
-    weight: u64,
+    total_weight: u64,
+    /// The remainder so far, in units of one byte divided by `total_weight`.
     carry: u64,
 }
 
 impl Shares {
-    fn new(bytes: usize, weight: usize) -> Self {
+    fn new(bytes: usize, total_weight: usize) -> Self {
         Self {
             bytes: bytes as u64,
-            weight: weight.max(1) as u64,
+            total_weight: total_weight.max(1) as u64,
             carry: 0,
         }
     }
 
+    /// Returns the share of the next weight.
     fn take(&mut self, weight: usize) -> usize {
-        // A document is smaller than 4 GiB.
+        // Both factors are sizes within a document, which is smaller than 4 GiB. So the product fits in 64 bits.
         let owed = self.carry + weight as u64 * self.bytes;
-        self.carry = owed % self.weight;
-        narrow(owed / self.weight)
+        self.carry = owed % self.total_weight;
+        narrow(owed / self.total_weight)
     }
 }
 
+/// The state of the pass.
 struct Builder<'a> {
     doc: &'a Doc,
     walker: Walker<'a>,
     index: Index,
-    /// The slots around the previous visible event, from its top-level container on.
+    /// The slots around the previous event, from its top-level container on. Each is the parent of the next.
     open: Vec<usize>,
     /// The top-level container of the previous event, and whether the document leaves it out.
     top: Option<(Place, bool)>,
@@ -143,6 +179,7 @@ struct Builder<'a> {
     mark_bytes: ByPath<usize>,
 }
 
+/// Indexes a document. `file_bytes` is the size of the file that it came from, if any.
 pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
     let store = doc.store();
     let mut builder = Builder {
@@ -155,13 +192,13 @@ pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
     };
     let value_bytes = measure(store, file_bytes, &mut builder.index.summary);
     let summary = &builder.index.summary;
-    let weights = weights(
-        doc,
-        summary.bytes < summary.image_bytes - summary.image_bytes / 10,
-    );
-    builder.index.add(0, Path::root().as_ref(), None);
+    // The file counts as compressed if it is more than a tenth smaller than the plain image.
+    let is_compressed = summary.bytes < summary.image_bytes - summary.image_bytes / 10;
+    let weights = weights(doc, is_compressed);
+    builder.index.add(ROOT, Path::root().as_ref(), None);
     let mut shares = Shares::new(value_bytes, weights.iter().sum());
-    // Marks come first, because those of a top-level text are stored after it.
+    // The bytes of a text include those of its marks, so the marks must be known when the text is added. But the marks
+    // of a top-level text are stored under a longer name, which sorts after it. So marks get a turn of their own.
     for is_marks_turn in [true, false] {
         let mut weights = weights.iter();
         each_event(doc, &mut |event| {
@@ -175,29 +212,32 @@ pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
     }
     let mut index = builder.index;
     index.order_children();
-    let weight = store
-        .tombstones()
-        .map(|it| EVENT_BYTES + it.removes.len())
-        .sum();
-    let mut shares = Shares::new(index.summary.tombstone_bytes, weight);
-    for tombstone in store.tombstones() {
-        let bytes = shares.take(EVENT_BYTES + tombstone.removes.len());
-        index.credit(tombstone.dot, tombstone.at, bytes).tombstones += 1;
-    }
+    index.credit_tombstones(store);
     let summary = &mut index.summary;
     summary.hidden = index.hidden.len();
-    summary.content_bytes = index.slots[0].bytes;
+    summary.content_bytes = index.slots[ROOT].bytes;
     summary.other_bytes =
         summary.bytes - summary.content_bytes - summary.hidden_bytes - summary.tombstone_bytes;
     index
 }
 
-/// Fills in what is known before the pass. Returns the bytes of all values, visible or hidden.
+/// Fills in the totals that are known before the pass. Returns the bytes of all values, visible or hidden.
+///
+/// It encodes the document three times: whole, without tombstones, and without any events. The tombstones take the
+/// difference between the first two, and the values the difference between the last two.
 fn measure(store: &Store, file_bytes: Option<usize>, summary: &mut Summary) -> usize {
     let image = store.encode().len();
-    let (horizon, pruned) = match store.journal_len() {
-        0 => (store.horizon(), image),
-        _ => (store.context(), store.encode_above(store.context()).len()),
+    let has_tombstones = store.journal_len() > 0;
+    // Pruning every tombstone would raise the horizon to the whole version.
+    let horizon = if has_tombstones {
+        store.context()
+    } else {
+        store.horizon()
+    };
+    let pruned = if has_tombstones {
+        store.encode_above(horizon).len().min(image)
+    } else {
+        image
     };
     let empty = FullState {
         sender: store.replica(),
@@ -207,9 +247,9 @@ fn measure(store: &Store, file_bytes: Option<usize>, summary: &mut Summary) -> u
         horizon: horizon.clone(),
         tombstones: Vec::new(),
     };
-    let pruned = pruned.min(image);
     summary.bytes = file_bytes.unwrap_or(image);
     summary.image_bytes = image;
+    // If the file is smaller than the image, all parts shrink by one factor. If it is larger, they keep their sizes.
     let mut shares = Shares::new(summary.bytes.min(image), image);
     summary.tombstone_bytes = shares.take(image - pruned);
     summary.tombstones = store.journal_len();
@@ -220,9 +260,11 @@ fn measure(store: &Store, file_bytes: Option<usize>, summary: &mut Summary) -> u
     shares.take(pruned.saturating_sub(empty.encode().len()))
 }
 
-/// About what each event takes in the file, in the order of [`each_event`].
+/// Estimates the bytes that each event takes in the file, in the order of [`each_event`].
 fn weights(doc: &Doc, is_compressed: bool) -> Vec<usize> {
     let mut compression = is_compressed.then(Compression::new);
+    // `each_event` visits a text as a placeholder without characters. So the texts are encoded here, and sorted by path
+    // to arrive in the same order as their placeholders.
     let mut texts = Vec::new();
     doc.store().texts.export(&VersionVector::new(), &mut texts);
     let paths: Vec<&[u8]> = texts.iter().map(|text| text.path.as_bytes()).collect();
@@ -235,7 +277,8 @@ fn weights(doc: &Doc, is_compressed: bool) -> Vec<usize> {
         } else {
             event.payload
         };
-        // An image stores only the part of a path that differs from the previous one, without its last two bytes.
+        // An image stores only the part of a path that differs from the previous one. It also omits the two bytes that
+        // end every path.
         let path = event.path.as_bytes();
         let suffix = path
             .get(common_prefix(previous, path)..path.len() - 2)
@@ -250,26 +293,34 @@ fn weights(doc: &Doc, is_compressed: bool) -> Vec<usize> {
 }
 
 impl<'a> Builder<'a> {
+    /// Credits a mark to its writer, and keeps its bytes until its text is added.
     fn add_mark(&mut self, text: &Path, mark: Live<'_>, bytes: usize) {
-        // A text without characters is never added, so its marks count as other bytes.
+        // The store has no event for a text without characters, so no slot would receive these bytes. They count as
+        // other bytes.
         let is_empty = self.doc.store().texts.visible(text).is_empty();
         let bytes = if is_empty { 0 } else { bytes };
         self.index.credit(mark.dot, mark.at, bytes);
         *self.mark_bytes.get_or_insert(text.as_ref()) += bytes;
     }
 
+    /// Credits an event other than a mark to its writers, and adds its bytes to the tree or to the hidden values.
     fn add(&mut self, event: Live<'a>, mut bytes: usize) {
         let levels = Level::all(event.path);
         let mut dot = event.dot;
         let is_hidden = self.walker.obstacle(&levels, event).is_some();
-        // Bookkeeping belongs to no value, so its bytes count as other bytes.
-        if (is_hidden && is_bookkeeping(event))
-            || (!is_hidden && levels.first().is_some_and(|top| self.is_blank(top)))
-        {
+        // Hidden bookkeeping is not a value that a user has lost, and a blank container has no slot. The bytes of
+        // such events go to no part, so they count as other bytes.
+        let is_left_out = if is_hidden {
+            is_bookkeeping(event)
+        } else {
+            levels.first().is_some_and(|top| self.is_blank(top))
+        };
+        if is_left_out {
             self.index.credit(dot, event.at, 0);
             return;
         }
         if is_text_path(event.path) {
+            // A text is one event here, but each of its runs can have another writer.
             let text = self.doc.store().texts.visible(&event.path.to_path());
             let mut shares = Shares::new(bytes, text.iter().map(|(_, text)| text.len()).sum());
             dot = text.iter().next().map_or(dot, |(run, _)| run.dot);
@@ -284,13 +335,15 @@ impl<'a> Builder<'a> {
         if is_hidden {
             self.index.hidden.push((event.path.to_path(), dot));
             self.index.summary.hidden_bytes += bytes;
-            // A top-level container shows even if all that it holds is hidden.
+            // The JSON has a top-level container even if all that it holds is hidden, so that container needs a slot.
             return self.enter(&levels, 0, 0);
         }
         self.enter(&levels, levels.len(), bytes);
     }
 
-    /// Returns whether the document leaves out a top-level container.
+    /// Returns whether the document's JSON leaves out a top-level container.
+    ///
+    /// Finding that out can read all its events, so the answer is kept for the next event.
     fn is_blank(&mut self, top: &Level<'a>) -> bool {
         let place = top.place();
         if self.top.as_ref().is_none_or(|known| known.0 != place) {
@@ -300,12 +353,13 @@ impl<'a> Builder<'a> {
         matches!(self.top, Some((_, true)))
     }
 
-    /// Adds bytes to the nodes of a path, as far as `depth` levels below its top-level container.
+    /// Adds bytes to the slots on a path, as far as `depth` levels below its top-level container. Creates the slots
+    /// that are missing.
     fn enter(&mut self, levels: &[Level<'a>], depth: usize, bytes: usize) {
         let Some(top) = levels.first().filter(|top| !self.is_blank(top)) else {
             return;
         };
-        self.index.slots[0].bytes += bytes;
+        self.index.slots[ROOT].bytes += bytes;
         self.open_slot(0, top.container, top.shape, bytes);
         for (depth, level) in levels[..depth].iter().enumerate() {
             let shape = match level.shape {
@@ -317,17 +371,20 @@ impl<'a> Builder<'a> {
                         _ => None,
                     }
                 }
+                // A counter, a flag and a text have no children, and the position of a moved item is not a node.
                 _ => break,
             };
             let is_new = self.open_slot(depth + 1, level.entry, shape, bytes);
             if is_new && level.shape == Some(Shape::List) {
+                // An item is stored under the position at which it was inserted. After a move, the order of the
+                // paths is no longer that of the list.
                 let slot = &mut self.index.slots[self.open[depth + 1]];
                 slot.index = self.doc.index_at(level).unwrap_or(slot.index);
             }
         }
     }
 
-    /// Adds bytes to a slot. Returns whether the slot had to be created.
+    /// Puts the slot of a path on the stack at `depth`, and adds bytes to it. Returns whether it had to be created.
     fn open_slot(
         &mut self,
         depth: usize,
@@ -335,11 +392,12 @@ impl<'a> Builder<'a> {
         shape: Option<Shape>,
         bytes: usize,
     ) -> bool {
+        // A top-level map, list and counter of one name have the same path, so the shape must be compared too.
         let current = self.open.get(depth).map(|&id| &self.index.slots[id]);
         let is_new = current.is_none_or(|slot| slot.shape != shape || slot.path.as_ref() != path);
         if is_new {
             self.open.truncate(depth);
-            let parent = self.open.last().copied().unwrap_or(0);
+            let parent = self.open.last().copied().unwrap_or(ROOT);
             self.open.push(self.index.add(parent, path, shape));
         }
         self.index.slots[self.open[depth]].bytes += bytes;

@@ -17,7 +17,10 @@ const STATE: u8 = Kind::State as u8;
 const DELTA: u8 = Kind::Delta as u8;
 const FULL_STATE: u8 = Kind::FullState as u8;
 const SYNC: u8 = Kind::Sync as u8;
+
+/// The version byte of a compact image.
 const COMPACT: u8 = 128;
+/// The version byte of a packed image or update.
 const PACKED: u8 = 129;
 
 /// A document that [`open`] has read.
@@ -140,12 +143,14 @@ const ADVICE: &str =
 pub fn open(bytes: &[u8], replica: ReplicaId) -> Result<Opened, OpenError> {
     match (log::format_of(bytes), bytes) {
         (_, []) => Err(OpenError::Empty),
-        // The length of a log's first record can look like the start of a frame, and the reverse.
+        // A frame starts with `QR`, and a log with the length of its first record. Those can be the same bytes, so
+        // both readings are tried.
         (Some(format), &[b'Q', b'R', kind, version, ..]) => {
             open_log(bytes, format, replica).or_else(|_| open_frame(bytes, kind, version, replica))
         }
         (Some(format), _) => open_log(bytes, format, replica),
         (None, &[b'Q', b'R', kind, version, ..]) => open_frame(bytes, kind, version, replica),
+        // The file ends inside the header of a frame.
         (None, b"Q" | [b'Q', b'R', ..]) => {
             let offset = bytes.len();
             Err(OpenError::Damaged(DecodeError::Truncated { offset }.into()))
@@ -165,6 +170,7 @@ fn open_frame(bytes: &[u8], kind: u8, version: u8, id: ReplicaId) -> Result<Open
         }
         (DELTA | FULL_STATE | SYNC, _) => {
             let update = log::decode(bytes);
+            // A sync frame with a valid checksum is not damaged, even if it holds no update.
             if kind == SYNC && update.is_err() && codec::unframe(Kind::Sync, bytes).is_ok() {
                 return Err(foreign("a version or a sync message"));
             }
@@ -229,6 +235,7 @@ fn open_log(bytes: &[u8], format: u8, replica: ReplicaId) -> Result<Opened, Open
     for (offset, update) in contents.updates {
         match (doc.join_stored(&update), warnings.first_mut()) {
             (Ok(_), _) => {}
+            // The first record is the snapshot, on which all others build. A later one only causes a warning.
             (Err(error), _) if offset == 0 => return Err(refused(error)),
             (Err(_), Some(Warning::UnappliedUpdates { count, .. })) => *count += 1,
             (Err(_), _) => warnings.push(Warning::UnappliedUpdates { count: 1, offset }),
@@ -277,6 +284,7 @@ fn guess(bytes: &[u8]) -> OpenError {
     }
 }
 
+/// Says what a frame holds whose [`Kind`] no document has.
 fn of_kind(kind: u8) -> OpenError {
     foreign(match kind {
         5 | 13..=16 => "Raft data",

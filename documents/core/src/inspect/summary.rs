@@ -8,7 +8,7 @@ use quorate_crdt::collections::integers::{narrow, sort};
 use quorate_crdt::{Live, Path, ReplicaId, Replicated, Tombstone, VersionVector};
 
 use super::edit::{Removed, deleted_pointer};
-use super::index::{self, Index};
+use super::index::{self, Index, ROOT};
 use super::visibility::Walker;
 use super::{ConflictRule, Edit, Page};
 use crate::doc::{Doc, Level};
@@ -101,6 +101,13 @@ pub struct Hidden {
     pub by: Option<Edit>,
 }
 
+/// A size to sort by, and the index of the slot or the value that has it.
+#[derive(Clone, Copy)]
+pub(super) struct Row {
+    pub(super) id: usize,
+    pub(super) bytes: usize,
+}
+
 impl Inspection {
     /// Indexes a document, in O(n log n) time. `file_bytes` is the size of the file that it came from, if any.
     pub fn new(doc: Doc, file_bytes: Option<usize>) -> Self {
@@ -125,49 +132,39 @@ impl Inspection {
     /// of the contents.
     pub fn largest(&self, limit: usize) -> Vec<Part> {
         let slots = &self.index.slots;
-        let total = self.summary().content_bytes;
-        let is_candidate = |id: usize| slots[id].parent == 0 || slots[id].bytes > total / 10;
-        let mut ranks = Vec::new();
-        for id in (1..slots.len()).filter(|&id| is_candidate(id)) {
-            let inner = self.index.children(id).iter();
-            let inner = inner.filter(|&&child| is_candidate(child));
-            let bytes = slots[id].bytes - inner.map(|&it| slots[it].bytes).sum::<usize>();
-            ranks.push(rank(bytes as u64, id));
+        let mut rows = largest_first(&self.candidates(), limit);
+        // Each row starts with all bytes under its path, which the nearest row around it then gives up. So a candidate
+        // that got no row still counts towards that outer row, and the rows add up to the whole.
+        for row in &mut rows {
+            row.bytes = slots[row.id].bytes;
         }
-        sort(&mut ranks);
-        ranks.truncate(limit);
-        // A candidate without a row counts towards the nearest container around it that has one.
-        let mut rows = Vec::new();
-        let mut parts = Vec::new();
-        for id in ranks.iter().map(|&rank| ranked(rank)).chain([0]) {
-            rows.push((id, slots[id].bytes));
-        }
-        for row in 0..ranks.len() {
-            let mut outer = rows[row].0;
-            let bytes = slots[rows[row].0].bytes;
+        let mut rest = Row {
+            id: ROOT,
+            bytes: slots[ROOT].bytes,
+        };
+        for index in 0..rows.len() {
+            let inner = &slots[rows[index].id];
+            let mut outer = inner.parent;
             loop {
-                outer = slots[outer].parent;
-                // The last row is that of the whole document.
-                let start = if outer == 0 { ranks.len() } else { 0 };
-                if let Some(outer) = rows[start..].iter_mut().find(|row| row.0 == outer) {
-                    outer.1 -= bytes;
+                if outer == ROOT {
+                    rest.bytes -= inner.bytes;
                     break;
                 }
+                if let Some(row) = rows.iter_mut().find(|row| row.id == outer) {
+                    row.bytes -= inner.bytes;
+                    break;
+                }
+                outer = slots[outer].parent;
             }
         }
-        for (row, order) in ranks.iter_mut().enumerate() {
-            *order = rank(rows[row].1 as u64, row);
-        }
-        sort(&mut ranks);
-        for row in ranks.iter().map(|&rank| ranked(rank)).chain([ranks.len()]) {
-            let (id, bytes) = rows[row];
+        // The sizes have changed, so the rows are sorted again.
+        let mut parts = Vec::new();
+        for Row { id, bytes } in largest_first(&rows, limit).into_iter().chain([rest]) {
             if bytes > 0 {
-                let path = self.path_of(id);
-                let is_rest = bytes < slots[id].bytes;
                 parts.push(Part {
-                    path,
+                    path: self.path_of(id),
                     bytes,
-                    is_rest,
+                    is_rest: bytes < slots[id].bytes,
                 });
             }
         }
@@ -183,6 +180,7 @@ impl Inspection {
         let mut ranks = Vec::new();
         for (index, tombstone) in tombstones.iter().enumerate().rev() {
             if self.concerns(&tombstone.path, path) {
+                // The index counts from the end, so that tombstones of equal time come in the reverse of their order.
                 ranks.push(rank(tombstone.at.0, tombstones.len() - index));
             }
         }
@@ -214,6 +212,7 @@ impl Inspection {
             if page.items.len() == limit {
                 continue;
             }
+            // `Store::get` does not find a character, so a hidden text is described by an event that holds all of it.
             let text = store.texts.visible(stored).text();
             let event = store.get(*dot).unwrap_or(Live {
                 dot: *dot,
@@ -232,7 +231,26 @@ impl Inspection {
         page
     }
 
-    /// Whether one of the two paths lies under the other.
+    /// Lists the slots that [`largest`](Self::largest) may show, each without the bytes of the candidates inside it.
+    fn candidates(&self) -> Vec<Row> {
+        let slots = &self.index.slots;
+        let total = self.summary().content_bytes;
+        let is_candidate = |id: usize| slots[id].parent == ROOT || slots[id].bytes > total / 10;
+        let mut candidates = Vec::new();
+        for id in (ROOT + 1..slots.len()).filter(|&id| is_candidate(id)) {
+            // A slot is at least as large as any inside it, so a deeper candidate lies inside a child that is one.
+            let mut bytes = slots[id].bytes;
+            for &child in self.index.children(id) {
+                if is_candidate(child) {
+                    bytes -= slots[child].bytes;
+                }
+            }
+            candidates.push(Row { id, bytes });
+        }
+        candidates
+    }
+
+    /// Returns whether a stored path and a JSON Pointer are equal, or one lies under the other.
     fn concerns(&self, stored: &Path, path: &str) -> bool {
         let is_under = |inner: &str, outer: &str| {
             let rest = inner.as_bytes().strip_prefix(outer.as_bytes());
@@ -245,11 +263,25 @@ impl Inspection {
     }
 }
 
-/// A number that sorts by a falling key, and then by a rising index.
-pub(super) fn rank(key: u64, index: usize) -> u128 {
+/// Returns at most `limit` rows, largest first. Rows of equal size keep their order.
+pub(super) fn largest_first(rows: &[Row], limit: usize) -> Vec<Row> {
+    let mut ranks = Vec::new();
+    for (index, row) in rows.iter().enumerate() {
+        ranks.push(rank(row.bytes as u64, index));
+    }
+    sort(&mut ranks);
+    ranks.truncate(limit);
+    ranks.iter().map(|&rank| rows[ranked(rank)]).collect()
+}
+
+/// Packs a key and an index into a number that sorts by falling key, and then by rising index.
+///
+/// Sorting plain numbers lets every caller share [`sort`], which keeps the WebAssembly module small.
+fn rank(key: u64, index: usize) -> u128 {
     u128::from(!key) << 64 | index as u128
 }
 
-pub(super) fn ranked(rank: u128) -> usize {
+/// Returns the index in a [`rank`].
+fn ranked(rank: u128) -> usize {
     narrow(rank & u128::from(u64::MAX))
 }

@@ -38,16 +38,18 @@ pub fn text_runs(doc: &Doc, text: &Place) -> Vec<TextRun> {
     runs
 }
 
-/// Adjacent characters of one writer.
+/// Adjacent characters of one writer. A comparison lists them as one edit.
 pub(super) struct Passage {
     pub(super) first: Position,
     pub(super) last: Position,
+    /// The dot of the first character.
     dot: Dot,
     text: Vec<u8>,
 }
 
 impl Passage {
-    /// The passages of the characters with these dots, in order.
+    /// Divides the characters with these dots into passages, in order. A passage ends where the writer changes, or
+    /// where a character with none of these dots comes between.
     pub(super) fn all(sequence: &Sequence, dots: &Spans) -> Vec<Self> {
         let mut passages = Vec::<Self>::new();
         for piece in sequence.select(dots) {
@@ -100,6 +102,7 @@ pub(super) fn has_position(sequence: &Sequence, position: &Position) -> bool {
     next.is_some_and(|next| next.compare(position.at()).is_eq())
 }
 
+/// Returns the position and the dot of the character after a gap, or `None` at the end of the text.
 fn character(sequence: &Sequence, gap: Gap) -> Option<(Position, Dot)> {
     let position = sequence.after(gap)?.into();
     let pieces = sequence.range(gap, sequence.skip(gap, 1));

@@ -1,11 +1,18 @@
 //! Finds out whether a stored value shows in its document, and what hides it.
+//!
+//! Each map key and list item has a *register* with its concurrent writes, of which one wins. The contents of a nested
+//! container are stored beside that register, and show while the winner names a container of their type. So an event
+//! is checked against every register on its path, from the outermost. The first that disagrees is its *obstacle*.
+//!
+//! A container whose creation was undone can also show without a winner, because of its marker. This check reads no
+//! markers, so it takes the contents of such a container for hidden.
 
 use alloc::vec::Vec;
 
 use quorate_crdt::{Live, Path, PathRef, Replicated};
 
 use super::ConflictRule;
-use crate::doc::{Doc, Held, Label, Level, Register, RegisterWrite as _, is_repair};
+use crate::doc::{Doc, Held, Label, Level, Register, RegisterWrite as _, Shape, is_repair};
 
 /// The reason why a live event does not show.
 #[derive(Clone, Copy)]
@@ -20,8 +27,29 @@ pub(super) struct Obstacle<'a> {
 /// Reads the registers around events. If the events come in path order, each register is read once.
 pub(super) struct Walker<'a> {
     doc: &'a Doc,
-    /// The entry and its register at each depth.
+    /// The entry and its register at each depth of the path that was read last.
     known: Vec<(PathRef<'a>, Register<'a>)>,
+}
+
+/// What an event is, as seen from one of the entries on its path.
+#[derive(Clone, Copy)]
+enum Inside {
+    /// A write to the entry's own register.
+    Write,
+    /// A move of the list item that the entry is.
+    Move,
+    /// Part of a nested container of this type.
+    Container(Shape),
+}
+
+impl Inside {
+    /// `next` is the level that follows the entry's on the path.
+    fn of(next: Option<&Level<'_>>) -> Self {
+        match next {
+            None => Self::Write,
+            Some(level) => level.shape.map_or(Self::Move, Self::Container),
+        }
+    }
 }
 
 impl<'a> Walker<'a> {
@@ -30,7 +58,7 @@ impl<'a> Walker<'a> {
         Self { doc, known }
     }
 
-    /// What hides an event with these levels, if anything does.
+    /// Returns what hides an event, or `None` if it shows. `levels` are those of the event's path.
     pub(super) fn obstacle(
         &mut self,
         levels: &[Level<'a>],
@@ -41,21 +69,25 @@ impl<'a> Walker<'a> {
                 break;
             }
             let register = self.register(depth, level.entry);
-            let inner = levels.get(depth + 1).map(|inner| inner.shape);
-            let rule = match (register.winner, inner) {
-                (None, Some(None)) => ConflictRule::DeletionWinsOverMove,
+            let rule = match (register.winner, Inside::of(levels.get(depth + 1))) {
+                (None, Inside::Move) => ConflictRule::DeletionWinsOverMove,
                 (None, _) => ConflictRule::DeletedContainerDiscardsEdit,
-                (Some(_), Some(None)) => continue,
-                (Some(winner), Some(Some(shape))) => {
+                // A move applies to an item whatever its value is.
+                (Some(_), Inside::Move) => continue,
+                (Some(winner), Inside::Container(shape)) => {
                     if winner.held() == Some(Held::Container(shape)) {
                         continue;
                     } else if register.has_container(shape) {
+                        // The write that created the container is still live, so the winner is concurrent with it.
                         ConflictRule::KindsDiffer
                     } else {
                         ConflictRule::OverwrittenContainerDiscardsEdit
                     }
                 }
-                (Some(winner), None) => rule_between(winner, event, level.shape.is_none())?,
+                (Some(winner), Inside::Write) => {
+                    let is_move = level.shape.is_none();
+                    rule_between(winner, event, is_move)?
+                }
             };
             let by = register.winner;
             return Some(Obstacle { rule, depth, by });
@@ -63,7 +95,8 @@ impl<'a> Walker<'a> {
         None
     }
 
-    /// The register of an entry. Those of the entries around it must have been read.
+    /// Returns the register of an entry. `known` is indexed by depth, so the registers of the entries around this one
+    /// must have been read first.
     pub(super) fn register(&mut self, depth: usize, entry: PathRef<'a>) -> Register<'a> {
         if self.known.get(depth).is_none_or(|known| known.0 != entry) {
             self.known.truncate(depth);
@@ -73,7 +106,8 @@ impl<'a> Walker<'a> {
     }
 }
 
-/// The rule by which a write lost to the winner of its register. `None` if both have the same value.
+/// Returns the rule by which a write lost to the winner of its register. Returns `None` if the write is the winner or
+/// has the same value, because its value shows then.
 fn rule_between(winner: Live<'_>, event: Live<'_>, is_move: bool) -> Option<ConflictRule> {
     if winner.dot == event.dot || winner.has_value_of(event) {
         return None;
@@ -91,7 +125,8 @@ fn rule_between(winner: Live<'_>, event: Live<'_>, is_move: bool) -> Option<Conf
     )
 }
 
-/// Whether an event holds nothing that a user wrote.
+/// Returns whether an event holds nothing that a user wrote: a repair, the marker of an undone container, or a
+/// counter's cutoff. `FORMAT.md` defines them under "Running sums".
 pub(super) fn is_bookkeeping(event: Live<'_>) -> bool {
     is_repair(event) || Label::of(event).is_some_and(|label| label.is_marker() || label.is_cutoff())
 }
@@ -101,11 +136,13 @@ pub(super) fn is_baseline(event: Live<'_>) -> bool {
     matches!(Label::of(event), Some(Label::Baseline { .. }))
 }
 
+/// Returns whether a write to a register creates a nested container.
 pub(super) fn is_container(write: Live<'_>) -> bool {
     matches!(write.held(), Some(Held::Container(_)))
 }
 
-/// Visits the live events of a document, and an event without a dot for each text, in path order.
+/// Visits the live events of a document in path order. Characters are stored apart from the other events, so each text
+/// is visited once, as a placeholder that has only its path.
 pub(super) fn each_event<'a>(doc: &'a Doc, visit: &mut dyn FnMut(Live<'a>)) {
     let mut texts = doc.store().texts.placeholders(&Path::root()).peekable();
     doc.store().each(&mut |events| {
