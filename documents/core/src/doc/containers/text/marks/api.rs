@@ -67,6 +67,7 @@ impl Doc {
         text: &Place,
         ops: &[FormattedOp],
     ) -> Result<(), DocError> {
+        // Every operation is validated before the first one writes. `end` is an index into the text as it is now.
         let mut end = 0_usize;
         for part in ops {
             if let TextOp::Retain(length) | TextOp::Delete(length) = part.op {
@@ -83,7 +84,7 @@ impl Doc {
                 TextOp::Retain(length) => index += length,
                 TextOp::Delete(length) => self.delete_text(now, text, index, *length)?,
                 TextOp::Insert(string) => {
-                    // Adjacent insertions follow the first.
+                    // `placement` has decided for all adjacent insertions at the first one. The others follow it.
                     let placement = if is_inserted {
                         Placement::Anywhere
                     } else {

@@ -57,6 +57,7 @@ impl Attributes {
         self.0.is_empty()
     }
 
+    /// Returns the value of an attribute, or `null` if it is not set.
     pub(super) fn value(&self, name: &str) -> &str {
         self.get(name).unwrap_or(NULL)
     }
@@ -81,6 +82,7 @@ impl Attributes {
         change
     }
 
+    /// Searches the attributes, which are always sorted by name and have each name once.
     fn find(&self, name: &str) -> Result<usize, usize> {
         self.0.binary_search_by(|(other, _)| (**other).cmp(name))
     }

@@ -19,7 +19,7 @@ use crate::doc::{Doc, DocBug, DocError, TextOp};
 struct MarkDiff {
     added: MarkIndex,
     removed: MarkIndex,
-    /// The names of both. No other attribute can have changed.
+    /// The names of both, as a set: the values are empty. No other attribute can have changed.
     names: Attributes,
 }
 
@@ -32,6 +32,7 @@ impl Doc {
         plain: &[TextOp],
     ) -> Vec<FormattedOp> {
         let mut ops = Vec::new();
+        // A note without a run is that of a mark. The step may have removed the text's last one.
         if !self.marks.any_in(text) && notes.iter().all(|note| note.run.is_some()) {
             return ops;
         }
@@ -140,7 +141,10 @@ impl MarkDiff {
         diff
     }
 
-    /// Appends the operations for characters that the step has kept.
+    /// Appends the operations for characters that the step has kept, each with the change of its attributes.
+    ///
+    /// Only the marks after the step are stored. The marks before it are those, without the added ones and with the
+    /// removed ones. Cursors do not depend on the text, so both sets can be laid over the same characters and compared.
     fn retain(&self, after: View<'_>, range: &Range<usize>, ops: &mut Vec<FormattedOp>) {
         let changed = self.extent(after, range);
         let mut done = range.start;
@@ -161,6 +165,7 @@ impl MarkDiff {
             }
             push(ops, TextOp::Retain(changed.start - done), Attributes::new());
             done = changed.start;
+            // Both sets divide the same range, at different indices. Each operation ends where either segment does.
             let old_segments = after.with(&earlier).segments(&changed);
             let mut next_old = 0;
             for new in &after.with(&later).segments(&changed) {
@@ -177,7 +182,8 @@ impl MarkDiff {
         push(ops, TextOp::Retain(range.end - done), Attributes::new());
     }
 
-    /// The part of a range from the first to the last character that these marks cover.
+    /// Returns the part of a range from the first to the last character that an added or removed mark covers. The
+    /// result is empty if there is none.
     fn extent(&self, after: View<'_>, range: &Range<usize>) -> Range<usize> {
         let mut start = range.end;
         let mut end = range.start;

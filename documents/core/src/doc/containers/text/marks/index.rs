@@ -1,7 +1,10 @@
 //! The marks of one text, in the order of their starts.
 //!
-//! Cursors compare without the text, so typing never changes the index. Each chunk knows the mark that reaches
-//! furthest, and a search skips the chunks that end before its range.
+//! Cursors compare without the text, so typing never changes the index.
+//!
+//! The ends of the marks are in no order: an early mark can cover the whole text. So each chunk knows which of its
+//! marks ends last, and a search skips the chunks that end before its range. Each chunk also knows the last end up to
+//! and including itself. That never falls from one chunk to the next, so a binary search finds the first chunk to read.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -14,6 +17,7 @@ const CHUNK: usize = 64;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct MarkIndex {
+    /// Across all chunks, the marks are sorted by start, then by ID and dot.
     chunks: Vec<Chunk>,
 }
 
@@ -21,8 +25,9 @@ pub(super) struct MarkIndex {
 struct Chunk {
     /// Never empty.
     marks: Vec<Arc<Mark>>,
+    /// The mark of this chunk that ends last.
     furthest: Arc<Mark>,
-    /// The furthest mark of this chunk and all earlier ones.
+    /// The mark that ends last in this chunk and all earlier ones.
     reach: Arc<Mark>,
 }
 
@@ -53,6 +58,7 @@ impl MarkIndex {
             }
             for mark in &chunk.marks {
                 if start.precedes(&mark.end) {
+                    // If this mark starts after the range, so do all later ones.
                     if !mark.start.precedes(end) {
                         return found;
                     }
@@ -85,6 +91,8 @@ impl MarkIndex {
             return;
         };
         let chunk = &mut self.chunks[index];
+        // Only the loss of the furthest mark changes a summary. That includes a chunk's only mark, and `insert_chunk`
+        // then inserts nothing.
         if Arc::ptr_eq(&chunk.marks.remove(offset), &chunk.furthest) {
             let outdated = self.chunks.remove(index);
             self.insert_chunk(index, &outdated.marks);
@@ -94,9 +102,8 @@ impl MarkIndex {
 
     /// Compares this index with one that was built from the store.
     pub(super) fn check_invariants(&self, rebuilt: &Self) {
-        let [own, expected] =
-            [self, rebuilt].map(|index| index.all().into_iter().map(|mark| (mark.id, mark.dot)));
-        assert!(own.eq(expected), "the index of marks is outdated");
+        let ids = |index: &Self| index.all().into_iter().map(|mark| (mark.id, mark.dot));
+        assert!(ids(self).eq(ids(rebuilt)), "the index of marks is outdated");
         let mut end = &Cursor::START;
         for Chunk {
             marks,
@@ -113,13 +120,15 @@ impl MarkIndex {
         }
     }
 
-    /// Call this after a chunk was changed, split or removed.
+    /// Restores `reach` from the chunk `changed` on. Call this after that chunk was edited, split or removed.
     fn update_reach(&mut self, changed: usize) {
         for index in changed..self.chunks.len() {
             let mut reach = &self.chunks[index].furthest;
             if index > 0 && reach.end.precedes(&self.chunks[index - 1].reach.end) {
                 reach = &self.chunks[index - 1].reach;
             }
+            // A split makes two new chunks. Beyond them, a reach depends only on the one before it. So once one is
+            // unchanged, all later ones are.
             if index > changed + 1 && Arc::ptr_eq(reach, &self.chunks[index].reach) {
                 break;
             }
@@ -127,6 +136,7 @@ impl MarkIndex {
         }
     }
 
+    /// Inserts a chunk with these marks, unless there are none. The caller must then update the reach.
     fn insert_chunk(&mut self, index: usize, marks: &[Arc<Mark>]) {
         let Some(first) = marks.first() else { return };
         let mut chunk = Chunk {
@@ -149,6 +159,7 @@ impl MarkIndex {
             let order = other.start.compare(&mark.start);
             order.then_with(|| (other.id, other.dot).cmp(&(mark.id, mark.dot)))
         };
+        // The mark belongs to the last chunk that does not start after it, or else to the first.
         let index = later.partition_point(|chunk| compare(&chunk.marks[0]).is_le());
         (index, self.chunks[index].marks.binary_search_by(compare))
     }

@@ -1,6 +1,18 @@
 //! Texts whose lines are the blocks of a rich-text editor. Their edits keep one user's typing out of other lines.
 //!
-//! A *boundary* is a newline or a fence, which opens or closes a node such as a table cell.
+//! A *boundary* is a newline or a fence. A newline ends a block, and carries that block's attributes. A *fence* is an
+//! embed that opens or closes a node, such as a table cell. So a character belongs to the block of the next boundary,
+//! and two kinds of edit could move it into another block:
+//!
+//! - **Concurrent insertions.** One user adds a line above a block while another types at the start of that block.
+//!   Both insert between the same two characters. If the typed text sorted first, it would join the new line. So whole
+//!   lines are [placed](Doc::placement) first, and typed text last.
+//! - **Undo.** One user adds a block, another types into it, and the first undoes. Without its boundary, the typed text
+//!   would join the next block. So undo [keeps](Doc::retract_text) the boundary of a new block that is in use.
+//!
+//! A boundary is *occupied* if its block has characters that its step did not insert. One that is occupied at the end
+//! of its own step has split an existing block, and undo must remove it to join the halves again. Only the others
+//! end *new blocks*.
 
 use alloc::vec::Vec;
 
@@ -17,6 +29,7 @@ use crate::doc::json::text;
 use crate::doc::notes::Note;
 use crate::doc::{Cursor, Doc, DocError, Place, Stick, TextOp};
 
+/// The attribute that makes an embed a fence. Its value is `"open"` or `"close"`.
 const FENCE: &str = "$fence";
 
 /// The functions that find blocks. Only `configure_blocks` names them, so a program without an editor does not link
@@ -30,6 +43,7 @@ pub(super) struct BlockRules {
 
 /// A boundary that a step has inserted.
 struct Boundary {
+    /// The current index in the text, in UTF-16 code units.
     index: usize,
     /// Whether it belongs to a fenced node that the step has inserted.
     is_fenced: bool,
@@ -51,18 +65,20 @@ impl Doc {
         });
     }
 
-    /// Whether an index is at the start of a block, or between two.
+    /// Returns whether an index is at the start of a block, or between two. In a text without blocks, none is.
     pub(in crate::doc) fn starts_block(&self, text: &Path, index: usize) -> bool {
         self.block_rules(text)
             .is_some_and(|rules| (rules.follows_boundary)(self, text, index))
     }
 
-    /// Where the insertions go with which `ops` start.
+    /// Returns where the insertions at the start of `ops` go among concurrent insertions at the same index.
     pub(super) fn placement(&self, text: &Path, index: usize, ops: &[FormattedOp]) -> Placement {
         let mut placement = Placement::Anywhere;
         if !self.starts_block(text, index) {
             return placement;
         }
+        // Adjacent insertions stay together, so the last one decides. If it ends with a boundary, they are whole
+        // blocks. Otherwise their end is text of the block that follows.
         for FormattedOp { op, attributes } in ops {
             let TextOp::Insert(string) = op else { break };
             let ends_line = string.as_bytes().last() == Some(&b'\n');
@@ -75,16 +91,18 @@ impl Doc {
         placement
     }
 
-    /// Lists the boundaries of the blocks that a step has just added to a text, without those that split a block.
+    /// Appends a cursor before the boundary of each new block to `ends`. Call this at the end of a step, with its notes
+    /// of one text. Later, a new block that someone has typed into cannot be told from a split one.
     pub(in crate::doc) fn list_new_blocks(&self, notes: &[Note], ends: &mut Vec<Cursor>) {
         if let Some(rules) = self.block_rules(&notes[0].event.path) {
             (rules.list_new)(self, notes, ends);
         }
     }
 
-    /// Removes the characters and marks that a step added to a text.
+    /// Removes the characters and marks that a step added to a text. `new_blocks` is the result of
+    /// [`list_new_blocks`](Self::list_new_blocks) for that step.
     ///
-    /// A block that the step added stays if it has other text now, which would otherwise join the next block.
+    /// The boundary of a new block stays if the block has other text now, which would otherwise join the next block.
     pub(in crate::doc) fn retract_text(
         &mut self,
         now: Micros,
@@ -100,13 +118,16 @@ impl Doc {
         self.erase_text(now, text, &added.pieces())?;
         for note in notes.iter().filter(|note| note.is_added && note.is_mark()) {
             let mark = Mark::decode(text, (&note.event).into());
-            if !mark.is_some_and(|mark| mark.is_isolated && !mark.range(&kept).is_empty()) {
+            // An isolated mark on a boundary is an attribute of its block, such as "heading", and stays with it.
+            let stays = mark.is_some_and(|mark| mark.is_isolated && !mark.range(&kept).is_empty());
+            if !stays {
                 self.revert_mark(now, note)?;
             }
         }
         Ok(())
     }
 
+    /// Returns `None` unless the lines of this text are blocks.
     fn block_rules(&self, text: &Path) -> Option<&'static BlockRules> {
         self.marks
             .block_rules
@@ -138,7 +159,8 @@ impl Doc {
             boundary.is_occupied && new_blocks.iter().any(is_same)
         };
         let boundaries = self.boundaries(notes);
-        // With only some of its cells, a row or a column would shift the others.
+        // If undo kept only the cells that are in use, a new row or column would be incomplete, and would shift the
+        // other cells. So if one fenced boundary of the step is in use, all of them stay.
         let keeps_fenced = boundaries.iter().any(|it| it.is_fenced && is_in_use(it));
         let mut kept = Sequence::default();
         for boundary in &boundaries {
@@ -152,24 +174,33 @@ impl Doc {
         kept
     }
 
-    /// The boundaries that the notes of one text have inserted and that are still there, in order.
+    /// Returns the boundaries that a step has inserted and that are still there, in order. The notes are the step's
+    /// notes of one text.
     fn boundaries(&self, notes: &[Note]) -> Vec<Boundary> {
         let mut boundaries = Vec::new();
         let view = self.view(&notes[0].event.path);
+        // The index after the last character of the step that was visited.
         let mut index = 0;
+        // The number of fences that the step has opened, and not closed, before `index`.
         let mut depth = 0;
+        // Whether characters of other steps have occupied the next boundary.
         let mut is_occupied = false;
         for (run, bytes) in TextDiff::of(&mut notes.iter()).added.iter() {
             let mut parts = Parts::of(run, bytes);
             while let Some(part) = parts.next_in(view.characters) {
                 let Some(present) = &part.present else {
+                    // These characters have been deleted since.
                     continue;
                 };
                 let start = view.characters.index(part.gap);
-                is_occupied |= start > index && (depth > 0 || !view.follows_boundary(start));
+                // The characters from `index` to `start` are those of other steps. Inside a fence of this step, they
+                // always occupy it. Outside, they do not if they end with a boundary: they are whole blocks then.
+                let skips_others = start > index;
+                is_occupied |= skips_others && (depth > 0 || !view.follows_boundary(start));
                 index = start;
                 for character in text(&present.text).chars() {
                     if let Some(nesting) = view.nesting(index, character) {
+                        // The step may close a fence that it has not opened.
                         depth = (depth + nesting).max(0);
                         boundaries.push(Boundary {
                             index,
@@ -186,13 +217,15 @@ impl Doc {
 }
 
 impl View<'_> {
+    /// Returns whether an index is at the start of the text, or directly after a boundary.
     fn follows_boundary(self, index: usize) -> bool {
         let previous = index.saturating_sub(1);
         let character = self.string(&(previous..index)).chars().next();
         character.is_none_or(|character| self.nesting(previous, character).is_some())
     }
 
-    /// If the character at an index is a boundary, returns how it changes the number of open fences.
+    /// If the character at an index is a boundary, returns how it changes the number of open fences: by 1 or -1 for a
+    /// fence, and by 0 for a newline.
     fn nesting(self, index: usize, character: char) -> Option<i32> {
         if character != EMBED {
             return (character == '\n').then_some(0);

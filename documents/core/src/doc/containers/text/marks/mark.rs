@@ -24,11 +24,13 @@ use crate::doc::{Cursor, Stick};
 /// The flags have these two bits for the start, and the next two for the end.
 const STICKS_RIGHT: u8 = 1;
 const HAS_POSITION: u8 = 2;
+/// The highest flag. A mark with any higher bit is malformed.
 const IS_ISOLATED: u8 = 16;
 
-/// An immutable event that sets or removes one attribute between two cursors.
+/// An immutable event that sets or removes one attribute between two cursors. `start` precedes `end`.
 #[derive(Debug)]
 pub(super) struct Mark {
+    /// A hash of the payload and the text. A copy that undo has stored has the same ID, but another dot.
     pub(super) id: MarkId,
     pub(super) dot: Dot,
     pub(super) at: Micros,
@@ -74,7 +76,10 @@ impl Mark {
         }))
     }
 
-    /// The nonce gives equal marks different IDs. Otherwise an edit that overwrites one would also hide the next.
+    /// Returns the payload of this mark, which lists `overwritten` instead of `self.overwrites`.
+    ///
+    /// A mark's ID is a hash of its payload. Without the nonce, formatting a range again in the same way would repeat
+    /// an ID, and a mark that overwrites the earlier one would hide the new one too.
     pub(super) fn encode(&self, nonce: u64, overwritten: &[Arc<Self>]) -> Vec<u8> {
         let [a, b, c, ..] = nonce.to_le_bytes();
         let isolation = if self.is_isolated { IS_ISOLATED } else { 0 };
@@ -89,12 +94,14 @@ impl Mark {
         put_bytes(&mut payload, &ids);
         let first = self.start.position.as_ref();
         let last = self.end.position.as_ref();
+        // A cursor at an end of the text has no position. If only one has a position, it is written once.
         if let Some(first) = first.or(last) {
             first.put_range(last.unwrap_or(first), &mut payload);
         }
         payload
     }
 
+    /// Returns whether this mark sets its attribute. Otherwise it removes it.
     pub(super) fn has_value(&self) -> bool {
         self.value != NULL
     }
@@ -110,6 +117,7 @@ fn flags_of(cursor: &Cursor) -> u8 {
         + u8::from(cursor.position.is_some()) * HAS_POSITION
 }
 
+/// Reads a cursor from the two lowest flags. Returns `None` if they announce a position that the payload lacks.
 fn read_cursor(flags: u8, position: Option<Position>) -> Option<Cursor> {
     Some(Cursor {
         position: match flags & HAS_POSITION {

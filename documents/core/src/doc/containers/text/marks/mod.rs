@@ -7,6 +7,9 @@
 //!   who unbold different words would each bring back the other's word.
 //! - **Collecting.** An edit deletes the marks that it touches and that no character needs, so the number of marks
 //!   follows the visible formatting. A merge never does that. [`Doc::sweep`] finds what concurrent edits have left.
+//!
+//! A mark *expands* if its end sticks to the character after it, so that it covers text that is typed at its end. A
+//! mark is *isolated* if it belongs to one newline or embed, and typed text never inherits it.
 
 mod api;
 pub(in crate::doc) mod attributes;
@@ -38,22 +41,23 @@ use write::Formatter;
 /// The marks of all texts of a document.
 #[derive(Clone, Debug, Default)]
 pub(in crate::doc) struct Marks {
-    /// Derived from the store. No index is empty.
+    /// The well-formed marks among the store's live events, under the path of their text. No index is empty.
     by_text: ByPath<MarkIndex>,
-    /// The same marks under their text and name, so that an edit does not visit those of other names. Only writing
-    /// needs this, so it is empty until then.
+    /// The same marks under [their text and name](key_of), so that an edit does not visit those of other names. Only
+    /// writing needs this, so it is empty until `is_indexed_by_name` is set.
     by_name: ByPath<MarkIndex>,
     is_indexed_by_name: bool,
     /// The texts whose lines are blocks.
     block_texts: Vec<Path>,
     block_rules: Option<&'static lines::BlockRules>,
+    /// The settings of [`Doc::configure_mark`], by [kind](kind_of).
     configured: Vec<(String, Expand)>,
-    /// The marks that the last keystroke wrote.
+    /// The marks that the last keystroke wrote. The next keystroke can replace them by longer ones.
     typed: Vec<MarkId>,
 }
 
 impl Marks {
-    /// Call this after any event was added to the store or removed from it.
+    /// Keeps the indexes equal to the store. Call this after any event was added to the store or removed from it.
     #[inline]
     pub(in crate::doc) fn follow(&mut self, event: Live<'_>, is_added: bool) {
         if may_be_mark(event.path) {
@@ -97,10 +101,12 @@ impl Marks {
         self.by_text.get(text).unwrap_or(MarkIndex::EMPTY)
     }
 
+    /// Returns the marks under a [key](key_of). [`index_by_name`](Self::index_by_name) must have been called.
     fn named(&self, key: &Path) -> &MarkIndex {
         self.by_name.get(key).unwrap_or(MarkIndex::EMPTY)
     }
 
+    /// Builds `by_name` on the first call. From then on, every update maintains it.
     fn index_by_name(&mut self) {
         if core::mem::replace(&mut self.is_indexed_by_name, true) {
             return;
@@ -135,6 +141,7 @@ impl Marks {
         }
     }
 
+    /// Returns whether text that is typed at the end of this attribute continues it.
     fn expands(&self, name: &str) -> bool {
         let kind = kind_of(name);
         match self.configured.iter().find(|(other, _)| other == kind) {
@@ -145,7 +152,7 @@ impl Marks {
 }
 
 impl Doc {
-    /// Call this after a user has inserted a string without attributes.
+    /// Formats typed text like its neighbours. Call this after a user has inserted a string without attributes.
     pub(super) fn inherit_marks(
         &mut self,
         now: Micros,
@@ -159,7 +166,7 @@ impl Doc {
         self.formatter(now, text).inherit(index, string)
     }
 
-    /// Call this after a user has deleted characters.
+    /// Deletes the marks that only deleted characters needed. Call this after a user has deleted them.
     pub(super) fn collect_marks(
         &mut self,
         now: Micros,
@@ -208,8 +215,10 @@ impl Doc {
         self.record(now, under, None, &is_own)
     }
 
-    /// If an event is a mark, visits its first character and the marks that it overwrites. A replica that lacks them
-    /// would take it for unnecessary, and could collect it.
+    /// If an event is a mark, visits the dots of its first character and of the marks that it overwrites.
+    ///
+    /// The mark depends on those events. A replica that received it without them would find that no character needs it,
+    /// and could collect it.
     pub(in crate::doc) fn visit_marked(&self, event: Live<'_>, visit: &mut dyn FnMut(Dot)) {
         let Some(text) = marked_text(event) else {
             return;
@@ -265,10 +274,12 @@ impl Doc {
     }
 }
 
+/// Returns the key of one attribute of a text in an index by name. It is not a path of the store.
 fn key_of(text: &Path, name: &str) -> Path {
     text.child(name.as_bytes())
 }
 
+/// Adds a mark to the index under a key, or removes it. An index that becomes empty is dropped.
 fn update(indexes: &mut ByPath<MarkIndex>, key: &Path, mark: &Arc<Mark>, is_added: bool) {
     let index = indexes.get_or_insert(key.as_ref());
     if is_added {

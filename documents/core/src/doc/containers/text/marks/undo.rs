@@ -29,24 +29,29 @@ pub(in crate::doc) struct SurroundingMarks(ByPath<MarkIndex>);
 /// The reversal of what one step did to one attribute of a text.
 pub(in crate::doc) struct Reversal {
     text: Path,
-    /// The step's marks with the first start and the last end.
+    /// The step's mark that starts first.
     first: Arc<Mark>,
+    /// The step's mark that ends last.
     last: Arc<Mark>,
     added: Vec<Arc<Mark>>,
-    /// The marks before the step, after it, and when the undo began.
+    /// The surrounding marks before the step: `after`, without those that the step added and with those it removed.
     before: MarkIndex,
+    /// The surrounding marks at the end of the step.
     after: MarkIndex,
+    /// The marks between `first` and `last` when the undo began, which include later edits.
     current: MarkIndex,
 }
 
 /// Characters that show a wrong value, and the mark whose value they should show.
 struct Correction {
     range: Range<usize>,
+    /// `None` if they should not have the attribute.
     like: Option<Arc<Mark>>,
 }
 
 impl Doc {
-    /// Call this at the end of a step, with its notes of one text.
+    /// Records the marks around those of a step, which undo needs after later edits have collected them. Call this at
+    /// the end of the step, with its notes of one text.
     pub(in crate::doc) fn list_surrounding_marks(
         &self,
         notes: &[Note],
@@ -65,7 +70,8 @@ impl Doc {
         }
     }
 
-    /// Call this before undo changes anything, with the step's notes of one text.
+    /// Returns a reversal for each attribute that a step changed in a text. Call this before undo changes anything,
+    /// with the step's notes of that text.
     pub(in crate::doc) fn begin_reversals(
         &mut self,
         notes: &[Note],
@@ -94,7 +100,8 @@ impl Doc {
         reversals
     }
 
-    /// Call this after undo has reverted the characters and the marks of the same notes.
+    /// Corrects the characters that show a wrong value. Call this after undo has reverted the characters and the marks
+    /// of the same notes.
     pub(in crate::doc) fn finish_reversals(
         &mut self,
         now: Micros,
@@ -125,13 +132,15 @@ impl Doc {
         Ok(())
     }
 
+    /// Writes the marks that one attribute needs to show the right values.
     fn correct(
         &mut self,
         now: Micros,
         mut reversal: Reversal,
         restored: &[Range<usize>],
     ) -> Result<(), DocError> {
-        // A block that stays for another user's text has kept its attributes on purpose.
+        // Undo has removed the step's marks, except the attributes of a block that it keeps for another user's text.
+        // Those count as if they had been there before the step, or the correction would remove them.
         for mark in &reversal.added {
             if self.has_mark(&reversal.text, mark.id) {
                 reversal.before.insert(mark);
@@ -152,6 +161,8 @@ impl Doc {
         Ok(())
     }
 
+    /// Compares what each character shows with what it [should show](Reversal::wanted), and returns the differences.
+    ///
     /// `restored` has the characters that undo has brought back, in order.
     fn corrections(&self, reversal: &Reversal, restored: &[Range<usize>]) -> Vec<Correction> {
         let view = self.view(&reversal.text);
@@ -167,6 +178,8 @@ impl Doc {
             reverted,
         ]
         .map(|marks| view.with(marks).divide(&range, true));
+        // The four sets of marks divide the same range, at different indices. Each round takes the characters up to the
+        // nearest end of a segment or edge of a restored range, so that nothing changes among them.
         let mut rests = lists.each_ref().map(Vec::as_slice);
         let mut corrections = Vec::<Correction>::new();
         let mut start = range.start;
@@ -191,6 +204,7 @@ impl Doc {
                     }),
                 }
             }
+            // Drop each segment that ends here.
             for rest in &mut rests {
                 *rest = &rest[usize::from(rest[0].range.end == end)..];
             }
@@ -213,6 +227,7 @@ impl Reversal {
         }
     }
 
+    /// Takes one more mark that the step added or removed, and reverts it in `before`.
     fn include(&mut self, mark: Arc<Mark>, is_added: bool) {
         if mark.start.precedes(&self.first.start) {
             self.first = Arc::clone(&mark);
@@ -232,19 +247,23 @@ impl Reversal {
         (&self.first.start, &self.last.end)
     }
 
-    /// The mark whose value a character should show after the undo.
+    /// Returns the mark whose value a character should show after the undo, or `None` if it should show no value.
+    ///
+    /// The segments have the marks of one name, so each shows at most one.
     fn wanted([before, after, current]: [&Segment; 3], own: ReplicaId) -> Option<Arc<Mark>> {
         let shown = current.shown().pop();
-        // The character has been formatted again, so its value is not the step's to change.
+        // If the value differs from the one that the step left, a later edit has set it. Undo must not revert that.
         if value_of(shown.as_ref()) != value_of(after.shown().first()) {
             return shown;
         }
-        // Another user may have set the same value, or one that lost to the step's. As in a map, that edit stays.
+        // The value is unchanged, but another user may have set the same value since, or one that lost to the step's.
+        // As in a map, that edit stays. Only without one does the value from before the step return.
         let others =
             current.filtered(&|mark| mark.dot.replica != own && !after.is_covered_by(mark));
         if others.is_bare() {
             return before.shown().pop();
         }
+        // If the step set the value, undo takes it away and uncovers the other user's. If not, it changes nothing.
         let is_of_step = after.shown().iter().any(|mark| !before.is_covered_by(mark));
         if is_of_step {
             others.shown().pop()

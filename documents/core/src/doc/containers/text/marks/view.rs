@@ -26,6 +26,7 @@ pub(super) struct Segment {
     pub(super) range: Range<usize>,
     /// The marks that no other mark here overwrites.
     counting: Vec<Arc<Mark>>,
+    /// The other marks that cover these characters.
     overwritten: Vec<Arc<Mark>>,
 }
 
@@ -63,6 +64,8 @@ impl<'a> View<'a> {
 
     /// The marks that end at an index, and would expand over text that is typed there.
     pub(super) fn ending_at(self, index: usize) -> Vec<Arc<Mark>> {
+        // The two cursors enclose the gap between the characters around the index. The result has the marks that reach
+        // into this gap, but not over the next character.
         let end = self.cursor(index, Stick::Right);
         let mut marks = self
             .marks
@@ -76,7 +79,10 @@ impl<'a> View<'a> {
         self.divide(range, false)
     }
 
-    /// Divides a range wherever a mark starts or ends. Only `is_complete` keeps the marks that cancel each other.
+    /// Divides a range wherever a mark starts or ends.
+    ///
+    /// Unless `is_complete` is set, it leaves out pairs of marks that [`cancel`] each other. That changes no attribute,
+    /// but a caller that asks about single marks needs them all.
     pub(super) fn divide(self, range: &Range<usize>, is_complete: bool) -> Vec<Segment> {
         let mut segments = Vec::new();
         if range.is_empty() {
@@ -84,7 +90,8 @@ impl<'a> View<'a> {
         }
         let (first, last) = self.bounds(range);
         let marks = self.marks.overlapping(&first, &last);
-        // Finding a cursor in the text takes a dozen comparisons, and most lie outside a short range.
+        // Finding a cursor in the text takes a dozen comparisons. Most cursors lie outside a short range, and at most
+        // two comparisons show that.
         let clamp = |cursor: &Cursor| {
             if !first.precedes(cursor) {
                 range.start
@@ -94,6 +101,8 @@ impl<'a> View<'a> {
                 range.end
             }
         };
+        // The marks arrive in the order of their starts. `covering` has those that have started, each with its end. A
+        // segment ends where the next mark starts or a covering one ends, whichever comes first.
         let mut waiting = marks
             .iter()
             .map(|mark| (mark, clamp(&mark.start)..clamp(&mark.end)));
@@ -144,14 +153,18 @@ impl<'a> View<'a> {
             .all(|segment| segment.attributes().value(name) == value)
     }
 
-    /// Whether any character needs a mark. The search spreads from `near`, so that it reads little of a long one.
+    /// Returns whether any character [needs](Segment::needs) a mark.
+    ///
+    /// One such character is enough, so the search need not read all of a long mark. It starts at `near`, the index of
+    /// the edit, and grows until it covers the mark.
     pub(super) fn needs(self, mark: &Mark, near: usize) -> bool {
         let range = mark.range(self.characters);
         let is_needed_in = |window: &Range<usize>| {
             let segments = self.divide(window, true);
             segments.iter().any(|segment| segment.needs(mark))
         };
-        // In a stack of marks with one end, each is needed only at its start.
+        // Text that is appended in alternating formats leaves a stack of marks with one end. Each is overwritten from
+        // the start of the next, so it is needed only at its own start, which can be far from `near`.
         if !range.is_empty() && is_needed_in(&(range.start..range.start + 1)) {
             return true;
         }
@@ -171,6 +184,8 @@ impl<'a> View<'a> {
 
     /// The cursors before the first and after the last character of a range, which must not be empty.
     fn bounds(self, range: &Range<usize>) -> (Cursor, Cursor) {
+        // This takes the position of the last character, and then moves the cursor to its other side. Unlike a search
+        // for `range.end`, it also includes the whole character if the range ends inside a surrogate pair.
         let mut end = self.cursor(range.end - 1, Stick::Right);
         end.stick = Stick::Left;
         (self.cursor(range.start, Stick::Right), end)
@@ -188,7 +203,7 @@ impl<'a> View<'a> {
 impl Segment {
     fn new(range: Range<usize>, covering: &[(&Arc<Mark>, usize)]) -> Self {
         let mut overwritten = Vec::new();
-        // Inner marks overwrite the most, so the searches below end sooner.
+        // The marks that start last overwrite the most. With their lists first, the searches below end sooner.
         for (mark, _) in covering.iter().rev() {
             overwritten.extend_from_slice(&mark.overwrites);
         }
@@ -206,13 +221,15 @@ impl Segment {
         segment
     }
 
-    /// For each name, the latest counting mark with a value. As in a map, a value wins over a concurrent removal.
+    /// Returns the latest counting mark with a value for each name, sorted by name. As in a map, a value wins over a
+    /// concurrent removal.
     pub(super) fn shown(&self) -> Vec<Arc<Mark>> {
         let mut shown: Vec<Arc<Mark>> = Vec::new();
         for mark in self.counting.iter().filter(|mark| mark.has_value()) {
             match shown.binary_search_by(|other| other.name.cmp(&mark.name)) {
                 Err(index) => shown.insert(index, Arc::clone(mark)),
-                // The ID breaks a tie, because undo gives a mark another dot.
+                // The ID breaks a tie. The dot must not, because a mark that undo stores again has another dot, and
+                // could then win where it had lost.
                 Ok(index) if (shown[index].at, shown[index].id) < (mark.at, mark.id) => {
                     shown[index] = Arc::clone(mark);
                 }
@@ -259,10 +276,12 @@ impl Segment {
             .any(|mark| mark.is_isolated && mark.name == name)
     }
 
-    /// Whether these characters need one of their marks.
+    /// Returns whether these characters need one of their marks, either to show its value or to hide another's.
     ///
-    /// A counting mark is needed even if a concurrent one does the same, or two replicas could each remove one of them.
-    /// An overwritten mark is needed only for a value that no counting mark hides, as when undo has brought one back.
+    /// - A counting mark is needed if it has a value, or overwrites a mark that has one. That holds even if a
+    ///   concurrent mark does the same. Otherwise two replicas could each collect one of the two, and lose both.
+    /// - An overwritten mark still hides the marks that it overwrites. It is needed only if one of those has a value
+    ///   and no counting mark hides it, as when undo has brought one back.
     fn needs(&self, mark: &Mark) -> bool {
         let counts = self.counting.iter().any(|other| other.id == mark.id);
         let must_hide = |hidden: &Arc<Mark>| {
@@ -275,13 +294,14 @@ impl Segment {
     }
 }
 
-/// If a `null` only hides all that is left of one covering mark, drops that mark and returns `true`.
+/// If `null` is a removal that overwrites exactly one covering mark, and reaches at least as far, drops that mark from
+/// `covering` and returns `true`. Neither of the two can show in the rest of the range, so the caller drops `null` too.
 ///
 /// Version 0.4.0 left such a pair for every name in an appended text, and each segment would list them all.
 fn cancel(covering: &mut Vec<(&Arc<Mark>, usize)>, null: &Mark, end: usize) -> bool {
     let count = covering.len();
     if let ([id], false) = (&null.overwrites[..], null.has_value()) {
-        // An overwritten mark still hides those that it overwrites.
+        // An overwritten mark still hides those that it overwrites, so it must stay if it lists any.
         covering
             .retain(|(mark, last)| mark.id != *id || *last > end || !mark.overwrites.is_empty());
     }
@@ -310,9 +330,10 @@ fn take<'a>(string: &mut &'a str, length: usize) -> &'a str {
     let mut end = 0;
     let mut taken = 0;
     while taken < length {
+        // The first byte of a character has as many leading ones as the character has bytes, or none in ASCII.
         let width = bytes[end].leading_ones().max(1) as usize;
         end += width;
-        // Four bytes make a surrogate pair.
+        // A character of four bytes is a surrogate pair, which has two units.
         taken += 1 + width / 4;
     }
     let (start, rest) = string.split_at_checked(end).unwrap_or_default();

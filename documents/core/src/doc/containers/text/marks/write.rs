@@ -24,7 +24,7 @@ pub(super) struct Formatter<'a> {
     pub(super) doc: &'a mut Doc,
     pub(super) now: Micros,
     pub(super) text: &'a Path,
-    /// The marks of one edit share it, so that they compress better.
+    /// Makes the [ID of a mark](Mark::encode) unique. The marks of one edit share it, so that they compress better.
     pub(super) nonce: u64,
 }
 
@@ -71,7 +71,7 @@ impl Formatter<'_> {
     pub(super) fn format(&mut self, spans: &[Span<'_>]) -> Result<(), DocError> {
         let typed = core::mem::take(&mut self.doc.marks.typed);
         for (index, span) in spans.iter().enumerate() {
-            // A surrogate pair has two units.
+            // A keystroke inserts one character, which has two units if it is a surrogate pair.
             let is_keystroke = span.is_inserted && span.range.len() <= 2 && spans.len() == 1;
             let change = self.change_for(span);
             for (name, value) in change.iter() {
@@ -81,6 +81,7 @@ impl Formatter<'_> {
                     }
                     continue;
                 }
+                // One mark also covers the following spans that want this value. They then find nothing to change.
                 let mut range = span.range.start..end_of_value(&spans[index..], name, value);
                 if is_keystroke {
                     range.start = self.start_of_typing(range.start, name, value, &typed);
@@ -99,11 +100,14 @@ impl Formatter<'_> {
     }
 
     /// Removes those of the marks that no character needs, and then the marks that were needed only to hide them.
+    /// `near` is the index of the edit, where the search for such a character starts.
     pub(super) fn collect(
         &mut self,
         mut marks: Vec<Arc<Mark>>,
         near: usize,
     ) -> Result<(), DocError> {
+        // `marks` is a queue, whose first `checked` marks are done. A mark that is done can be queued again, because
+        // each removal can make it unnecessary.
         let mut checked = 0;
         while let Some(mark) = marks.get(checked).cloned() {
             checked += 1;
@@ -166,12 +170,15 @@ impl Formatter<'_> {
         change
     }
 
-    /// Where a keystroke's mark starts. It replaces that of the previous keystroke, so that a typed link has one mark.
+    /// Returns where the mark of a keystroke at `index` starts. `typed` has the marks of the previous keystroke.
+    ///
+    /// A link does not expand, so each typed character would need a mark of its own. Instead, the new mark also covers
+    /// the range of the previous one, which is then collected.
     fn start_of_typing(&self, index: usize, name: &str, value: &str, typed: &[MarkId]) -> usize {
         let view = self.view_of(name);
         for mark in &view.at(index.saturating_sub(1)).shown() {
             let range = mark.range(view.characters);
-            // Another user may have reformatted a part since.
+            // Another user may have reformatted a part of that range since, and the longer mark would overwrite that.
             if typed.contains(&mark.id) && range.end == index && view.shows(&range, name, value) {
                 return range.start;
             }
@@ -190,14 +197,22 @@ impl Formatter<'_> {
         if self.view_of(name).shows(range, name, value) {
             return Ok(None);
         }
-        let (start, end) = match (is_isolated, self.doc.marks.expands(name)) {
-            (false, true) => (Stick::Right, Stick::Right),
-            // Otherwise text that is typed beside the removed part of a link would be linked.
-            (false, false) if value == NULL => (Stick::Left, Stick::Right),
-            _ => (Stick::Right, Stick::Left),
+        // An end that sticks to a neighbour outside the range also covers text that is typed at that end.
+        let expands = self.doc.marks.expands(name);
+        let start_stick = if !is_isolated && !expands && value == NULL {
+            // The link around a removed part still covers text that is typed at either end of that part. So the
+            // removal must cover that text too, or it would be linked.
+            Stick::Left
+        } else {
+            Stick::Right
         };
-        let start = self.view().cursor(range.start, start);
-        let end = self.view().cursor(range.end, end);
+        let end_stick = if !is_isolated && (expands || value == NULL) {
+            Stick::Right
+        } else {
+            Stick::Left
+        };
+        let start = self.view().cursor(range.start, start_stick);
+        let end = self.view().cursor(range.end, end_stick);
         let overwritten = self.named(&start, &end, name);
         let draft = Arc::new(Mark {
             id: 0,
@@ -210,12 +225,15 @@ impl Formatter<'_> {
             overwrites: overwritten.iter().map(|mark| mark.id).collect(),
             is_isolated,
         });
-        // A mark lists only the marks that outlast its edit. The draft takes its place in the index to find them.
+        // A mark lists only the overwritten marks that outlast its edit. But which of them can be collected depends on
+        // the new mark. So a draft that overwrites them all stands in for it, in the index but not in the store. The
+        // draft must leave the index again before an error is returned.
         self.doc.marks.update(self.text, &draft, true);
         let collected = self.collect(overwritten, range.start);
         let is_needed = draft.has_value() || self.view_of(name).needs(&draft, range.start);
         self.doc.marks.update(self.text, &draft, false);
         collected?;
+        // A removal is unnecessary if all the values that it would hide were collected.
         if !is_needed {
             return Ok(None);
         }
@@ -230,10 +248,11 @@ impl Formatter<'_> {
         }
     }
 
-    /// Replaces a deep stack of marks that end at an index by adjacent ones.
+    /// If at least `depth` marks of one name end at an index, replaces them by adjacent marks that show the same.
     ///
     /// Text that is appended in alternating formats lies inside all earlier expanding marks, and each new mark would
-    /// list them all. The replacements win over a concurrent removal, so shallow stacks stay as they are.
+    /// list them all. But the replacements are new marks, which a concurrent removal does not overwrite. They would
+    /// undo that removal, so shallow stacks stay as they are.
     fn flatten(&mut self, index: usize, name: &str, depth: usize) -> Result<(), DocError> {
         let view = self.view_of(name);
         let stack = view.ending_at(index);
@@ -241,6 +260,7 @@ impl Formatter<'_> {
             return Ok(());
         }
         let end = view.cursor(index, Stick::Right);
+        // The stack is sorted by start, so its first mark covers all the others.
         let mut start = stack[0].start.index(view.characters);
         let segments = view.segments(&(start..index));
         for mark in &stack {
@@ -280,12 +300,14 @@ impl Formatter<'_> {
         Ok(())
     }
 
+    /// Returns the marks of one name that overlap the range between two cursors.
     fn named(&self, start: &Cursor, end: &Cursor, name: &str) -> Vec<Arc<Mark>> {
         self.view_of(name).marks.overlapping(start, end)
     }
 }
 
 impl Span<'_> {
+    /// Returns whether the span asks for this value. New characters also ask for `null` for each attribute they lack.
     fn wants(&self, name: &str, value: &str) -> bool {
         self.attributes
             .get(name)
