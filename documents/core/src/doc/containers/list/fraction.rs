@@ -10,29 +10,37 @@ use crate::doc::paths::position::ZERO;
 
 const BASE: i64 = 256 - ZERO as i64;
 
-/// A fraction between two, which stays between them whatever digits are appended. `None` stands for one.
+/// Returns a fraction between two, which stays between them whatever digits are appended. A `high` of `None` stands
+/// for 1.
 ///
-/// Its last digit is odd.
+/// Its last digit is odd. So it does not end with zero, which a position forbids, and the even digits that [`tagged`]
+/// appends can be told from it.
 pub(in crate::doc) fn between(low: &[u8], high: Option<&[u8]>) -> Vec<u8> {
-    // The difference of both in units of the last of their first `len` digits.
+    // `gap` is `high - low` if both are cut to `len` digits, in units of the last of those digits.
     let mut gap = i64::from(high.is_none());
     let mut len = 0;
     let high = high.unwrap_or_default();
-    let refine = |gap: i64, len: usize| (gap * BASE + digit(high, len) - digit(low, len), len + 1);
-    // Only faulty replicas make neighbours that have no gap.
+    let refine = |gap: i64, len: usize| gap * BASE + digit(high, len) - digit(low, len);
+    // A gap of 3 has two numbers inside it, of which one is odd. Only faulty replicas make neighbours that never reach
+    // that gap. For them, the loop ends after the last digit.
     while (0..3).contains(&gap) && len <= low.len().max(high.len()) {
-        (gap, len) = refine(gap, len);
+        gap = refine(gap, len);
+        len += 1;
     }
+    // If the gap opens only well beyond the end of the shorter neighbour, insertions are repeating at one spot.
     let extra_digits = len.saturating_sub(low.len().min(high.len()) + 2).min(3);
     for _ in 0..extra_digits {
-        (gap, len) = refine(gap, len);
+        gap = refine(gap, len);
+        len += 1;
     }
+    // The result is `low + carry`: in the middle of the gap, or else beside the longer neighbour.
     let mut carry = match extra_digits {
         0 => gap / 2,
         _ if low.len() > high.len() => 1,
         _ => gap - 2,
     }
     .max(1);
+    // Add 1 if the last digit would be even. `carry` is at most `gap - 2`, so the result stays below `high`.
     carry += (digit(low, len - 1) + carry + 1) % 2;
     let mut fraction = alloc::vec![0; len];
     while len > 0 {
@@ -53,6 +61,7 @@ pub(in crate::doc) fn tagged(mut fraction: Vec<u8>, mut tag: usize) -> Vec<u8> {
     fraction
 }
 
+/// Returns the value of a digit. A fraction continues with zeros after its end.
 fn digit(fraction: &[u8], index: usize) -> i64 {
     fraction.get(index).map_or(0, |byte| (byte - ZERO).into())
 }

@@ -1,4 +1,8 @@
-//! Lists. Their items are [entries](super::entries), in the order of their positions.
+//! Lists. Their items are [entries](super::entries), in the order of their [positions](position).
+//!
+//! An item's *name* is the position at which it was inserted. It is the item's key in the store and its ID in the API,
+//! and never changes. A move writes a new position into a register inside the item. So the store has the items in the
+//! order of their names, and a [`Sequence`] derived from it has them in the order of the list.
 
 mod fraction;
 #[cfg(feature = "serde")]
@@ -21,8 +25,9 @@ use crate::doc::{Doc, DocError, Held, Json, Key, Place, Shape};
 use position::{Positions, Purpose};
 use sequence::Sequence;
 
-/// If a new position would exceed the format's limit, the items around it are spread out. That takes thousands of
-/// insertions, each between the ones before. The neighbours with positions up to this length stay.
+/// If a new position would exceed the format's limit, the items around it are [spread out](Doc::spread), as far as the
+/// nearest positions of at most this many bytes. Reaching the limit takes thousands of insertions, each between the
+/// ones before.
 const ROOMY: usize = 64;
 
 impl Doc {
@@ -78,7 +83,9 @@ impl Doc {
         for &(_, value) in fields {
             check(value)?;
         }
-        list.can_nest().then_some(()).ok_or(DocError::TooDeep)?;
+        if !list.can_nest() {
+            return Err(DocError::TooDeep);
+        }
         let (name, entry) = self.insert_entry(now, list, index, Held::Container(Shape::Map))?;
         let map = entry.child(Shape::Map.segment());
         for &(key, value) in fields {
@@ -115,6 +122,8 @@ impl Doc {
         else {
             return Ok(());
         };
+        // The item is still in the list. If it moves towards the end, the items up to `to` will each move down by one,
+        // so it must go after the item that is at `to` now.
         let position = self.position_at(now, list, to + usize::from(from < to), Purpose::Move)?;
         self.write(now, &moved_path(&list.entry(Key::Item(&name))), &position)
     }
@@ -139,6 +148,7 @@ impl Doc {
         Ok(())
     }
 
+    /// Appends a list as a JSON array.
     pub(super) fn put_list(&self, json: &mut Json, list: &Place, events: &[Live<'_>]) {
         let mut names = Vec::new();
         if let Some(items) = self.lists.get(&list.path).filter(|list| list.has_moved()) {
@@ -146,7 +156,8 @@ impl Doc {
                 names.push(item.name());
             }
         }
-        // The store has the items in the order of their names.
+        // `entries` is in the order of the names, and `ranks` maps each index of the list to its entry. If no item has
+        // moved, the two orders are equal. `names` is then empty, and nothing is sorted.
         let entries = entries(self, list, events);
         let mut ranks: Vec<usize> = (0..entries.len()).collect();
         for (rank, &index) in order_of(&names).iter().enumerate() {
@@ -185,7 +196,7 @@ impl Doc {
         Ok((name, entry))
     }
 
-    /// A position before the item at an index of a list.
+    /// Returns a new position before the item at an index, or at the end. If there is no room, it makes some.
     fn position_at(
         &mut self,
         now: Micros,
@@ -204,7 +215,7 @@ impl Doc {
             .ok_or(DocError::Crowded)
     }
 
-    /// Gives short positions to the items around an index, in the same order.
+    /// Moves the adjacent items with long positions around an index to short positions, in the same order.
     fn spread(&mut self, now: Micros, list: &Place, index: usize) -> Result<(), DocError> {
         let is_long = |index: usize| {
             self.position(list, index)
@@ -212,6 +223,7 @@ impl Doc {
         };
         let mut start = index;
         let mut entries = Vec::new();
+        // Before the first item, the index wraps to one that has no position.
         while is_long(start.wrapping_sub(1)) {
             start -= 1;
         }
@@ -224,23 +236,25 @@ impl Doc {
         let right = self
             .position(list, start + entries.len())
             .map(<[u8]>::to_vec);
-        // A bunch of their own, so that their positions only count up.
+        // A new generator puts these items into one new bunch. Their positions then differ only in a rising index, and
+        // stay short.
         let mut positions = Positions::new(self.session_number(now).wrapping_add(1));
         let mut left = self
             .position(list, start.wrapping_sub(1))
             .map(<[u8]>::to_vec);
         for entry in &entries {
             let position = positions.between(left.as_deref(), right.as_deref(), Purpose::Move);
-            is_position(&position)
-                .then_some(())
-                .ok_or(DocError::Crowded)?;
-            // With the earliest time, it loses to any concurrent move.
+            if !is_position(&position) {
+                return Err(DocError::Crowded);
+            }
+            // No user asked for this move. With the earliest time, it loses to any concurrent move that one did.
             self.write(Micros::ZERO, &moved_path(entry), &position)?;
             left = Some(position);
         }
         Ok(())
     }
 
+    /// Returns a new position between the items at `index - 1` and `index`. It may be too long to store.
     fn between(&mut self, now: Micros, list: &Place, index: usize, purpose: Purpose) -> Vec<u8> {
         let mut positions = self
             .positions
@@ -248,10 +262,13 @@ impl Doc {
             .unwrap_or_else(|| Positions::new(self.session_number(now)));
         let left = self.position(list, index.wrapping_sub(1));
         let right = self.position(list, index);
-        // Every release has to derive the same events from a template.
+        // A template's ID is a hash of its events, so every release has to derive the same positions for it. A template
+        // therefore ignores the purpose, and resumes no bunch.
         let new = if self.is_template {
             positions.between(left, right, Purpose::Insertion)
         } else {
+            // If an earlier session of this node wrote the left item, the new item continues that session's bunch. So
+            // items that a user appends stay together across a reload.
             left.filter(|&left| {
                 purpose == Purpose::Insertion
                     && !positions.has_made(left)
@@ -264,7 +281,8 @@ impl Doc {
         new
     }
 
-    /// Whether this node has written the item that was inserted at a position. No item was inserted at that of a move.
+    /// Returns whether this node has written the item that was inserted at a position. A position that a move made is
+    /// the name of no item, so the result for it is `false`.
     fn has_written(&self, list: &Place, position: &[u8]) -> bool {
         let register = register_path(list.entry(Key::Item(position)).as_ref());
         let mut writes = self.store.live_in(register.as_ref());

@@ -1,4 +1,8 @@
 //! Keeps the order of lists in step with the store.
+//!
+//! A list's [`Sequence`] has exactly the items that hold a value or show an undone container. Each is at the position
+//! of its winning move, or else at its name. To *settle* an item is to restore this from its events after a change.
+//! [`Orders`] builds the sequences of a whole store at once.
 
 use alloc::vec::Vec;
 
@@ -30,12 +34,12 @@ impl Doc {
         };
         let first = self.store.live_under(&entry).next();
         let position = first.and_then(|first| {
-            // A move would sort before the value.
+            // An item's moves are under the segment `M`, which sorts before its register `R`. So if the first event is
+            // a value, the item exists and has no move. That saves both lookups below.
             if first.path.after(entry.as_ref()).as_bytes() == REGISTER && !is_stand_in(first) {
                 return Some(name);
             }
-            is_held().then_some(())?;
-            Some(value_at(&self.store, &moved_path(&entry)).unwrap_or(name))
+            is_held().then(|| value_at(&self.store, &moved_path(&entry)).unwrap_or(name))
         });
         self.cache.trail.forget(list);
         let items = self.lists.get_or_insert(list);
@@ -73,7 +77,8 @@ impl Doc {
 #[derive(Default)]
 pub(in crate::doc) struct Orders<'a> {
     closed: ByPath<Sequence>,
-    /// A list ends before the lists around it go on.
+    /// The lists around the last event, from the outermost. In path order, the events of a nested list are adjacent, so
+    /// a list is complete as soon as an event lies outside it.
     open: Vec<OpenList<'a>>,
 }
 
@@ -111,9 +116,11 @@ impl<'a> Orders<'a> {
 struct OpenList<'a> {
     path: PathRef<'a>,
     items: Vec<Item>,
-    /// The key of the item that is being read, its winning move so far, and whether it is in `items`.
+    /// The key of the item that is being read.
     key: &'a [u8],
+    /// That item's winning move so far.
     moved: Option<Written<'a>>,
+    /// Whether that item is in `items`. It can have several concurrent values, and only the first adds it.
     is_added: bool,
 }
 
@@ -128,13 +135,15 @@ impl<'a> OpenList<'a> {
         }
     }
 
-    /// Takes a move or a value of the item with this key. The moves of an item come before its values.
+    /// Takes a move or a value of the item with this key. The moves of an item sort before its values, so its position
+    /// is known when the first value arrives. An item that has only moves is not added.
     fn add(&mut self, key: PathRef<'a>, event: Live<'a>) {
         if compare(self.key, key.as_bytes()).is_ne() {
             self.key = key.as_bytes();
             self.moved = None;
             self.is_added = false;
         }
+        // The path of a value ends with the register directly after the key. That of a move is longer.
         let value_len = self.path.as_bytes().len() + self.key.len() + REGISTER.len();
         if event.path.as_bytes().len() > value_len {
             self.moved = self.moved.max(Written::of(event));

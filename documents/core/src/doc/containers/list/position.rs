@@ -1,23 +1,23 @@
-//! Places in a list: dense, and never given twice.
+//! Chooses the positions of list items. There is room between any two, and none is used twice.
 //!
-//! An index says nothing where others insert at the same time, and an item that hangs on its neighbour
-//! needs that neighbour for ever. So an item has a byte string of its own, its position: the list is in the
-//! order of these strings, and between any two of them there is room for another one. Nothing is left of an
-//! item that was deleted.
+//! An index does not identify a place while others insert concurrently. A reference to a neighbour does, but that
+//! neighbour could then never be pruned. So each item has a byte string of its own, its *position*, and the list is in
+//! the order of these strings. A deleted item leaves nothing behind.
 //!
-//! If a position were one fraction, what two people type at one place would be mixed letter by letter. So it
-//! is a path of steps, and a step belongs to a *bunch*: items that one replica put in one after the other.
+//! If a position were one fraction, the items that two users insert at one place would interleave. So it is a path of
+//! steps, and a step belongs to a *bunch*: items that one session inserted one after the other.
 //!
 //! ```text
 //! step   = rank, tag, bunch, index
-//! rank   : a number and a fraction, with room between any two: bunches side by side
-//! tag    : whose bunch it is; bunch: a number that it gives once
-//! index  : of the item in its bunch, which grows at both ends; between two of them, with a fraction
+//! rank   : a whole number and a fraction, which order the bunches that lie side by side
+//! tag    : identifies the session that made the bunch
+//! bunch  : a number that this session uses once
+//! index  : the item's place in its bunch, which grows at both ends; between two items, it has a fraction
 //! ```
 //!
-//! Every part is written so that the order of the bytes is the order of the numbers. A new bunch lies beside
-//! the one of its left neighbour, as high up as the right neighbour allows, and below it only where two
-//! bunches have one rank. So positions stay short when replicas take turns.
+//! Every part is written so that the order of the bytes is the order of the numbers. A new bunch lies beside that of
+//! its left neighbour, at the first step in which the two neighbours differ. It lies below the left neighbour only if
+//! both steps have one rank. So positions stay short when replicas take turns.
 //!
 //! A later session of the same node *resumes* a bunch: it takes the bunch's rank and tag, with a higher random number.
 //! Other replicas insert under their own tags, so nothing of theirs comes between the two.
@@ -47,16 +47,18 @@ const GAP: u64 = 8;
 /// A resumed bunch has one of this many numbers, about as many as there are tags.
 const RESUMED_NUMBERS: u64 = 1 << 39;
 
-/// Makes the positions of one replica.
+/// Makes the positions of one session.
 #[derive(Clone, Debug)]
 pub(in crate::doc) struct Positions {
     tag: [u8; TAG],
     random: Random,
+    /// The bunches that this session has made or resumed. The number of one that it has made is its index here.
     bunches: Vec<Bunch>,
     /// The tags and numbers of the resumed bunches, in order, each with its index in `bunches`.
     resumed: Vec<(([u8; TAG], i64), usize)>,
-    /// Increases with the first fraction that is given after a position became vacant.
+    /// Is appended to each fraction of an index. See [`new_fraction`](Self::new_fraction).
     era: usize,
+    /// Whether an item has left its position since `era` last rose.
     has_vacancy: bool,
 }
 
@@ -70,8 +72,8 @@ pub(in crate::doc) enum Purpose {
 
 #[derive(Clone, Copy, Debug)]
 struct Bunch {
-    /// The lowest and the highest index so far. An index is not given again after its item was deleted: a replica that
-    /// has not seen that may still write to it.
+    /// The lowest and the highest index so far. An index is not used again after its item was deleted, because a
+    /// replica that has not seen the deletion may still write to that item.
     first: i64,
     last: i64,
     purpose: Purpose,
@@ -80,8 +82,45 @@ struct Bunch {
     shared_digits: Option<usize>,
 }
 
+/// Where the step of a new bunch goes.
+struct Room<'a> {
+    /// The steps that come before it.
+    parent: &'a [u8],
+    /// The ranks that it must lie between. `None` leaves that side open.
+    low: Option<Rank<'a>>,
+    high: Option<Rank<'a>>,
+}
+
+impl<'a> Room<'a> {
+    /// Finds the room at the first step in which two positions differ.
+    fn between(left: &'a [u8], right: &'a [u8]) -> Self {
+        let room = |parent, low, high| Self { parent, low, high };
+        let mut lefts = steps(left);
+        let mut rights = steps(right);
+        loop {
+            match (lefts.next(), rights.next()) {
+                (Some(low), Some(high)) => {
+                    if left[low.start..low.end] == right[high.start..high.end] {
+                        continue;
+                    }
+                    if low.rank != high.rank {
+                        return room(&left[..low.start], Some(low.rank), Some(high.rank));
+                    }
+                    // No rank lies between two bunches of one rank, or two items of one bunch. But whatever begins
+                    // with the left step sorts before the right one. So the room is below the left step, after the
+                    // rest of `left`.
+                    let below = lefts.next().map(|step| step.rank);
+                    return room(&left[..low.end], below, None);
+                }
+                (Some(low), None) => return room(&left[..low.start], Some(low.rank), None),
+                (None, high) => return room(left, None, high.map(|step| step.rank)),
+            }
+        }
+    }
+}
+
 impl Rank<'_> {
-    /// The further digits of a rank that begins with this one.
+    /// If `other` begins with this rank, returns its further digits.
     fn rest_of(self, other: Option<Rank<'_>>) -> Option<&[u8]> {
         other
             .filter(|other| other.whole == self.whole)?
@@ -91,8 +130,7 @@ impl Rank<'_> {
 }
 
 impl Positions {
-    /// Positions that are told from all others by a number: no two programs, nor two lives of one, may have the
-    /// same.
+    /// Creates a generator whose tag is derived from `number`. Two sessions with one number can make equal positions.
     pub(in crate::doc) fn new(number: u64) -> Self {
         let mut rest = number;
         let tag = [(); TAG].map(|()| {
@@ -158,17 +196,18 @@ impl Positions {
         Some(position)
     }
 
-    /// One in the own bunch of a neighbour: behind all, before all, or between two of them.
+    /// Returns a position in a neighbour's bunch, if this session has made that bunch and the position fits.
     fn next_in_bunch(
         &mut self,
         left: Option<&[u8]>,
         right: Option<&[u8]>,
         purpose: Purpose,
     ) -> Option<Vec<u8>> {
-        let before = self.own(left);
-        let behind = self.own(right);
+        let own_left = self.own(left);
+        let own_right = self.own(right);
         let grows = |bunch: Bunch| bunch.purpose == purpose && bunch.shared_digits.is_none();
-        if let (Some(left), Some((step, bunch))) = (left, before)
+        // First try after the last item of the left neighbour's bunch.
+        if let (Some(left), Some((step, bunch))) = (left, own_left)
             && grows(self.bunches[bunch])
         {
             let index = self.bunches[bunch].last + 1;
@@ -178,16 +217,19 @@ impl Positions {
                 return Some(next);
             }
         }
+        // Then try before the first item of the right neighbour's bunch.
         let right = right?;
-        let (step, bunch) = behind?;
+        let (step, bunch) = own_right?;
         let index = self.bunches[bunch].first - 1;
         let next = with_index(right, step, index, &[]);
         if grows(self.bunches[bunch]) && left.is_none_or(|left| *left < next[..]) {
             self.bunches[bunch].first = index;
             return Some(next);
         }
+        // Otherwise both neighbours must be in one bunch, and the new index gets a fraction. If their whole numbers
+        // differ, any fraction above the left one sorts before the right neighbour.
         let left = left?;
-        let (low, _) = before?;
+        let (low, _) = own_left?;
         if left[..low.index_start] != right[..step.index_start] {
             return None;
         }
@@ -201,13 +243,17 @@ impl Positions {
         self.has_vacancy = true;
     }
 
-    /// A fraction between two that was not given before. Those of one era are all in use, and so differ.
+    /// Returns a fraction between two that this session has not used there before.
+    ///
+    /// [`fraction::between`] gives equal results for equal neighbours. While its result is in use, those two are no
+    /// longer neighbours, so it cannot repeat. Once an item has left its position, it could. So the next fraction
+    /// starts a new *era*, and the fractions of different eras end with different digits.
     fn new_fraction(&mut self, low: &[u8], high: Option<&[u8]>) -> Vec<u8> {
         self.era += usize::from(core::mem::take(&mut self.has_vacancy));
         fraction::tagged(fraction::between(low, high), self.era)
     }
 
-    /// The last step of a position, if its bunch was made here.
+    /// If this session has made or resumed the bunch of a position, returns its last step and the index in `bunches`.
     fn own<'a>(&self, position: Option<&'a [u8]>) -> Option<(Step<'a>, usize)> {
         let step = steps(position?).last()?;
         let name = (step.tag.try_into().ok()?, step.bunch);
@@ -218,30 +264,17 @@ impl Positions {
         (step.tag == self.tag && bunch < self.bunches.len()).then_some((step, bunch))
     }
 
+    /// Starts a bunch between two positions, and returns the position of its first item. An empty position stands for
+    /// an end of the list.
     fn new_bunch(&mut self, left: &[u8], right: &[u8], purpose: Purpose) -> Vec<u8> {
-        let mut lefts = steps(left);
-        let mut rights = steps(right);
-        let (mut position, low, high) = loop {
-            match (lefts.next(), rights.next()) {
-                (Some(low), Some(high)) => {
-                    if left[low.start..low.end] == right[high.start..high.end] {
-                        continue;
-                    }
-                    if low.rank != high.rank {
-                        break (left[..low.start].to_vec(), Some(low.rank), Some(high.rank));
-                    }
-                    // Two bunches of one rank, or two items of one bunch: below the left one.
-                    let below = lefts.next().map(|step| step.rank);
-                    break (left[..low.end].to_vec(), below, None);
-                }
-                (Some(low), None) => break (left[..low.start].to_vec(), Some(low.rank), None),
-                (None, high) => break (left.to_vec(), None, high.map(|step| step.rank)),
-            }
-        };
+        let Room { parent, low, high } = Room::between(left, right);
+        let mut position = parent.to_vec();
         let (mut whole, mut fraction) = self.rank_between(low, high);
         let mut shared_digits = None;
         let length = position.len() + fraction.len();
         if length > LONG {
+            // For each neighbour whose last step is a long one of this session, and starts where the new step will: the
+            // digits that its rank shares with the next insertion, and its bunch.
             let own = [left, right].map(|neighbour| {
                 let (step, bunch) = self.own(Some(neighbour))?;
                 let shared = step
@@ -258,6 +291,7 @@ impl Positions {
             });
             let mut shared = 0;
             match own {
+                // The item continues the insertions on one side, so its rank begins with their shared digits.
                 [Some((run, bunch)), None] | [None, Some((run, bunch))]
                     if !run.fraction.is_empty() && self.bunches[bunch].purpose == purpose =>
                 {
@@ -267,6 +301,7 @@ impl Positions {
                     fraction = [run.fraction, &rest].concat();
                     shared = run.fraction.len();
                 }
+                // The item starts a series. Two random digits keep that apart from a concurrent series here.
                 [None, None] if length < VERY_LONG => {
                     fraction
                         .extend([(); 2].map(|()| ZERO + narrow::<_, u8>(self.random.below(254))));
@@ -293,6 +328,8 @@ impl Positions {
         position
     }
 
+    /// Returns the whole number and the fraction of a rank between two. It has a fraction only if no whole number is
+    /// free.
     fn rank_between(&mut self, low: Option<Rank<'_>>, high: Option<Rank<'_>>) -> (i64, Vec<u8>) {
         let gap = 1 + self.random.below(GAP).cast_signed();
         match (low, high) {
@@ -305,6 +342,8 @@ impl Positions {
                     let step = self.random.below(room.cast_unsigned()).cast_signed();
                     return (low.whole + 1 + step, Vec::new());
                 }
+                // If the whole numbers are adjacent, any fraction above the low one fits. If they are equal, the high
+                // fraction is a bound too.
                 let high = (room < 0).then_some(high.fraction);
                 (low.whole, fraction::between(low.fraction, high))
             }

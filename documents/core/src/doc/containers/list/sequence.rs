@@ -1,9 +1,9 @@
 //! The items of a list by their index.
 //!
-//! The store knows the order of positions, and nothing of how many there are before one. A sorted vector
-//! would know, and move half of itself for every insertion. This is a list of runs of at most 256 items, and
-//! sums over their lengths (a Fenwick tree), which find the run of an index, and the index of a run, in
-//! O(log n). The sums are rebuilt when a run splits or ends, which is rare.
+//! The store cannot tell how many items come before a position. A sorted vector could, but each insertion would move
+//! half of it. So the items are kept in *runs* of at most 256, with a Fenwick tree over the lengths of the runs. The
+//! tree finds the run of an index, and the first index of a run, in O(log n). It is rebuilt when a run is split or
+//! removed, which is rare.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -20,7 +20,7 @@ const RUN: usize = 256;
 pub(in crate::doc) struct Item {
     /// The list is in the order of these. Only faulty replicas give two items one position; then the name decides.
     pub(in crate::doc) position: Box<[u8]>,
-    /// `None`: the position that it was inserted at, which is the same one.
+    /// `None` if the name equals `position`, as it does until the item is moved.
     name: Option<Box<[u8]>>,
 }
 
@@ -30,13 +30,14 @@ type Key<'a> = (&'a [u8], &'a [u8]);
 /// The items of a list.
 #[derive(Clone, Debug, Default)]
 pub(in crate::doc) struct Sequence {
-    /// No run is empty.
+    /// No run is empty. Across all runs, the items are sorted by position and then by name.
     runs: Vec<Vec<Item>>,
-    /// At `i`, counted from one: the lengths of the runs that end with the `i`-th, as many as the lowest
-    /// bit of `i` says.
+    /// The Fenwick tree. Counting from 1, entry `i` is the total length of the `k` runs that end with run `i`, where
+    /// `k` is the lowest set bit of `i`.
     sums: Vec<usize>,
     len: usize,
-    /// The items that were moved, by name.
+    /// Copies of the items whose position differs from their name, sorted by name. Any other item is found by taking
+    /// its name as its position.
     moved: Sorted<Item>,
 }
 
@@ -73,6 +74,8 @@ impl Sequence {
         if index >= self.len {
             return None;
         }
+        // Descend the tree: skip `step` more runs whenever they all end at or before the index. `before` is the number
+        // of items in the `run` runs that were skipped.
         let mut run = 0;
         let mut before = 0;
         let mut step = (self.sums.len() + 1).next_power_of_two() / 2;
@@ -100,7 +103,8 @@ impl Sequence {
         self.index_of((position, name)).ok()
     }
 
-    /// Notes where an item is now; `None` if it is gone. Returns whether it may have left a position.
+    /// Records where an item is now, or that it is gone if `position` is `None`. Returns whether it may have left a
+    /// position.
     pub(in crate::doc) fn place(&mut self, name: &[u8], position: Option<&[u8]>) -> bool {
         let moved = self.moved(name).ok().and_then(|at| self.moved.remove(at));
         let before = moved.as_ref().map_or(name, |moved| &moved.position);
@@ -119,7 +123,7 @@ impl Sequence {
         has_left
     }
 
-    /// A list of items that are in the ascending order of their names.
+    /// Builds a list from items that are sorted by name.
     pub(in crate::doc) fn of(mut items: Vec<Item>) -> Self {
         debug_assert!(items.is_sorted_by(|one, next| one.name() < next.name()));
         let mut list = Self {
@@ -129,6 +133,7 @@ impl Sequence {
         for item in items.iter().filter(|item| item.name.is_some()) {
             list.moved.push(item.clone());
         }
+        // Unless an item has moved, the order of the names is already that of the positions, and `order` stays empty.
         let mut order = Vec::new();
         if list.has_moved() {
             let mut positions = Vec::new();
@@ -193,7 +198,7 @@ impl Sequence {
         }
     }
 
-    /// Puts an item in. One that is there already is replaced.
+    /// Inserts an item, or replaces the one with the same position and name.
     fn insert(&mut self, item: Item) {
         let run = self.run_of(item.key());
         let Some(items) = self.runs.get_mut(run) else {
@@ -207,7 +212,8 @@ impl Sequence {
                 items.insert(at, item);
                 self.len += 1;
                 if items.len() > RUN {
-                    // What grows at its end leaves full runs behind.
+                    // Most items are appended, so the first part of the last run seldom grows again. Halving that run
+                    // would leave every run of such a list half empty.
                     let is_last = run + 1 == self.runs.len();
                     let items = &mut self.runs[run];
                     let rest = items.split_off(if is_last { RUN - RUN / 8 } else { RUN / 2 });
@@ -220,7 +226,7 @@ impl Sequence {
         }
     }
 
-    /// Takes the item at a position out.
+    /// Removes the item with this position and name.
     fn remove(&mut self, key: Key<'_>) -> Option<Item> {
         let run = self.run_of(key);
         let items = self.runs.get_mut(run)?;
@@ -251,11 +257,13 @@ impl Sequence {
         let mut sum = 0;
         while at > 0 {
             sum += self.sums[at - 1];
+            // The entry covers as many runs as its lowest set bit says, so clearing that bit skips them.
             at &= at - 1;
         }
         sum
     }
 
+    /// Applies a change of one run's length to every sum that includes the run.
     fn add(&mut self, run: usize, change: impl Fn(usize) -> usize) {
         let mut at = run + 1;
         while let Some(sum) = self.sums.get_mut(at - 1) {
@@ -264,6 +272,7 @@ impl Sequence {
         }
     }
 
+    /// Rebuilds the tree from the lengths of the runs, in linear time.
     fn sum_up(&mut self) {
         self.sums.clear();
         self.sums.extend(self.runs.iter().map(Vec::len));

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use quorate_crdt::internal::path::common_prefix;
 use quorate_crdt::{Path, PathRef};
 
+/// A cache of what is known about one path. Both lists hold byte offsets into `path`, in ascending order.
 #[derive(Clone, Debug, Default)]
 pub(in crate::doc) struct Trail {
     path: Option<Path>,
@@ -21,7 +22,8 @@ impl Trail {
         self.path = Some(path.clone());
     }
 
-    /// Call this when the order of a list changes.
+    /// Drops what is known below a list, if the path leads through it. Call this when the order of that list changes,
+    /// because the cached index of its item may then be wrong.
     pub(super) fn forget(&mut self, list: PathRef<'_>) {
         let len = list.as_bytes().len();
         if self.shared_with(list) == len {
@@ -35,6 +37,7 @@ impl Trail {
             .map_or(0, |path| common_prefix(path.as_bytes(), other.as_bytes()))
     }
 
+    /// Keeps only what lies within the first `len` bytes of the path.
     fn shorten(&mut self, len: usize) {
         while self.items.pop_if(|(end, _)| *end > len).is_some() {}
         while self.named.pop_if(|end| *end > len).is_some() {}
