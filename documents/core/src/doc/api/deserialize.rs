@@ -38,12 +38,14 @@ impl ReadError {
         }
     }
 
+    /// Converts the line and column of an error into a path, by descending into the values that contain that place.
     fn locate(json: &str, error: &serde_json::Error) -> Self {
         let earlier_lines = json
             .split_inclusive('\n')
             .take(error.line().saturating_sub(1));
         let offset = earlier_lines.map(str::len).sum::<usize>() + error.column();
-        // The parser stops at the start of an unexpected object or array, and at the end of any other value.
+        // The parser stops at the start of an unexpected object or array, and at the end of any other value. So the
+        // range includes both ends. Each value is a slice of `json`, so its address gives its offset.
         let has_error = |value: &str| {
             let start = value.as_ptr().addr() - json.as_ptr().addr();
             (start..=start + value.len()).contains(&offset)
@@ -108,7 +110,8 @@ impl Json {
     }
 }
 
-/// JavaScript can store half of an emoji, which no Rust string can hold.
+/// Replaces each escaped surrogate that lacks its partner by U+FFFD. JavaScript can store half of an emoji, which no
+/// Rust string can hold.
 fn replace_lone_surrogates(json: &mut String) {
     const ESCAPE: &str = r"\ufffd";
     let mut from = 0;
@@ -117,9 +120,10 @@ fn replace_lone_surrogates(json: &mut String) {
         let unit = |at: usize| {
             u16::from_str_radix(json.get(at..at + ESCAPE.len())?.strip_prefix(r"\u")?, 16).ok()
         };
-        // This also skips an escaped backslash.
+        // Skip the escaped character too. If that is a backslash, it must not be read as the start of an escape.
         from = start + 2;
         match (unit(start), unit(start + ESCAPE.len())) {
+            // A high surrogate and a low one are a valid pair. The low one is skipped, or it would look lone.
             (Some(0xd800..0xdc00), Some(0xdc00..0xe000)) => from += ESCAPE.len(),
             (Some(0xd800..0xe000), _) => json.replace_range(start..start + ESCAPE.len(), ESCAPE),
             _ => {}

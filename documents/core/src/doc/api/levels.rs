@@ -12,6 +12,9 @@ use crate::doc::paths::register::{REGISTER, RegisterWrite as _, Written};
 use crate::doc::{Doc, Held, Place, Shape};
 
 /// A container that a stored path passes through, with the key at which it leaves it.
+///
+/// For example, the path of the title of a to-do has two levels: the list with the to-do's item, and that item's map
+/// with the key `title`.
 #[derive(Clone, Copy)]
 pub(crate) struct Level<'a> {
     pub(crate) container: PathRef<'a>,
@@ -33,9 +36,12 @@ impl<'a> Level<'a> {
     /// The levels of the path of an event or a tombstone, from the outermost.
     pub(crate) fn all(path: PathRef<'a>) -> Vec<Self> {
         let bytes = path.as_bytes();
+        // `rest` is always a suffix of the path, so this returns the part before it.
         let upto =
             |rest: PathRef<'_>| PathRef::trusted(&bytes[..bytes.len() - rest.as_bytes().len()]);
         let mut levels = Vec::new();
+        // After the top-level name, each container adds a segment for its kind. A map, a list and a counter, which all
+        // have the kind `M`, then add a key, and so does a set.
         let mut rest = path.below(1);
         while let Some((kind, inside)) = rest.and_then(PathRef::split_escaped) {
             let (key, below) = match kind {
@@ -43,6 +49,7 @@ impl<'a> Level<'a> {
                 _ => (&[][..], inside),
             };
             let shape = match kind {
+                // These end the path of a register's value or a counter's amount, which are not containers.
                 b"R" | b"C" => break,
                 b"M" => shape_of_key(key),
                 b"S" => Some(Shape::Set),
@@ -54,6 +61,7 @@ impl<'a> Level<'a> {
                 shape,
                 entry: upto(below),
             });
+            // Only the kind `M` can have anything nested under its key.
             rest = (kind == b"M").then_some(below);
         }
         levels
@@ -63,6 +71,7 @@ impl<'a> Level<'a> {
         self.entry.as_bytes().len() > self.container.as_bytes().len()
     }
 
+    /// Returns whether the entry is a map key, a list item or an item's position. Only those have a register.
     pub(crate) fn has_register(&self) -> bool {
         matches!(self.shape, None | Some(Shape::Map | Shape::List)) && self.has_key()
     }

@@ -8,7 +8,8 @@ use core::ops::Range;
 
 use crate::doc::json::{members, put_string};
 
-/// Beyond this many pairs of differing elements, two sequences are matched only within `MOST_EDITS` edits.
+/// The most cells in the table of [`common`]. Beyond that, two sequences are matched only if they are at most
+/// `MOST_EDITS` insertions and removals apart.
 const MOST_COMPARISONS: usize = 1 << 22;
 const MOST_EDITS: usize = 1 << 10;
 
@@ -41,7 +42,8 @@ pub(super) fn array(items: impl IntoIterator<Item = String>) -> String {
 
 /// For each index, whether it belongs to the longest ascending subsequence.
 pub(super) fn ascending(indices: &[Option<usize>]) -> Vec<bool> {
-    // For each length, where the subsequence with the lowest last index ends.
+    // Patience sorting. For each length, `ends` has the place where the subsequence with the lowest last index ends.
+    // Those last indices rise with the length, so a binary search finds the longest subsequence that an index extends.
     let mut ends: Vec<usize> = Vec::new();
     let mut previous = vec![None; indices.len()];
     for (place, index) in indices
@@ -75,6 +77,8 @@ pub(super) fn shared_fields(json: &str, other: &str) -> String {
 
 /// For each element of `new`, its index in `old` if it belongs to their longest common subsequence.
 fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
+    // Equal elements at the start and at the end always match. Only the `rows` old and `columns` new elements between
+    // them are compared with each other.
     let start = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
     let end = ends.take_while(|(a, b)| a == b).count();
@@ -89,6 +93,8 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
         }
         return sources;
     }
+    // `lengths[row][column]` is the length of the longest common subsequence from that row and that column on. It is at
+    // most the shorter side of the table, which is at most 2¹¹, so it fits in 16 bits.
     let mut lengths = vec![vec![0_u16; columns + 1]; rows + 1];
     for row in (0..rows).rev() {
         for column in (0..columns).rev() {
@@ -104,8 +110,8 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
     while row < rows && column < columns {
         if old[start + row] == new[start + column] {
             sources[start + column] = Some(start + row);
-            row = row + 1;
-            column = column + 1;
+            row += 1;
+            column += 1;
         } else if lengths[row + 1][column] >= lengths[row][column + 1] {
             row += 1;
         } else {
@@ -117,7 +123,8 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
 
 /// The pairs of indices in a longest common subsequence, by the algorithm of Myers, or none beyond `MOST_EDITS`.
 fn nearly_equal<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
-    // By the number of edits, and of removals among them: the furthest run of matching indices in `old`.
+    // `runs[edits][removals]` is the furthest run of matching indices in `old` after so many edits, of which so many
+    // are removals. The others are insertions, so the index `row` of `old` then matches `row + edits - 2 * removals`.
     let mut runs: Vec<Vec<Range<usize>>> = Vec::new();
     for edits in 0..=MOST_EDITS {
         let end_of = |removals: usize| Some(runs.last()?.get(removals)?.end);
@@ -137,6 +144,8 @@ fn nearly_equal<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
         let Some(mut removals) = (0..=edits).find(is_last) else {
             continue;
         };
+        // Both sequences are used up. Walk back one edit at a time. An insertion does not advance in `old`, so if a run
+        // does not start where the previous run with as many removals ends, the edit between them was a removal.
         let mut pairs = Vec::new();
         while let Some(level) = runs.pop() {
             let run = &level[removals];
@@ -156,21 +165,30 @@ fn nearly_equal<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
     Vec::new()
 }
 
-/// For each JSON value of `new`, the index of the value of `old` that it is a moved or edited version of.
+/// For each JSON value of `new`, returns the index of the value of `old` that it is a moved or edited version of.
+///
+/// An item's *identity* is its ID field, or else its whole JSON. Items are matched in three rounds, and each old item
+/// at most once:
+///
+/// 1. Items of equal identity that have kept their order.
+/// 2. Other items of equal identity, which have moved.
+/// 3. Old items without an ID that are [similar](most_similar) to a new one, which have been edited.
 pub(super) fn sources(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
     let mut sources = vec![None; new.len()];
+    // The old items that are not matched yet.
     let mut left: BTreeMap<usize, Fields<'_>> = old
         .iter()
         .map(|item| item_fields(item))
         .enumerate()
         .collect();
     let identity = |item| id_of(&item_fields(item)).unwrap_or(item);
-    let [old_ids, new_ids] =
-        [old, new].map(|items| items.iter().copied().map(identity).collect::<Vec<_>>());
+    let old_ids: Vec<_> = old.iter().copied().map(identity).collect();
+    let new_ids: Vec<_> = new.iter().copied().map(identity).collect();
     for (source, found) in sources.iter_mut().zip(common(&old_ids, &new_ids)) {
         *source = found.inspect(|index| _ = left.remove(index));
     }
     let mut moved = BTreeMap::<&str, Vec<usize>>::new();
+    // In reverse, so that `pop` matches equal items in their old order.
     for &index in left.keys().rev() {
         moved.entry(old_ids[index]).or_default().push(index);
     }
@@ -186,6 +204,7 @@ pub(super) fn sources(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
     }
     // An item with another ID is another item, and must not inherit unknown keys or concurrent edits.
     left.retain(|_, fields| id_of(fields).is_none());
+    // An edited item most likely continues the old item after the previous match.
     let mut next = 0;
     for (source, item) in sources.iter_mut().zip(new) {
         if source.is_none() {
@@ -242,10 +261,8 @@ fn most_similar(
 /// The byte ranges of `old` to replace, with their replacements. Whole words are matched, because letters that two
 /// different words happen to share would interleave with concurrent edits.
 pub(super) fn splices<'a>(old: &str, new: &'a str) -> Vec<(Range<usize>, &'a str)> {
-    let [old_words, new_words] = [old, new].map(|text| {
-        text.split_inclusive(char::is_whitespace)
-            .collect::<Vec<_>>()
-    });
+    let old_words: Vec<_> = old.split_inclusive(char::is_whitespace).collect();
+    let new_words: Vec<_> = new.split_inclusive(char::is_whitespace).collect();
     let offset = |word: &str, text: &str| word.as_ptr().addr() - text.as_ptr().addr();
     let matches = common(&old_words, &new_words).into_iter().zip(new_words);
     let kept = matches.filter_map(|(source, word)| {
@@ -258,6 +275,7 @@ pub(super) fn splices<'a>(old: &str, new: &'a str) -> Vec<(Range<usize>, &'a str
     let mut splices = Vec::new();
     let mut old_start = 0;
     let mut new_start = 0;
+    // The text between two kept words is one splice. An empty word at the end of both texts closes the last one.
     for (old_end, new_end, len) in kept.chain([(old.len(), new.len(), 0)]) {
         let removed = &old[old_start..old_end];
         let added = &new[new_start..new_end];
@@ -275,6 +293,7 @@ pub(super) fn splices<'a>(old: &str, new: &'a str) -> Vec<(Range<usize>, &'a str
     splices
 }
 
+/// Returns the length in bytes of the common prefix of two sequences of characters.
 fn equal_bytes(one: impl Iterator<Item = char>, other: impl Iterator<Item = char>) -> usize {
     one.zip(other)
         .take_while(|(a, b)| a == b)

@@ -60,6 +60,7 @@ pub(super) fn edits<'a>(
     for (&key, &field) in update.iter().chain(removed) {
         let owner = new_enums.iter().chain(&old_enums).find(|it| it.has(key));
         let tags = || owner.into_iter().flat_map(|it| it.tags.iter().copied());
+        // The draft switches the variant of the enum that this key belongs to.
         let switches = tags().any(|tag| !is_same(tag));
         // Someone else has switched the variant, which wins over an edit of a field that it has not carried over.
         let is_outdated = tags().any(|tag| {
@@ -67,6 +68,7 @@ pub(super) fn edits<'a>(
             current != stored.seen.get(tag).copied()
                 && current != update.get(tag).map(|it| &*it.json)
         });
+        // `update` writes only the fields that the draft has changed, and `store` considers them all.
         let is_due = !is_same(key) || method != Method::Update;
         let shared_by = || match owner?.tags[..] {
             [tag] if tag != key && stored.current.contains_key(key) => {
@@ -88,6 +90,7 @@ pub(super) fn edits<'a>(
         } else {
             new.with(old)
         };
+        // If the field is stored under one of its aliases, the edit goes to that key, and the field's own is removed.
         let alias = unknown
             .iter()
             .take_while(|_| field.is_field())

@@ -34,6 +34,12 @@ impl Source<'_> {
     }
 }
 
+/// Returns the edits that turn a stored sequence into `new`.
+///
+/// There are three versions. `seen` has the items that were stored when the draft was read, `old` is how the type
+/// serializes what it read, and `new` is the changed draft. The first two can differ, because a type may omit fields
+/// and a set may reorder its items. So each new item is matched with an old one, and that with a stored one.
+///
 /// `is_editable` says whether the stored item at an index can become this string, number or boolean.
 pub(super) fn edits<'a>(
     seen: &[&str],
@@ -51,15 +57,18 @@ pub(super) fn edits<'a>(
             || !stored.contains('"')
                 && stored.trim_end_matches(".0") == read.json.trim_end_matches(".0")
     };
+    // For each old item, its stored index.
     let indices =
         if !is_set && seen.len() == olds.len() && seen.iter().zip(&old.parts).all(is_in_place) {
             (0..seen.len()).map(Some).collect()
         } else {
             sources(seen, &olds)
         };
+    // For each new item, the old item that it continues.
     let mut found = sources(&olds, &update);
     for (source, item) in found.iter_mut().zip(update) {
-        // If two users replaced the same string or number by overwriting it, one of their values would be lost.
+        // If two users replaced the same string or number by overwriting it, one of their values would be lost. So a
+        // changed scalar is a removal and an insertion, unless it can be edited in place. The `n` starts `null`.
         let is_scalar = !item.starts_with(['{', '[', 'n']);
         let is_other = |index| is_set || is_scalar && !is_editable(index, item);
         source.take_if(|source| {
@@ -73,10 +82,10 @@ pub(super) fn edits<'a>(
     let mut removed: Vec<_> = indices
         .iter()
         .zip(is_removed)
-        .filter_map(|(index, is)| index.filter(|_| is))
+        .filter_map(|(index, is_removed)| index.filter(|_| is_removed))
         .collect();
     if is_set {
-        // Two users can have added the same element.
+        // Two users can have added the same element. Unless every copy is removed, the set would still have it.
         let elements: BTreeSet<_> = removed.iter().map(|&index| seen[index]).collect();
         removed = (0..seen.len())
             .filter(|&index| elements.contains(seen[index]))

@@ -24,6 +24,7 @@ use crate::doc::{Doc, DocError, Held, Place, RegisterWrite as _};
 
 /// Far above the counters of version 0.1.0 and of stand-ins.
 const FLAG: u32 = 1 << 31;
+/// The age takes the lowest bits of a counter. The seven bits between it and the flag hold the index of the variant.
 const AGE_BITS: u32 = 24;
 /// An age is a floating-point number with so many binary digits.
 const PRECISION: u32 = 18;
@@ -171,6 +172,10 @@ fn tag_of(stamp: Stamp) -> Stamp {
     }
 }
 
+/// Returns the stamp of a field that is written at `now` under a tag with this stamp.
+///
+/// The age in microseconds does not fit in [`AGE_BITS`], so only its leading digits are kept, above which the exponent
+/// is added. A later write therefore never has a lower stamp. The age is at least 1, because 0 marks the tag itself.
 pub(super) fn field_stamp(now: Micros, tag: Stamp) -> Stamp {
     let age = now.since(tag.time).0.saturating_add(1);
     let exponent = age.ilog2().saturating_sub(PRECISION);

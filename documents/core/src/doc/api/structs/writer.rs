@@ -1,4 +1,11 @@
 //! Applies the difference between two versions of a struct to a document that may have changed since the first.
+//!
+//! A [`Change`] has three versions of a value: what was stored when the draft was read, how the type serializes what it
+//! read, and the changed draft. Only the difference between the last two is the user's edit. The document holds a
+//! fourth version, with other users' edits since, which must survive wherever the user has changed nothing.
+//!
+//! The ID of a template is a hash of its events. So every release has to derive the same events from a template, and
+//! several rules here do not apply to one.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -26,7 +33,9 @@ use crate::doc::{Cursor, Doc, DocError, Held, Key, Place, Shape, Stick};
 #[derive(Debug)]
 pub(super) struct Seen {
     pub(super) shape: Shape,
+    /// The IDs of a list's items, in order.
     items: Vec<Vec<u8>>,
+    /// The characters of a text, with their positions.
     characters: Sequence,
 }
 
@@ -47,7 +56,9 @@ impl Seen {
 pub(super) struct Writer<'a> {
     pub(super) doc: &'a mut Doc,
     pub(super) now: Micros,
+    /// The containers as the draft read them.
     pub(super) seen: &'a BTreeMap<Path, Seen>,
+    /// The entries whose stored values the type rejects, and for which the draft read a carried value instead.
     pub(super) rejected: &'a BTreeSet<Path>,
     pub(super) method: Method,
     pub(super) creates_lists: bool,
@@ -60,7 +71,9 @@ pub(super) struct Writer<'a> {
 pub(super) struct Change<'a> {
     /// The JSON that was stored when the draft was read.
     pub(super) seen: &'a str,
+    /// The draft before the user changed it.
     pub(super) old: &'a Value,
+    /// The draft after the user changed it.
     pub(super) new: Site<'a>,
 }
 
@@ -328,13 +341,15 @@ impl Writer<'_> {
     /// Every replica gives the items of a default the same IDs, so that they appear once.
     fn insert_defaults(&mut self, list: &Place, default: Site<'_>) -> Result<(), DocError> {
         let shared = Positions::new(hash(default.value.json.as_bytes()));
-        let own = (self.doc.positions.replace(shared), self.now);
+        let own_positions = self.doc.positions.replace(shared);
+        let now = self.now;
         // An unchanged default loses to any concurrent write.
         self.now = Micros::ZERO;
         let mut items = default.value.parts.iter().enumerate();
         let result =
             items.try_for_each(|(index, item)| self.insert(list, index, default.part(item)));
-        (self.doc.positions, self.now) = own;
+        self.doc.positions = own_positions;
+        self.now = now;
         result
     }
 
@@ -429,6 +444,7 @@ impl Writer<'_> {
         Ok(written.transpose()?.is_some())
     }
 
+    /// Edits a list in place. Items are addressed by ID, because other users' edits may have shifted the indices.
     fn list(
         &mut self,
         list: &Place,
@@ -453,6 +469,7 @@ impl Writer<'_> {
         for id in edits.removed.iter().filter_map(|index| ids.get(index)) {
             self.doc.remove(self.now, list, Key::Item(id))?;
         }
+        // The index after the previous item of the draft, where an inserted or moved item goes.
         let mut next = 0;
         for (item, source) in change.new.value.parts.iter().zip(edits.sources) {
             let new = change.new.part(item);
@@ -463,6 +480,7 @@ impl Writer<'_> {
             match (source, place) {
                 (Some(source), Some((id, from))) => {
                     let to = if source.is_moved {
+                        // An item that leaves an earlier index shifts its target down by one.
                         next - usize::from(from < next)
                     } else {
                         from
@@ -476,6 +494,7 @@ impl Writer<'_> {
                     self.entry(list, &list.entry(Key::Item(id)), change, None)?;
                     next = to + 1;
                 }
+                // Someone else has removed the item since. That wins over an edit inside it, but not over a write.
                 (Some(source), None) if !source.is_overwritten_by(item) => {}
                 _ => {
                     self.insert(list, next, new)?;
