@@ -8,11 +8,13 @@ use super::run::{Piece, Run};
 use super::spans::{Span, Spans};
 use crate::Dot;
 
+/// Adjacent runs. `text` is their characters in order, and `units` the sum of their lengths in UTF-16 code units.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chunk {
     pub(super) runs: Vec<Run>,
     pub(super) text: Vec<u8>,
     pub(super) units: usize,
+    /// Has the dots of every run. It may also have others, so it can only rule a chunk out.
     filter: Filter,
 }
 
@@ -61,6 +63,7 @@ impl<'a> Query<'a> {
 impl Filter {
     fn add(&mut self, span: Span) {
         let author = span.replica.node.0.wrapping_mul(37) ^ span.replica.incarnation;
+        // Consecutive blocks set consecutive bits. The filter has 256 bits, so further blocks would add nothing.
         let mut block = span.first >> 8;
         let last = (span.last >> 8).min(block + 255);
         while block <= last {
@@ -81,8 +84,8 @@ impl Chunk {
     pub(super) fn iter(&self) -> impl Iterator<Item = (&Run, &[u8])> {
         let mut rest = &self.text[..];
         self.runs.iter().map(move |run| {
-            let text;
-            (text, rest) = rest.split_at(run.bytes.into());
+            let (text, later) = rest.split_at(run.bytes.into());
+            rest = later;
             (run, text)
         })
     }
@@ -137,6 +140,7 @@ impl Chunk {
                 let one = offset(span.first.max(own.first));
                 let other = offset(span.last.min(own.last));
                 let piece = run.slice(self.get(index).1, one.min(other), one.max(other) + 1);
+                // Counters fall along a run in a left lane, so each later span lies before the earlier ones.
                 found.insert(if run.rank < 0 { start } else { found.len() }, piece.into());
             }
         }

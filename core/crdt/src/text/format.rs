@@ -20,9 +20,22 @@ use super::position::{At, Branch, Group, LIMIT, Position};
 use super::run::{Piece, Run, is_boundary};
 use super::sequence::Sequence;
 use crate::NodeId;
-use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
+use crate::codec::{DecodeError, Reader, put_bytes, put_varint, unzigzag, zigzag};
 use crate::collections::sorted::Sorted;
 use crate::{Dot, ReplicaId};
+
+/// The low two bits of a position's head count its new steps. This value says that there are at least three, and that
+/// the number of further steps follows.
+const MANY_STEPS: usize = 3;
+/// A head counts the groups to ascend above those two bits.
+const ASCENT_UNIT: usize = 4;
+
+/// The flag of a step whose writer differs from its parent's.
+const HAS_WRITER: u64 = 1;
+/// The flag of a step to the left.
+const IS_LEFT: u64 = 2;
+/// A step has its counter above those two flags.
+const COUNTER_UNIT: u64 = 4;
 
 /// The writers that a payload has named so far.
 struct Writers {
@@ -93,6 +106,15 @@ pub fn visible_text(payload: &[u8]) -> Option<&str> {
     str::from_utf8(Reader::new(payload).bytes().ok()?).ok()
 }
 
+/// Skips the head of a position, with its number of further steps if it has one.
+pub(super) fn skip_head(reader: &mut Reader<'_>) -> Result<(), DecodeError> {
+    let steps = reader.varint()? % ASCENT_UNIT as u64;
+    if steps == MANY_STEPS as u64 {
+        reader.varint()?;
+    }
+    Ok(())
+}
+
 impl Position {
     pub fn put(&self, out: &mut Vec<u8>) {
         self.put_range(self, out);
@@ -150,24 +172,30 @@ impl Writers {
         }
     }
 
+    /// Writes a position as the way from `previous`: up to the deepest group that both share, along that group to
+    /// another rank, and down the new steps.
     fn put_position(&mut self, out: &mut Vec<u8>, previous: Option<At<'_>>, position: At<'_>) {
         let (from, to) = previous.map_or_default(|previous| previous.fork(position));
         let ascent = previous.map_or(0, |previous| previous.group.depth) - from.depth();
         let mut steps = position.group.below(from.depth());
-        put_varint(out, 4 * ascent as u64 + steps.len().min(3) as u64);
-        if let Some(more) = steps.len().checked_sub(3) {
+        let head = ASCENT_UNIT as u64 * ascent as u64 + steps.len().min(MANY_STEPS) as u64;
+        put_varint(out, head);
+        if let Some(more) = steps.len().checked_sub(MANY_STEPS) {
             put_varint(out, more as u64);
         }
         if from.group.is_some() {
             put_varint(out, to.rank.abs_diff(from.rank));
         }
         while let Some(group) = steps.pop() {
+            // A group does not store the rank at which the path leaves it. That is the anchor of the next group.
             let rank = steps.last().map_or(position.rank, |child| child.anchor);
             let counter = zigzag((rank.abs() - group.anchor.abs()).cast_unsigned());
             let has_writer = group.lane.abs() != writer_of(group.parent.as_ref());
             put_varint(
                 out,
-                4 * counter + 2 * u64::from(rank < 0) + u64::from(has_writer),
+                COUNTER_UNIT * counter
+                    + IS_LEFT * u64::from(rank < 0)
+                    + HAS_WRITER * u64::from(has_writer),
             );
             if has_writer {
                 let known = self.numbers.len();
@@ -187,21 +215,23 @@ impl Writers {
     ) -> Option<(Position, usize)> {
         let head = usize::try_from(reader.varint().ok()?).ok()?;
         let mut from: Branch<'_> = previous.map_or_default(At::branch);
-        for _ in 0..head / 4 {
+        for _ in 0..head / ASCENT_UNIT {
+            // A head that ascends beyond the top level is malformed.
             from.group?;
             from.ascend();
         }
-        let steps = if head % 4 == 3 {
-            3 + reader.count(1).ok()?
-        } else {
-            head % 4
-        };
+        let mut steps = head % ASCENT_UNIT;
+        if steps == MANY_STEPS {
+            steps += reader.count(1).ok()?;
+        }
         let mut group = from.group.cloned();
         let mut rank = from.rank;
         if let Some(group) = &group {
             rank = rank.checked_add_unsigned(reader.varint().ok()?)?;
             is_rank(group, rank).then_some(())?;
         }
+        // `from` and `to` are the old and the new path as seen from their shared group. Comparing them there shows
+        // whether the positions ascend, without a walk along either path.
         let mut to = Branch {
             rank,
             lane: 0,
@@ -209,14 +239,14 @@ impl Writers {
         };
         for _ in 0..steps {
             let step = reader.varint().ok()?;
-            let sign = if step & 2 == 0 { 1 } else { -1 };
-            let writer = if step & 1 == 0 {
+            let sign = if step & IS_LEFT == 0 { 1 } else { -1 };
+            let writer = if step & HAS_WRITER == 0 {
                 writer_of(group.as_ref())
             } else {
                 self.read_writer(reader)?
             };
             let child = Group::new(group, rank, sign * writer);
-            rank = sign * (rank.abs() + unzigzag(step / 4).cast_signed());
+            rank = sign * (rank.abs() + unzigzag(step / COUNTER_UNIT).cast_signed());
             is_rank(&child, rank).then_some(())?;
             if to.lane == 0 {
                 to.lane = child.lane;
@@ -230,6 +260,7 @@ impl Writers {
         (previous.is_none() || from.compare(to).is_lt()).then_some((position, steps))
     }
 
+    /// Reads the index of a writer, and returns its number. The next unused index is followed by a new number.
     fn read_writer(&mut self, reader: &mut Reader<'_>) -> Option<i64> {
         let index = usize::try_from(reader.varint().ok()?).ok()?;
         if index == self.numbers.len() {
@@ -247,6 +278,7 @@ impl Writers {
         layer: &mut Sequence,
     ) -> Option<()> {
         let (mut start, mut new_groups) = self.read_position(reader, layer.last())?;
+        // This is twice the bytes of the run, plus 1 if an author follows. A run is never empty, so it is at least 2.
         let length = reader.varint().ok().filter(|length| *length > 1)?;
         let author = &mut self.entry(start.group.lane).author;
         if length & 1 == 1 {
@@ -254,9 +286,10 @@ impl Writers {
             author.0.incarnation = reader.varint().ok()?;
             author.1 = unzigzag(reader.varint().ok()?);
         }
-        let mut rest;
-        (rest, *text) = text.split_at_checked(usize::try_from(length / 2).ok()?)?;
+        let (mut rest, following) = text.split_at_checked(usize::try_from(length / 2).ok()?)?;
+        *text = following;
         is_boundary(text, 0).then_some(())?;
+        // An encoded run can have any length, but a `Run` has at most 255 bytes. So one can become several.
         loop {
             let dot = Dot::new(author.0, start.rank.unsigned_abs().wrapping_add(author.1));
             let (run, text) = Run::take(start, dot, &mut rest);
@@ -275,6 +308,7 @@ fn writer_of(group: Option<&Arc<Group>>) -> i64 {
     group.map_or(0, |group| group.lane.abs())
 }
 
+/// Returns whether a member of a group can have this rank: it is not zero, has the sign of the lane, and is in range.
 fn is_rank(group: &Group, rank: i64) -> bool {
     rank.signum() * group.lane.signum() == 1 && rank.unsigned_abs() < LIMIT
 }

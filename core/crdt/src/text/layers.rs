@@ -17,6 +17,10 @@ const SHALLOW: usize = 32;
 /// Receives the characters that appear (`true`) and disappear (`false`).
 pub(crate) type Observer<'a> = &'a mut dyn FnMut(&Run, &[u8], bool);
 
+/// The layers of one text, from the visible one down.
+///
+/// Each layer has only positions that the layer above it has, with a higher dot at each. So the layers that have a
+/// position are always the first few, and a binary search finds the first that lacks it.
 #[derive(Clone, Debug, Default)]
 pub struct Layers(pub(super) Vec<Sequence>);
 

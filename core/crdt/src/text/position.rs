@@ -159,7 +159,9 @@ impl<'a> At<'a> {
             own.skip_differences(&mut theirs);
         }
         let mut fork = (own, theirs);
-        // Equal groups from different messages are separate copies.
+        // Equal groups from different messages are separate copies, so different addresses do not prove that the paths
+        // differ. The walk continues up to a group that both really share. The highest difference on the way is the
+        // fork.
         while !own.is_in_same_copy(theirs) {
             own.ascend();
             theirs.ascend();

@@ -11,6 +11,7 @@
 use alloc::vec::Vec;
 
 use super::Texts;
+use super::format::skip_head;
 use super::position::Position;
 use super::spans::{Span, Spans};
 use crate::codec::{DecodeError, Reader, hash, put_bytes, put_varint};
@@ -39,12 +40,19 @@ impl Texts {
     ) -> Option<Reference> {
         let mut reader = Reader::new(&event.payload);
         let front = read_front(&mut reader).ok()?;
-        let own = Some(reader.ahead()).filter(|own| own.len() > FEWEST_SHARED + 2)?;
+        let own = reader.ahead();
+        // A reference saves too little of a payload this short, so the search for a neighbour is skipped.
+        if own.len() <= FEWEST_SHARED + 2 {
+            return None;
+        }
         let text = self.visible(&event.path);
         let first = text.select(new).into_iter().next()?.run;
         let (neighbour, position) = text.closest_neighbour(&first, since)?;
         let steps = steps_of(&position);
-        let shared = Some(common_prefix(&steps, own)).filter(|&shared| shared >= FEWEST_SHARED)?;
+        let shared = common_prefix(&steps, own);
+        if shared < FEWEST_SHARED {
+            return None;
+        }
         let mut bytes = front.to_vec();
         put_varint(&mut bytes, (steps.len() - shared) as u64);
         put_bytes(&mut bytes, &own[shared..]);
@@ -68,7 +76,8 @@ impl Texts {
         let unshared = reader.varint()?;
         let rest = reader.bytes()?;
         let expected = reader.take(2)?;
-        // Most keystrokes follow the one before.
+        // Most keystrokes follow the one before, so the neighbour is usually near the last edit. Only otherwise is the
+        // whole text searched.
         let recent = self.visible(path).find_recent(neighbour);
         let position = recent.map(Position::from).or_else(|| {
             let found = self.select(path, &Spans::new(&[Span::of(neighbour)]));
@@ -84,7 +93,7 @@ impl Texts {
 
 /// The encoded steps of a position, without the head that counts them.
 fn steps_of(position: &Position) -> Vec<u8> {
-    // An empty text makes it the start of a payload.
+    // `read_front` expects a text before the head. The byte 0 is an empty one.
     let mut bytes = Vec::with_capacity(64);
     bytes.push(0);
     position.put(&mut bytes);
@@ -94,15 +103,15 @@ fn steps_of(position: &Position) -> Vec<u8> {
     bytes
 }
 
+/// Reads the part of a payload before its first step: the text of the first layer, and the head of its first position.
 fn read_front<'a>(reader: &mut Reader<'a>) -> Result<&'a [u8], DecodeError> {
     let start = reader.ahead();
     reader.bytes()?;
-    if reader.varint()? % 4 == 3 {
-        reader.varint()?;
-    }
+    skip_head(reader)?;
     Ok(&start[..start.len() - reader.rest()])
 }
 
+/// Returns the low 16 bits of the hash of the shared steps. They show whether the receiver has copied the same bytes.
 fn check(steps: &[u8]) -> [u8; 2] {
     let [low, high, ..] = hash(steps).to_le_bytes();
     [low, high]

@@ -38,8 +38,10 @@ impl Run {
         while !is_boundary(text, bytes.into()) {
             bytes -= 1;
         }
-        let taken;
-        (taken, *text) = text.split_at(bytes.into());
+        let (taken, rest) = text.split_at(bytes.into());
+        *text = rest;
+        // Each byte starts a character unless it continues one. A character of four bytes, whose first is at least
+        // 0xf0, is a surrogate pair in UTF-16.
         let mut chars = bytes;
         let mut pairs = 0;
         if !taken.is_ascii() {

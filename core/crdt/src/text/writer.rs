@@ -73,8 +73,9 @@ impl Writer {
         text: &mut &'a [u8],
     ) -> (Run, &'a [u8]) {
         let counter = dot.counter.cast_signed();
-        let [follows, precedes] =
-            [left, right].map(|at| at.is_some_and(|at| self.is_in_passage(at)));
+        // Whether the new characters follow, or precede, a character of the passage that is being typed.
+        let follows = left.is_some_and(|left| self.is_in_passage(left));
+        let precedes = right.is_some_and(|right| self.is_in_passage(right));
         let continued = self.continued(left, right, counter);
         let group = continued
             .filter(|_| placement != Placement::Last)
@@ -166,6 +167,10 @@ impl Writer {
         (self.passage.1 < rank && is_between(None, end, right)).then(|| Arc::clone(group))
     }
 
+    /// Returns the group for a new character between two neighbours.
+    ///
+    /// It chooses the neighbour to hang the character under: to the right of `left`, or to the left of `right`. It then
+    /// walks up that neighbour's path, and looks for a place that gives the same order with fewer steps.
     fn group_between(
         &self,
         left: Option<At<'_>>,
@@ -198,7 +203,9 @@ impl Writer {
         let lane = sign * self.number;
         let is_foreign = !self.owns(neighbour);
         let mut branch = neighbour.branch();
+        // The highest group of this writer on the path, with the rank to hang a new group under if it cannot be joined.
         let mut own = None;
+        // The highest group of an older writer beside which a new group would save `SHORTCUT` steps.
         let mut older = None;
         while let Some(group) = branch.group.filter(|group| Some(group.depth) > shared) {
             if group.lane == lane && branch.rank.abs() < counter {

@@ -22,6 +22,7 @@ const NODE_BYTES: usize = 48;
 pub struct Sequence {
     /// No chunk is empty.
     chunks: Vec<Chunk>,
+    /// The length in UTF-16 code units.
     units: usize,
     totals: Totals,
     /// The chunk that was edited last, and the index of its first character. Most edits follow the one before.
@@ -39,10 +40,14 @@ pub struct Totals {
 }
 
 /// The place before a character, or the end. Valid until the sequence changes.
+///
+/// Each place has one form: `offset` lies inside its run, and `run` inside its chunk. The end of the text is the start
+/// of the chunk after the last. So two gaps are at the same place exactly if they are equal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Gap {
     chunk: usize,
     run: usize,
+    /// In code points.
     offset: u8,
 }
 
@@ -61,6 +66,7 @@ pub struct Part<'a> {
 pub struct Parts<'a> {
     run: &'a Run,
     text: &'a [u8],
+    /// The number of the run's characters that earlier parts have covered.
     done: u8,
 }
 
@@ -75,10 +81,13 @@ impl<'a> Parts<'a> {
         Self { run, text, done: 0 }
     }
 
+    /// Returns the next part, or `None` at the end of the run.
     pub fn next_in(&mut self, sequence: &Sequence) -> Option<Part<'a>> {
         let run = self.run;
         let from = self.done;
         let gap = (from < run.chars).then(|| sequence.find(run.at(from)))?;
+        // The run's characters that sort before the next character of the sequence are missing there, and form the
+        // part. If none does, the sequence has the first position, and the part is what it has from there on.
         self.done = sequence
             .after(gap)
             .map_or(run.chars, |next| run.count_before(next));
@@ -157,6 +166,7 @@ impl Sequence {
     /// The gap at an index; `None` if that is beyond the end or inside a surrogate pair.
     pub fn seek(&self, mut index: usize) -> Option<Gap> {
         let mut gap = Gap::default();
+        // Skip whole chunks, then whole runs, then characters. The scan starts at the last edit unless that is too far.
         if let Some(rest) = index.checked_sub(self.recent.1) {
             gap.chunk = self.recent.0;
             index = rest;
@@ -166,16 +176,17 @@ impl Sequence {
             .get(gap.chunk)
             .filter(|chunk| chunk.units <= index)
         {
-            index = index - chunk.units;
-            gap.chunk = gap.chunk + 1;
+            index -= chunk.units;
+            gap.chunk += 1;
         }
         let Some(chunk) = self.chunks.get(gap.chunk) else {
             return (index == 0).then_some(gap);
         };
         while let Some(rest) = index.checked_sub(chunk.runs[gap.run].units.into()) {
             index = rest;
-            gap.run = gap.run + 1;
+            gap.run += 1;
         }
+        // Without surrogate pairs, each character is one unit, so the text need not be read.
         if chunk.runs[gap.run].units == chunk.runs[gap.run].chars {
             gap.offset = u8::try_from(index).ok()?;
             return Some(gap);
@@ -183,6 +194,7 @@ impl Sequence {
         let mut rest = chunk.get(gap.run).1;
         while index > 0 {
             let bytes = first_char_len(rest);
+            // A character of four bytes is a surrogate pair, which has two units.
             index = index.checked_sub(1 + bytes / 4)?;
             rest = &rest[bytes..];
             gap.offset += 1;
@@ -211,8 +223,8 @@ impl Sequence {
             let (source, target) = sides(bytes, units);
             let fits = source <= rest;
             if fits {
-                rest = rest - source;
-                converted = converted + target;
+                rest -= source;
+                converted += target;
             }
             fits
         };
@@ -313,11 +325,11 @@ impl Sequence {
         gap.offset += chars;
         debug_assert!(gap.offset <= runs[gap.run].chars);
         if gap.offset == runs[gap.run].chars {
-            gap.run = gap.run + 1;
+            gap.run += 1;
             gap.offset = 0;
         }
         if gap.run == runs.len() {
-            gap.chunk = gap.chunk + 1;
+            gap.chunk += 1;
             gap.run = 0;
         }
         gap
@@ -392,6 +404,8 @@ impl Sequence {
                 .is_none_or(|right| run.last().compare(right).is_lt())
         );
         let (own, shared) = self.nearest(run.at(0), gap, gap);
+        // The characters under one group are adjacent. So if any character shares a group with the run, one of the two
+        // neighbours does, and the groups below their fork are new.
         let new_groups = run.group.depth - shared.depth();
         if let Some(ancestor) = shared.group.filter(|_| !own.is_in_same_copy(shared)) {
             run.group = run.group.sharing(ancestor);
@@ -437,6 +451,7 @@ impl Sequence {
         let first = self.after(gap).expect("the part is present");
         debug_assert!(first.compare(part.run.at(0)).is_eq(), "the gap is outdated");
         let (_, shared) = self.nearest(first, gap, self.skip(gap, chars));
+        // The groups that neither neighbour shares are freed with these characters.
         self.totals.metadata -= (first.group.depth - shared.depth()) * NODE_BYTES;
         let (runs, index) = self.open(gap);
         self.chunks[gap.chunk].split(index, chars);
@@ -539,6 +554,7 @@ impl Sequence {
         self.totals.metadata += runs * NODE_BYTES;
         self.totals.metadata -= runs_before * NODE_BYTES;
         let is_short = |next: &Chunk| runs + next.runs.len() <= CHUNK / 2;
+        // The runs of the replaced chunks are dealt into two new ones, of which only those with runs are kept.
         let replaced = if runs == 0 || runs > CHUNK {
             1
         } else if self.chunks.get(index + 1).is_some_and(is_short) {
