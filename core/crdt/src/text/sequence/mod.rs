@@ -22,6 +22,7 @@ const NODE_BYTES: usize = 48;
 pub struct Sequence {
     /// No chunk is empty.
     chunks: Vec<Chunk>,
+    /// The length in UTF-16 code units.
     units: usize,
     totals: Totals,
     /// The chunk that was edited last, and the index of its first character. Most edits follow the one before.
@@ -39,10 +40,14 @@ pub struct Totals {
 }
 
 /// The place before a character, or the end. Valid until the sequence changes.
+///
+/// Each place has one form: `offset` lies inside its run, and `run` inside its chunk. The end of the text is the start
+/// of the chunk after the last. So two gaps are at the same place exactly if they are equal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Gap {
     chunk: usize,
     run: usize,
+    /// In code points.
     offset: u8,
 }
 
@@ -61,6 +66,7 @@ pub struct Part<'a> {
 pub struct Parts<'a> {
     run: &'a Run,
     text: &'a [u8],
+    /// The number of the run's characters that earlier parts have covered.
     done: u8,
 }
 
@@ -75,9 +81,13 @@ impl<'a> Parts<'a> {
         Self { run, text, done: 0 }
     }
 
+    /// Returns the next part, or `None` at the end of the run.
     pub fn next_in(&mut self, sequence: &Sequence) -> Option<Part<'a>> {
-        let (run, from) = (self.run, self.done);
+        let run = self.run;
+        let from = self.done;
         let gap = (from < run.chars).then(|| sequence.find(run.at(from)))?;
+        // The run's characters that sort before the next character of the sequence are missing there, and form the
+        // part. If none does, the sequence has the first position, and the part is what it has from there on.
         self.done = sequence
             .after(gap)
             .map_or(run.chars, |next| run.count_before(next));
@@ -139,7 +149,8 @@ impl Sequence {
 
     /// The characters that have one of these dots, in order.
     pub fn select(&self, spans: &Spans) -> Vec<Piece> {
-        let (query, mut found) = (Query::new(spans, self.chunks.len()), Vec::new());
+        let query = Query::new(spans, self.chunks.len());
+        let mut found = Vec::new();
         for chunk in &self.chunks {
             chunk.select(&query, &mut found);
         }
@@ -155,22 +166,27 @@ impl Sequence {
     /// The gap at an index; `None` if that is beyond the end or inside a surrogate pair.
     pub fn seek(&self, mut index: usize) -> Option<Gap> {
         let mut gap = Gap::default();
+        // Skip whole chunks, then whole runs, then characters. The scan starts at the last edit unless that is too far.
         if let Some(rest) = index.checked_sub(self.recent.1) {
-            (gap.chunk, index) = (self.recent.0, rest);
+            gap.chunk = self.recent.0;
+            index = rest;
         }
         while let Some(chunk) = self
             .chunks
             .get(gap.chunk)
             .filter(|chunk| chunk.units <= index)
         {
-            (index, gap.chunk) = (index - chunk.units, gap.chunk + 1);
+            index -= chunk.units;
+            gap.chunk += 1;
         }
         let Some(chunk) = self.chunks.get(gap.chunk) else {
             return (index == 0).then_some(gap);
         };
         while let Some(rest) = index.checked_sub(chunk.runs[gap.run].units.into()) {
-            (index, gap.run) = (rest, gap.run + 1);
+            index = rest;
+            gap.run += 1;
         }
+        // Without surrogate pairs, each character is one unit, so the text need not be read.
         if chunk.runs[gap.run].units == chunk.runs[gap.run].chars {
             gap.offset = u8::try_from(index).ok()?;
             return Some(gap);
@@ -178,7 +194,9 @@ impl Sequence {
         let mut rest = chunk.get(gap.run).1;
         while index > 0 {
             let bytes = first_char_len(rest);
-            (index, rest) = (index.checked_sub(1 + bytes / 4)?, &rest[bytes..]);
+            // A character of four bytes is a surrogate pair, which has two units.
+            index = index.checked_sub(1 + bytes / 4)?;
+            rest = &rest[bytes..];
             gap.offset += 1;
         }
         Some(gap)
@@ -205,7 +223,8 @@ impl Sequence {
             let (source, target) = sides(bytes, units);
             let fits = source <= rest;
             if fits {
-                (rest, converted) = (rest - source, converted + target);
+                rest -= source;
+                converted += target;
             }
             fits
         };
@@ -285,13 +304,16 @@ impl Sequence {
         version: &VersionVector,
     ) -> Option<(Dot, Position)> {
         let start = self.find(run.at(0));
-        let (mut closest, mut depth) = (None, 0);
+        let mut closest = None;
+        let mut depth = 0;
         for position in [self.before(start), self.after(self.skip(start, run.chars))] {
             let Some(position) = position else { continue };
-            let (gap, shared) = (self.find(position), position.fork(run.at(0)).0.depth());
+            let gap = self.find(position);
+            let shared = position.fork(run.at(0)).0.depth();
             let dot = self.dot_after(gap)?;
             if shared > depth && version.contains(dot) {
-                (closest, depth) = (Some((dot, position.into())), shared);
+                closest = Some((dot, position.into()));
+                depth = shared;
             }
         }
         closest
@@ -303,10 +325,12 @@ impl Sequence {
         gap.offset += chars;
         debug_assert!(gap.offset <= runs[gap.run].chars);
         if gap.offset == runs[gap.run].chars {
-            (gap.run, gap.offset) = (gap.run + 1, 0);
+            gap.run += 1;
+            gap.offset = 0;
         }
         if gap.run == runs.len() {
-            (gap.chunk, gap.run) = (gap.chunk + 1, 0);
+            gap.chunk += 1;
+            gap.run = 0;
         }
         gap
     }
@@ -331,7 +355,8 @@ impl Sequence {
     }
 
     pub fn pieces(&self) -> Vec<Piece> {
-        let (start, chunk) = (Gap::default(), self.chunks.len());
+        let start = Gap::default();
+        let chunk = self.chunks.len();
         self.range(start, Gap { chunk, ..start })
     }
 
@@ -379,6 +404,8 @@ impl Sequence {
                 .is_none_or(|right| run.last().compare(right).is_lt())
         );
         let (own, shared) = self.nearest(run.at(0), gap, gap);
+        // The characters under one group are adjacent. So if any character shares a group with the run, one of the two
+        // neighbours does, and the groups below their fork are new.
         let new_groups = run.group.depth - shared.depth();
         if let Some(ancestor) = shared.group.filter(|_| !own.is_in_same_copy(shared)) {
             run.group = run.group.sharing(ancestor);
@@ -419,10 +446,12 @@ impl Sequence {
 
     /// Removes the characters at the positions of a part that is present.
     pub fn remove(&mut self, part: &Part<'_>) {
-        let (gap, chars) = (part.gap, part.run.chars);
+        let gap = part.gap;
+        let chars = part.run.chars;
         let first = self.after(gap).expect("the part is present");
         debug_assert!(first.compare(part.run.at(0)).is_eq(), "the gap is outdated");
         let (_, shared) = self.nearest(first, gap, self.skip(gap, chars));
+        // The groups that neither neighbour shares are freed with these characters.
         self.totals.metadata -= (first.group.depth - shared.depth()) * NODE_BYTES;
         let (runs, index) = self.open(gap);
         self.chunks[gap.chunk].split(index, chars);
@@ -452,7 +481,8 @@ impl Sequence {
             );
             chunk.check_invariants();
         }
-        let (mut rebuilt, mut previous) = (Self::default(), None::<At<'_>>);
+        let mut rebuilt = Self::default();
+        let mut previous = None::<At<'_>>;
         for (run, text) in self.iter() {
             let fork = previous.map(|previous| previous.fork(run.at(0)));
             assert!(
@@ -524,6 +554,7 @@ impl Sequence {
         self.totals.metadata += runs * NODE_BYTES;
         self.totals.metadata -= runs_before * NODE_BYTES;
         let is_short = |next: &Chunk| runs + next.runs.len() <= CHUNK / 2;
+        // The runs of the replaced chunks are dealt into two new ones, of which only those with runs are kept.
         let replaced = if runs == 0 || runs > CHUNK {
             1
         } else if self.chunks.get(index + 1).is_some_and(is_short) {
@@ -531,7 +562,8 @@ impl Sequence {
         } else {
             return;
         };
-        let (mut first, mut second) = (Chunk::default(), Chunk::default());
+        let mut first = Chunk::default();
+        let mut second = Chunk::default();
         for _ in 0..replaced {
             for (run, text) in self.chunks.remove(index).iter() {
                 let half = if first.runs.len() <= CHUNK / 2 {
@@ -552,137 +584,4 @@ impl Sequence {
 }
 
 #[cfg(test)]
-mod tests {
-    use alloc::sync::Arc;
-
-    use super::*;
-    use crate::text::run::tests::typed;
-
-    fn insert(sequence: &mut Sequence, steps: &[(i64, i64)]) {
-        let Piece { run, text } = typed(steps, "x");
-        sequence.insert(sequence.find(run.at(0)), run, &text);
-        sequence.check_invariants();
-    }
-
-    fn erase(sequence: &mut Sequence, index: usize) {
-        let Piece { run, text } = sequence.piece(sequence.seek(index).unwrap(), 1);
-        sequence.erase(&run, &text, &mut Vec::new());
-        sequence.check_invariants();
-    }
-
-    #[test]
-    fn an_index_counts_units_in_a_run_with_fences_and_surrogate_pairs() {
-        for string in ["a\u{fffc}é\u{fffc}b", "a\u{fffc}😀é😀\u{fffc}b"] {
-            let Piece { run, text } = typed(&[(1, 1)], string);
-            let mut sequence = Sequence::default();
-            sequence.insert(sequence.find(run.at(0)), run, &text);
-            for (offset, _) in string.char_indices() {
-                let units = string[..offset].encode_utf16().count();
-                assert_eq!(sequence.index(sequence.seek(units).unwrap()), units);
-            }
-        }
-    }
-
-    /// So many runs of one character, with the ranks 10, 20 and so on, as a decoder appends them.
-    fn loaded(runs: usize) -> Sequence {
-        let mut sequence = Sequence::default();
-        for number in (1..).take(runs) {
-            let Piece { run, text } = typed(&[(1, 10 * number)], "x");
-            sequence.push(run, &text, usize::from(number == 1));
-        }
-        sequence
-    }
-
-    fn runs(sequence: &Sequence) -> Vec<usize> {
-        sequence
-            .chunks
-            .iter()
-            .map(|chunk| chunk.runs.len())
-            .collect()
-    }
-
-    #[test]
-    fn loading_fills_each_chunk_and_leaves_no_spare_memory_in_it() {
-        assert_eq!(runs(&loaded(CHUNK)), [CHUNK]);
-        let sequence = loaded(CHUNK + 1);
-        assert_eq!(runs(&sequence), [CHUNK, 1]);
-        let full = &sequence.chunks[0];
-        assert_eq!([full.runs.capacity(), full.text.capacity()], [CHUNK; 2]);
-        assert_eq!(sequence.chunks[1].text.capacity(), 2 * CHUNK);
-    }
-
-    #[test]
-    fn a_chunk_is_halved_when_it_overflows() {
-        let mut sequence = loaded(CHUNK - 1);
-        insert(&mut sequence, &[(1, 15)]);
-        assert_eq!(runs(&sequence), [CHUNK]);
-        insert(&mut sequence, &[(1, 25)]);
-        assert_eq!(runs(&sequence), [CHUNK / 2 + 1, CHUNK / 2]);
-    }
-
-    #[test]
-    fn two_chunks_are_merged_when_they_fill_half_of_one() {
-        let mut sequence = loaded(2 * CHUNK + 5);
-        for left in (CHUNK / 2 - 4..CHUNK).rev() {
-            erase(&mut sequence, CHUNK);
-            assert_eq!(runs(&sequence), [CHUNK, left, 5]);
-        }
-        erase(&mut sequence, CHUNK);
-        assert_eq!(runs(&sequence), [CHUNK, CHUNK / 2]);
-    }
-
-    #[test]
-    fn an_empty_chunk_is_dropped() {
-        let mut sequence = loaded(CHUNK + 1);
-        erase(&mut sequence, CHUNK);
-        assert_eq!(runs(&sequence), [CHUNK]);
-    }
-
-    #[test]
-    fn typing_at_the_end_of_a_full_chunk_continues_its_last_run() {
-        for (count, expected) in [(CHUNK, &[CHUNK][..]), (CHUNK + 1, &[CHUNK, 1])] {
-            let mut sequence = loaded(count);
-            insert(
-                &mut sequence,
-                &[(1, 10 * i64::try_from(CHUNK).unwrap() + 1)],
-            );
-            assert_eq!(runs(&sequence), expected);
-        }
-    }
-
-    #[test]
-    fn indices_and_gaps_correspond_wherever_the_last_edit_was() {
-        let mut sequence = loaded(3 * CHUNK);
-        for edited in [2 * CHUNK + 1, CHUNK + 1, 0] {
-            erase(&mut sequence, edited);
-            for index in 0..=sequence.len() {
-                let gap = sequence.seek(index).unwrap();
-                assert_eq!(sequence.index(gap), index);
-                assert!(
-                    sequence
-                        .after(gap)
-                        .is_none_or(|next| sequence.find(next) == gap)
-                );
-            }
-            assert_eq!(sequence.seek(sequence.len() + 1), None);
-        }
-    }
-
-    #[test]
-    fn a_group_is_stored_and_counted_once() {
-        let mut sequence = Sequence::default();
-        for (steps, nodes) in [
-            (&[(1, 5), (2, 5)][..], 3),
-            (&[(1, 5), (2, 9)], 4),
-            (&[(1, 5), (2, 1)], 5),
-            (&[(1, 1)], 6),
-            (&[(1, 5), (3, 1)], 8),
-        ] {
-            insert(&mut sequence, steps);
-            assert_eq!(sequence.totals().size(), sequence.len() + 48 * nodes);
-        }
-        let groups: Vec<_> = sequence.iter().map(|(run, _)| &run.group).collect();
-        assert!(Arc::ptr_eq(groups[1], groups[2]) && Arc::ptr_eq(groups[2], groups[3]));
-        assert!(Arc::ptr_eq(groups[0], groups[4].parent.as_ref().unwrap()));
-    }
-}
+mod tests;
