@@ -12,8 +12,8 @@ use std::alloc::System;
 use std::mem;
 use std::sync::Arc;
 
-use quorate::raft::{Config, Effects, Input, Membership, Message, Raft, Restored, Role};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Config, Effects, Input, Membership, Message, Raft, Restored, Role};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, Stats, StatsAlloc};
 
 #[global_allocator]

@@ -2,11 +2,11 @@
 //! configurations, logs are compacted and snapshots sent, leadership is transferred, clients read,
 //! and links, disks and state machines fail as in `faults`.
 
-use quorate::raft::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_raft::{
     Config, Effects, Entry, EntryKind, Input, MemberChange, Membership, MembershipChange,
     ProgressState, Role, SnapshotOutcome, Standing, StepError, Transition,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testkit::{Cluster, n};
 
 use super::faults::{act, pick};

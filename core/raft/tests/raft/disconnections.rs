@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::raft::{Body, Config, Input, Membership, ReadPolicy, Role, RoleChangeReason};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_raft::{Body, Config, Input, Membership, ReadPolicy, Role, RoleChangeReason};
 use quorate_testing::sweep;
 use quorate_testkit::{Cluster, ELECTION, HEARTBEAT, config, n};
 

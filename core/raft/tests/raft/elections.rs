@@ -1,7 +1,7 @@
 //! Which nodes may lead, and when, as far as no script shows it.
 
-use quorate::Micros;
-use quorate::raft::{Body, Input, Message, Role, RoleChangeReason, Verdict, VoteDecision};
+use quorate_base::Micros;
+use quorate_raft::{Body, Input, Message, Role, RoleChangeReason, Verdict, VoteDecision};
 use quorate_testkit::{Cluster, ELECTION, n};
 
 use super::messages::{disk, heartbeat, vote};

@@ -1,8 +1,8 @@
 //! Random faults: messages are lost, repeated and reordered, links are cut, nodes
 //! crash in the middle of a write and come back.
 
-use quorate::raft::{Input, Message};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_raft::{Input, Message};
 use quorate_testkit::Cluster;
 
 /// One thing happens, chosen at random.

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use quorate::Micros;
-use quorate::raft::{Body, Boundary, Cause, Entries, Entry, EntryKind, HardState, Restored};
+use quorate_base::Micros;
+use quorate_raft::{Body, Boundary, Cause, Entries, Entry, EntryKind, HardState, Restored};
 
 /// A log whose entries have these terms. Entries of the same index and term are equal wherever
 /// they occur, provided what comes before them is.

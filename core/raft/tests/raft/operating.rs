@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use quorate::Micros;
-use quorate::raft::audit::{Audit, Digest};
-use quorate::raft::roster::{Disk, DiskId, Exclusion, ReceiveError, Roster};
-use quorate::raft::{
+use quorate_base::Micros;
+use quorate_raft::audit::{Audit, Digest};
+use quorate_raft::roster::{Disk, DiskId, Exclusion, ReceiveError, Roster};
+use quorate_raft::{
     Body, Input, MemberChange, MembershipChange, Message, Raft, Restored, StepError,
 };
 use quorate_testkit::{Cluster, HEARTBEAT, config, group, n};

@@ -1,7 +1,7 @@
 //! Random histories of groups that change, whose hosts and links fail as in `faults`. The checker looks at every
 //! step; at the end everything is healed, and the group must serve.
 
-use quorate::raft::{Config, Forwarding, ReadPolicy};
+use quorate_raft::{Config, Forwarding, ReadPolicy};
 use quorate_testing::scaled;
 
 use super::changing::{Tried, history};

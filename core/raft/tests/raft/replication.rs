@@ -1,6 +1,6 @@
 //! How entries travel and become durable, as far as no script shows it.
 
-use quorate::raft::{Body, Boundary, Entries, HardState, Input, ProgressState, Role, StepError};
+use quorate_raft::{Body, Boundary, Entries, HardState, Input, ProgressState, Role, StepError};
 use quorate_testkit::{Cluster, n};
 
 use super::messages::{append, disk, heartbeat, log_of};

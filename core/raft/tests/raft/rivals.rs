@@ -3,11 +3,11 @@
 
 use std::collections::VecDeque;
 
-use quorate::raft::{
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{
     Body, Cause, Config, Input, MemberChange, Membership, MembershipChange, Message, Role,
     RoleChangeReason, Transition, Verdict,
 };
-use quorate::{Micros, NodeId};
 use quorate_testing::sweep;
 use quorate_testkit::{Cluster, ELECTION, HEARTBEAT, config, group, n};
 

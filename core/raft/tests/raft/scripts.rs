@@ -157,7 +157,7 @@ fn a_script_that_is_wrong_is_told_so_line_by_line() {
 #[cfg(feature = "mutants")]
 #[test]
 fn every_injected_bug_is_noticed_by_a_script() {
-    use quorate::raft::Bug;
+    use quorate_raft::Bug;
 
     let mut unnoticed = Vec::new();
     for bug in Bug::ALL {

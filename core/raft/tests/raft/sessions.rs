@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use proptest::prelude::{Strategy, any, prop_oneof};
 use proptest::{collection, proptest};
-use quorate::Random;
-use quorate::codec::{DecodeError, Kind, Sink, frame, put_varint};
-use quorate::raft::sessions::{Call, Command, Limits, Outcome, SessionError, Sessions};
+use quorate_base::Random;
+use quorate_base::codec::{DecodeError, Kind, Sink, frame, put_varint};
+use quorate_raft::sessions::{Call, Command, Limits, Outcome, SessionError, Sessions};
 use quorate_testing::scaled;
 
 const LIMITS: Limits = Limits {

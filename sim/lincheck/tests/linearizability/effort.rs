@@ -3,7 +3,7 @@
 //! The bounds are about twice what it takes now. A search that tries what cannot matter takes a hundred
 //! times as many, or gives up.
 
-use quorate::Random;
+use quorate_base::Random;
 use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
 use quorate_lincheck::{
     Answer, Call, DEFAULT_STEPS, Recorder, Register, Report, Value, Verdict, check,

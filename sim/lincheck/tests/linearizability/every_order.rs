@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use quorate::Random;
+use quorate_base::Random;
 use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
 use quorate_lincheck::{
     Answer, Call, History, Operation, Recorder, Register, Specification, Value, Verdict, check,

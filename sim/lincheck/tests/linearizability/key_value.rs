@@ -1,6 +1,6 @@
 //! Histories of a key-value store: slow clients that append, read and now and then overwrite.
 
-use quorate::Random;
+use quorate_base::Random;
 use quorate_lincheck::{Answer, Call, History, Recorder, Register, Specification, Value};
 
 /// The shape of a history of one key.

@@ -1,6 +1,6 @@
 //! Small histories with known verdicts, and one number for the verdicts on many.
 
-use quorate::Random;
+use quorate_base::Random;
 use quorate_lincheck::format::{Format, Recorded};
 use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
 use quorate_lincheck::{Register, Report, Verdict, check};

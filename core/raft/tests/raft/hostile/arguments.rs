@@ -1,10 +1,10 @@
 //! Invalid settings and invalid stored state.
 
-use quorate::raft::{
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{
     Boundary, Config, ConfigError, Entry, EntryKind, Membership, Raft, ReadPolicy, Restored,
     Snapshot,
 };
-use quorate::{Micros, NodeId};
 
 use super::roles;
 

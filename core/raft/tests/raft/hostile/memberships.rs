@@ -1,7 +1,7 @@
 //! Every reason for which a membership or a change of it is refused.
 
-use quorate::NodeId;
-use quorate::raft::{MemberChange, Membership, MembershipChange, MembershipError, Transition};
+use quorate_base::NodeId;
+use quorate_raft::{MemberChange, Membership, MembershipChange, MembershipError, Transition};
 
 /// Every way in which a membership is impossible.
 #[test]

@@ -1,7 +1,7 @@
 //! A node in everything that it can be.
 
-use quorate::Micros;
-use quorate::raft::{
+use quorate_base::Micros;
+use quorate_raft::{
     Body, Config, EntryKind, Input, MemberChange, Membership, MembershipChange, Message, Raft,
     Role, Standing, Transition, Verdict,
 };

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use quorate::raft::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_raft::{
     Body, Boundary, Cause, Entries, Entry, EntryKind, Input, MemberChange, Membership,
     MembershipChange, Message, Raft, Snapshot, SnapshotContent, Verdict,
 };
-use quorate::{Micros, NodeId, Random};
 
 use super::roles::{self, Posed};
 

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use quorate::raft::roster::{Disk, DiskId, Exclusion, Roster};
-use quorate::raft::{Config, Input, Membership, Message, Raft, Record, Restored};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_raft::roster::{Disk, DiskId, Exclusion, Roster};
+use quorate_raft::{Config, Input, Membership, Message, Raft, Record, Restored};
 
 use super::oracle::{Oracle, Violation};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::NodeId;
-use quorate::raft::{Raft, Role};
+use quorate_base::NodeId;
+use quorate_raft::{Raft, Role};
 
 #[derive(Debug)]
 pub(super) enum Violation {

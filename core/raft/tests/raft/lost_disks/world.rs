@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use quorate::raft::roster::DiskId;
-use quorate::raft::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_raft::roster::DiskId;
+use quorate_raft::{
     Config, Input, MemberChange, Membership, MembershipChange, Role, SnapshotOutcome, Standing,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testkit::group;
 
 use super::node::{Flaw, Frame, Node, Storage};

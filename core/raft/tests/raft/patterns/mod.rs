@@ -4,7 +4,7 @@
 mod pattern;
 mod run;
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_testing::{is_full, scaled};
 
 use self::pattern::{Pattern, TIMEOUT};

@@ -1,6 +1,6 @@
 //! Groups in which a majority is healthy, and the other voters are not.
 
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
 
 /// The election timeout of every pattern.
 pub(super) const TIMEOUT: Micros = Micros::from_millis(150);

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::raft::{Config, Input, Membership, Persist, Raft, Restored};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_raft::{Config, Input, Membership, Persist, Raft, Restored};
 
 use super::pattern::{Pattern, TIMEOUT};
 use crate::messages::disk;

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use quorate::raft::sessions::{Call, Command};
-use quorate::raft::{
+use quorate_base::{Micros, NodeId};
+use quorate_raft::sessions::{Call, Command};
+use quorate_raft::{
     Boundary, Input, MemberChange, Membership, MembershipChange, Restored, Snapshot,
     SnapshotOutcome, Transition,
 };
-use quorate::{Micros, NodeId};
 use quorate_testkit::Selector;
 
 use super::Stop;
@@ -145,7 +145,7 @@ impl World {
             .nodes
             .values()
             .filter_map(|node| node.raft.as_ref());
-        let mut logs = rafts.map(quorate::raft::Raft::log);
+        let mut logs = rafts.map(quorate_raft::Raft::log);
         let log = logs.find(|log| log.term_at(index) == Some(term));
         log.and_then(|log| log.prefix_hash_at(index))
             .unwrap_or_default()

@@ -1,6 +1,6 @@
 //! Compares what a script expects with what is there.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::Stop;
 use super::facts::{self, Facts, KEYS};

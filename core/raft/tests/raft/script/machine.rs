@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use quorate::raft::sessions::{Command, Limits, Outcome, Sessions};
+use quorate_raft::sessions::{Command, Limits, Outcome, Sessions};
 
 use super::settings::InjectedBug;
 

@@ -1,14 +1,14 @@
 //! The settings of nodes, as scripts name them.
 
-use quorate::raft::{Config, Forwarding, ReadPolicy, RemovalPolicy, Validation};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Config, Forwarding, ReadPolicy, RemovalPolicy, Validation};
 
 use super::Stop;
 use super::words::{Words, senseless};
 
 /// The bug injected into every node, if any.
 #[cfg(feature = "mutants")]
-pub(crate) type InjectedBug = Option<quorate::raft::Bug>;
+pub(crate) type InjectedBug = Option<quorate_raft::Bug>;
 /// Without the feature `mutants`, no bug can be injected.
 #[cfg(not(feature = "mutants"))]
 #[derive(Clone, Copy, Debug, Default)]

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use quorate::Micros;
-use quorate::raft::{
+use quorate_base::Micros;
+use quorate_raft::{
     Body, Boundary, Cause, Entries, EntryKind, Membership, Message, Snapshot, SnapshotContent,
     Verdict,
 };

@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
-use quorate::NodeId;
-use quorate::raft::Message;
+use quorate_base::NodeId;
+use quorate_raft::Message;
 use quorate_testkit::Selector;
 
 use super::Stop;

@@ -1,6 +1,6 @@
 //! A line of a script, word by word.
 
-use quorate::NodeId;
+use quorate_base::NodeId;
 
 use super::Stop;
 

@@ -1,7 +1,7 @@
 //! The group of a script, and the state machines of its nodes.
 
-use quorate::NodeId;
-use quorate::raft::{EntryKind, Input, Membership, Message, Standing};
+use quorate_base::NodeId;
+use quorate_raft::{EntryKind, Input, Membership, Message, Standing};
 use quorate_testkit::{Cluster, Node};
 
 use super::Stop;

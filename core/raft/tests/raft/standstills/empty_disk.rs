@@ -1,7 +1,7 @@
 //! A voter whose disk is lost comes back as the documentation of `raft` says.
 
-use quorate::raft::{Input, MemberChange, MembershipChange, ProgressState, Standing, StepError};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{Input, MemberChange, MembershipChange, ProgressState, Standing, StepError};
 use quorate_testkit::{Cluster, HEARTBEAT, n};
 
 fn change(cluster: &mut Cluster, change: MemberChange) {

@@ -4,9 +4,9 @@
 //! change is not committed, a node that is left has it in its log, and a majority of the voters after the change is
 //! not there. Had the leader lived for one more message, the group would have stood still rightly.
 
-use quorate::raft::MemberChange::{AddLearner, AddVoter, Remove};
-use quorate::raft::{Input, MemberChange, Membership, MembershipChange, Transition};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_raft::MemberChange::{AddLearner, AddVoter, Remove};
+use quorate_raft::{Input, MemberChange, Membership, MembershipChange, Transition};
 use quorate_testing::{is_full, sampled};
 use quorate_testkit::{Cluster, n};
 
@@ -142,7 +142,7 @@ impl Remains {
             .values()
             .filter_map(|host| host.raft.as_ref());
         alive
-            .map(quorate::raft::Raft::counted_membership)
+            .map(quorate_raft::Raft::counted_membership)
             .filter(|group| !group.incoming().is_empty())
             .all(|group| self.has_majority_of(group))
     }

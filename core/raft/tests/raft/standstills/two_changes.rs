@@ -2,8 +2,8 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use quorate::Micros;
-use quorate::raft::{Body, Bug, Input, MemberChange, MembershipChange, Role};
+use quorate_base::Micros;
+use quorate_raft::{Body, Bug, Input, MemberChange, MembershipChange, Role};
 use quorate_testkit::{Cluster, n};
 
 /// Makes two changes. Node 3 has the first, and does not know that it is committed.

@@ -1,9 +1,9 @@
 //! One of everything, as committed bytes: what is written today is what was written then, on every
 //! platform; and no damage to it is taken for something else.
 
-use quorate::codec::{Kind, Sink, frame};
-use quorate::raft::sessions::Sessions;
-use quorate::raft::{Message, Record};
+use quorate_base::codec::{Kind, Sink, frame};
+use quorate_raft::sessions::Sessions;
+use quorate_raft::{Message, Record};
 
 use super::samples::{messages, records, sessions};
 use super::test;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use quorate::NodeId;
-use quorate::raft::{
+use quorate_base::NodeId;
+use quorate_raft::{
     Boundary, EntryKind, HardState, Membership, Persist, Record, Restored, Snapshot,
 };
 

@@ -1,7 +1,7 @@
 //! Bytes with a checksum that fits, and something else that does not.
 
-use quorate::codec::{DecodeError, Kind, Sink, frame, put_bytes, put_varint};
-use quorate::raft::{EntryKind, Message, Record};
+use quorate_base::codec::{DecodeError, Kind, Sink, frame, put_bytes, put_varint};
+use quorate_raft::{EntryKind, Message, Record};
 
 use super::samples::chained;
 

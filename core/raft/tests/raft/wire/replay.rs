@@ -1,9 +1,9 @@
 //! A whole journal: cut off at every byte, damaged at every bit, written by a newer version.
 
-use quorate::raft::{
+use quorate_base::{NodeId, Random};
+use quorate_raft::{
     Boundary, EntryKind, HardState, JournalProblem, Membership, Record, Restored, Snapshot,
 };
-use quorate::{NodeId, Random};
 
 use super::samples::chained;
 

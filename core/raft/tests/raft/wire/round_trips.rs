@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use proptest::prelude::{Just, Strategy, any, prop_oneof};
 use proptest::{collection, option, proptest};
-use quorate::raft::{
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{
     Body, Boundary, Cause, Entries, Entry, EntryKind, HardState, MemberChange, Membership,
     MembershipChange, Message, Record, Snapshot, SnapshotContent, Transition, Verdict,
 };
-use quorate::{Micros, NodeId};
 
 /// A term or an index that the format allows: mostly small.
 fn count() -> impl Strategy<Value = u64> {

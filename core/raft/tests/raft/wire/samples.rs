@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use quorate::raft::sessions::{Call, Command, Limits, Sessions};
-use quorate::raft::{
+use quorate_base::{Micros, NodeId};
+use quorate_raft::sessions::{Call, Command, Limits, Sessions};
+use quorate_raft::{
     Body, Boundary, Cause, Entries, Entry, EntryKind, HardState, MemberChange, Membership,
     MembershipChange, Message, Record, Snapshot, SnapshotContent, Transition, Verdict,
 };
-use quorate::{Micros, NodeId};
 
 /// Entries of these terms, kinds and payloads that follow `previous_hash`.
 pub fn chained(previous_hash: u128, list: &[(u64, EntryKind, &[u8])]) -> Entries {

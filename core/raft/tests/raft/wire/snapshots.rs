@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate::NodeId;
-use quorate::raft::{
+use quorate_base::NodeId;
+use quorate_raft::{
     Boundary, MemberChange, Membership, MembershipChange, MembershipError, Record, Snapshot,
     Transition,
 };
@@ -85,7 +85,7 @@ fn a_group_that_was_founded_by_a_joint_change_opens() {
     let group = Membership::of_voters([1, 2].map(NodeId)).unwrap();
     let good = record(&group).encode();
     let (body, length) = (&good[5..good.len() - 4], good[4]);
-    let old = quorate::codec::frame(quorate::codec::Kind::RaftRecord, |out| {
+    let old = quorate_base::codec::frame(quorate_base::codec::Kind::RaftRecord, |out| {
         out.push(length);
         out.extend_from_slice(&body[..body.len() - 1]);
         out.push(1);

@@ -1,6 +1,6 @@
 //! The properties of a message that a script can check.
 
-use quorate::raft::{
+use quorate_raft::{
     Body, Boundary, Cause, EntryKind, MemberChange, MembershipChange, Message, Snapshot,
     SnapshotContent,
 };

@@ -8,8 +8,8 @@ mod messages;
 use std::fmt::{Debug, Display, Write};
 use std::ops::Deref;
 
-use quorate::NodeId;
-use quorate::raft::{Entry, Membership, Progress, Restored};
+use quorate_base::NodeId;
+use quorate_raft::{Entry, Membership, Progress, Restored};
 use quorate_testkit::Node;
 
 pub(super) use messages::of_message;
