@@ -35,12 +35,10 @@
 //! - [`Specification`]: a sequential model, such as [`Register`] or [`Versioned`].
 //! - [`check`]: the verdict, with a readable [`Witness`] for a violation.
 //! - [`mod@format`]: history files in JSON Lines, and Jepsen's EDN, JSON and logs.
-//! - [`generate`]: seeded random histories for tests and benchmarks.
 #![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
 pub mod format;
-pub mod generate;
 
 mod explored;
 mod furthest;

@@ -3,11 +3,11 @@
 //! `{"client":1,"type":"invoke","op":"write","key":"x","value":3}`, later `{"client":1,"type":"ok"}`.
 //! A history in which any line has a version is one of versioned registers.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer};
-use serde_json::{Value as Json, json};
+use serde_json::Value as Json;
 
 use super::super::history::{History, Operation, Recorder};
 use super::super::register::{Answer, Call, Register, Value};
@@ -99,60 +99,6 @@ pub(super) fn read(text: &str) -> Result<Recorded, ReadError> {
     }
     let history = record::<Plain>(&events)?;
     Ok(Recorded::Registers(Register::default(), history))
-}
-
-/// Serializes a register history as JSON Lines, one event per line.
-pub fn to_jsonl(history: &History<Call, Answer>) -> String {
-    write(
-        history,
-        |call| match call {
-            Call::Read => json!({"op": "read"}),
-            Call::Write(value) => json!({"op": "write", "value": to_json(value.as_ref())}),
-            Call::CompareAndSet { expected, new } => json!({
-                "op": "cas",
-                "expected": to_json(expected.as_ref()),
-                "value": to_json(new.as_ref()),
-            }),
-            Call::Append(tail) => json!({"op": "append", "value": &**tail}),
-        },
-        |answer| match answer {
-            Answer::Done => json!({"type": "ok"}),
-            Answer::Found(found) => json!({"type": "ok", "value": to_json(found.as_ref())}),
-            Answer::Different => json!({"type": "fail"}),
-        },
-    )
-}
-
-/// Serializes a history of versioned registers as JSON Lines, one event per line.
-pub fn versioned_to_jsonl(history: &History<VersionedCall, VersionedAnswer>) -> String {
-    write(
-        history,
-        |call| match call {
-            VersionedCall::Get => json!({"op": "read"}),
-            VersionedCall::Put(value) => json!({"op": "write", "value": to_json(value.as_ref())}),
-            VersionedCall::CompareAndSet { version, new } => json!({
-                "op": "cas",
-                "version": version,
-                "value": to_json(new.as_ref()),
-            }),
-        },
-        |answer| match answer {
-            VersionedAnswer::Done { version } => versioned(json!({"type": "ok"}), *version),
-            VersionedAnswer::Found { value, version } => json!({
-                "type": "ok",
-                "value": to_json(value.as_ref()),
-                "version": version,
-            }),
-            VersionedAnswer::Different { version } => versioned(json!({"type": "fail"}), *version),
-        },
-    )
-}
-
-fn versioned(mut object: Json, version: Option<u64>) -> Json {
-    if let Some(version) = version {
-        object["version"] = version.into();
-    }
-    object
 }
 
 fn record<L: Language>(events: &[(u64, Event)]) -> Result<History<L::Call, L::Answer>, ReadError> {
@@ -312,45 +258,6 @@ impl Language for WithVersions {
 
 /// Writes the events in order. A client that calls again without having heard of its last operation
 /// has given that one up.
-fn write<C, A>(
-    history: &History<C, A>,
-    call: impl Fn(&C) -> Json,
-    answer: impl Fn(&A) -> Json,
-) -> String {
-    let mut events: BTreeMap<u64, Json> = BTreeMap::new();
-    for operation in history.operations() {
-        let mut called =
-            json!({"client": operation.client, "type": "invoke", "key": &*operation.key});
-        merge(&mut called, call(&operation.call));
-        events.insert(operation.called_at, called);
-        if let Some((at, told)) = operation.answer() {
-            let mut answered = json!({"client": operation.client});
-            merge(&mut answered, answer(told));
-            events.insert(at, answered);
-        }
-    }
-    let mut text = String::new();
-    let mut waiting: BTreeSet<u64> = BTreeSet::new();
-    for event in events.values() {
-        let client = event["client"].as_u64().expect("it was put there above");
-        if event["type"] != "invoke" {
-            waiting.remove(&client);
-        } else if !waiting.insert(client) {
-            text.push_str(&json!({"client": client, "type": "info"}).to_string());
-            text.push('\n');
-        }
-        text.push_str(&event.to_string());
-        text.push('\n');
-    }
-    text
-}
-
-fn merge(object: &mut Json, more: Json) {
-    if let (Json::Object(object), Json::Object(more)) = (object, more) {
-        object.extend(more);
-    }
-}
-
 /// A value that must be there, though it may be `null`.
 fn needed(name: &str, field: Option<&Json>) -> Result<Option<Value>, String> {
     match field {
@@ -362,18 +269,6 @@ fn needed(name: &str, field: Option<&Json>) -> Result<Option<Value>, String> {
             .map(|number| Some(Value::Integer(number)))
             .ok_or_else(|| format!("`{name}`: {number} is not a 64-bit integer")),
         Some(_) => Err(format!("`{name}`: expected null, an integer or a string")),
-    }
-}
-
-fn to_json(value: Option<&Value>) -> Json {
-    match value {
-        None => Json::Null,
-        Some(Value::Text(text)) => (&**text).into(),
-        Some(Value::Integer(number)) => match (u64::try_from(*number), i64::try_from(*number)) {
-            (Ok(number), _) => number.into(),
-            (_, Ok(number)) => number.into(),
-            _ => number.to_string().into(),
-        },
     }
 }
 

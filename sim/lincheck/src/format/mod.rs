@@ -15,8 +15,6 @@ use super::register::{Answer, Call, Register, Value};
 use super::verdict::{Report, check};
 use super::versioned::{Versioned, VersionedAnswer, VersionedCall};
 
-pub use jsonl::{to_jsonl, versioned_to_jsonl};
-
 /// The file format of a history of client operations to check for linearizability, such as JSON Lines or Jepsen's
 /// format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,12 +4,12 @@
 //! times as many, or gives up.
 
 use quorate_base::Random;
-use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
 use quorate_lincheck::{
     Answer, Call, DEFAULT_STEPS, Recorder, Register, Report, Value, Verdict, check,
 };
 use quorate_testing::scaled;
 
+use super::generate::{Appends, Options, linearizable, mutated};
 use super::key_value::Store;
 
 /// Of 50 clients on 10 keys, as it happened and with one answer falsified.

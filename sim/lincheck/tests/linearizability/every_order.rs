@@ -8,12 +8,12 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use quorate_base::Random;
-use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
 use quorate_lincheck::{
     Answer, Call, History, Operation, Recorder, Register, Specification, Value, Verdict, check,
 };
 use quorate_testing::scaled;
 
+use super::generate::{Appends, Options, linearizable, mutated};
 use super::key_value::Store;
 
 type States = BTreeMap<Arc<str>, Option<Value>>;

@@ -1,11 +1,12 @@
 //! Reading histories: what is written is read again, and a hole is an error with its line.
 
 use proptest::prelude::*;
-use quorate_lincheck::format::{Format, ReadError, Recorded, to_jsonl, versioned_to_jsonl};
-use quorate_lincheck::generate::{Appends, Options, linearizable};
+use quorate_lincheck::format::{Format, ReadError, Recorded};
 use quorate_lincheck::{HistoryError, Recorder, Value, Verdict, VersionedAnswer, VersionedCall};
 
+use super::generate::{Appends, Options, linearizable};
 use super::verdicts::{LOST_APPEND, OVERLAPPING, TIMED_OUT};
+use super::writer::{to_jsonl, versioned_to_jsonl};
 
 fn refusal(history: &str, format: Format) -> String {
     Recorded::read(history, format).unwrap_err().to_string()

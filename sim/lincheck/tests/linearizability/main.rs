@@ -12,8 +12,10 @@ pub use std::prelude::v1::test;
 mod effort;
 mod every_order;
 mod formats;
+mod generate;
 mod jepsen;
 mod key_value;
 /// Shared: small histories with known verdicts, and the digest of many.
 pub mod verdicts;
 mod witness;
+mod writer;

@@ -2,9 +2,9 @@
 
 use quorate_base::Random;
 use quorate_lincheck::format::{Format, Recorded};
-use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
 use quorate_lincheck::{Register, Report, Verdict, check};
 
+use super::generate::{Appends, Options, linearizable, mutated};
 use super::test;
 
 /// Two writes and a read that overlaps both: what is read may be either.

@@ -1,4 +1,4 @@
-//! Seeded random histories for tests and benchmarks.
+//! Seeded random histories.
 //!
 //! The generator simulates a register: every operation takes effect between its invocation and its response, so the
 //! history is linearizable by construction. You can then change one response, which usually, but not always, makes the
@@ -8,32 +8,29 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use quorate_base::Random;
-
-use super::history::{History, Outcome, Recorder};
-use super::register::{Answer, Call, Register, Value};
-use super::specification::Specification;
+use quorate_lincheck::{Answer, Call, History, Outcome, Recorder, Register, Specification, Value};
 
 /// The size and operation mix of a generated history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Options {
+pub(super) struct Options {
     /// The number of operations to generate.
-    pub operations: usize,
+    pub(super) operations: usize,
     /// The number of distinct keys.
-    pub keys: usize,
+    pub(super) keys: usize,
     /// The number of concurrent clients, each with one operation in flight at a time.
-    pub clients: u64,
+    pub(super) clients: u64,
     /// The number of distinct integers that clients write.
-    pub values: u64,
+    pub(super) values: u64,
     /// The probability that a client gives up on an operation, in thousandths. It applies once before and once after
     /// the operation takes effect.
-    pub unknown_permille: u32,
+    pub(super) unknown_permille: u32,
     /// Whether clients append strings, or write and compare-and-set integers.
-    pub appends: Appends,
+    pub(super) appends: Appends,
 }
 
 /// The workload of a generated test history: whether clients append strings, or write and compare-and-set integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Appends {
+pub(super) enum Appends {
     /// Generate reads, writes and compare-and-set operations on integers.
     Never,
     /// Generate reads and string appends, as in key-value histories.
@@ -54,7 +51,7 @@ struct Open {
 /// # Panics
 ///
 /// Panics if `options.keys` is 0 and `options.operations` is not.
-pub fn linearizable(options: &Options, seed: u64) -> History<Call, Answer> {
+pub(super) fn linearizable(options: &Options, seed: u64) -> History<Call, Answer> {
     let mut random = Random::new(seed);
     let keys: Vec<Arc<str>> = (0..options.keys)
         .map(|key| format!("k{key}").into())
@@ -105,7 +102,7 @@ pub fn linearizable(options: &Options, seed: u64) -> History<Call, Answer> {
 ///
 /// Either a read returns a random integer below `values`, or a compare-and-set has the opposite result. Returns `None`
 /// if the history has no completed read or compare-and-set.
-pub fn mutated(
+pub(super) fn mutated(
     history: &History<Call, Answer>,
     values: u64,
     random: &mut Random,
