@@ -114,8 +114,8 @@ impl Network {
         self.update_dialers();
     }
 
-    pub(crate) fn set_address(&mut self, peer: NodeId, address: Option<String>) {
-        self.configured.insert(peer, address.unwrap_or_default());
+    pub(crate) fn set_address(&mut self, peer: NodeId, address: String) {
+        self.configured.insert(peer, address);
         self.update_dialers();
     }
 

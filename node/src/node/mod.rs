@@ -175,13 +175,8 @@ impl<M> Node<M> {
 
     /// Sets the `host:port` at which this node dials a peer, until it is restarted. This does not change the members.
     pub async fn add_peer(&self, id: NodeId, address: impl Into<String>) {
-        let event = Event::Address(id, Some(address.into()));
+        let event = Event::Address(id, address.into());
         self.shared.events.send(event).await;
-    }
-
-    /// Stops dialing a peer until this node is restarted. An open connection stays open.
-    pub async fn remove_peer(&self, id: NodeId) {
-        self.shared.events.send(Event::Address(id, None)).await;
     }
 
     /// Makes all nodes take a snapshot now, and returns once this node's snapshot is durable.
