@@ -13,6 +13,7 @@ mod founders;
 mod group;
 mod groups;
 mod links;
+mod lost_disks;
 #[cfg(feature = "machine")]
 mod machines;
 mod mistakes;

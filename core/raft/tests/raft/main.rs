@@ -15,7 +15,6 @@ mod disconnections;
 mod elections;
 mod faults;
 mod hostile;
-mod lost_disks;
 mod messages;
 mod operating;
 mod patterns;
