@@ -11,14 +11,11 @@ use serde_json::Value;
 /// A node's current condition. It is the first frame on a link, and is sent again when it changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Announcement {
     /// The random ID of its group, once it knows it.
     pub(crate) group: Option<u64>,
     /// Its applied index if the receiver is its leader, and otherwise 0.
     pub(crate) applied: u64,
-    /// Whether it leads a group without an ID, and has put off proposing one. Only Quorate 0.7.0 does that.
-    pub(crate) postpones_group_id: bool,
     pub(crate) is_saving_snapshot: bool,
     /// Whether its state machine or its disk is so far behind that it wants no more entries.
     pub(crate) is_backlogged: bool,
@@ -34,7 +31,8 @@ impl Announcement {
     pub(crate) fn encode_into(&self, out: &mut Vec<u8>) {
         let flags = [
             self.group.is_some(),
-            self.postpones_group_id,
+            // This flag is unused.
+            false,
             self.is_saving_snapshot,
             self.is_backlogged,
             self.awaits_rollback,
@@ -61,7 +59,6 @@ impl Announcement {
         Ok(Self {
             group: (flags & 1 != 0).then_some(reader.varint()?),
             applied: reader.varint()?,
-            postpones_group_id: flags & 2 != 0,
             is_saving_snapshot: flags & 4 != 0,
             is_backlogged: flags & 8 != 0,
             awaits_rollback: flags & 16 != 0,

@@ -165,6 +165,8 @@ pub enum Stop {
 }
 
 /// A problem that an operator should know about, although the node keeps running.
+///
+/// Equal warnings about a refused connection repeat at most once a minute.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Warning {

@@ -37,8 +37,7 @@ impl Raft {
 
     /// Returns the time at which this node repeats its request, or `None` if it will not.
     pub(super) fn repeat_deadline(&self) -> Option<Micros> {
-        // Without pre-vote, a candidate that cannot hear the replies asks for real votes in term after term. A voter of
-        // version 0.7.0 restarts its election timer for every copy that it grants, and might never campaign itself.
+        // Without pre-vote, elections are those of the paper: a candidate asks once in each term.
         if !self.config.pre_vote {
             return None;
         }

@@ -60,7 +60,7 @@ impl Node {
             }
             _ => Warning::Excluded(reason),
         };
-        self.outputs.push_back(Output::Warning(warning));
+        self.warn_of_refusal(warning);
         self.outputs.extend(frame.map(|_| Output::Disconnect(link)));
     }
 

@@ -127,22 +127,13 @@ impl Node {
     /// Returns whether commands have to wait. Before the ID, they would get no time, and session IDs that another group
     /// also uses.
     pub(super) fn awaits_group_id(&self) -> bool {
-        if self.options.injects(Bug::OmitsGroupId) {
-            return false;
-        }
-        // A leader with Quorate 0.7.0 gives a stored group no ID while a member is down, however long that lasts.
-        let is_postponed = |leader| {
-            let announced = self.peers.heard(leader).and_then(|link| link.announced);
-            announced.is_some_and(|it| it.postpones_group_id)
-        };
-        self.group.id.is_none() && !self.raft.leader().is_some_and(is_postponed)
+        self.group.id.is_none() && !self.options.injects(Bug::OmitsGroupId)
     }
 
     pub(super) fn announcement(&self) -> Announcement {
         Announcement {
             group: self.group.id,
             applied: 0,
-            postpones_group_id: false,
             is_saving_snapshot: self.snapshots.is_saving(),
             is_backlogged: self.backlog.is_full || self.stalls.is_hung(),
             awaits_rollback: self.version.awaits_rollback,

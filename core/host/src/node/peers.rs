@@ -3,7 +3,7 @@
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
-use quorate_base::NodeId;
+use quorate_base::{Micros, NodeId};
 use quorate_raft::roster::{Disk, DiskId, Exclusion, ReceiveError};
 use quorate_raft::{self as raft, Body, EntryKind, Message, SnapshotOutcome, StepError};
 
@@ -20,6 +20,8 @@ use crate::frame::Frame;
 const BATCH_BYTES: usize = 64 << 10;
 /// The most messages that wait while the roster is saved. Raft repeats those that are dropped.
 const MAX_DEFERRED: usize = 1024;
+/// The least time between two equal warnings about a refused link.
+const REFUSAL_INTERVAL: Micros = Micros::from_secs(60);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Peers {
@@ -28,6 +30,8 @@ pub(super) struct Peers {
     /// The links of excluded peers, until their first frame shows whether they belong to another group.
     pub(super) excluded: Vec<(LinkId, NodeId, Exclusion)>,
     deferred: VecDeque<(Sender, Message)>,
+    /// The recent warnings about refused links, with their times.
+    refusals: Vec<(Warning, Micros)>,
     /// The index of a committed entry that the leader lacks. The node stops in its next turn.
     pub(super) contradicted: Option<u64>,
     /// Whether every peer has a link with its own ID, and is admitted. Only a laboratory is like that.
@@ -370,8 +374,18 @@ impl Node {
     }
 
     pub(super) fn refuse(&mut self, link: LinkId, warning: Warning) {
-        self.outputs.push_back(Output::Warning(warning));
+        self.warn_of_refusal(warning);
         self.disconnect(link);
+    }
+
+    /// Reports a refused link, unless the same warning is recent. The peer keeps dialing, many times a second.
+    pub(super) fn warn_of_refusal(&mut self, warning: Warning) {
+        let recent = &mut self.peers.refusals;
+        recent.retain(|(_, at)| self.now.since(*at) < REFUSAL_INTERVAL);
+        if recent.iter().all(|(other, _)| *other != warning) {
+            recent.push((warning.clone(), self.now));
+            self.outputs.push_back(Output::Warning(warning));
+        }
     }
 
     pub(super) fn send(&mut self, link: LinkId, frame: Frame) {

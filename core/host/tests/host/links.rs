@@ -1,6 +1,6 @@
 //! Which peers a node admits, and the frames on a link.
 
-use quorate_base::NodeId;
+use quorate_base::{Micros, NodeId};
 use quorate_host::{AuditKind, Frame, Identity, Input, LinkId, Output, Request, Stop, Warning};
 use quorate_raft::audit::Digest;
 use quorate_raft::roster::{Disk, DiskId, Exclusion};
@@ -64,9 +64,30 @@ fn a_joining_node_believes_only_the_group_that_adds_it() {
 }
 
 #[test]
-fn commands_wait_for_the_group_id_unless_the_leader_postpones_it() {
-    // Quorate 0.7.0 sets the flag 2 while a member of a stored group without an ID is down.
-    for (flags, is_sent) in [(32, false), (32 | 2, true)] {
+fn a_peer_that_keeps_dialing_is_refused_each_time_with_one_warning_a_minute() {
+    let mut driver = Driver::create(options(1), &[1, 2, 3]);
+    let rivals = [2, 3].map(|id| identity(id, &[2, 3]));
+    let mut warned = Vec::new();
+    for second in 0..150 {
+        for rival in rivals {
+            let outputs = connect(&mut driver, rival);
+            assert!(outputs.contains(&Output::Disconnect(LINK)));
+            if outputs.contains(&Output::Warning(Warning::OtherGroup(rival.id))) {
+                warned.push((second, rival.id.0));
+            }
+        }
+        driver.wait(Micros::from_secs(1));
+    }
+    assert_eq!(
+        warned,
+        [(0, 2), (0, 3), (60, 2), (60, 3), (120, 2), (120, 3)]
+    );
+}
+
+#[test]
+fn commands_wait_for_the_group_id() {
+    // With the flag 1, the leader announces an ID.
+    for (flags, is_sent) in [(32, false), (32 | 1, true)] {
         for link in [LINK, LinkId(2)] {
             let (mut driver, peer) = (Driver::create(options(1), &[1, 2]), identity(2, &[1, 2]));
             for link in [LINK, LinkId(2)] {
@@ -196,8 +217,8 @@ fn frames_have_the_bytes_of_earlier_releases() {
 
 #[test]
 fn an_announcement_keeps_each_flag_and_ignores_the_fields_of_later_releases() {
-    // The flag 32 says that there is a version, and is always set.
-    for flags in (0..128).filter(|flags| flags & 32 != 0) {
+    // The flag 32 says that there is a version, and is always set. The flag 2 is unused.
+    for flags in (0..128).filter(|flags| flags & (32 | 2) == 32) {
         let mut bytes = vec![flags, 9 * (flags & 1), 5, 3];
         bytes.extend((flags & 64 != 0).then_some(4));
         let later = [&[flags | 128], &bytes[1..], &[6]].concat();

@@ -57,8 +57,7 @@ export class Link {
     this.#secrets = secrets;
     this.#isDialer = isDialer;
     const random = randomBytes(16).toString("hex");
-    // Without `batches`, a peer with Quorate 0.7.0 would send each message in a frame of its own.
-    this.#handshake = JSON.stringify({ version: VERSION, ...own, batches: true, random });
+    this.#handshake = JSON.stringify({ version: VERSION, ...own, random });
     if (isDialer) socket.on("open", () => socket.send(this.#handshake));
     else socket.send(this.#handshake);
     socket.on("pong", (data) => this.#settlePings(Number(data.toString()), true));
