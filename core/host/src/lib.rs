@@ -105,6 +105,7 @@ mod journal;
 #[cfg(feature = "machine")]
 pub mod machine;
 mod node;
+mod observer;
 mod options;
 mod outvoted;
 mod replicated;
@@ -123,6 +124,7 @@ pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};
 pub use frame::{AuditKind, Frame, FrameError};
 pub use framing::Framing;
 pub use node::{Follower, Node, Status};
+pub use observer::Observer;
 pub use options::{Laboratory, OnDivergence, Options};
 pub use outvoted::Outvoted;
 pub use replicated::{ApplyError, Context, Execution, Replicated};

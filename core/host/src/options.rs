@@ -1,5 +1,8 @@
 //! The settings of a node.
 
+#[cfg(feature = "mutants")]
+use alloc::sync::Arc;
+
 use quorate_base::{Micros, NodeId, Random};
 use quorate_raft::Config;
 
@@ -7,6 +10,8 @@ use quorate_raft::Config;
 use crate::bugs::Bug;
 use crate::frame::AuditKind;
 use crate::framing::Framing;
+#[cfg(feature = "mutants")]
+use crate::observer::Observer;
 
 /// The settings of a [`Node`](crate::Node).
 #[derive(Clone, Debug)]
@@ -49,6 +54,10 @@ pub struct Options {
     /// The bug to inject into this node, for mutation tests.
     #[cfg(feature = "mutants")]
     pub injected_bug: Option<Bug>,
+    /// Sees every step of Raft, for `quorate-simtest`.
+    #[cfg(feature = "mutants")]
+    #[doc(hidden)]
+    pub observer: Option<Arc<dyn Observer>>,
 }
 
 /// What a node does once a majority of the voters agrees on another result or snapshot than its own.
@@ -105,6 +114,8 @@ impl Options {
             laboratory: None,
             #[cfg(feature = "mutants")]
             injected_bug: None,
+            #[cfg(feature = "mutants")]
+            observer: None,
         };
         options.with_election_timeout(Micros::from_millis(500))
     }

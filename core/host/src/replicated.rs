@@ -97,14 +97,17 @@ impl Group {
 
 type Execute<'a> = dyn FnMut(&[u8], Context) -> Result<Execution, String> + 'a;
 
+fn limits() -> Limits {
+    Limits {
+        max_sessions: 10_000,
+        ..Limits::default()
+    }
+}
+
 impl Default for Replicated {
     fn default() -> Self {
-        let limits = Limits {
-            max_sessions: 10_000,
-            ..Limits::default()
-        };
         Self {
-            sessions: Sessions::new(limits),
+            sessions: Sessions::new(limits()),
             group: None,
             time: Micros::ZERO,
             version: 0,
@@ -113,6 +116,16 @@ impl Default for Replicated {
 }
 
 impl Replicated {
+    /// Creates an empty table with an injected bug of Raft, for mutation tests.
+    #[cfg(feature = "mutants")]
+    #[doc(hidden)]
+    pub fn with_bug(bug: quorate_raft::Bug) -> Self {
+        Self {
+            sessions: Sessions::with_bug(limits(), bug),
+            ..Self::default()
+        }
+    }
+
     /// Applies a batch. Calls `execute` with each [list of commands](crate::Framing) that is not a duplicate, and with
     /// the context of its first command.
     ///

@@ -13,7 +13,7 @@ const CHUNK: usize = 512;
 /// Values at consecutive indices from 1, of which the first may be forgotten.
 #[derive(Clone, Debug)]
 pub(crate) struct Chunks<T> {
-    /// How many values came before the first chunk: a multiple of the chunk's size.
+    /// How many values came before the first chunk.
     dropped: u64,
     full: VecDeque<Arc<[T]>>,
     /// The values after the last full chunk; fewer than a chunk.
@@ -34,6 +34,15 @@ impl<T> Default for Chunks<T> {
 }
 
 impl<T: Clone> Chunks<T> {
+    /// Creates a list whose values up to `index` are forgotten.
+    pub(crate) fn after(index: u64) -> Self {
+        Self {
+            dropped: index,
+            forgotten: index,
+            ..Self::default()
+        }
+    }
+
     /// The last index; zero if there is none.
     #[inline]
     pub(crate) fn last_index(&self) -> u64 {

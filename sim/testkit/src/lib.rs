@@ -1,7 +1,7 @@
 //! A test harness for Raft: a cluster that a test drives step by step, and a checker of Raft's invariants.
 //!
 //! - [`Cluster`]: Raft nodes with simulated disks, a message queue and a clock. Nothing happens until the test asks.
-//! - [`Consensus`]: checks Raft's invariants after every step. The simulator uses it too.
+//! - [`Consensus`]: checks Raft's invariants after every step. Both simulators use it too.
 //! - [`Ledger`]: the results of the checks, by [`Invariant`].
 #![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]

@@ -426,6 +426,7 @@ impl Node {
 
     /// Steps Raft, and collects the effects for the next turn.
     fn step(&mut self, input: raft::Input) -> Result<(), StepError> {
+        self.options.notify(|it| it.stepping(&self.raft, &input));
         self.raft.step(self.now, input)?;
         self.collect();
         Ok(())
@@ -437,6 +438,7 @@ impl Node {
     }
 
     fn collect(&mut self) {
+        self.options.notify(|it| it.stepped(&self.raft));
         (self.needs_turn, self.has_stepped) = (true, true);
         if self.options.laboratory.is_none() {
             self.roster.observe(&self.raft);

@@ -134,6 +134,7 @@ impl Node {
     /// The journal is written again, not just synced. After a failed sync, Linux keeps the data readable but never
     /// writes it, so a journal that was only continued would have a hole after the next power failure.
     pub(super) fn open_files(&mut self) {
+        self.options.notify(|it| it.started(&self.raft));
         let journal = self.encode_journal(0);
         self.storage.journal_bytes = journal.len() as u64;
         let mut operations = self.replace_file(File::Journal, journal);

@@ -57,12 +57,17 @@ impl World {
         machine
     }
 
-    pub(super) fn poll_commit(&mut self, life: Life) {
+    pub(super) fn poll_commit(&mut self, life: Life) -> Checked {
         if let Some(process) = self.durable_process(life)
             && let Some(commit) = op!(process.node, poll_commit())
         {
+            // The commit would make the wrong result permanent, and no replay could repair it.
+            if process.is_outvoted {
+                return Err(format!("{} commits after it was outvoted", life.node));
+            }
             self.queue_work(life, Work::Commit(commit));
         }
+        Ok(())
     }
 
     pub(super) fn check_commit_age(&mut self, life: Life) -> Checked {
@@ -77,7 +82,7 @@ impl World {
             && !tasks.iter().any(|it| matches!(it, Work::Commit(_)))
             && !is_being_replaced(process)
             // An outvoted node runs until it has recorded that, and must not commit its wrong state meanwhile.
-            && !process.node.is_stopped()
+            && !process.is_outvoted
         {
             return Err(format!("{} has left a change without a commit", life.node));
         }
@@ -90,7 +95,7 @@ impl World {
         while let Some(output) = self.durable_process(life).and_then(|it| it.node.poll(now)) {
             self.carry_out(life, output)?;
         }
-        self.poll_commit(life);
+        self.poll_commit(life)?;
         let Some(process) = self.durable_process(life) else {
             return Ok(());
         };
@@ -100,7 +105,10 @@ impl World {
             self.perform_task(life)?;
         }
         let process = self.process(life).expect("it runs");
-        if process.machine.changed_at.is_some() && !is_being_replaced(process) {
+        if process.machine.changed_at.is_some()
+            && !is_being_replaced(process)
+            && !process.is_outvoted
+        {
             return Err(format!("{} was closed without a commit", life.node));
         }
         Ok(())

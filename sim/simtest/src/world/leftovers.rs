@@ -140,6 +140,8 @@ impl World {
         self.coverage.restores += 1;
 
         let founder = self.add_server();
+        #[cfg(feature = "mutants")]
+        self.invariants.add_group(founder);
         self.server_mut(founder).release = Release::New;
         if self.server(survivor).database.is_durable() && snapshot.is_none() {
             self.server_mut(founder).database = self.server(survivor).database.clone();

@@ -8,6 +8,8 @@ mod drawn;
 #[cfg(test)]
 mod failover;
 mod founders;
+#[cfg(feature = "mutants")]
+mod invariants;
 mod leftovers;
 mod machine;
 mod mistakes;
@@ -18,6 +20,8 @@ mod oracle;
 mod process;
 #[cfg(test)]
 mod progress;
+#[cfg(all(test, feature = "mutants"))]
+mod raft_bugs;
 
 use std::collections::BTreeMap;
 
@@ -58,6 +62,8 @@ struct World {
     clients: Vec<Client>,
     nemesis: Nemesis,
     oracle: Oracle,
+    #[cfg(feature = "mutants")]
+    invariants: invariants::Invariants,
     coverage: Coverage,
 }
 
@@ -128,6 +134,8 @@ impl World {
             network: Network::default(),
             clients: Vec::new(),
             oracle: Oracle::default(),
+            #[cfg(feature = "mutants")]
+            invariants: invariants::Invariants::new(setup.nodes),
             coverage: Coverage::default(),
         };
         for _ in 0..setup.nodes {
@@ -170,6 +178,8 @@ impl World {
                 }
                 Event::Operator => self.operate(),
             }
+            #[cfg(feature = "mutants")]
+            self.invariants.check()?;
         }
         Ok(false)
     }

@@ -284,6 +284,8 @@ impl World {
                 self.kill(node, ELECTION_TIMEOUT);
                 self.server_mut(node).disk = Disk::default();
                 self.server_mut(node).database.bookmark.clear();
+                #[cfg(feature = "mutants")]
+                self.invariants.swap_disk(node);
                 self.coverage.lost_disks += 1;
                 self.nemesis.is_changing = false;
             }

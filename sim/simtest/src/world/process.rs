@@ -140,6 +140,8 @@ impl World {
             .and_then(|it| server.database.attach(it));
         if source.is_some() {
             stored = stored.and_then(|it| it.into_new_group(&options));
+            #[cfg(feature = "mutants")]
+            self.invariants.begin_restore(id);
         }
         let commit_index = stored
             .as_ref()
@@ -199,6 +201,8 @@ impl World {
     /// Ends a node's process, and restarts it within `downtime`.
     pub(super) fn kill(&mut self, node: NodeId, downtime: Micros) {
         if let Some(process) = self.server_mut(node).process.take() {
+            #[cfg(feature = "mutants")]
+            self.invariants.crashed(node);
             self.close_links(process.life);
             for (caller, _) in process.requests.into_values() {
                 self.abandon(caller);
@@ -231,7 +235,7 @@ impl World {
             self.carry_out(life, output)?;
             self.count_output(life.node);
         }
-        self.poll_commit(life);
+        self.poll_commit(life)?;
         self.check_commit_age(life)?;
         let Some(process) = self.process(life) else {
             return Ok(());
@@ -400,6 +404,7 @@ impl World {
         #[cfg(feature = "mutants")]
         {
             options.injected_bug = self.setup.injected_bug;
+            self.observe(&mut options);
         }
         options
     }

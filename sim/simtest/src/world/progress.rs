@@ -11,7 +11,7 @@ use crate::{Faults, Setup};
 const SEEDS: u64 = 12;
 
 /// Three voters with busy clients, and no fault or checkpoint.
-fn calm(seed: u64, is_durable: bool) -> World {
+pub(super) fn calm(seed: u64, is_durable: bool) -> World {
     let mut setup = Setup::new(3);
     setup.faults = Faults::none();
     let mut world = World::new(setup, seed);

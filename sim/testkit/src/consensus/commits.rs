@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use quorate_base::NodeId;
-use quorate_raft::{EntryKind, Raft, Role};
+use quorate_raft::{Effects, EntryKind, Raft, Role};
 
 use super::membership::after;
 use super::mirror::Committed;
@@ -194,6 +194,25 @@ impl Consensus {
             Finding::of(id, words)
         });
         ledger.check(Invariant::LeaderCompleteness, broken);
+    }
+
+    /// Checks that the entries that a step hands out to be applied are on the node's disk. Call this after
+    /// [`Consensus::stepped`].
+    ///
+    /// An entry with the same index is not enough: a crash would leave a durable state that the log contradicts.
+    pub fn handed_out(&self, ledger: &mut Ledger, id: NodeId, effects: &Effects) {
+        let Some(index) = effects.committed.clone().next_back() else {
+            return;
+        };
+        let durable = &self.host(id).durable.log;
+        let is_stored = index <= durable.last_index() && durable.agrees(index, &self.committed);
+        let broken = (!is_stored).then(|| {
+            Finding::of(
+                id,
+                format!("{id} may apply entry {index}, which is not on its disk"),
+            )
+        });
+        ledger.check(Invariant::StateMachineSafety, broken);
     }
 
     /// Checks that a node applied the committed entry at `index` in order, and that its state hash `digest` matches

@@ -5,12 +5,15 @@
 //! crash comes. Here it is seen when the message leaves: what it promises must be on the disk by
 //! then.
 
+use std::sync::Arc;
+
 use quorate_base::NodeId;
 use quorate_raft::{Body, Boundary, Message, PersistPart, Raft, Restored, Verdict};
 
 use super::mirror::{Committed, Durable, Write};
 use super::{Consensus, Finding, Ledger, Link, Tail};
 use crate::Invariant;
+use crate::chunks::Chunks;
 
 impl Consensus {
     /// Records that a node's writes up to `io` are durable. Call this before you report them to the node.
@@ -214,6 +217,22 @@ impl Consensus {
         self.digests.forget(index);
         for index in self.committed.last_index() + 1..=raft.commit_index() {
             self.define(index, raft.term(), raft);
+        }
+    }
+
+    /// Records that the group is restored from a backup, and continues from the snapshot of `founder`. Call this before
+    /// [`Consensus::started`]. The other nodes must have empty logs.
+    ///
+    /// A restore skips billions of indexes, so the checker keeps no record of those before the snapshot.
+    pub fn restored(&mut self, founder: &Raft) {
+        let snapshot = founder.snapshot();
+        let skipped = snapshot.position.index.saturating_sub(1);
+        self.committed = Chunks::after(skipped);
+        self.digests = Chunks::after(skipped);
+        self.committed_by = Arc::new(snapshot.membership.clone());
+        self.memberships = vec![(0, Arc::clone(&self.committed_by))];
+        if self.known(founder.id()).is_some() {
+            self.replaced(founder.id());
         }
     }
 
