@@ -20,7 +20,8 @@ mod oracle;
 mod process;
 #[cfg(test)]
 mod progress;
-#[cfg(all(test, feature = "mutants"))]
+#[cfg(test)]
+#[cfg(feature = "mutants")]
 mod raft_bugs;
 
 use std::collections::BTreeMap;
