@@ -29,8 +29,8 @@ fn recipe(bug: Bug) -> Option<(Scenario, u64, &'static str)> {
         Bug::CampaignsWithAppliedMembership => (random_faults, 5, "not a quorum of the newest"),
         Bug::TrustsStaleWrites => (deposed_leader, 0, "not on its disk"),
         Bug::TruncatesWithoutConflict => (random_faults, 19, "truncated its log"),
-        // This needs an append that ends before the follower's first conflicting entry. The node's leader sends none: it
-        // probes from the end of its log backwards, and the hints stop at the last common entry. So the first append
+        // This needs an append that ends before the follower's first conflicting entry. The node's leader sends none:
+        // it probes backwards from the end of its log, and the hints stop at the last common entry. So the first append
         // that a follower accepts starts with the leader's entry at the conflict, and replaces all outdated ones.
         Bug::CommitsBeyondMatch => return None,
         Bug::StoresHardStateFirst => (random_faults, 5, "cannot start"),
