@@ -3,13 +3,13 @@
 //! The bounds are about twice what it takes now. A search that tries what cannot matter takes a hundred
 //! times as many, or gives up.
 
-use quorate::Random;
-use quorate_lincheck::generate::{Appends, Options, linearizable, mutated};
+use quorate_base::Random;
 use quorate_lincheck::{
     Answer, Call, DEFAULT_STEPS, Recorder, Register, Report, Value, Verdict, check,
 };
 use quorate_testing::scaled;
 
+use super::generate::{Appends, Options, linearizable, mutated};
 use super::key_value::Store;
 
 /// Of 50 clients on 10 keys, as it happened and with one answer falsified.
