@@ -32,7 +32,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
-      - run: cargo xtask sweep tags members documents histories host cluster --seeds 0..20000
+      - run: cargo xtask sweep tags replicas members documents histories host cluster --seeds 0..20000
 
   # A failure here announces what the next update of the pinned versions needs.
   newest:

@@ -91,4 +91,9 @@ pub use quorate_crdt::*;
 #[doc(inline)]
 pub use quorate_doc::{Doc, SyncedDoc, doc, inspect, sync};
 #[doc(inline)]
-pub use quorate_replica::*;
+pub use quorate_replica::{
+    Alarm, Change, ChangeLog, ChangeLogError, Digest, Effects, Envelope, Input, Mutation, Persist,
+    Replica, ReplicaConfig, ReplicaError, Signal, SyncMessage,
+};
+#[doc(inline)]
+pub use quorate_tag_store::*;

@@ -129,9 +129,9 @@
 //!
 //! # Crates
 //!
-//! This crate re-exports `quorate-crdt`, `quorate-replica`, `quorate-doc`, `quorate-raft`, `quorate-autoscale` and
-//! `quorate-base`. If you need only Raft or the autoscaler, you can depend on that part and on `quorate-base` instead,
-//! and compile less.
+//! This crate re-exports `quorate-crdt`, `quorate-replica`, `quorate-tag-store`, `quorate-doc`, `quorate-raft`,
+//! `quorate-autoscale` and `quorate-base`. If you need only Raft or the autoscaler, you can depend on that part and on
+//! `quorate-base` instead, and compile less.
 #![no_std]
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]

@@ -14,7 +14,7 @@ use crate::{process, rustc_wrapper};
 const FEATURES: &str = "quorate-features";
 
 /// The kernel, with the simulation of its host and the tools of its tests.
-pub(crate) const KERNEL: [&str; 10] = [
+pub(crate) const KERNEL: [&str; 11] = [
     "quorate",
     "quorate-autoscale",
     "quorate-base",
@@ -23,6 +23,7 @@ pub(crate) const KERNEL: [&str; 10] = [
     "quorate-host",
     "quorate-raft",
     "quorate-replica",
+    "quorate-tag-store",
     "quorate-simtest",
     "quorate-testkit",
 ];
@@ -51,7 +52,7 @@ pub(crate) const WASM_ONLY: [&str; 6] = [
 pub(crate) const OPTIMIZED_CRDTS: (&str, &str) = ("CARGO_PROFILE_WASM_DEV_OPT_LEVEL", "1");
 
 /// The libraries that do the work of a simulation.
-const LIBRARIES: [&str; 15] = [
+const LIBRARIES: [&str; 16] = [
     "quorate-autoscale",
     "quorate-base",
     "quorate-crdt",
@@ -59,6 +60,7 @@ const LIBRARIES: [&str; 15] = [
     "quorate-host",
     "quorate-raft",
     "quorate-replica",
+    "quorate-tag-store",
     "quorate-json",
     "quorate-lincheck",
     "quorate-advisor",

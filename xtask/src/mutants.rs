@@ -19,13 +19,15 @@ use crate::workspace::{Workspace, empty_directory};
 use crate::{cargo, process};
 
 /// The code to mutate. What only tests and the cluster simulator call is left out.
-const SELECTION: [&str; 10] = [
+const SELECTION: [&str; 12] = [
     "--package=quorate-crdt",
     "--package=quorate-doc",
     "--package=quorate-host",
     "--package=quorate-replica",
+    "--package=quorate-tag-store",
     "--file=core/crdt/src/{text,store}/**",
     "--file=core/replica/src/replica/**",
+    "--file=tags/store/src/store/**",
     "--file=documents/core/src/{sync,doc}/**",
     "--file=core/host/src/**",
     "--exclude={check,text_checks,bugs,broken,replay,laboratory}.rs",
@@ -64,10 +66,12 @@ struct Tests {
 
 impl Tests {
     fn of(mutant: &str) -> Self {
-        use Simulation::{Documents, Histories, Host, Members, Tags};
+        use Simulation::{Documents, Histories, Host, Members, Replicas, Tags};
         const SETS: Program = ("quorate-crdt", "crdt", "");
-        const KEYSPACE: Program = ("quorate-replica", "replica", "");
-        const TAGS: Program = ("quorate-replica", "tag_simulation", "");
+        const REPLICA: Program = ("quorate-replica", "replica", "");
+        const COSTS: Program = ("quorate-replica", "tag_simulation", "");
+        const TAGS: Program = ("quorate-tag-store", "store_simulation", "");
+        const INDEX: Program = ("quorate-tag-store", "index", "");
         const DOCS: Program = ("quorate-doc", "documents", "");
         const SYNC: Program = ("quorate-doc", "doc_simulation", "");
         let (programs, simulations): (&[_], &[_]) = if mutant.starts_with("core/host/") {
@@ -76,10 +80,12 @@ impl Tests {
                 ("quorate-simtest", "simtest", ""),
             ];
             (programs, &[Host])
+        } else if mutant.starts_with("tags/") {
+            (&[TAGS, INDEX], &[Tags])
         } else if mutant.contains("/replica/") {
-            (&[TAGS, SETS, KEYSPACE], &[Tags, Members])
+            (&[REPLICA, COSTS, TAGS], &[Tags, Replicas, Members])
         } else if mutant.contains("/store/") {
-            let programs = &[SYNC, TAGS, SETS, DOCS, KEYSPACE];
+            let programs = &[SYNC, TAGS, SETS, DOCS, REPLICA, COSTS];
             (programs, &[Tags, Members, Documents, Histories])
         } else {
             (&[DOCS, SYNC], &[Histories, Documents])

@@ -14,7 +14,7 @@ use std::process::Command;
 const LINT: &str = "QUORATE_LINT";
 
 /// The test programs that stay optimized, because each has a simulator and an oracle of its own.
-const OPTIMIZED: [&str; 2] = ["doc_simulation", "tag_simulation"];
+const OPTIMIZED: [&str; 3] = ["doc_simulation", "store_simulation", "tag_simulation"];
 
 /// Makes a Cargo command compile the workspace's crates through this program.
 pub(crate) fn install(cargo: &mut Command) {

@@ -11,8 +11,10 @@ use crate::{cargo, process};
 /// A seeded simulation. Its tests call `quorate_testing::sweep`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Simulation {
-    /// `TagStore` and `TagReplica` under crashes, restores and wrong clocks
+    /// `TagStore` under crashes, restores and wrong clocks
     Tags,
+    /// `TagReplica` under crashes, torn writes and lost messages
+    Replicas,
     /// `Replica` with members that come and go
     Members,
     /// `SyncedDoc` with one server and with several
@@ -29,12 +31,9 @@ impl Simulation {
     /// Its package, its test program and the filters for its tests.
     pub(crate) const fn tests(self) -> [&'static str; 3] {
         match self {
-            Self::Tags => [
-                "quorate-replica",
-                "tag_simulation",
-                "tags::no_seed tag_replicas::no_seed",
-            ],
-            Self::Members => ["quorate-crdt", "crdt", "hosts::histories::no_seed"],
+            Self::Tags => ["quorate-tag-store", "store_simulation", "tags::no_seed"],
+            Self::Replicas => ["quorate-replica", "tag_simulation", "tag_replicas::no_seed"],
+            Self::Members => ["quorate-replica", "replica", "hosts::histories::no_seed"],
             Self::Documents => ["quorate-doc", "doc_simulation", "documents::no_seed"],
             Self::Histories => [
                 "quorate-doc",
@@ -49,7 +48,7 @@ impl Simulation {
     /// The seeds that CI runs, in about a CPU minute.
     pub(crate) const fn ci_seeds(self) -> &'static str {
         match self {
-            Self::Tags => "0..500",
+            Self::Tags | Self::Replicas => "0..500",
             Self::Members => "0..1200",
             Self::Documents => "0..240",
             Self::Histories => "0..200",

@@ -11,9 +11,9 @@ use std::alloc::System;
 use std::fs;
 use std::path::Path as File;
 
-use quorate::codec::{Kind, Sink, frame, put_varint};
-use quorate::crdt::{Delta, FullState, Path, ReplicaId, Store, VersionVector, Write};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::codec::{Kind, Sink, frame, put_varint};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{Delta, FullState, Path, ReplicaId, Store, VersionVector, Write};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 
 #[global_allocator]

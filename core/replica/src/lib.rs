@@ -4,7 +4,8 @@
 //!
 //! - A [`Keyspace`](keyspace::Keyspace) keeps many named values in one event store.
 //! - A [`Replica`] syncs and prunes a keyspace in a cluster. The dashboard's sets run on it.
-//! - A [`TagStore`] is a `Replica` with its log, index and change feed, for servers.
+//!
+//! The crate `quorate-tag-store` adds a log, an index and a change feed, for servers.
 #![no_std]
 #![forbid(unsafe_code)]
 #![deny(clippy::float_arithmetic)]
@@ -13,6 +14,8 @@
 
 extern crate alloc;
 
+#[doc(hidden)]
+pub mod internal;
 pub mod keyspace;
 
 mod replica;

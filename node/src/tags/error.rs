@@ -2,7 +2,7 @@
 
 use std::{fmt, io};
 
-use quorate_replica::TagStoreError;
+use quorate_tag_store::TagStoreError;
 
 use crate::StartError;
 

@@ -5,7 +5,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 
 use quorate_base::NodeId;
-use quorate_replica::LogFiles;
+use quorate_tag_store::LogFiles;
 
 use super::TagError;
 use super::config::Members;

@@ -1,7 +1,7 @@
 //! The state that the worker publishes after each commit, so that a request can read it without waiting for the store.
 
 use quorate_base::NodeId;
-use quorate_replica::{TagStatus, WriteToken};
+use quorate_tag_store::{TagStatus, WriteToken};
 
 use super::TagNode;
 

@@ -10,7 +10,7 @@ use axum::http::Uri;
 use quorate_node::NodeId;
 use quorate_node::tags::{TagError, TagStore, TagStoreError};
 use quorate_replica::keyspace::Query;
-use quorate_replica::{PeerStatus, TagStatus};
+use quorate_tag_store::{PeerStatus, TagStatus};
 use serde::Deserialize;
 use serde_json::json;
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use quorate_node::tags::{TagError, TagSearch, TagStoreError};
-use quorate_replica::{Feed, FeedCursor, FeedError, FeedPage, FeedReset};
+use quorate_tag_store::{Feed, FeedCursor, FeedError, FeedPage, FeedReset};
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 use tokio::time::{Instant, sleep_until, timeout_at};

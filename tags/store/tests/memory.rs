@@ -1,4 +1,4 @@
-//! The memory of sets and of the tag index, and allocated bytes as a count of steps.
+//! The memory of the tag index, and allocated bytes as a count of steps.
 //!
 //! The count is of the whole process, so these tests have their own program and take turns.
 
@@ -10,43 +10,18 @@
 use std::alloc::System;
 use std::sync::Mutex;
 
-use quorate::crdt::keyspace::{
-    Keyspace, Operation, Query, Registry, TagIndex, TagName, TagValue, apply,
-};
-use quorate::crdt::{
-    ChangeLog, ClusterConfig, HybridClock, Mutation, OrSet, ReplicaId, Replicated, Store,
-    TagSearch, TagStore, VersionVector,
-};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{HybridClock, ReplicaId, Store};
+use quorate_replica::keyspace::{Keyspace, Operation, Query, Registry, TagName, TagValue, apply};
+use quorate_replica::{ChangeLog, Mutation};
+use quorate_tag_store::keyspace::TagIndex;
+use quorate_tag_store::{ClusterConfig, TagSearch, TagStore};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 
 #[global_allocator]
 static GLOBAL: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
 static TURN: Mutex<()> = Mutex::new(());
-
-const ELEMENTS: u64 = 50_000;
-
-#[test]
-fn an_element_takes_32_bytes_beyond_itself_and_gives_them_back() {
-    let _turn = TURN.lock();
-    let name = |at: u64| format!("element-{:06}", at * 7_919 % ELEMENTS);
-    let region = Region::new(GLOBAL);
-    let held = || region.change().bytes_allocated - region.change().bytes_deallocated;
-    let mut set = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
-    for at in 0..ELEMENTS {
-        set.add(Micros::from_secs(at), &name(at)).unwrap();
-    }
-    let full = held();
-    assert!(full <= set.len() * (name(0).len() + 32), "{full}");
-
-    for at in ELEMENTS / 100..ELEMENTS {
-        set.remove(Micros::from_secs(ELEMENTS), &name(at)).unwrap();
-    }
-    let all = set.context().clone();
-    set.store_mut().raise_horizon(&all);
-    assert!(held() < full / 20, "{} of {full}", held());
-}
 
 /// Returns the result of `work`, the bytes that it keeps, and all that it allocated.
 fn measure<T>(work: impl FnOnce() -> T) -> (T, usize, usize) {
@@ -161,22 +136,6 @@ fn a_query_costs_as_much_as_its_narrowest_condition() {
             .all(|(small, large)| large < 2 * small),
         "{small:?}, {large:?}"
     );
-}
-
-#[test]
-fn cutting_a_state_into_batches_takes_linear_time() {
-    let _turn = TURN.lock();
-    let [small, large] = [2_000, 8_000].map(|objects| {
-        let store = tagged(objects, 1, |object, _| object.into());
-        let mut version = VersionVector::new();
-        let ((), _, steps) = measure(|| {
-            while version != *store.context() {
-                version = store.batch_since(&version, 100).unwrap().upto;
-            }
-        });
-        steps
-    });
-    assert!(large < 5 * small, "{large} against {small}");
 }
 
 fn open(store: &Store) -> TagStore {

@@ -28,6 +28,7 @@ pub mod keyspace;
 pub mod linearizability;
 pub mod raft;
 pub mod raft_wire;
+pub mod replica_codec;
 pub mod runs;
 #[cfg(feature = "everything")]
 pub mod seed;

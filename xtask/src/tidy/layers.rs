@@ -7,7 +7,7 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 18] = [
+const LAYERS: [(&str, &str); 19] = [
     (
         "cli/src",
         "decide inspect prometheus scale seeds fuzz mutants",
@@ -41,6 +41,7 @@ const LAYERS: [(&str, &str); 18] = [
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("tags/src", "json http commands"),
+    ("tags/store/src", "index store"),
     ("web/src", "shared dashboard lab measure"),
     ("web/src/lab", "styles runbar stage timeline panel builder"),
     ("xtask/src", "tools tidy api bench test"),

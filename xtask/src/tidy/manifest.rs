@@ -8,7 +8,7 @@ use super::tree::Tree;
 const BROWSER: &[&str] = &["js-sys", "wasm-bindgen", "web-sys"];
 const KERNEL_PARTS: &[&str] = &["quorate-autoscale", "quorate-crdt", "quorate-raft"];
 const KERNEL: &[&str] = &["quorate"];
-/// The crates of the products that are built on the kernel, and the facade, which re-exports documents.
+/// The crates of the products that are built on the kernel, and the facade, which re-exports documents and the tag store.
 const PRODUCTS: &[&str] = &[
     "quorate",
     "quorate-advisor",
@@ -17,12 +17,13 @@ const PRODUCTS: &[&str] = &[
     "quorate-doc",
     "quorate-manifests",
     "quorate-node",
+    "quorate-tag-store",
     "quorate-tags",
     "quorate-workbench",
 ];
 
 /// The start of a manifest's path, and the dependencies that it must not have. Tests may have them.
-const FORBIDDEN: [(&str, &[&str]); 16] = [
+const FORBIDDEN: [(&str, &[&str]); 18] = [
     ("core/", BROWSER),
     ("sim/", BROWSER),
     ("advisor/core/", BROWSER),
@@ -37,12 +38,14 @@ const FORBIDDEN: [(&str, &[&str]); 16] = [
     ("npm/wasm/", KERNEL),
     ("documents/core/", BROWSER),
     ("documents/", KERNEL),
+    ("tags/store/", BROWSER),
+    ("tags/store/", KERNEL),
     ("core/", PRODUCTS),
     ("sim/", PRODUCTS),
     ("web/", PRODUCTS),
 ];
 
-/// The facade re-exports documents. The fuzz targets are tests, which call the facade as users do.
+/// The facade re-exports documents and the tag store. The fuzz targets are tests, which call the facade as users do.
 const MAY_USE_PRODUCTS: [&str; 2] = ["core/Cargo.toml", "core/fuzz/Cargo.toml"];
 
 /// The kernel's parts are independent of each other, and only the bindings and the page use the browser.

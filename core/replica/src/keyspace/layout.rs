@@ -71,7 +71,7 @@ impl Layout for Keyspace<'_> {
 
 /// Returns whether CRDT events at this store path carry a [`HybridClock`] timestamp, as writes to registers and
 /// metadata tags do.
-pub(crate) fn is_stamped(path: PathRef<'_>) -> bool {
+pub fn is_stamped(path: PathRef<'_>) -> bool {
     let mut segments = path.segments();
     segments.next();
     match segments.next().and_then(|kind| KeyKind::of_segment(&kind)) {

@@ -1,35 +1,21 @@
-//! A low-level key-value store of CRDTs, with tags and queries.
+//! A key-value store of CRDTs, with tags and queries. All objects share one event store.
 //!
-//! Use a keyspace to keep many objects of different types and find them by their tags. For other application data,
-//! use a `Doc`.
-//!
-//! All objects share one [`Store`](quorate_crdt::Store), with one version vector, one list of tombstones and one
-//! pruning horizon. An object therefore needs no version vector of its own, and a removed key leaves no permanent
-//! tombstone. An object consists of the live events under its key, and costs about one dot per element, value or tag.
-//!
-//! - A [`Registry`] assigns a [`KeyKind`] to each key.
-//! - [`apply`] performs an [`Operation`], or returns a [`KeyspaceError`].
-//! - [`Keyspace`] reads objects, either by type or as a [`Value`].
-//! - [`TagName`], [`TagValue`], [`Fact`] and [`Tag`] describe tags. A [`Schema`] selects the [`MergeMode`] that
-//!   resolves conflicts between them.
-//! - A [`Query`] finds objects by their tags, with a scan or a [`TagIndex`].
-//!
-//! Registers and tags take their timestamps from one clock per keyspace. See [`clock_of`] and [`observe`].
+//! Users see this module as `quorate::crdt::keyspace`, where `quorate-tag-store` adds the index and the overview.
 
 mod apply;
 mod encoding;
 mod error;
 mod kind;
-mod layout;
-mod objects;
+pub(crate) mod layout;
+pub(crate) mod objects;
 mod operation;
-mod paths;
-mod place;
+pub(crate) mod paths;
+pub(crate) mod place;
 mod query;
 mod read;
 mod registry;
-mod rehearsal;
-mod tags;
+pub(crate) mod scan;
+pub(crate) mod tags;
 mod value;
 
 pub use apply::apply;
@@ -38,7 +24,7 @@ pub use kind::KeyKind;
 pub use layout::{clock_of, observe};
 pub use operation::{Operation, OperationName};
 pub use paths::value_path;
-pub use query::{Query, TagIndex, ValueRange};
+pub use query::{Query, ValueRange};
 pub use read::Keyspace;
 pub use registry::{Registry, RegistryError};
 pub use tags::{
@@ -47,7 +33,4 @@ pub use tags::{
 };
 pub use value::Value;
 
-pub(crate) use layout::is_stamped;
-pub(crate) use place::{object_at, removal_path};
-pub(crate) use query::{Search, Steps, matches};
-pub(crate) use rehearsal::{Rehearsal, Written};
+pub(crate) use place::removal_path;

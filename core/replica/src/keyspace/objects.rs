@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use quorate_crdt::{Path, Store};
 
 use super::kind::KeyKind;
-use super::paths::{after, is_reserved, tag_path, value_path};
+use super::paths::{after_key, is_reserved, tag_path, value_path};
 use super::place::fact_of;
 use super::tags::{Fact, Schema, Tag, TagName, resolve};
 
@@ -19,7 +19,7 @@ pub(super) fn keys_under<'a>(
     let next = move || {
         let first = store.live_from(&from).next()?;
         let key = first.path.segments().next()?.into_owned();
-        from = after(&key);
+        from = after_key(&key);
         key.starts_with(&prefix).then_some(key)
     };
     core::iter::from_fn(next).filter(|key| !is_reserved(key))
@@ -30,7 +30,8 @@ pub(super) fn facts_of(store: &Store, key: &[u8], name: &TagName) -> Vec<Fact> {
     store.live_at(&path).filter_map(Fact::of).collect()
 }
 
-pub(super) fn tag_of(store: &Store, key: &[u8], name: &TagName) -> Option<Tag> {
+/// An object's tag, with its concurrent writes resolved.
+pub fn tag_of(store: &Store, key: &[u8], name: &TagName) -> Option<Tag> {
     let mut facts = facts_of(store, key, name);
     // A single write reads the same in every mode.
     if facts.len() <= 1 {

@@ -15,7 +15,7 @@ pub(super) const SCHEMA: &[u8] = b"\0schema";
 pub(super) const DEPTH_MAX: usize = 32;
 
 /// Whether the key is one of the keyspace's own.
-pub(super) fn is_reserved(key: &[u8]) -> bool {
+pub fn is_reserved(key: &[u8]) -> bool {
     key.first() == Some(&0)
 }
 
@@ -30,19 +30,19 @@ pub fn value_path(key: &[u8], kind: KeyKind) -> Path {
 }
 
 /// A tag of an object.
-pub(super) fn tag_path(key: &[u8], name: &TagName) -> Path {
+pub fn tag_path(key: &[u8], name: &TagName) -> Path {
     Path::of([key, &[KeyKind::Tags as u8], name.as_str().as_bytes()])
 }
 
 /// Right before the first path whose key comes after this one.
-pub(super) fn after(key: &[u8]) -> Path {
+pub fn after_key(key: &[u8]) -> Path {
     let mut next = key.to_vec();
     next.push(0);
     Path::of([next])
 }
 
 /// Where the mode of the tags of a name lies; that of all others without one.
-pub(super) fn mode_path(name: Option<&TagName>) -> Path {
+pub fn mode_path(name: Option<&TagName>) -> Path {
     let name = name.map_or_default(TagName::as_str);
     Kind::Register.field(&value_path(SCHEMA, KeyKind::Map), &Vec::from(name))
 }

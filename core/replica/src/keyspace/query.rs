@@ -7,7 +7,7 @@ use core::ops::{Bound, Not, RangeBounds};
 
 use quorate_base::codec::{put_bytes, put_varint};
 
-use crate::keyspace::tags::{TagName, TagValue};
+use super::tags::{TagName, TagValue};
 
 /// A search condition that selects keys of a replicated key-value store by their tags, the named metadata values
 /// attached to them.
@@ -92,7 +92,8 @@ impl Query {
     }
 
     /// Returns the most tags that testing one object can look up.
-    pub(crate) fn lookups(&self) -> usize {
+    #[doc(hidden)]
+    pub fn lookups(&self) -> usize {
         match self {
             Self::Exists(_) | Self::Within(..) => 1,
             Self::All(parts) | Self::Any(parts) => parts.iter().map(Self::lookups).sum(),
@@ -101,7 +102,8 @@ impl Query {
     }
 
     /// Appends bytes that differ for any two different queries. Nothing decodes them.
-    pub(crate) fn put(&self, out: &mut Vec<u8>) {
+    #[doc(hidden)]
+    pub fn put(&self, out: &mut Vec<u8>) {
         match self {
             Self::Exists(name) => {
                 out.push(0);
@@ -161,7 +163,8 @@ impl ValueRange {
     }
 
     /// Whether the value is of the type of the bounds there are.
-    pub(super) fn is_of_its_type(&self, value: &TagValue) -> bool {
+    #[doc(hidden)]
+    pub fn is_of_its_type(&self, value: &TagValue) -> bool {
         let fits = |bound: &Bound<TagValue>| match bound {
             Bound::Included(bound) | Bound::Excluded(bound) => bound.rank() == value.rank(),
             Bound::Unbounded => true,
@@ -170,7 +173,8 @@ impl ValueRange {
     }
 
     /// The bounds in a form that a sorted map can be asked with; `None` if nothing lies between them.
-    pub(super) fn bounds(&self) -> Option<(Bound<&TagValue>, Bound<&TagValue>)> {
+    #[doc(hidden)]
+    pub fn bounds(&self) -> Option<(Bound<&TagValue>, Bound<&TagValue>)> {
         let crossed = match (&self.low, &self.high) {
             (Bound::Unbounded, _) | (_, Bound::Unbounded) => false,
             (Bound::Included(low), Bound::Included(high)) => low > high,

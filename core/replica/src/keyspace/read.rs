@@ -8,8 +8,9 @@ use quorate_crdt::{Element, MapRef, SetRef, Store};
 use super::kind::KeyKind;
 use super::objects::{facts_of, keys_under, tag_of, tags_of};
 use super::paths::{is_reserved, object_path, value_path};
-use super::query::{Query, matches};
+use super::query::Query;
 use super::registry::Registry;
+use super::scan::matches;
 use super::tags::{Fact, Schema, Tag, TagName};
 use super::value::{Value, value_of};
 
@@ -178,7 +179,7 @@ impl<'a> Keyspace<'a> {
 
     /// Returns the keys of the objects that match a query, in order.
     ///
-    /// This scans every object. If you run many queries, keep a [`TagIndex`](super::TagIndex).
+    /// This scans every object. If you run many queries, keep a `TagIndex`.
     pub fn find<'q>(self, query: &'q Query) -> impl Iterator<Item = Vec<u8>> + use<'a, 'q> {
         let store = self.store;
         self.keys().filter(move |key| matches(store, key, query))

@@ -4,11 +4,11 @@
 
 use quorate_crdt::Store;
 
-use super::expression::Query;
-use crate::keyspace::objects::tag_of;
+use super::objects::tag_of;
+use super::query::Query;
 
 /// Whether the object under the key is among those that the query finds.
-pub(crate) fn matches(store: &Store, key: &[u8], query: &Query) -> bool {
+pub fn matches(store: &Store, key: &[u8], query: &Query) -> bool {
     match query {
         Query::Exists(name) => tag_of(store, key, name).is_some(),
         Query::Within(name, range) => tag_of(store, key, name)

@@ -54,7 +54,7 @@ pub enum Alarm {
         /// How far the write's time is ahead of the local clock.
         ahead: Micros,
     },
-    /// A [`TagStore`](crate::TagStore) has dropped an unreadable record at the end of its log.
+    /// A `TagStore` has dropped an unreadable record at the end of its log.
     ///
     /// That is expected after a crash, or in a copy of a running node's log. Otherwise the file was damaged.
     #[non_exhaustive]
@@ -62,8 +62,7 @@ pub enum Alarm {
         /// The number of bytes that were dropped.
         bytes: usize,
     },
-    /// A member of a [`TagStore`](crate::TagStore)'s cluster has not answered for
-    /// [`peer_timeout`](crate::ClusterConfig::peer_timeout).
+    /// A member of a `TagStore`'s cluster has not answered for `ClusterConfig::peer_timeout`.
     ///
     /// Raised again whenever the silence has doubled, and at least every ten minutes.
     #[non_exhaustive]
@@ -79,13 +78,13 @@ pub enum Alarm {
         /// The ID.
         node: NodeId,
     },
-    /// A [`TagStore`](crate::TagStore) could not rewrite its log. It keeps the old one, and tries again in a minute.
+    /// A `TagStore` could not rewrite its log. It keeps the old one, and tries again in a minute.
     #[non_exhaustive]
     RewriteFailed {
         /// The host's error.
         reason: String,
     },
-    /// A [`TagStore`](crate::TagStore) has discarded a peer's snapshot, and will request another.
+    /// A `TagStore` has discarded a peer's snapshot, and will request another.
     #[non_exhaustive]
     InvalidTransfer {
         /// The sender.

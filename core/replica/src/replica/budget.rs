@@ -19,7 +19,7 @@ use crate::keyspace::Operation;
 const WRITE: usize = 128;
 
 /// Whether a mutation only takes away: that is always allowed.
-pub(super) fn makes_room(mutation: &Mutation) -> bool {
+pub fn makes_room(mutation: &Mutation) -> bool {
     match mutation {
         Mutation::Apply { operation, .. } => takes_away(operation),
         Mutation::SetMergeMode { .. } => false,
@@ -45,7 +45,8 @@ fn takes_away(operation: &Operation) -> bool {
 
 impl Replica {
     /// Checks that this many writes fit into the budget, once all tombstones are pruned.
-    pub(super) fn check_budget(&self, writes: usize) -> Result<(), ReplicaError> {
+    #[doc(hidden)]
+    pub fn check_budget(&self, writes: usize) -> Result<(), ReplicaError> {
         let Some(budget) = self.config.metadata_budget else {
             return Ok(());
         };
@@ -58,7 +59,8 @@ impl Replica {
     }
 
     /// Forgets records by the options, and adds that to what this step has forgotten.
-    pub(super) fn prune(&mut self, now: Micros, options: &PruneOptions, trigger: PruneTrigger) {
+    #[doc(hidden)]
+    pub fn prune(&mut self, now: Micros, options: &PruneOptions, trigger: PruneTrigger) {
         // A removal whose tombstone is pruned before it is pushed would cost every peer a state.
         self.push();
         let mut frontier = if self.keeps_confirmed {
@@ -85,7 +87,8 @@ impl Replica {
     }
 
     /// Prunes the tombstones within `limit` that are old, or that every member has.
-    pub(super) fn prune_within(&mut self, now: Micros, limit: &VersionVector) {
+    #[doc(hidden)]
+    pub fn prune_within(&mut self, now: Micros, limit: &VersionVector) {
         self.push();
         let usual = PruneOptions {
             frontier: Some(self.frontier()),

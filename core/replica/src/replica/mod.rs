@@ -25,24 +25,23 @@
 //! [`Replica::alarm`] reports the others, such as a second process with the same ID.
 
 mod alarm;
-mod budget;
-mod change_log;
+pub(crate) mod budget;
+pub(crate) mod change_log;
 mod config;
 mod effects;
 mod encoding;
 mod epochs;
 mod flow;
-mod hosting;
+pub(crate) mod hosting;
 mod link;
 mod message;
 mod peers;
-mod pending;
+pub(crate) mod pending;
 mod proposals;
 mod readmission;
 mod send;
-mod sync;
+pub(crate) mod sync;
 mod tag_replica;
-mod tag_store;
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -54,11 +53,6 @@ pub use effects::{Change, Effects, Persist, ReplicaError};
 pub use message::{Digest, Envelope, Signal, SyncMessage};
 #[doc(hidden)]
 pub use tag_replica::{Stability, TagChange, TagEffects, TagReplica, TagReplicaError, TagWrite};
-pub use tag_store::{
-    ChangedKeys, ClusterConfig, Feed, FeedCursor, FeedError, FeedPage, FeedReset, LogFiles,
-    LogWrite, PeerStatus, TagSearch, TagSnapshot, TagStatus, TagStore, TagStoreError, WriteReceipt,
-    WriteToken,
-};
 
 use quorate_base::{Micros, Random};
 use quorate_crdt::{
@@ -133,7 +127,7 @@ pub enum Input {
 /// A low-level state machine that replicates a [`Keyspace`] across a cluster.
 ///
 /// Pass each [`Input`] to [`step`](Self::step) and carry out the returned [`Effects`]. You provide networking,
-/// storage and timers. [`TagStore`] adds the log, the index and periodic pruning.
+/// storage and timers. `TagStore` adds the log, the index and periodic pruning.
 /// To sync a document, use `SyncedDoc` instead.
 ///
 /// - **Durability.** The replica holds back messages about a change until you report it durable with
@@ -194,9 +188,9 @@ pub struct Replica {
     /// The messages that wait for a write, in the order of the writes' numbers.
     held: VecDeque<(u64, Envelope)>,
     next_round: Micros,
-    /// Whether its [`TagStore`] has background work for the next commit.
+    /// Whether its `TagStore` has background work for the next commit.
     has_work: bool,
-    /// Whether to keep the tombstones that every replica has, for the readers of a [`TagStore`]'s feed.
+    /// Whether to keep the tombstones that every replica has, for the readers of a `TagStore`'s feed.
     keeps_confirmed: bool,
     /// Whether the host was told to write down that the id is used up.
     is_standing_persisted: bool,
@@ -236,8 +230,8 @@ impl Replica {
 
     /// Starts a replica in a simulation, which names its sessions itself. Programs call [`restart`](Self::restart).
     ///
-    /// `session` counts the earlier starts of this replica, and must never repeat. `None` simulates a peer of 0.7.0
-    /// that writes under the store's own ID. Such a replica loses writes if its store is from a backup.
+    /// `session` counts the earlier starts of this replica, and must never repeat. `None` is the injected bug
+    /// `own_ids`: the replica writes under the store's own ID, and loses writes if that store is from a backup.
     ///
     /// Its tombstones keep the names of removed elements, so that a page can show them.
     #[doc(hidden)]
@@ -346,7 +340,7 @@ impl Replica {
         &self.acks
     }
 
-    /// Returns the time at which to pass the next [`Input::Tick`], or to commit its [`TagStore`]. It may have passed.
+    /// Returns the time at which to pass the next [`Input::Tick`], or to commit its `TagStore`. It may have passed.
     pub fn next_deadline(&self) -> Micros {
         if self.has_work {
             Micros::ZERO
@@ -426,7 +420,8 @@ impl Replica {
         }
     }
 
-    fn tick(&mut self, now: Micros) {
+    #[doc(hidden)]
+    pub fn tick(&mut self, now: Micros) {
         if now < self.next_round {
             return;
         }

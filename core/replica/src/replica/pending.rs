@@ -9,7 +9,7 @@ use quorate_crdt::{Delta, Dot, VersionVector};
 
 /// The buffer.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Pending {
+pub struct Pending {
     /// Oldest first, each with an event that it waits for, and its weight. A merge checks only that event.
     deltas: VecDeque<(Dot, usize, Delta)>,
     /// The total weight of the deltas.
@@ -18,13 +18,7 @@ pub(super) struct Pending {
 
 impl Pending {
     /// Keeps a delta that depends on more than `context`, and drops the oldest until the rest weigh at most `limit`.
-    pub(super) fn keep(
-        &mut self,
-        delta: Delta,
-        weight: usize,
-        context: &VersionVector,
-        limit: usize,
-    ) {
+    pub fn keep(&mut self, delta: Delta, weight: usize, context: &VersionVector, limit: usize) {
         if let Some(missing) = first_missing(&delta, context) {
             self.weight += weight;
             self.deltas.push_back((missing, weight, delta));
@@ -35,7 +29,7 @@ impl Pending {
     }
 
     /// Takes the oldest delta that depends only on `context` and adds to it. Drops those that add nothing.
-    pub(super) fn take_attachable(&mut self, context: &VersionVector) -> Option<Delta> {
+    pub fn take_attachable(&mut self, context: &VersionVector) -> Option<Delta> {
         let mut index = 0;
         while let Some((missing, _, delta)) = self.deltas.get_mut(index) {
             if !context.contains(*missing) {

@@ -49,7 +49,8 @@ impl Replica {
     }
 
     /// Sends the local events since the last push to a few peers.
-    pub(super) fn push(&mut self) {
+    #[doc(hidden)]
+    pub fn push(&mut self) {
         let (from, counter) = (self.pushed.counter, self.store.authored());
         if counter <= from {
             return;

@@ -15,7 +15,8 @@ use crate::keyspace::{self, Keyspace};
 const FEW_SESSIONS: u64 = 8;
 
 impl Replica {
-    pub(super) fn receive(
+    #[doc(hidden)]
+    pub fn receive(
         &mut self,
         now: Micros,
         from: ReplicaId,
@@ -260,7 +261,8 @@ impl Digest {
     }
 }
 
-pub(super) fn check_maker(from: ReplicaId, made_by: ReplicaId) -> Result<(), ReplicaError> {
+/// Fails unless a delta or a state comes from the replica that made it.
+pub fn check_maker(from: ReplicaId, made_by: ReplicaId) -> Result<(), ReplicaError> {
     if from == made_by {
         Ok(())
     } else {

@@ -1,12 +1,16 @@
-//! The tests of the keyspace. Those of `Replica` share their oracles with the sets, in `core/crdt/tests`.
+//! The keyspace and `Replica` from outside. They share their oracles with the sets, in `core/crdt/tests`.
 //!
-//! They also run in WebAssembly, where `test` is another attribute.
+//! The modules marked *shared* also run in WebAssembly, where `test` is another attribute.
 
 #![allow(
     clippy::unwrap_used,
     reason = "the helpers of tests may panic like the tests"
 )]
 
-pub use std::prelude::v1::test;
-
+pub mod codec;
+mod hostile;
+mod hosts;
 pub mod keyspace;
+#[path = "../../../crdt/tests/crdt/epochs/ledger.rs"]
+pub mod ledger;
+pub mod sets;

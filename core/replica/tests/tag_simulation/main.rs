@@ -1,4 +1,4 @@
-//! The seeded simulation of tag stores.
+//! The seeded simulations of `TagReplica`, and of what a `Replica` sends.
 //!
 //! It is a program of its own, because `cargo xtask test` optimizes only the simulations.
 
@@ -9,6 +9,8 @@
 
 pub use std::prelude::v1::test;
 
+mod costs;
+mod network;
 mod removed_names;
 pub mod tag_replicas;
-pub mod tags;
+mod writes;

@@ -2,20 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
 
-pub(super) struct Network {
-    pub(super) latency: Micros,
-    pub(super) jitter: Micros,
+pub(crate) struct Network {
+    pub(crate) latency: Micros,
+    pub(crate) jitter: Micros,
     /// The share of messages that are lost. As many are repeated.
-    pub(super) loss_permille: u32,
+    pub(crate) loss_permille: u32,
     random: Random,
     count: u64,
     in_flight: BTreeMap<(Micros, u64), (usize, usize, Vec<u8>)>,
 }
 
 impl Network {
-    pub(super) fn new(seed: u64) -> Self {
+    pub(crate) fn new(seed: u64) -> Self {
         Self {
             latency: Micros::ZERO,
             jitter: Micros::ZERO,
@@ -26,7 +26,7 @@ impl Network {
         }
     }
 
-    pub(super) fn send(&mut self, now: Micros, from: usize, to: NodeId, bytes: &[u8]) {
+    pub(crate) fn send(&mut self, now: Micros, from: usize, to: NodeId, bytes: &[u8]) {
         let is_lost = self.random.chance(self.loss_permille);
         let copies = 1 + usize::from(self.random.chance(self.loss_permille));
         for _ in (0..copies).filter(|_| !is_lost) {
@@ -40,7 +40,7 @@ impl Network {
     }
 
     /// Returns the sender, the receiver and the bytes of a message that has arrived.
-    pub(super) fn next(&mut self, now: Micros) -> Option<(usize, usize, Vec<u8>)> {
+    pub(crate) fn next(&mut self, now: Micros) -> Option<(usize, usize, Vec<u8>)> {
         Some(
             self.in_flight
                 .first_entry()

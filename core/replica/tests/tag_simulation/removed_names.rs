@@ -1,6 +1,7 @@
 //! The oracle for removed tags: a tombstone names nothing but its object, unless its own event is live beside it.
 
-use quorate::crdt::{Delta, LiveEvent, Store, SyncMessage, Tombstone};
+use quorate_crdt::{Delta, LiveEvent, Store, Tombstone};
+use quorate_replica::SyncMessage;
 
 pub(super) fn check_message(bytes: &[u8]) {
     match SyncMessage::decode(bytes).unwrap() {

@@ -6,10 +6,11 @@
 use std::collections::BTreeSet;
 use std::mem;
 
-use quorate::crdt::{
-    ChangeLog, PruneOptions, ReplicaConfig, SyncMessage, TagReplica, TagReplicaError, TagWrite,
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::PruneOptions;
+use quorate_replica::{
+    ChangeLog, ReplicaConfig, SyncMessage, TagReplica, TagReplicaError, TagWrite,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::sweep;
 
 use super::removed_names::{check_message, check_state};

@@ -3,14 +3,14 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::expression::Query;
+use quorate_replica::internal::keyspace::tag_of;
+use quorate_replica::keyspace::{Query, TagName, TagValue};
+
 use super::interval::{Interval, TERM_BYTES, term};
 use super::keys::{Object, ObjectSet, last_object};
 use super::postings::split_posting;
 use super::search::{Search, Selection};
 use super::steps::{KEY_COST, LOOKUP_COST, SEEK_COST};
-use crate::keyspace::objects::tag_of;
-use crate::keyspace::tags::{TagName, TagValue};
 
 /// Counts by term, and by value where a term was cut.
 type Counts = BTreeMap<(Vec<u8>, TagValue), usize>;

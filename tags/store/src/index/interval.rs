@@ -6,9 +6,8 @@ use core::ops::Bound;
 
 use quorate_base::codec;
 use quorate_crdt::internal::path::push_segment;
-
-use super::expression::ValueRange;
-use crate::keyspace::tags::{LIST, TagName, TagValue};
+use quorate_replica::internal::keyspace::LIST;
+use quorate_replica::keyspace::{TagName, TagValue, ValueRange};
 
 /// A longer term is cut to this length, and followed by its hash.
 pub(super) const TERM_BYTES: usize = 256;

@@ -6,11 +6,10 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use quorate_crdt::PathRef;
+use quorate_replica::internal::keyspace::{after_key, object_at};
 
 use super::byte_set::ByteSet;
 use super::key_table::KeyTable;
-use crate::keyspace::paths;
-use crate::keyspace::place::object_at;
 
 /// The number of an object. It is below 2³¹, and is stored in big-endian order.
 pub(super) type Object = u32;
@@ -86,7 +85,7 @@ impl Keys {
 
     /// Visits the objects after the key `after`, in the order of their keys, while `visit` returns `true`.
     pub(super) fn visit(&self, after: Option<&[u8]>, mut visit: impl FnMut(Object) -> bool) {
-        let path = after.map(paths::after);
+        let path = after.map(after_key);
         let low = path.as_ref().map_or(&[][..], |path| path.as_bytes());
         self.by_key
             .visit(low, None, |entry| visit(last_object(entry)));

@@ -1,28 +1,22 @@
-//! Finding objects by their tags.
+//! Finding objects by their tags, without looking at every object as `Keyspace::find` does.
 //!
-//! - [`expression`]: what can be asked.
-//! - [`scan`]: the answer by looking at every object: the meaning of a query.
-//! - [`index`]: the same answer from sorted lists that follow the store.
+//! - [`tag_index`]: sorted lists that follow the store.
 //! - [`postings`], [`keys`] and [`names`]: those lists, stored in a [`byte_set`] of [`block`]s or a [`key_table`].
 //! - [`search`] and [`facets`]: which [`interval`]s of them a query reads, within a limit on its [`steps`].
 
 mod block;
 mod byte_set;
-mod expression;
 mod facets;
-mod index;
 mod interval;
 mod key_table;
 mod keys;
 mod names;
 mod postings;
-mod scan;
 mod search;
 mod steps;
+mod tag_index;
 
-pub use expression::{Query, ValueRange};
-pub use index::TagIndex;
+pub use tag_index::TagIndex;
 
-pub(crate) use scan::matches;
 pub(crate) use search::Search;
 pub(crate) use steps::Steps;

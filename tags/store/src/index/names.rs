@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::keyspace::tags::TagName;
+use quorate_replica::keyspace::TagName;
 
 /// The most names of a chunk.
 const CHUNK: usize = 256;

@@ -16,13 +16,15 @@ use alloc::vec::Vec;
 use quorate_crdt::collections::integers::{narrow, sort};
 use quorate_crdt::internal::path::{order_of, push_segment};
 use quorate_crdt::{Dot, Live, PathRef, ReplicaId, Store};
+use quorate_replica::internal::keyspace::{
+    LIST, put_integer, split_integer, tag_at, version_and_value,
+};
+use quorate_replica::keyspace::TagName;
 
 use super::byte_set::ByteSet;
 use super::interval::{CONFLICT, Interval, term_of};
 use super::keys::{Keys, Object, last_object};
 use super::names::Names;
-use crate::keyspace::place::tag_at;
-use crate::keyspace::tags::{LIST, TagName, put_integer, split_integer, version_and_value};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Postings {

@@ -5,15 +5,13 @@ use core::ops::Bound;
 
 use quorate_crdt::Store;
 use quorate_crdt::internal::path::order_of;
+use quorate_replica::internal::keyspace::{LIST, matches, tag_path, version_and_value};
+use quorate_replica::keyspace::{Query, TagName, TagValue};
 
-use super::expression::Query;
 use super::interval::Interval;
 use super::keys::{Keys, Object, ObjectSet, last_object};
 use super::postings::Postings;
-use super::scan::matches;
 use super::steps::{COUNTED_PER_STEP, KEY_COST, LOOKUP_COST, SEEK_COST, Steps};
-use crate::keyspace::paths::tag_path;
-use crate::keyspace::tags::{LIST, TagName, TagValue, version_and_value};
 
 /// A query, or its negation.
 #[derive(Clone, Copy)]

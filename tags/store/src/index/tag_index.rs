@@ -7,15 +7,14 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use quorate_crdt::{Dot, Event, MergeReport, Path, Store};
+use quorate_replica::internal::keyspace::{name_at, object_at, tag_at};
+use quorate_replica::keyspace::{Query, TagName};
 
-use super::expression::Query;
 use super::keys::{Keys, KeysBuilder};
 use super::names::Names;
 use super::postings::{Postings, PostingsBuilder};
 use super::search::Search;
 use super::steps::Steps;
-use crate::keyspace::place::{name_at, object_at, tag_at};
-use crate::keyspace::tags::TagName;
 
 /// An inverted index that finds the keys of a replicated key-value store by their metadata tags.
 ///

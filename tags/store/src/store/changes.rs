@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use core::mem;
 
 use quorate_crdt::{Delta, PathRef};
+use quorate_replica::Change;
+use quorate_replica::internal::keyspace::object_at;
 
 use super::TagStore;
-use crate::Change;
-use crate::keyspace::object_at;
 
 /// The memory for the keys. A host that never asks stops paying for them here.
 const MOST_BYTES: usize = 4 << 20;

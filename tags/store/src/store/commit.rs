@@ -6,11 +6,11 @@ use core::fmt::Display;
 
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{PruneOptions, PruneTrigger};
+use quorate_replica::{Alarm, Replica};
 
 use super::log::Closure;
 use super::peer::Peer;
 use super::{Cancellation, LogFiles, LogWrite, TagStore, TagStoreError};
-use crate::{Alarm, Replica};
 
 /// Acknowledgements repeat a changed counter for at least this many rounds, in case some are lost.
 const SETTLING_ROUNDS: u64 = 4;
@@ -21,7 +21,7 @@ impl TagStore {
     /// Runs the timers and stores all changes. Returns whether they are durable, and the messages to send in any case.
     ///
     /// Messages may be lost, repeated or reordered. Drop them if their node is unreachable. A commit also does a piece
-    /// of any transfer or rewrite of the log. While more remain, [`next_deadline`](crate::Replica::next_deadline) is in
+    /// of any transfer or rewrite of the log. While more remain, [`next_deadline`](Replica::next_deadline) is in
     /// the past.
     ///
     /// After the error [`NotStored`](TagStoreError::NotStored), keep committing. The node serves reads and fills its
@@ -150,9 +150,7 @@ impl TagStore {
             self.fill.cancel(Cancellation::LogFailed);
         }
         if let Some(error) = result? {
-            self.raise(Alarm::RewriteFailed {
-                reason: describe(&error),
-            });
+            self.raise(Alarm::rewrite_failed(describe(&error)));
         }
         Ok(())
     }

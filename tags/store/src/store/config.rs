@@ -4,9 +4,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate_base::{Micros, NodeId};
+use quorate_replica::ReplicaConfig;
 
 use super::TagStoreError;
-use crate::ReplicaConfig;
 
 const NAME_BYTES: usize = 64;
 

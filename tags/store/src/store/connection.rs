@@ -9,12 +9,11 @@ use core::mem;
 
 use quorate_crdt::VersionVector;
 use quorate_crdt::internal::store::Cutter;
+use quorate_replica::{Replica, Signal, SyncMessage};
 
 use super::ClusterConfig;
 use super::envelope::{Packer, Part, Report, Want};
 use super::stream::{Receiver, Sender};
-use crate::Replica;
-use crate::replica::{Signal, SyncMessage};
 
 #[derive(Debug)]
 pub(super) struct Connection {

@@ -8,9 +8,8 @@ use alloc::vec::Vec;
 use quorate_base::codec::{self, DecodeError, Kind, Reader, put_bytes, put_varint};
 use quorate_crdt::internal::encoding::{put_vector, read_hash, read_vector};
 use quorate_crdt::{Delta, EncodingError, Epoch, VersionVector};
-
-use crate::Digest;
-use crate::replica::change_log::checksum;
+use quorate_replica::Digest;
+use quorate_replica::internal::change_log::checksum;
 
 /// The size of a frame's header and checksum.
 const FRAME_BYTES: usize = 8;

@@ -4,8 +4,7 @@ use alloc::string::String;
 
 use quorate_base::NodeId;
 use quorate_crdt::{EncodingError, ReplicaId};
-
-use crate::{ChangeLogError, ReplicaError};
+use quorate_replica::{ChangeLogError, ReplicaError};
 
 /// An error from a [`TagStore`](crate::TagStore). Its data is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -14,7 +13,7 @@ pub enum TagStoreError {
     /// The log is damaged, or in a newer format.
     #[error("{0}; restore a backup, or move the log away to fill this node from its peers")]
     Log(#[from] ChangeLogError),
-    /// The log belongs to a [`Replica`](crate::Replica) with a membership table.
+    /// The log belongs to a [`Replica`](quorate_replica::Replica) with a membership table.
     #[error("the log has a membership table; open it with `Replica::restart`")]
     Managed,
     /// The received bytes are not a sync message.
@@ -61,7 +60,7 @@ pub enum TagStoreError {
         /// The name in the message.
         name: String,
     },
-    /// A message comes from a node without a cluster name, such as a plain [`Replica`](crate::Replica).
+    /// A message comes from a node without a cluster name, such as a plain [`Replica`](quorate_replica::Replica).
     #[error("{node} has no cluster name; if it belongs to this cluster, stop it and fork its log")]
     #[non_exhaustive]
     UnnamedPeer {

@@ -16,9 +16,10 @@ use alloc::vec::Vec;
 use quorate_base::codec::{self, Reader, put_bytes};
 use quorate_crdt::internal::encoding::{put_vector, read_vector};
 use quorate_crdt::{Dot, PathRef, VersionVector};
+use quorate_replica::internal::keyspace::object_at;
+use quorate_replica::keyspace::Query;
 
 use super::TagSearch;
-use crate::keyspace::{Query, object_at};
 
 /// The steps for visiting an event.
 const EVENT_STEPS: usize = 8;

@@ -11,12 +11,13 @@ use quorate_base::codec::Reader;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::EncodingError;
 use quorate_crdt::internal::store::{Merger, Piece};
+use quorate_replica::{Alarm, Change};
 
 use super::envelope::Fragment;
 use super::staging::{OVERHEAD, Staging};
 use super::stream::Receiver;
 use super::{Peer, TagStore};
-use crate::{Alarm, Change, TagStoreError};
+use crate::TagStoreError;
 
 /// The transfer to this node. There is at most one at a time.
 #[derive(Debug, Default)]
@@ -255,7 +256,7 @@ impl TagStore {
         if let Err(error) = self.work_on_copy(now) {
             self.fill.cancel(Cancellation::Invalid);
             let reason = error.to_string();
-            self.raise(Alarm::InvalidTransfer { node, reason });
+            self.raise(Alarm::invalid_transfer(node, reason));
         } else if matches!(&self.fill.stage, Stage::Replaying(_, copy) if copy.is_current()) {
             self.install(now);
         }

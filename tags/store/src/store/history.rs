@@ -2,9 +2,9 @@
 
 use quorate_base::Micros;
 use quorate_crdt::{PruneOptions, PruneTrigger, Store};
+use quorate_replica::Replica;
 
 use super::{ClusterConfig, TagStore};
-use crate::Replica;
 
 /// The number of sync intervals between two prunings of confirmed and old tombstones.
 const PRUNE_INTERVALS: u64 = 25;

@@ -4,8 +4,7 @@ use alloc::collections::BTreeMap;
 
 use quorate_base::codec;
 use quorate_crdt::{Dot, PathRef, ReplicaId, Store, VersionVector};
-
-use crate::keyspace::object_at;
+use quorate_replica::internal::keyspace::object_at;
 
 /// An index of a store's tombstones. It may lag behind the store: a missing entry only makes the feed repeat an object.
 #[derive(Clone, Debug, Default)]

@@ -3,10 +3,10 @@
 use quorate_base::NodeId;
 use quorate_base::codec::Reader;
 use quorate_crdt::{Epoch, Store};
+use quorate_replica::internal::change_log::read_record;
+use quorate_replica::{ChangeLogError, Digest, SyncMessage};
 
 use super::TagStoreError;
-use crate::replica::change_log::read_record;
-use crate::{ChangeLogError, Digest, SyncMessage};
 
 /// A node with a name and the setting `adopts_unnamed` sends only this, until it receives an envelope.
 const HELLO: SyncMessage = SyncMessage::Digest(Digest {

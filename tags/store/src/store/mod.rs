@@ -1,6 +1,7 @@
 //! A replica together with its log, its index and its housekeeping, so that a host only moves bytes.
 //!
-//! - `write`, `token`, `read`, `search`, `changes`, `feed` and `status` are what clients see.
+//! - `write`, `token`, `read`, `search`, `changes`, `feed` and `status` are what clients see. `rehearsal` checks a
+//!   write before any of it is applied.
 //! - `commit` runs the timers and the background work, and `log` makes changes durable.
 //! - `history` keeps tombstones for the readers of the feed, and `last_tombstones` finds them by object.
 //! - `peer` knows who is at the other end, `connection` what that process has, and `envelope` the messages.
@@ -25,6 +26,7 @@ mod migrations;
 mod network;
 mod peer;
 mod read;
+mod rehearsal;
 mod search;
 mod staging;
 mod status;
@@ -49,9 +51,9 @@ pub use write::WriteReceipt;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::internal::store::Repacker;
 use quorate_crdt::{Dot, ReplicaId, Store, VersionVector};
+use quorate_replica::{Alarm, Change, Replica, ReplicaError};
 
-use super::{Alarm, Change, Replica, ReplicaError};
-use crate::keyspace::TagIndex;
+use crate::index::TagIndex;
 use changes::Changes;
 use fill::{Cancellation, Fill};
 use last_tombstones::LastTombstones;
@@ -173,7 +175,7 @@ impl TagStore {
             has_caught_up: false,
             changes: Changes::default(),
             alarms: (torn > 0)
-                .then_some(Alarm::TornLog { bytes: torn })
+                .then_some(Alarm::torn_log(torn))
                 .into_iter()
                 .collect(),
             uptime: Micros::ZERO,
@@ -192,7 +194,7 @@ impl TagStore {
     /// Start at least one node of the new cluster from the result. The two clusters refuse each other's logs, messages
     /// and tokens, so a forgotten node cannot undo the rollback. Never use a name twice.
     ///
-    /// This also names a [`ChangeLog`](crate::ChangeLog), or the log of a cluster without a name from version 0.7.0 or
+    /// This also names a [`ChangeLog`](quorate_replica::ChangeLog), or the log of a cluster without a name from version 0.7.0 or
     /// earlier. Fork the log of each of that cluster's nodes with the same name, to keep the writes that only one has.
     ///
     /// # Errors

@@ -7,15 +7,13 @@ use core::mem;
 use quorate_base::codec::DecodeError;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{Delta, EncodingError, Epoch, ReplicaId};
+use quorate_replica::internal::replica::{Pending, check_maker};
+use quorate_replica::{Alarm, Signal, SyncMessage};
 
 use super::connection::Own;
 use super::envelope::{Part, Report, Unpacked, connection_id};
 use super::fill::Cancellation;
 use super::{Peer, TagStore, TagStoreError, migrations};
-use crate::Alarm;
-use crate::replica::pending::Pending;
-use crate::replica::sync::check_maker;
-use crate::replica::{Signal, SyncMessage};
 
 /// The size of [`Early`], in messages of the largest size.
 const EARLY_MESSAGES: usize = 16;
@@ -67,7 +65,7 @@ impl TagStore {
             return Err(TagStoreError::ForeignPeer { node: from, name });
         }
         if from == self.node() {
-            self.raise(Alarm::DuplicateNode { node: from });
+            self.raise(Alarm::duplicate_node(from));
             return Ok(());
         }
         let (own_session, uptime) = (self.session(), self.uptime);
@@ -131,7 +129,7 @@ impl TagStore {
         report: &Report,
     ) -> Result<(), TagStoreError> {
         // The replica drops a link that is silent for very long.
-        let has_link = self.replica.link_to(from).is_enveloped();
+        let has_link = self.replica.has_link(from);
         let has_caught_up = self.has_caught_up;
         let peer = self.peer(from)?;
         let received = peer
@@ -224,10 +222,10 @@ impl TagStore {
         for (&node, peer) in &mut self.peers {
             peer.request_heartbeat();
             if peer.check_duplicate(now, timeout) {
-                alarms.push(Alarm::DuplicateNode { node });
+                alarms.push(Alarm::duplicate_node(node));
             }
             if let Some(silence) = peer.check_silence(now, timeout) {
-                alarms.push(Alarm::SilentPeer { node, silence });
+                alarms.push(Alarm::silent_peer(node, silence));
                 self.fill.cancel_from(node, Cancellation::Silent);
             }
         }

@@ -10,10 +10,10 @@ use core::mem;
 
 use quorate_base::Micros;
 use quorate_crdt::VersionVector;
+use quorate_replica::SyncMessage;
 
 use super::connection::{Connection, Own};
 use super::envelope::{Heartbeat, Packer, Part, connection_id};
-use crate::replica::SyncMessage;
 
 /// The most processes to remember for one node ID.
 const MOST_PROCESSES: usize = 8;

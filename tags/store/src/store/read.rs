@@ -3,9 +3,10 @@
 use alloc::vec::Vec;
 
 use quorate_crdt::Store;
+use quorate_replica::keyspace::{Keyspace, Query, Registry, TagName, TagValue};
 
 use super::{LastTombstones, TagSearch, TagStore};
-use crate::keyspace::{Keyspace, Query, Registry, TagIndex, TagName, TagValue};
+use crate::index::TagIndex;
 
 /// The contents of a [`TagStore`] at one moment. Give it to another thread for a large query or an export.
 ///

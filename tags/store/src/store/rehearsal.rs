@@ -8,29 +8,30 @@ use alloc::boxed::Box;
 use quorate_base::Micros;
 use quorate_crdt::internal::types::row_path;
 use quorate_crdt::{ClockExhausted, Event, HybridClock, Path, PathRef, Stamp, Store, Write};
-
-use super::paths::{is_reserved, mode_path, tag_path, value_path};
-use super::place::tag_at;
-use super::tags::version_and_value;
-use super::{KeyKind, KeyspaceError, MergeMode, Operation, Registry, TagScope, apply, is_stamped};
+use quorate_replica::internal::keyspace::{
+    is_reserved, is_stamped, mode_path, tag_at, tag_path, version_and_value,
+};
+use quorate_replica::keyspace::{
+    KeyKind, KeyspaceError, MergeMode, Operation, Registry, TagScope, apply, value_path,
+};
 
 /// No write has this many operations, so a timestamp or a version with this much room cannot run out in one.
 const HEADROOM: u64 = 1 << 32;
 
-pub(crate) struct Rehearsal<'a> {
+pub(super) struct Rehearsal<'a> {
     registry: &'a Registry,
     store: &'a Store,
     scratch: Option<Store>,
 }
 
 /// The value that an operation will write, without its timestamp, version and source.
-pub(crate) struct Written {
+pub(super) struct Written {
     path: Path,
     value: Box<[u8]>,
 }
 
 impl<'a> Rehearsal<'a> {
-    pub(crate) fn new(registry: &'a Registry, store: &'a Store) -> Self {
+    pub(super) fn new(registry: &'a Registry, store: &'a Store) -> Self {
         Self {
             registry,
             store,
@@ -39,7 +40,7 @@ impl<'a> Rehearsal<'a> {
     }
 
     /// Fails if the operation would, after the earlier ones. Returns `None` for a removal or an increment.
-    pub(crate) fn check(
+    pub(super) fn check(
         &mut self,
         key: &[u8],
         operation: &Operation,
@@ -101,7 +102,7 @@ impl<'a> Rehearsal<'a> {
     }
 
     /// The same for setting a merge mode.
-    pub(crate) fn check_mode(
+    pub(super) fn check_mode(
         &self,
         scope: &TagScope,
         mode: MergeMode,
@@ -124,7 +125,7 @@ impl<'a> Rehearsal<'a> {
 
 impl Written {
     /// Returns whether the store has this value already, and no other beside it.
-    pub(crate) fn is_in(&self, store: &Store) -> bool {
+    pub(super) fn is_in(&self, store: &Store) -> bool {
         let mut current = store.live_at(&self.path).peekable();
         current.peek().is_some()
             && current.all(|live| value_in(live.path, live.payload) == Some(&self.value))

@@ -3,11 +3,11 @@
 use alloc::vec::Vec;
 
 use quorate_crdt::Store;
+use quorate_replica::internal::keyspace::matches;
+use quorate_replica::keyspace::{Keyspace, Query, Registry, TagName, TagValue};
 
 use super::LastTombstones;
-use crate::keyspace::{
-    Keyspace, Query, Registry, Search, Steps, TagIndex, TagName, TagValue, matches,
-};
+use crate::index::{Search, Steps, TagIndex};
 
 /// Queries that share a limit on their work. Once they have exceeded it, each returns `None`.
 ///

@@ -5,10 +5,11 @@ use core::mem;
 
 use quorate_crdt::internal::store::{Merger, Repacker};
 use quorate_crdt::{ApplyError, Delta, Dot, Event, Layout, LiveEvent, MergeReport, Store};
+use quorate_replica::keyspace::Keyspace;
+use quorate_replica::{Change, Replica, ReplicaError};
 
 use super::changes::Changes;
-use crate::keyspace::{Keyspace, TagIndex};
-use crate::{Change, ReplicaError};
+use crate::index::TagIndex;
 
 /// The budget for a change or a piece, apart from its events.
 pub(super) const OVERHEAD: usize = 64;
@@ -115,7 +116,7 @@ impl Staging {
             Change::Full(_) | Change::Partial(_) | Change::Readmitted { .. } => {
                 unreachable!("no envelope carries a state")
             }
-            change => return crate::Replica::redo(store, &change),
+            change => return Replica::redo(store, &change),
         };
         self.index.note_merge(store, &report);
         Ok(())

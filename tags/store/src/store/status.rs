@@ -4,10 +4,10 @@ use alloc::vec::Vec;
 use core::mem;
 
 use quorate_base::{Micros, NodeId};
+use quorate_replica::Alarm;
 
 use super::TagStore;
 use super::peer::Peer;
-use crate::Alarm;
 
 /// The result of [`TagStore::status`]. An *event* is one mutation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -96,7 +96,7 @@ impl TagStore {
     /// Queues an alarm in place of an earlier one about the same problem, which bounds the queue.
     pub(super) fn raise(&mut self, alarm: Alarm) {
         let problem = |alarm: &Alarm| match *alarm {
-            Alarm::SilentPeer { node, .. } | Alarm::DuplicateNode { node } => {
+            Alarm::SilentPeer { node, .. } | Alarm::DuplicateNode { node, .. } => {
                 (mem::discriminant(alarm), Some(node))
             }
             _ => (mem::discriminant(alarm), None),

@@ -3,11 +3,12 @@
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
+use quorate_replica::internal::replica::makes_room;
+use quorate_replica::keyspace::{Operation, Scalar, TagValue};
+use quorate_replica::{Mutation, Replica, ReplicaError};
 
+use super::rehearsal::{Rehearsal, Written};
 use super::{TagStore, TagStoreError, WriteToken};
-use crate::keyspace::{Operation, Rehearsal, Scalar, TagValue, Written};
-use crate::replica::budget::makes_room;
-use crate::{Change, Mutation, ReplicaError};
 
 /// What a mutation or a list's item adds to the size of a write. Each costs an entry in the index.
 const OVERHEAD: usize = 32;
@@ -130,11 +131,10 @@ impl TagStore {
             let mut changed = 0;
             for (mutation, written) in mutations.iter().zip(written) {
                 let is_same = written.as_ref().is_some_and(|it| it.is_in(replica.store()));
-                if let Some(event) = replica.make_event(now, mutation)? {
+                replica.write_event(now, mutation, |store, event| {
                     changed += usize::from(!is_same);
-                    index.note_event(replica.store(), &event);
-                    replica.persist(Change::Event(event));
-                }
+                    index.note_event(store, event);
+                })?;
             }
             Ok(changed)
         })?;
@@ -144,7 +144,7 @@ impl TagStore {
         self.unpushed_bytes += bytes;
         if self.unpushed_bytes > self.config.usual_message_bytes() {
             self.unpushed_bytes = 0;
-            self.act(now, crate::Replica::push);
+            self.act(now, Replica::push);
         }
         Ok(changed)
     }

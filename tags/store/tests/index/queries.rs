@@ -3,13 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Included, Unbounded};
 
-use quorate::crdt::keyspace::{MergeMode, Operation, Query, TagIndex, TagScope, TagValue};
-use quorate::crdt::{
-    ChangeLog, ClusterConfig, Event, Mutation, Path, Payload, Replicated, TagStore, Write,
-};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{Event, Path, Payload, Replicated, Write};
+use quorate_replica::keyspace::{MergeMode, Operation, Query, TagScope, TagValue};
+use quorate_replica::{ChangeLog, Mutation};
+use quorate_tag_store::keyspace::TagIndex;
+use quorate_tag_store::{ClusterConfig, TagStore};
 
-use super::replica::{Objects, name, tag};
+use super::objects::Objects;
+use super::replica::{name, tag};
 use super::test;
 
 /// A shop: what costs what, in which colours, and whether it is sold.

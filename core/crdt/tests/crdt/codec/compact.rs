@@ -1,7 +1,7 @@
 //! The compact image: smaller, and the same store.
 
-use quorate::crdt::{OrSet, ReplicaId, Replicated, Store};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{OrSet, ReplicaId, Replicated, Store};
 
 /// Elements that count up, added out of order.
 fn set(elements: u64) -> OrSet<String> {

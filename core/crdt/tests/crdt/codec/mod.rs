@@ -5,13 +5,15 @@
 pub use std::prelude::v1::test;
 
 mod compact;
-/// Shared: one of everything, byte for byte, and every damage to it.
+/// Shared: one of everything, byte for byte.
 pub mod corpus;
-mod operations;
+/// Shared: every damage to the corpus.
+pub mod damage;
 mod retired;
 mod round_trips;
 mod sizes;
-mod sync;
+/// Shared: the stores of the corpus.
+pub mod stores;
 mod version_1;
 mod version_2;
 mod write;

@@ -1,8 +1,8 @@
 //! Replicas that a membership table has closed: their dots are there, their counters are not.
 
-use quorate::crdt::{Delta, FullState, Store, VersionVector};
+use quorate_crdt::{Delta, FullState, Store, VersionVector};
 
-use super::corpus::store_after_a_close;
+use super::stores::store_after_a_close;
 
 #[test]
 fn dots_of_closed_replicas_come_back() {

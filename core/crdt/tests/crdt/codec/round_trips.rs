@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::crdt::{Delta, FullState, Live, OrSet, ReplicaId, Replicated, Store, VersionVector};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{Delta, FullState, Live, OrSet, ReplicaId, Replicated, Store, VersionVector};
 
 use xxhash_rust::xxh3::xxh3_64;
 

@@ -1,7 +1,7 @@
 //! How many bytes states take.
 
-use quorate::crdt::{OrSet, ReplicaId, Replicated};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{OrSet, ReplicaId, Replicated};
 
 /// Eight replicas add and remove at random, and all sync now and then. Between two operations
 /// lie up to `pause` microseconds.

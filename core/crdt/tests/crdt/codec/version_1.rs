@@ -1,9 +1,9 @@
 //! Bytes of version 1, as the last program wrote them that wrote it.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     Delta, Dot, Epoch, FullState, GCounter, OrSet, ReplicaId, Replicated, VersionVector,
 };
-use quorate::{Micros, NodeId};
 
 const A: ReplicaId = ReplicaId::first(NodeId(1));
 const B: ReplicaId = ReplicaId {

@@ -1,8 +1,8 @@
 //! Images of version 2, as the last program wrote them that wrote it. Its other frames are of today.
 
-use quorate::crdt::Store;
+use quorate_crdt::Store;
 
-use super::corpus::{store_after_a_close, stores};
+use super::stores::{store_after_a_close, stores};
 
 const IMAGE: &[u8] = include_bytes!("fixtures/v2-image.bin");
 const CLOSED: &[u8] = include_bytes!("fixtures/v2-image-closed.bin");

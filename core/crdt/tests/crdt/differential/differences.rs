@@ -1,8 +1,8 @@
 //! Where the two sets are meant to differ. None of it shows in the elements.
 
 use crdts::{CmRDT, Orswot};
-use quorate::crdt::{ApplyError, OrSet, ReplicaId, Replicated, VersionVector};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{ApplyError, OrSet, ReplicaId, Replicated, VersionVector};
 
 use super::twins::{Step, World};
 

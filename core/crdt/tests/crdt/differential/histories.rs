@@ -1,7 +1,7 @@
 //! Random histories: the twins are compared after every step, and after all met.
 
-use quorate::Random;
-use quorate::crdt::Replicated;
+use quorate_base::Random;
+use quorate_crdt::Replicated;
 use quorate_testing::scaled;
 
 use super::twins::{ELEMENTS, Step, World};

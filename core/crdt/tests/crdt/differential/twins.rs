@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use crdts::{CmRDT, CvRDT, Orswot};
-use quorate::crdt::{Dot, OrSet, PruneOptions, ReplicaId, Replicated};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Dot, OrSet, PruneOptions, ReplicaId, Replicated};
 
 /// How many elements there are: few, so that histories meet at them.
 pub(crate) const ELEMENTS: u32 = 3;

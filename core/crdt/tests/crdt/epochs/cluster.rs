@@ -6,11 +6,11 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     Acks, ApplyError, Delta, Dot, EnterError, Entered, Entry, EntryRefused, Epoch, FullState,
     MergeReport, NotClosable, Path, ReadmitError, ReplicaId, Store, Table, VersionVector, Write,
 };
-use quorate::{Micros, NodeId};
 
 use super::ledger::{Ledger, check_report};
 

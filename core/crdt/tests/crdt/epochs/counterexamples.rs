@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{
+use quorate_crdt::{
     ApplyError, Delta, EnterError, Entered, Entry, EntryRefused, Epoch, FullState, Member,
     NotClosable, Path, Store, VersionVector, Write,
 };

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use quorate::crdt::Epoch;
+use quorate_crdt::Epoch;
 use quorate_testing::{is_full, scaled};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -393,7 +393,7 @@ fn a_second_fence_voids_what_was_reported() {
 #[cfg(feature = "mutants")]
 #[test]
 fn injected_bugs_are_found() {
-    use quorate::crdt::Bug;
+    use quorate_crdt::Bug;
 
     for (bug, left) in [
         (Bug::SupersedesWithoutTombstone, FORGETFUL),

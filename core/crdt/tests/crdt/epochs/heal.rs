@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{Dot, Entry, ReadmitError, ReplicaId};
+use quorate_crdt::{Dot, Entry, ReadmitError, ReplicaId};
 
 use super::cluster::{Cluster, Refusal};
 

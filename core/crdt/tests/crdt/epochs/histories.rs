@@ -1,6 +1,6 @@
 //! Random histories of stores under a membership log, held against the oracle after every step.
 
-use quorate::Random;
+use quorate_base::Random;
 use quorate_testing::{is_full, sampled, scaled};
 
 use super::cluster::Crashes;

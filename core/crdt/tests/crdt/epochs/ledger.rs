@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::crdt::{Delta, Dot, Event, Member, MergeReport, Path, ReplicaId, Store, Write};
+use quorate_crdt::{Delta, Dot, Event, Member, MergeReport, Path, ReplicaId, Store, Write};
 
 /// All events, by name.
 #[derive(Clone, Debug, Default)]

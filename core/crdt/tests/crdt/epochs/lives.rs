@@ -3,7 +3,7 @@
 //! An id names one life. What a life leaves behind is seen like any other events; what it takes along
 //! was either handed over before, or is a loss that an operator decided on.
 
-use quorate::crdt::{
+use quorate_crdt::{
     Entry, EntryRefused, Epoch, Expiry, Path, ReadmitError, StoreError, VersionVector, Write,
 };
 

@@ -15,8 +15,6 @@ mod explore;
 pub mod heal;
 /// Shared: random histories against the declarative oracle.
 pub mod histories;
-/// Replicas at their door, with their hosts.
-pub(crate) mod hosts;
 /// Shared: the declarative oracle.
 pub mod ledger;
 /// Shared: ends and beginnings.

@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use quorate::NodeId;
-use quorate::crdt::{
+use quorate_base::NodeId;
+use quorate_crdt::{
     ApplyError, Dot, EnterError, Entered, Entry, EntryRefused, Epoch, FullState, Member, Path,
     ReadmitError, ReplicaId, Store, VersionVector,
 };

@@ -4,8 +4,8 @@
 //! Nothing is ever lost on the way: what was sent, reported, asked for or proposed may arrive at any
 //! later time, anywhere, again. Only what a disk lacks is lost.
 
-use quorate::Micros;
-use quorate::crdt::{
+use quorate_base::Micros;
+use quorate_crdt::{
     EnterError, Entry, Expiry, MergeReport, Path, PruneOptions, PruneTrigger, ReadmitError,
     ReplicaId, Store, VersionVector, Write,
 };

@@ -1,9 +1,9 @@
 //! Answers to greetings, and states to be reconciled with, with one or two fields changed.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     Answer, AnswerError, ApplyError, Layout, PathRef, ReplicaId, Replicated, Store, Update,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::scaled;
 
 use super::messages::unmanaged;

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     Acks, ApplyError, Delta, Dot, Entry, Epoch, Event, FullState, LiveEvent, Path, Removes,
     ReplicaId, Store, StoreError, Table, Tombstone, VersionVector, Write,
 };
-use quorate::{Micros, NodeId};
 
 fn id(node: u64) -> ReplicaId {
     ReplicaId::first(NodeId(node))

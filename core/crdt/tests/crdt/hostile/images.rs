@@ -2,11 +2,11 @@
 
 use std::fmt::Debug;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     Acks, ApplyError, Delta, Entry, Epoch, EwFlag, FullState, GCounter, LwwRegister, MvRegister,
     OrMap, OrSet, PnCounter, PruneCertificate, ReplicaId, Replicated, Store, Table, VersionVector,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::scaled;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -200,7 +200,7 @@ fn disturbed(good: &[u8], random: &mut Random) -> Vec<u8> {
     let body = &good[..good.len() - 4];
     let at = 4 + random.index(body.len() - 4);
     let mut varint = Vec::new();
-    quorate::codec::put_varint(&mut varint, mutation::number(random));
+    quorate_base::codec::put_varint(&mut varint, mutation::number(random));
     let mut bad = [&body[..at], &varint, &body[at + 1..]].concat();
     bad.extend_from_slice(&xxh3_64(&bad).to_le_bytes()[..4]);
     bad

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     ApplyError, Delta, Entry, Epoch, FullState, MergeReport, Path, PruneOptions, PruneTrigger,
     ReplicaId, Store, StoreError, Table, Write,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::scaled;
 
 use super::{mutation, sound};

@@ -1,4 +1,4 @@
-//! Input that no sound program sends, at every door of the kernel.
+//! Input that no sound program sends, at every entry point of the CRDTs.
 //!
 //! Random bytes are refused by the first check they meet and try nothing behind it. So everything
 //! here starts from an honest value and changes one or two of its fields, to what is most likely to
@@ -9,8 +9,8 @@
 //! Seeds are fixed; a failure names its own.
 
 mod answers;
-mod doors;
 mod extremes;
+mod forgeries;
 mod images;
 mod messages;
 mod mutation;

@@ -1,10 +1,10 @@
 //! Changes of one field.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     Delta, Dot, Entry, Epoch, Expiry, FullState, LiveEvent, Path, Payload, Removes, ReplicaId,
     Tombstone, VersionVector,
 };
-use quorate::{Micros, NodeId, Random};
 
 /// A number that sums and comparisons trip over, or a plausible one.
 pub(crate) fn number(random: &mut Random) -> u64 {

@@ -1,9 +1,9 @@
 //! What a store must be, whatever it was told.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     Path, PruneOptions, PruneTrigger, ReplicaId, Store, StoreError, VersionVector, Write,
 };
-use quorate::{Micros, NodeId, Random};
 
 use super::mutation;
 

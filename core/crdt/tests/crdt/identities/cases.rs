@@ -1,10 +1,10 @@
 //! Histories by hand: two tabs, a save that is too old, three programs under one id.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     AnswerError, ApplyError, EncodingError, EwFlag, LoadError, LwwRegister, MvRegister, OrMap,
     OrSet, PruneOptions, ReconcileError, ReplicaId, Replicated, Store,
 };
-use quorate::{Micros, NodeId};
 
 use super::exchange::{fresh, is_reuse, settle, sync, tell};
 

@@ -1,7 +1,7 @@
 //! Counters: a row is replaced by every increment, so a clash is gone from what is live before it is seen.
 
-use quorate::crdt::{GCounter, PnCounter, ReconcileError, ReplicaId, Replicated};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{GCounter, PnCounter, ReconcileError, ReplicaId, Replicated};
 
 use super::exchange::{fresh, is_reuse, settle, sync, tell};
 

@@ -1,7 +1,7 @@
 //! Two replicas in touch with each other, and what a program does when it hears of a clash.
 
-use quorate::crdt::{Answer, AnswerError, ApplyError, Greeting, ReplicaId, Replicated, Update};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Answer, AnswerError, ApplyError, Greeting, ReplicaId, Replicated, Update};
 
 /// Tells `to` what it lacks, over the wire.
 pub(crate) fn tell<T: Replicated>(from: &mut T, to: &mut T) -> Result<(), AnswerError> {

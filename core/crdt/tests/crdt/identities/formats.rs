@@ -1,10 +1,9 @@
 //! Greetings as bytes: short, one form, and nothing else is taken for one.
 
-use quorate::codec::DecodeError;
-use quorate::crdt::{
-    Answer, EncodingError, Greeting, OrSet, PruneOptions, ReplicaId, Replicated, SyncMessage,
-};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::codec::DecodeError;
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{Answer, EncodingError, Greeting, OrSet, PruneOptions, ReplicaId, Replicated};
+use quorate_replica::SyncMessage;
 
 use super::exchange::{fresh, tell};
 

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
 use quorate_testing::scaled;
 
 use super::exchange::{is_reuse, settle, sync};

@@ -1,6 +1,6 @@
 //! Prune certificates: honest ones pass, and every lie is found.
 
-use quorate::crdt::{
+use quorate_crdt::{
     Acks, CertificateError, Epoch, PruneCertificate, ReplicaId, Table, VersionVector,
 };
 

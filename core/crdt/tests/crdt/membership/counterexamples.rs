@@ -2,8 +2,8 @@
 //!
 //! `A1` is the first event of A. A vector stands for what a replica has seen.
 
-use quorate::NodeId;
-use quorate::crdt::{
+use quorate_base::NodeId;
+use quorate_crdt::{
     Acks, Dot, Entry, EntryRefused, Epoch, Expiry, Member, NotClosable, ReplicaId, Table,
     VersionVector,
 };

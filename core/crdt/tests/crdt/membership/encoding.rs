@@ -1,8 +1,8 @@
 //! Tables, entries and certificates as bytes: one form each, and nothing else is taken.
 
 use proptest::prelude::*;
-use quorate::codec::{DecodeError, Kind, Sink, frame, put_varint};
-use quorate::crdt::{Acks, Entry, Epoch, Expiry, PruneCertificate, Table};
+use quorate_base::codec::{DecodeError, Kind, Sink, frame, put_varint};
+use quorate_crdt::{Acks, Entry, Epoch, Expiry, PruneCertificate, Table};
 use quorate_testing::scaled;
 
 use super::log::{draft, four, propose, vector};

@@ -1,8 +1,8 @@
 //! How vectors are read under a table: elision loses nothing, and epochs change no meaning.
 
 use proptest::prelude::*;
-use quorate::NodeId;
-use quorate::crdt::{Dot, Entry, Epoch, Member, ReplicaId, Table, VersionVector};
+use quorate_base::NodeId;
+use quorate_crdt::{Dot, Entry, Epoch, Member, ReplicaId, Table, VersionVector};
 use quorate_testing::scaled;
 
 use super::log::{draft, four, propose, vector};

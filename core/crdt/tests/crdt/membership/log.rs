@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
-use quorate::NodeId;
-use quorate::crdt::{Entry, EntryRefused, Epoch, Expiry, Member, ReplicaId, Table, VersionVector};
+use quorate_base::NodeId;
+use quorate_crdt::{Entry, EntryRefused, Epoch, Expiry, Member, ReplicaId, Table, VersionVector};
 use quorate_testing::scaled;
 
 use super::{id, seen};

@@ -1,6 +1,6 @@
 //! What reports allow: the frontier, who holds it back, and a close.
 
-use quorate::crdt::{Acks, Entry, Epoch, Member, NotClosable, Table};
+use quorate_crdt::{Acks, Entry, Epoch, Member, NotClosable, Table};
 
 use super::{id, seen};
 

@@ -1,8 +1,8 @@
 //! There and back between the two sets.
 
-use quorate::crdt::seed::{Timestamp, TombstoneOrSet, tag_of};
-use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::seed::{Timestamp, TombstoneOrSet, tag_of};
+use quorate_crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
 
 use super::{MINUTE, morning, test};
 

@@ -1,7 +1,7 @@
 //! Lengths of time, and an instant to start from.
 
-use quorate::Micros;
-use quorate::crdt::seed::Timestamp;
+use quorate_base::Micros;
+use quorate_crdt::seed::Timestamp;
 
 /// A minute.
 pub const MINUTE: Micros = Micros::from_secs(60);

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use quorate::crdt::seed::json::{
+use quorate_crdt::seed::json::{
     JsonLimits, SeedGCounter, SeedJsonError, SeedLwwRegister, SeedPnCounter, SeedSyncBatch,
     SeedSyncItem,
 };
-use quorate::crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions, tag_of};
-use quorate::crdt::{PruneOptions, PruneTrigger};
+use quorate_crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions, tag_of};
+use quorate_crdt::{PruneOptions, PruneTrigger};
 use quorate_testing::scaled;
 use serde_json::Value;
 
@@ -346,7 +346,7 @@ proptest! {
 
 #[cfg(feature = "hmac")]
 mod authenticated {
-    use quorate::codec::seal::SealError;
+    use quorate_base::codec::seal::SealError;
 
     use super::*;
 

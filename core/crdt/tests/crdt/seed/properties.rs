@@ -1,9 +1,9 @@
 //! The laws of a merge in the seed's set, on random histories, drawn and shrunk by a property-testing library.
 
 use proptest::prelude::*;
-use quorate::crdt::seed::TombstoneOrSet;
-use quorate::crdt::{OrSet, ReplicaId, Replicated};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::seed::TombstoneOrSet;
+use quorate_crdt::{OrSet, ReplicaId, Replicated};
 use quorate_testing::scaled;
 
 use super::morning;

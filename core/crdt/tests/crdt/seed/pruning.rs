@@ -1,8 +1,8 @@
 //! The pruner's rule, case by case, and what its report says.
 
-use quorate::crdt::seed::{RemovalAcks, Timestamp, TombstoneOrSet, TombstonePruneOptions};
-use quorate::crdt::{Compaction, PruneOptions, PruneTrigger};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_crdt::seed::{RemovalAcks, Timestamp, TombstoneOrSet, TombstonePruneOptions};
+use quorate_crdt::{Compaction, PruneOptions, PruneTrigger};
 
 use super::{DAY, MINUTE, morning, test};
 

@@ -1,7 +1,7 @@
 //! The set as such: tags, tombstones, merging.
 
-use quorate::Random;
-use quorate::crdt::seed::{Timestamp, TombstoneOrSet, tag_of};
+use quorate_base::Random;
+use quorate_crdt::seed::{Timestamp, TombstoneOrSet, tag_of};
 
 use super::{MINUTE, morning, test};
 

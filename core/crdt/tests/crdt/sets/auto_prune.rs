@@ -1,10 +1,10 @@
 //! The standalone types limit their tombstones by default, and still detect a reused replica ID.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     AnswerError, EwFlag, GCounter, LwwRegister, MvRegister, OrMap, OrSet, PnCounter, ReplicaId,
     Replicated,
 };
-use quorate::{Micros, NodeId};
 
 /// The limit of a counter, a register or a flag that one replica has written to.
 const SINGLE_VALUE: usize = 260;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{Answer, GCounter, OrSet, ReplicaId, Replicated, Update};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{Answer, GCounter, OrSet, ReplicaId, Replicated, Update};
 use quorate_testing::scaled;
 
 use super::auto_prune::random_id;

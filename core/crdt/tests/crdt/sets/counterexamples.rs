@@ -5,14 +5,13 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{
-    ApplyError, Envelope, Epoch, Input, OrSet, PruneOptions, Replica, ReplicaId, Replicated, Store,
-    StoreError, SyncMessage, Table, VersionVector,
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
+    ApplyError, Epoch, OrSet, PruneOptions, ReplicaId, Replicated, Store, StoreError, Table,
+    VersionVector,
 };
-use quorate::{Micros, NodeId};
 
 use super::test;
-use super::values::{add, config, element};
 
 const NOW: Micros = Micros(1);
 
@@ -182,56 +181,6 @@ pub fn ce08_a_full_state_is_a_join() {
     b.add(NOW, &f()).unwrap();
     a.apply_full(&b.full_state()).unwrap();
     assert_eq!(elements(&a), ["e", "f"]);
-}
-
-/// R2: with persist before expose, an event that a crash takes back was never seen by another replica.
-#[test]
-pub fn ce09_a_lost_event_was_never_exposed() {
-    let table = Arc::new(Table::initial([id('A'), id('B')]));
-    let start = |letter| {
-        let store = Store::member(id(letter), Arc::clone(&table));
-        Replica::simulated(config(), store, NOW, None)
-    };
-    let (mut a, mut b) = (start('A'), start('B'));
-    let effects = a.step(NOW, add("e")).unwrap();
-    assert!(
-        effects.send.is_empty(),
-        "nothing leaves before the disk has it"
-    );
-    assert!(effects.persist.is_some());
-    // Whatever is asked of A meanwhile, A1 stays inside.
-    let question = SyncMessage::Ack {
-        epoch: Epoch(0),
-        durable: VersionVector::new(),
-    };
-    let asked = a
-        .step(
-            NOW,
-            Input::Receive {
-                from: id('B'),
-                message: question,
-            },
-        )
-        .unwrap();
-    assert!(asked.send.is_empty());
-
-    // The crash: A comes back under the same id with what was durable, which is nothing.
-    let mut a = start('A');
-    let io = a.step(NOW, add("f")).unwrap().persist.as_ref().unwrap().io;
-    let released = a.step(NOW, Input::Persisted { io }).unwrap().send.clone();
-    for Envelope { message, .. } in released {
-        b.step(
-            NOW,
-            Input::Receive {
-                from: id('A'),
-                message,
-            },
-        )
-        .unwrap();
-    }
-    assert_eq!(b.store().context(), &seen(&[('A', 1)]));
-    assert!(!b.store().is_live_under(&element("e")));
-    assert_eq!(b.store().live_at(&element("f")).count(), 1);
 }
 
 /// R3: a replica that is shown events of its own that it never made stops making events.

@@ -1,11 +1,11 @@
 //! Deltas and full states that no sound replica makes: each is refused with the reason,
 //! and changes nothing.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     ApplyError, Delta, Dot, Epoch, FullState, LiveEvent, Path, Removes, ReplicaId, Store,
     Tombstone, VersionVector, Write,
 };
-use quorate::{Micros, NodeId};
 
 fn id(node: u64) -> ReplicaId {
     ReplicaId::first(NodeId(node))

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     Answer, Dot, GCounter, MergeReport, OrSet, Path, PruneOptions, PruneTrigger, ReplicaId,
     Replicated, Store, Update, Write,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::scaled;
 
 use super::auto_prune::random_id;

@@ -1,10 +1,10 @@
 //! Stores of one process join without a message. What they hold and report afterwards is what the
 //! message would have made of them.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     ApplyError, Dot, MergeReport, Path, PruneOptions, PruneTrigger, ReplicaId, Store, Write,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::scaled;
 
 const REPLICAS: usize = 4;

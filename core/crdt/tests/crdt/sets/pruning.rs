@@ -1,9 +1,9 @@
 //! Forgetting removals: by age, by number, by the frontier, after a merge; exact bytes.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     OrSet, PruneOptions, PruneTrigger, ReplicaId, Replicated, Store, VersionVector,
 };
-use quorate::{Micros, NodeId};
 
 fn set_with_removals(node: u64, removals: u64) -> OrSet<u64> {
     let mut set = OrSet::new(ReplicaId::first(NodeId(node)));

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::seed::Timestamp;
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::seed::Timestamp;
+use quorate_crdt::{
     Answer, OrMap, OrSet, ReplicaId, Replicated, Store, Tombstone, Update, VersionVector,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::sweep;
 
 use super::auto_prune::random_id;
@@ -44,7 +44,7 @@ fn encodings<T: Replicated>(ours: &mut T, theirs: &T) -> Vec<Vec<u8>> {
         store.sparse_update_since(&VersionVector::new()).0.bytes,
     ]);
     let deltas = [store.delta_since(since), store.batch_since(since, 3)];
-    all.extend(deltas.iter().flatten().map(quorate::crdt::Delta::encode));
+    all.extend(deltas.iter().flatten().map(quorate_crdt::Delta::encode));
     all
 }
 

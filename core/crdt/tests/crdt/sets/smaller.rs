@@ -1,7 +1,7 @@
 //! A returning replica gets the smaller of the delta and the state.
 
-use quorate::crdt::{OrSet, PruneOptions, Replicated};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_crdt::{OrSet, PruneOptions, Replicated};
 
 use super::auto_prune::{random_id, send};
 

@@ -3,12 +3,12 @@
 //! Random search misses some of them, so they are written down. The numbers are those of the list
 //! that the set's histories belong to. `A1` is the first event of A.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     ApplyError, CounterError, Dot, EwFlag, FullState, GCounter, HybridClock, Kind, LiveEvent,
     LwwRegister, MvRegister, OrMap, OrSet, Path, PnCounter, PruneOptions, ReplicaId, Replicated,
     Stamp, StoreError, VersionVector, newest_stamp,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::scaled;
 
 use super::test;
@@ -95,8 +95,7 @@ pub fn ce23_skew_is_judged_on_a_whole_message() {
         .unwrap();
 
     let delta = a.delta_since(b.context()).unwrap();
-    let is_register =
-        |path: quorate::crdt::PathRef<'_>| Kind::of_path(path) == Some(Kind::Register);
+    let is_register = |path: quorate_crdt::PathRef<'_>| Kind::of_path(path) == Some(Kind::Register);
     let newest = newest_stamp(&delta.live, is_register);
     let stamp = Stamp {
         time: Micros(7_000),

@@ -2,11 +2,11 @@
 
 use std::fmt::Debug;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     ApplyError, Dot, EncodingError, EwFlag, ForeignEvent, FullState, GCounter, Layout, LoadError,
     LwwRegister, MvRegister, OrMap, OrSet, Path, PnCounter, ReplicaId, Replicated, Store, Write,
 };
-use quorate::{Micros, NodeId, Random};
 use xxhash_rust::xxh3::xxh3_64;
 
 const A: ReplicaId = ReplicaId::first(NodeId(1));

@@ -1,10 +1,10 @@
 //! Maps as a program uses them, and what every type refuses.
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     ClockExhausted, CounterError, EwFlag, GCounter, Kind, LwwRegister, OrMap, PnCounter, ReplicaId,
     Replicated, Stamp, WriteError,
 };
-use quorate::{Micros, NodeId};
 
 const NOW: Micros = Micros(1);
 

@@ -5,10 +5,10 @@
 
 use std::fmt::Debug;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{
     ApplyError, Delta, Dot, FullState, PruneOptions, ReplicaId, Replicated, VersionVector,
 };
-use quorate::{Micros, NodeId, Random};
 
 /// A type under test.
 pub trait Subject: Replicated + Clone + PartialEq + Debug {

@@ -62,7 +62,7 @@ pub(in crate::keyspace) fn is_fact(payload: &[u8]) -> bool {
 }
 
 /// The version and the encoded value in the payload of a tag's event.
-pub(in crate::keyspace) fn version_and_value(payload: &[u8]) -> Option<(u64, &[u8])> {
+pub fn version_and_value(payload: &[u8]) -> Option<(u64, &[u8])> {
     let said = Said::parse(Stamp::split(payload)?.1)?;
     Some((said.version, said.value))
 }

@@ -41,11 +41,13 @@ pub use scalar::Scalar;
 pub use schema::{Schema, TagScope, clear_merge_mode, set_merge_mode};
 pub use value::TagValue;
 
-pub(super) use fact::{is_fact, version_and_value};
-pub(super) use ordered::{put_integer, split_integer};
+pub use fact::version_and_value;
+pub use ordered::{put_integer, split_integer};
+pub use value::LIST;
+
+pub(super) use fact::is_fact;
 pub(super) use resolve::resolve;
 pub(super) use schema::{is_mode, is_mode_path};
-pub(super) use value::LIST;
 
 /// Says something of an object, in place of all facts seen under the name.
 pub(super) fn write(

@@ -72,7 +72,8 @@ impl TagName {
     }
 
     /// The name that a segment of a path is; `None` if it is none.
-    pub(in crate::keyspace) fn from_bytes(bytes: &[u8]) -> Option<Self> {
+    #[doc(hidden)]
+    pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         Self::new(core::str::from_utf8(bytes).ok()?).ok()
     }
 

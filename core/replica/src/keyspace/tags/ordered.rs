@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 const ZERO: u8 = 0x80;
 
 /// Writes an integer of at most 64 bits beyond its sign.
-pub(in crate::keyspace) fn put_integer(out: &mut Vec<u8>, value: i128) {
+pub fn put_integer(out: &mut Vec<u8>, value: i128) {
     let magnitude = if value < 0 { !value } else { value };
     let bytes = magnitude.to_be_bytes();
     let leading = bytes.iter().take_while(|&&byte| byte == 0).count();
@@ -32,7 +32,7 @@ pub(in crate::keyspace) fn put_integer(out: &mut Vec<u8>, value: i128) {
 
 /// The integer at the front of the bytes, and what follows; `None` if there is none, or one that is
 /// not in its shortest form.
-pub(in crate::keyspace) fn split_integer(bytes: &[u8]) -> Option<(i128, &[u8])> {
+pub fn split_integer(bytes: &[u8]) -> Option<(i128, &[u8])> {
     let (&first, rest) = bytes.split_first()?;
     let (len, flip) = match first {
         ZERO.. => (first - ZERO, 0),

@@ -88,7 +88,8 @@ impl Tag {
     }
 
     /// What it can be found by: its values, and the items of those that are lists. Sorted, each once.
-    pub(in crate::keyspace) fn terms(&self) -> Vec<TagValue> {
+    #[doc(hidden)]
+    pub fn terms(&self) -> Vec<TagValue> {
         let mut terms = self.values.clone();
         for value in &self.values {
             if let TagValue::List(items) = value {

@@ -120,7 +120,8 @@ pub(in crate::keyspace) fn is_mode_path(path: PathRef<'_>) -> bool {
 }
 
 impl TagScope {
-    pub(in crate::keyspace) fn name(&self) -> Option<&TagName> {
+    #[doc(hidden)]
+    pub fn name(&self) -> Option<&TagName> {
         match self {
             Self::Default => None,
             Self::Name(name) => Some(name),

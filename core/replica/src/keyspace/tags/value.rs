@@ -20,7 +20,7 @@ pub enum TagValue {
 }
 
 /// Comes after the types of scalars.
-pub(in crate::keyspace) const LIST: u8 = 6;
+pub const LIST: u8 = 6;
 
 impl TagValue {
     /// Creates a list value from the given items.
@@ -77,7 +77,8 @@ impl TagValue {
     }
 
     /// A number for its type, in the order of the types.
-    pub(in crate::keyspace) fn rank(&self) -> u8 {
+    #[doc(hidden)]
+    pub fn rank(&self) -> u8 {
         match self {
             Self::One(scalar) => scalar.rank(),
             Self::List(_) => LIST,

@@ -57,7 +57,8 @@ impl Change {
     }
 }
 
-pub(in crate::replica) fn put_change(out: &mut impl Sink, change: &Change) {
+/// Appends a change's encoding.
+pub fn put_change(out: &mut impl Sink, change: &Change) {
     match change {
         Change::Event(event) => {
             out.put(&[EVENT]);
@@ -93,7 +94,8 @@ pub(in crate::replica) fn put_change(out: &mut impl Sink, change: &Change) {
     }
 }
 
-pub(in crate::replica) fn read_change(reader: &mut Reader<'_>) -> Result<Change, EncodingError> {
+/// Reads what [`put_change`] wrote.
+pub fn read_change(reader: &mut Reader<'_>) -> Result<Change, EncodingError> {
     let offset = reader.offset();
     Ok(match reader.byte()? {
         EVENT => Change::Event(read_event(reader)?),

@@ -14,9 +14,9 @@ mod record;
 
 use alloc::vec::Vec;
 
-pub(super) use self::change::{put_change, read_change};
+pub use self::change::{put_change, read_change};
 use self::record::{First, first, is_anywhere_in};
-pub(super) use self::record::{checksum, ends_with_record, record};
+pub use self::record::{checksum, ends_with_record, record};
 use quorate_base::codec::{DecodeError, Reader, Sink as _, put_bytes, put_varint};
 use quorate_crdt::{EncodingError, Store};
 
@@ -27,7 +27,7 @@ use super::{Change, Persist, Replica, ReplicaError};
 /// Begin the file with [`ChangeLog::start`], and append a [`ChangeLog::record`] for every [`Persist`]. A record is
 /// durable once you have synced the file. When the file grows to several times the size of the state, replace it with a
 /// new file. After a restart, [`ChangeLog::read`] restores the state, and [`Replica::restart`] continues from it.
-/// [`TagStore`](crate::TagStore) does all of this for you.
+/// `TagStore` does all of this for you.
 ///
 /// ```
 /// use std::fs::{self, File, OpenOptions};
@@ -184,7 +184,7 @@ impl ChangeLog {
 }
 
 /// Passes the content and the offset of each complete record to `read`, and returns the length of those records.
-pub(super) fn read_records<'a>(
+pub fn read_records<'a>(
     bytes: &'a [u8],
     mut read: impl FnMut(Reader<'a>, usize) -> Result<(), ChangeLogError>,
 ) -> Result<usize, ChangeLogError> {
@@ -213,7 +213,7 @@ pub(super) fn read_records<'a>(
 }
 
 /// The state after a record, of which there is none before the first.
-pub(super) fn read_record(
+pub fn read_record(
     reader: Reader<'_>,
     before: Option<Store>,
     offset: usize,

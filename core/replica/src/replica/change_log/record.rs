@@ -26,7 +26,7 @@ pub(super) enum First<'a> {
 }
 
 /// Puts a content into a record.
-pub(in crate::replica) fn record(content: &[u8]) -> Vec<u8> {
+pub fn record(content: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(HEAD.len() + 10 + content.len() + 2 * CHECK);
     bytes.put(&HEAD);
     put_varint(&mut bytes, content.len() as u64);
@@ -71,7 +71,8 @@ pub(super) fn is_anywhere_in(bytes: &[u8]) -> bool {
     false
 }
 
-pub(in crate::replica) fn ends_with_record(bytes: &[u8]) -> bool {
+/// Whether a whole record ends at the last byte.
+pub fn ends_with_record(bytes: &[u8]) -> bool {
     let mut tails = (0..bytes.len()).map(|start| &bytes[start..]);
     tails.any(|tail| {
         tail.starts_with(&HEAD)
@@ -110,7 +111,8 @@ fn put_check(bytes: &mut Vec<u8>) {
     bytes.put(&check);
 }
 
-pub(in crate::replica) fn checksum(bytes: &[u8]) -> [u8; CHECK] {
+/// The checksum that records and envelopes use.
+pub fn checksum(bytes: &[u8]) -> [u8; CHECK] {
     let [a, b, c, d, ..] = codec::hash(bytes).to_le_bytes();
     [a, b, c, d]
 }

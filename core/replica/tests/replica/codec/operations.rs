@@ -1,9 +1,9 @@
 //! Operations as bytes: all of them come back, and nothing else is read as one.
 
-use quorate::codec::{DecodeError, Kind as FrameKind, Sink, frame};
-use quorate::crdt::Kind;
-use quorate::crdt::keyspace::{Operation, TagName, TagValue};
-use quorate::{Micros, Random};
+use quorate_base::codec::{DecodeError, Kind as FrameKind, Sink, frame};
+use quorate_base::{Micros, Random};
+use quorate_crdt::Kind;
+use quorate_replica::keyspace::{Operation, TagName, TagValue};
 
 fn bytes(random: &mut Random) -> Vec<u8> {
     let len = [0, 1, 5, 200][random.index(4)];

@@ -2,10 +2,9 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{
-    Digest, Epoch, OrSet, ReplicaId, Replicated, SyncMessage, Table, VersionVector,
-};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Epoch, OrSet, ReplicaId, Replicated, Table, VersionVector};
+use quorate_replica::{Digest, SyncMessage};
 
 fn messages() -> Vec<SyncMessage> {
     let id = |node| ReplicaId::first(NodeId(node));

@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::keyspace::{KeyKind, Operation, Registry};
-use quorate::crdt::{
-    Digest, Epoch, Input, Kind, Mutation, Path, Payload, Replica, ReplicaConfig, ReplicaId, Store,
-    SyncMessage, Table, VersionVector, Write,
-};
-use quorate::{Micros, NodeId, Random};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{Epoch, Kind, Path, Payload, ReplicaId, Store, Table, VersionVector, Write};
+use quorate_replica::keyspace::{KeyKind, Operation, Registry};
+use quorate_replica::{Digest, Input, Mutation, Replica, ReplicaConfig, SyncMessage};
 use quorate_testing::scaled;
 
 use super::{mutation, sound};

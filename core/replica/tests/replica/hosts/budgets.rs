@@ -1,13 +1,10 @@
 //! What a replica forgets, within which bounds, and what it says of it.
 
-use quorate::crdt::{
-    Change, Effects, Entry, Input, PruneCertificate, Replica, ReplicaConfig, Store, SyncMessage,
-    VersionVector,
-};
+use quorate_crdt::{Entry, PruneCertificate, Store, VersionVector};
+use quorate_replica::{Change, Effects, Input, Replica, ReplicaConfig, SyncMessage};
 
-use super::super::ledger::Ledger;
-use super::super::test;
 use super::{Group, add, config, id, remove};
+use crate::ledger::Ledger;
 
 /// What must be true of every step: the budget is kept as far as forgetting can keep it, and all that
 /// was forgotten is in the one report and in the one certificate.

@@ -1,10 +1,10 @@
 //! A replica's file: what is read of it is what was written, wherever a crash or a fault cut it.
 
-use quorate::Random;
-use quorate::crdt::{Change, ChangeLog, ChangeLogError, Entry, ReplicaError, Store, StoreError};
+use quorate_base::Random;
+use quorate_crdt::{Entry, Store, StoreError};
+use quorate_replica::{Change, ChangeLog, ChangeLogError, ReplicaError};
 use quorate_testing::scaled;
 
-use super::super::test;
 use super::{Group, add, config, histories, id, remove};
 
 /// The file of a replica that made events, merged, was fenced, came back and forgot, and the state after
@@ -22,7 +22,7 @@ fn written() -> (Vec<u8>, Vec<(usize, Store)>) {
         group.give(id('B'), add(&format!("{number}"))).unwrap();
         group.give(id('B'), remove(&format!("{number}"))).unwrap();
     }
-    group.give(id('B'), quorate::crdt::Input::Prune).unwrap();
+    group.give(id('B'), quorate_replica::Input::Prune).unwrap();
     group.heal();
     group.give(id('C'), add("g")).unwrap();
     let host = &group.hosts[&id('C')];
@@ -108,13 +108,13 @@ fn a_record_within_an_element_is_no_record() {
     let piece = String::from_utf8_lossy(&file[*from..*upto]).into_owned();
     let whole = ChangeLog::start(&states[0].1);
     let mut store = states[0].1.clone();
-    let path = quorate::crdt::Path::of([&whole[..], piece.as_bytes()]);
-    let put = quorate::crdt::Write::Put(whole.clone().into());
+    let path = quorate_crdt::Path::of([&whole[..], piece.as_bytes()]);
+    let put = quorate_crdt::Write::Put(whole.clone().into());
     let event = store
-        .record(quorate::Micros(1), &path, put)
+        .record(quorate_base::Micros(1), &path, put)
         .unwrap()
         .unwrap();
-    let persist = quorate::crdt::Persist {
+    let persist = quorate_replica::Persist {
         io: 1,
         changes: vec![Change::Event(event)],
     };
@@ -181,9 +181,9 @@ fn single_changes_are_records_too() {
     let mut store = Store::new(id('A'));
     let mut file = ChangeLog::start(&store);
     for name in ["e", "f"] {
-        let put = quorate::crdt::Write::Put(Box::from([]));
-        let path = quorate::crdt::Path::of([name]);
-        let event = store.record(quorate::Micros(1), &path, put);
+        let put = quorate_crdt::Write::Put(Box::from([]));
+        let path = quorate_crdt::Path::of([name]);
+        let event = store.record(quorate_base::Micros(1), &path, put);
         file.extend(Change::Event(event.unwrap().unwrap()).encode());
     }
     assert_eq!(ChangeLog::read(&file).unwrap().store, store);

@@ -1,10 +1,10 @@
 //! Random histories of replicas that come and go, with little room and old addresses.
 
-use quorate::Random;
-use quorate::crdt::{Input, ReplicaConfig, ReplicaError, ReplicaId};
+use quorate_base::Random;
+use quorate_crdt::ReplicaId;
+use quorate_replica::{Input, ReplicaConfig, ReplicaError};
 use quorate_testing::{assert_all_drawn, op, operations_of, sweep};
 
-use super::super::test;
 use super::{Group, add, config, ids, remove};
 
 /// What happened, so that a test can tell whether it tested anything.
@@ -249,7 +249,7 @@ fn no_seed_needs_an_entry_in_the_log_for_a_restored_member_to_return() {
 #[cfg(feature = "mutants")]
 #[test]
 fn injected_bugs_of_replicas_are_found() {
-    use quorate::crdt::Bug;
+    use quorate_crdt::Bug;
 
     let bugs = [
         Bug::RestartRewindsCounter,

@@ -1,7 +1,7 @@
 //! Replicas at their door, each on a host that does what a program has to: it writes changes down before
 //! it reports them, feeds the membership log, appends what replicas propose, and carries messages.
 //!
-//! The other histories of this folder have bare stores, and decide themselves which store gets what. Here
+//! The histories of `quorate-crdt` have bare stores, and decide themselves which store gets what. Here
 //! the replicas decide which peers they ask, what they forget, and what they want in the log.
 
 mod budgets;
@@ -12,14 +12,15 @@ mod returns;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use quorate::crdt::{
-    Change, ChangeLog, Dot, Effects, Entry, EntryRefused, Envelope, Epoch, Input, Live, Persist,
-    Replica, ReplicaConfig, ReplicaError, ReplicaId, Store, SyncMessage, Table,
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{Dot, Entry, EntryRefused, Epoch, Live, ReplicaId, Store, Table};
+use quorate_replica::{
+    Change, ChangeLog, Effects, Envelope, Input, Persist, Replica, ReplicaConfig, ReplicaError,
+    SyncMessage,
 };
-use quorate::{Micros, NodeId, Random};
 use quorate_testing::{note_variant, op};
 
-use super::ledger::Ledger;
+use crate::ledger::Ledger;
 use crate::sets::values;
 pub(crate) use crate::sets::values::{add, remove};
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{Entry, EntryRefused, Envelope, ReplicaConfig, SyncMessage, VersionVector};
+use quorate_crdt::{Entry, EntryRefused, VersionVector};
+use quorate_replica::{Envelope, ReplicaConfig, SyncMessage};
 
-use super::super::test;
 use super::{Group, Log, add, config, id};
 
 /// A and B are the cluster. A writes offline and is fenced, C joins, B leaves.

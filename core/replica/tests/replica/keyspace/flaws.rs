@@ -1,8 +1,8 @@
 //! Tags where a collection made the usual way fails: a set of names, a map of values and a version
 //! vector per object, with modes in the configuration.
 
-use quorate::crdt::keyspace::{MergeMode, Operation, TagScope, TagValue};
-use quorate::crdt::{MergeReport, Replicated};
+use quorate_crdt::{MergeReport, Replicated};
+use quorate_replica::keyspace::{MergeMode, Operation, TagScope, TagValue};
 
 use super::replica::{Objects, name, tag};
 use super::test;

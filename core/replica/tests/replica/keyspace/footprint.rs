@@ -1,8 +1,8 @@
 //! What an object costs: about one dot for each thing that is known about it.
 
-use quorate::crdt::keyspace::{Operation, Registry, TagValue, apply};
-use quorate::crdt::{HybridClock, ReplicaId, Store};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{HybridClock, ReplicaId, Store};
+use quorate_replica::keyspace::{Operation, Registry, TagValue, apply};
 
 use super::replica::name;
 use super::test;

@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-use quorate::crdt::keyspace::{
-    KeyKind, Keyspace, MergeMode, Operation, Query, TagIndex, TagScope, TagValue, Value,
+use quorate_base::{Micros, Random};
+use quorate_crdt::{Dot, Kind, Layout, ReplicaId, Replicated, Store};
+use quorate_replica::keyspace::{
+    KeyKind, Keyspace, MergeMode, Operation, Query, TagScope, TagValue, Value,
 };
-use quorate::crdt::{Dot, Kind, Layout, ReplicaId, Replicated, Store};
-use quorate::{Micros, Random};
 use quorate_testing::{is_full, scaled};
 
 use super::oracle::{Act, Change, Expected};
@@ -28,7 +28,7 @@ impl Subject for Objects {
     fn draw(random: &mut Random) -> Act {
         Act {
             change: draw_change(random),
-            stamp: quorate::crdt::Stamp::default(),
+            stamp: quorate_crdt::Stamp::default(),
             version: 0,
             created: Micros::ZERO,
             at: Micros::ZERO,
@@ -86,13 +86,8 @@ impl Subject for Objects {
                 tags.insert(key, shown);
             }
         });
-        assert_eq!(
-            self.index,
-            TagIndex::build(&self.store),
-            "the index has drifted"
-        );
         for query in queries() {
-            let found = self.find(&query);
+            let found = self.scan(&query);
             let is_found = |key: &&str| {
                 expected.keys().contains(key.as_bytes()) && Expected::finds(&query, &tags[key])
             };

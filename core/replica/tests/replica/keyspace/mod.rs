@@ -1,5 +1,5 @@
 //! The keyspace from outside: every operation on every kind, random histories against an oracle that
-//! knows neither paths nor payloads, tags where replicas disagree, and an index held against a walk.
+//! knows neither paths nor payloads, and tags where replicas disagree.
 
 pub use std::prelude::v1::test;
 
@@ -13,11 +13,9 @@ pub mod histories;
 pub mod operations;
 /// Shared: what a keyspace shows, by the operations seen.
 pub mod oracle;
-/// Shared: queries, by a walk and by the index.
-pub mod queries;
 /// Shared: which key holds what.
 pub mod registry;
-/// Shared: a keyspace with its clock and index, as a program would hold them.
+/// Shared: a keyspace with its clock, as a program would hold them.
 pub mod replica;
 /// Shared: replicas of one type, and a network that loses, repeats and delays.
 #[path = "../../../../crdt/tests/crdt/types/world.rs"]

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use quorate::crdt::keyspace::{KeyKind, Keyspace, KeyspaceError, Operation, OperationName, Value};
-use quorate::crdt::{Kind, Layout, Path, Stamp};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Kind, Layout, Path, Stamp};
+use quorate_replica::keyspace::{
+    KeyKind, Keyspace, KeyspaceError, Operation, OperationName, Value,
+};
 
 use super::replica::{KEYS, Objects, name, tag};
 use super::test;
@@ -306,8 +308,8 @@ fn keys_are_walked_in_order_from_where_they_are_asked() {
             .unwrap();
         objects.act(1, key, &tag("x:y", 1)).unwrap();
     }
-    let scope = quorate::crdt::keyspace::TagScope::Default;
-    objects.set_mode(1, &scope, Some(quorate::crdt::keyspace::MergeMode::Union));
+    let scope = quorate_replica::keyspace::TagScope::Default;
+    objects.set_mode(1, &scope, Some(quorate_replica::keyspace::MergeMode::Union));
     objects.look(|keyspace| {
         assert!(keyspace.keys().eq(keys.map(|key| key.as_bytes().to_vec())));
         for prefix in ["", "a", "a\0", "aa", "b", "c", "\0"] {
@@ -323,8 +325,8 @@ fn keys_are_walked_in_order_from_where_they_are_asked() {
 #[test]
 fn what_is_no_part_of_a_keyspace_is_told_from_what_is() {
     let mut objects = furnished();
-    let scope = quorate::crdt::keyspace::TagScope::Name(name("a:b"));
-    objects.set_mode(1, &scope, Some(quorate::crdt::keyspace::MergeMode::Union));
+    let scope = quorate_replica::keyspace::TagScope::Name(name("a:b"));
+    objects.set_mode(1, &scope, Some(quorate_replica::keyspace::MergeMode::Union));
     for live in objects.store.iter() {
         assert!(Keyspace::fits(live.path, live.payload), "{}", live.path);
     }

@@ -7,11 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::Micros;
-use quorate::crdt::keyspace::{
+use quorate_base::Micros;
+use quorate_crdt::{Kind, ReplicaId, Stamp};
+use quorate_replica::keyspace::{
     KeyKind, MergeMode, Operation, Query, Tag, TagName, TagScope, TagValue, Value,
 };
-use quorate::crdt::{Kind, ReplicaId, Stamp};
 
 use super::replica::KEYS;
 use super::world::{Done, Seen};

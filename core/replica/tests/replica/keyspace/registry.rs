@@ -1,11 +1,10 @@
 //! Which key holds what.
 
-use quorate::crdt::Kind;
-use quorate::crdt::keyspace::{
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::{HybridClock, Kind, ReplicaId, Store};
+use quorate_replica::keyspace::{
     KeyKind, Keyspace, KeyspaceError, Operation, Registry, RegistryError, Value, apply,
 };
-use quorate::crdt::{HybridClock, ReplicaId, Store};
-use quorate::{Micros, NodeId, Random};
 
 use super::test;
 

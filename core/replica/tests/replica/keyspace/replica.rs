@@ -1,24 +1,41 @@
-//! A keyspace with its clock and its index, as a program would hold them.
+//! A keyspace with its clock, as a program would hold them.
 
-use quorate::crdt::keyspace::{
-    KeyKind, Keyspace, KeyspaceError, MergeMode, Operation, Query, Registry, Tag, TagIndex,
-    TagName, TagScope, TagValue, apply, clear_merge_mode, clock_of, observe, set_merge_mode,
-};
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     ApplyError, Delta, Event, FullState, HybridClock, Layout, LiveEvent, MergeReport, PathRef,
     ReplicaId, Replicated, Store,
 };
-use quorate::{Micros, NodeId};
+use quorate_replica::keyspace::{
+    KeyKind, Keyspace, KeyspaceError, MergeMode, Operation, Query, Registry, Tag, TagName,
+    TagScope, TagValue, apply, clear_merge_mode, clock_of, observe, set_merge_mode,
+};
+
+/// What is told of every change to a store. The tests of the tag store use their index.
+pub trait Index {
+    /// Starts from everything in a store.
+    fn of(store: &Store) -> Self;
+    /// Follows a local event.
+    fn follow_event(&mut self, _: &Store, _: &Event) {}
+    /// Follows a merge.
+    fn follow_merge(&mut self, _: &Store, _: &MergeReport) {}
+}
+
+impl Index for () {
+    fn of(_: &Store) {}
+}
+
+/// A keyspace of [`registry`], without an index.
+pub type Objects = Indexed<()>;
 
 /// A keyspace of [`registry`].
 #[derive(Clone, Debug)]
-pub struct Objects {
+pub struct Indexed<I> {
     /// The events.
     pub store: Store,
     /// Above every stamp in them.
     pub clock: HybridClock,
     /// Follows the store.
-    pub index: TagIndex,
+    pub index: I,
 }
 
 /// A key of each kind, named after it.
@@ -57,7 +74,7 @@ pub fn tag(about: &str, value: impl Into<TagValue>) -> Operation {
     }
 }
 
-impl Objects {
+impl<I: Index> Indexed<I> {
     /// An empty keyspace of the node's.
     pub fn new(node: u64) -> Self {
         Self::of(Store::new(ReplicaId::first(NodeId(node))))
@@ -67,7 +84,7 @@ impl Objects {
     pub fn of(store: Store) -> Self {
         Self {
             clock: clock_of(&store),
-            index: TagIndex::build(&store),
+            index: I::of(&store),
             store,
         }
     }
@@ -89,7 +106,7 @@ impl Objects {
             operation,
         )?;
         if let Some(event) = &event {
-            self.index.note_event(&self.store, event);
+            self.index.follow_event(&self.store, event);
         }
         Ok(event)
     }
@@ -107,7 +124,7 @@ impl Objects {
             None => clear_merge_mode(store, Micros(now), scope).unwrap(),
         };
         if let Some(event) = &event {
-            self.index.note_event(&self.store, event);
+            self.index.follow_event(&self.store, event);
         }
         event
     }
@@ -127,23 +144,22 @@ impl Objects {
         self.tag(key, about).map_or_default(|tag| tag.values)
     }
 
-    /// What a query finds by a walk, once it is checked that the index finds the same.
-    pub fn find(&self, query: &Query) -> Vec<String> {
+    /// What a query finds by a walk.
+    pub fn scan(&self, query: &Query) -> Vec<String> {
         let walked: Vec<Vec<u8>> = self.look(|keyspace| keyspace.find(query).collect());
-        assert_eq!(self.index.find(&self.store, query), walked, "{query:?}");
         let text = |key| String::from_utf8(key).unwrap();
         walked.into_iter().map(text).collect()
     }
 }
 
-impl PartialEq for Objects {
+impl<I> PartialEq for Indexed<I> {
     /// Clock and index are no part of the value.
     fn eq(&self, other: &Self) -> bool {
         self.store == other.store
     }
 }
 
-impl Layout for Objects {
+impl<I> Layout for Indexed<I> {
     const EVENT: &'static str = Keyspace::EVENT;
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
@@ -159,7 +175,7 @@ impl Layout for Objects {
     }
 }
 
-impl Replicated for Objects {
+impl<I: Index> Replicated for Indexed<I> {
     fn store(&self) -> &Store {
         &self.store
     }
@@ -172,7 +188,7 @@ impl Replicated for Objects {
         Self::check_delta(delta)?;
         let report = self.store.apply(delta)?;
         self.observe(&delta.live);
-        self.index.note_merge(&self.store, &report);
+        self.index.follow_merge(&self.store, &report);
         Ok(report)
     }
 
@@ -180,7 +196,7 @@ impl Replicated for Objects {
         Self::check_full(full)?;
         let report = self.store.apply_full(full)?;
         self.observe(&full.live);
-        self.index.note_merge(&self.store, &report);
+        self.index.follow_merge(&self.store, &report);
         Ok(report)
     }
 

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use quorate::codec::{DecodeError, Kind, unframe};
-use quorate::crdt::{
-    Alarm, ApplyError, Effects, Entry, EntryRefused, Epoch, Expiry, FullState, Input, Replica,
-    ReplicaConfig, ReplicaError, ReplicaId, Store, SyncMessage, Table, VersionVector,
+use quorate_base::codec::{DecodeError, Kind, unframe};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
+    ApplyError, Entry, EntryRefused, Epoch, Expiry, FullState, ReplicaId, Store, Table,
+    VersionVector,
 };
-use quorate::{Micros, NodeId};
+use quorate_replica::{Alarm, Effects, Input, Replica, ReplicaConfig, ReplicaError, SyncMessage};
 
 use super::values::{add, config};
 
@@ -93,7 +94,7 @@ fn a_message_of_a_second_process_under_the_same_id_is_named() {
     );
     // It is written down with the next step that is not refused.
     let noted = durably(&mut one, Input::Tick).persist.unwrap();
-    assert_eq!(noted.changes, [quorate::crdt::Change::Superseded]);
+    assert_eq!(noted.changes, [quorate_replica::Change::Superseded]);
 }
 
 /// B was closed and given up; C holds events of it, or is B itself.
@@ -132,8 +133,8 @@ fn refused(expiry: Expiry, asker: u64) -> (Replica, SyncMessage) {
     let mut store = Store::member(id(asker), Arc::new(table));
     if asker == 3 {
         let mut b = Store::member(id(2), Arc::clone(store.table()));
-        let path = quorate::crdt::Path::of(["e"]);
-        let put = quorate::crdt::Write::Put(Box::from([]));
+        let path = quorate_crdt::Path::of(["e"]);
+        let put = quorate_crdt::Write::Put(Box::from([]));
         b.record(Micros(1), &path, put).unwrap();
         store.merge(&b).unwrap();
     }

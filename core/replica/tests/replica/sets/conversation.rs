@@ -1,10 +1,10 @@
 //! How much two replicas say to each other until both have everything. What they say is right either
 //! way; a message that begets two would fill the network before they are done.
 
-use quorate::Micros;
-use quorate::crdt::{Digest, Envelope, Input, ReplicaConfig, SyncMessage};
+use quorate_base::Micros;
+use quorate_replica::{Digest, Envelope, Input, ReplicaConfig, SyncMessage};
 
-use crate::epochs::hosts::{Group, add, config, id};
+use crate::hosts::{Group, add, config, id};
 
 const EVENTS: usize = 40;
 const ENDLESS: usize = 10_000;

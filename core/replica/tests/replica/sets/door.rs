@@ -3,14 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use quorate::Micros;
-use quorate::crdt::{
-    Digest, Entry, Epoch, Explanation, Input, Member, ReplicaConfig, ReplicaError, ReplicaId,
-    Store, SyncMessage, VersionVector, Write,
-};
+use quorate_base::Micros;
+use quorate_crdt::{Entry, Epoch, Explanation, Member, ReplicaId, Store, VersionVector, Write};
+use quorate_replica::{Digest, Input, ReplicaConfig, ReplicaError, SyncMessage};
 
 use super::values::{element, elements};
-use crate::epochs::hosts::{Group, add, config, id, remove};
+use crate::hosts::{Group, add, config, id, remove};
 
 /// More than it takes to tell everything, and to close a replica.
 const ENOUGH: usize = 60;

@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::keyspace::{KeyKind, Operation, Registry};
-use quorate::crdt::{
-    Epoch, Input, Kind, Mutation, Replica, ReplicaConfig, ReplicaError, ReplicaId, Store,
-    SyncMessage, Table, VersionVector,
-};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Epoch, Kind, ReplicaId, Store, Table, VersionVector};
+use quorate_replica::keyspace::{KeyKind, Operation, Registry};
+use quorate_replica::{Input, Mutation, Replica, ReplicaConfig, ReplicaError, SyncMessage};
 
 fn id(node: u64) -> ReplicaId {
     ReplicaId::first(NodeId(node))

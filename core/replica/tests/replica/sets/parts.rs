@@ -1,8 +1,8 @@
 //! What a reader may see while a large delta arrives in parts: what the setting `batch_events` says of it.
 
-use quorate::crdt::{Envelope, ReplicaConfig, SyncMessage};
+use quorate_replica::{Envelope, ReplicaConfig, SyncMessage};
 
-use crate::epochs::hosts::{Group, add, config, id, remove};
+use crate::hosts::{Group, add, config, id, remove};
 
 /// The second gets all that the first has, in one delta.
 fn tell_all(group: &mut Group, from: char, to: char) {

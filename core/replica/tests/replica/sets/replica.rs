@@ -2,11 +2,9 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{
-    Change, Delta, Epoch, Input, Replica, ReplicaError, ReplicaId, Store, SyncMessage, Table,
-    VersionVector, Write,
-};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{Delta, Epoch, ReplicaId, Store, Table, VersionVector, Write};
+use quorate_replica::{Change, Input, Replica, ReplicaError, SyncMessage};
 
 use super::values::{add, config, element, remove};
 

@@ -3,11 +3,9 @@
 //! What it makes under that id would share its names with events that others hold. It learns so from
 //! a message that counts events of its own that it never made, and that message need not come twice.
 
-use quorate::crdt::{
-    ApplyError, Change, Input, Replica, ReplicaError, ReplicaId, Store, StoreError, SyncMessage,
-    VersionVector, Write,
-};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{ApplyError, ReplicaId, Store, StoreError, VersionVector, Write};
+use quorate_replica::{Change, Input, Replica, ReplicaError, SyncMessage};
 
 use super::values::{add, config, element};
 

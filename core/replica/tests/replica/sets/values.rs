@@ -1,7 +1,8 @@
 //! One set, under a key, as users of a replica see it.
 
-use quorate::crdt::keyspace::{KeyKind, Operation, Registry, value_path};
-use quorate::crdt::{Input, Mutation, Path, ReplicaConfig};
+use quorate_crdt::Path;
+use quorate_replica::keyspace::{KeyKind, Operation, Registry, value_path};
+use quorate_replica::{Input, Mutation, ReplicaConfig};
 
 const SET: &[u8] = b"set";
 

@@ -1,15 +1,16 @@
 //! Bytes and counted steps, over seeded rates, latencies, losses and cluster sizes.
 
+mod replicas;
+
 use std::sync::Arc;
 
-use quorate::Micros;
-use quorate::crdt::{
-    Alarm, Entry, Epoch, Input, Replica, ReplicaConfig, Store, SyncMessage, VersionVector,
-};
+use quorate_base::Micros;
+use quorate_crdt::{Entry, Epoch, Store, VersionVector};
+use quorate_replica::{Alarm, Input, Replica, ReplicaConfig, SyncMessage};
 use quorate_testing::scaled;
 
-use super::replicas::Replicas;
-use super::{YEAR, id, key, name, tag, untag};
+use self::replicas::Replicas;
+use crate::writes::{YEAR, id, key, name, tag, untag};
 
 const LATENCIES_MS: [u64; 6] = [0, 5, 40, 300, 1_500, 6_000];
 const WRITES: usize = 1_200;

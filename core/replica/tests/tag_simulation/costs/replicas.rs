@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use quorate::crdt::{Alarm, Input, Mutation, Replica, ReplicaConfig, Store, SyncMessage, Table};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_crdt::{Store, Table};
+use quorate_replica::{Alarm, Input, Mutation, Replica, ReplicaConfig, SyncMessage};
 
-use super::network::Network;
-use super::{START, id, tag};
+use crate::network::Network;
+use crate::writes::{START, id, tag};
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Traffic {

@@ -73,20 +73,20 @@ pub struct LogWrite<'a> {
 }
 
 /// Keeps the draft in memory, and makes one write. It cannot truncate the log.
-pub(in crate::replica::tag_store) struct Closure<W> {
+pub(in crate::store) struct Closure<W> {
     draft: Vec<u8>,
     write: Option<W>,
 }
 
 impl<E, W: FnOnce(LogWrite<'_>) -> Result<(), E>> Closure<W> {
-    pub(in crate::replica::tag_store) fn new(draft: Vec<u8>, write: W) -> Self {
+    pub(in crate::store) fn new(draft: Vec<u8>, write: W) -> Self {
         Self {
             draft,
             write: Some(write),
         }
     }
 
-    pub(in crate::replica::tag_store) fn into_draft(self) -> Vec<u8> {
+    pub(in crate::store) fn into_draft(self) -> Vec<u8> {
         self.draft
     }
 

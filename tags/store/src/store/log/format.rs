@@ -9,10 +9,12 @@ use alloc::vec::Vec;
 use quorate_base::codec::{Reader, put_bytes};
 use quorate_crdt::internal::store::{Merger, Piece};
 use quorate_crdt::{EncodingError, ReplicaId, Store};
+use quorate_replica::internal::change_log::{
+    ends_with_record, put_change, read_change, read_records, record,
+};
+use quorate_replica::{Change, ChangeLogError, Replica};
 
-use crate::replica::change_log::{ends_with_record, put_change, read_change, read_records, record};
-use crate::replica::tag_store::migrations;
-use crate::{Change, ChangeLogError, Replica};
+use crate::store::migrations;
 
 /// The first byte of a record with entries. Lower numbers are those of a change log, and of changes as entries.
 const ENTRIES: u8 = 9;

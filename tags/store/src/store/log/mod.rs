@@ -14,9 +14,10 @@ pub use files::{LogFiles, LogWrite};
 
 use quorate_base::Micros;
 use quorate_crdt::{ReplicaId, Store};
+use quorate_replica::internal::keyspace::removal_path;
+use quorate_replica::{Change, Replica};
 
 use super::{ClusterConfig, TagStoreError};
-use crate::{Change, Replica};
 use format::{Entries, Header};
 use rewrite::Rewrite;
 
@@ -109,7 +110,7 @@ impl Log {
 
     pub(super) fn fork(bytes: &[u8], name: &str) -> Result<Vec<u8>, TagStoreError> {
         let (mut header, mut store, whole) = format::read(bytes)?;
-        store.conceal_removals(Some(crate::keyspace::removal_path));
+        store.conceal_removals(Some(removal_path));
         // No peer will supply what is missing, as it would after a restore.
         if whole < bytes.len() {
             return Err(TagStoreError::TornBackup { whole });

@@ -2,8 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::crdt::keyspace::{Keyspace, Operation, Query, Tag, Value};
-use quorate::crdt::{Dot, Mutation, TagSnapshot, TagStoreError, VersionVector, WriteToken};
+use quorate_crdt::{Dot, VersionVector};
+use quorate_replica::Mutation;
+use quorate_replica::keyspace::{Keyspace, Operation, Query, Tag, Value};
+use quorate_tag_store::{TagSnapshot, TagStoreError, WriteToken};
 use quorate_testing::{note_variant, op};
 
 use super::ledger::calls_in;

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use quorate::crdt::{Alarm, ClusterConfig, Mutation, TagStore, WriteReceipt};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_replica::{Alarm, Mutation};
+use quorate_tag_store::{ClusterConfig, TagStore, WriteReceipt};
 
 use super::disk::Disk;
 use super::wire::kinds_of;

@@ -1,7 +1,7 @@
 //! The files of a node, on a disk that can fill up and fail.
 
-use quorate::Random;
-use quorate::crdt::{LogFiles, LogWrite};
+use quorate_base::Random;
+use quorate_tag_store::{LogFiles, LogWrite};
 
 pub(super) struct Disk {
     pub(super) log: Vec<u8>,

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use quorate::Micros;
-use quorate::crdt::keyspace::{Operation, Query, TagName};
-use quorate::crdt::{Feed, FeedCursor, FeedReset, Mutation, TagStore};
+use quorate_base::Micros;
+use quorate_replica::Mutation;
+use quorate_replica::keyspace::{Operation, Query, TagName};
+use quorate_tag_store::{Feed, FeedCursor, FeedReset, TagStore};
 use quorate_testing::sweep;
 
 use super::cluster::Cluster;

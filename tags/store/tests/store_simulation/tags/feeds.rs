@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use quorate::crdt::keyspace::{Keyspace, Operation, Query, Tag, TagName, TagValue, Value};
-use quorate::crdt::{Feed, FeedCursor, FeedError, FeedReset, TagStore, VersionVector};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_crdt::VersionVector;
+use quorate_replica::keyspace::{Keyspace, Operation, Query, Tag, TagName, TagValue, Value};
+use quorate_tag_store::{Feed, FeedCursor, FeedError, FeedReset, TagStore};
 use quorate_testing::sweep;
 
 use super::cluster::Cluster;

@@ -1,8 +1,10 @@
 //! A transfer that meets other events: writes, erasures, late messages, a full disk, and a faulty sender.
 
-use quorate::Micros;
-use quorate::crdt::keyspace::Operation;
-use quorate::crdt::{Alarm, Delta, TagStore};
+use quorate_base::Micros;
+use quorate_crdt::Delta;
+use quorate_replica::Alarm;
+use quorate_replica::keyspace::Operation;
+use quorate_tag_store::TagStore;
 
 use super::cluster::Cluster;
 use super::wire::{KINDS, edit, edit_pieces, kinds_of};

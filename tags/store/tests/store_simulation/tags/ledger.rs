@@ -5,11 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::Random;
-use quorate::crdt::keyspace::{
+use quorate_base::Random;
+use quorate_crdt::{Dot, Kind, ReplicaId, VersionVector};
+use quorate_replica::Mutation;
+use quorate_replica::keyspace::{
     KeyKind, MergeMode, Operation, Query, Registry, TagScope, TagValue, Value,
 };
-use quorate::crdt::{Dot, Kind, Mutation, ReplicaId, TagStore, VersionVector};
+use quorate_tag_store::TagStore;
 
 use super::{apply, key, name, untag};
 

@@ -2,9 +2,11 @@
 
 use std::io::Write as _;
 
-use quorate::Micros;
-use quorate::crdt::keyspace::Operation;
-use quorate::crdt::{Alarm, ChangeLog, ClusterConfig, Store, Table, TagStore, TagStoreError};
+use quorate_base::Micros;
+use quorate_crdt::{Store, Table};
+use quorate_replica::keyspace::Operation;
+use quorate_replica::{Alarm, ChangeLog};
+use quorate_tag_store::{ClusterConfig, TagStore, TagStoreError};
 
 use super::cluster::{Cluster, Node, TICKS_PER_SECOND};
 use super::wire::fields_of;

@@ -1,7 +1,8 @@
 //! Mistakes of operators and clients that the random histories cannot make, or cannot judge exactly.
 
-use quorate::crdt::keyspace::Operation;
-use quorate::crdt::{Alarm, ClusterConfig, TagStore, TagStoreError, WriteToken};
+use quorate_replica::Alarm;
+use quorate_replica::keyspace::Operation;
+use quorate_tag_store::{ClusterConfig, TagStore, TagStoreError, WriteToken};
 
 use super::cluster::Cluster;
 use super::{START, YEAR, apply, id, name, tag, untag};

@@ -1,6 +1,8 @@
 //! An operator's actions and mistakes, and the alarms that must follow.
 
-use quorate::crdt::{Alarm, TagStore, TagStoreError, VersionVector};
+use quorate_crdt::VersionVector;
+use quorate_replica::Alarm;
+use quorate_tag_store::{TagStore, TagStoreError};
 use quorate_testing::op;
 
 use super::disk::Disk;
@@ -176,7 +178,7 @@ impl World {
         self.start_intruder(1, Mistake::UsedId);
         self.intruder.as_mut().unwrap().mistake = Mistake::OtherName;
         self.config.name = "production-2".into();
-        while self.network.next(quorate::Micros(u64::MAX)).is_some() {}
+        while self.network.next(quorate_base::Micros(u64::MAX)).is_some() {}
         self.restore(0, log);
         (1..self.nodes.len()).for_each(|at| self.restore(at, Vec::new()));
         let reads = std::mem::take(&mut self.clients.reads).into_values();

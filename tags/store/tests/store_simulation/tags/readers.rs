@@ -1,6 +1,6 @@
 //! What a reader can rely on after nodes restart: their readiness, and the tokens of reads.
 
-use quorate::Micros;
+use quorate_base::Micros;
 use quorate_testing::sweep;
 
 use super::cluster::{Cluster, TICKS_PER_SECOND};

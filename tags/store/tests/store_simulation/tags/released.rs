@@ -1,10 +1,6 @@
 //! Logs and messages that version 0.7.0 wrote. The longer ones are in the folder `released`. Never edit them.
 
-use quorate::codec::Reader;
-use quorate::crdt::{
-    ApplyError, Change, ClusterConfig, Epoch, FullState, Signal, Store, SyncMessage, TagStore,
-    TagStoreError,
-};
+use quorate_tag_store::{ClusterConfig, TagStore, TagStoreError};
 
 use super::cluster::Cluster;
 use super::{START, id, key, name, tag, version};
@@ -18,10 +14,6 @@ const UNNAMED: [&[u8]; 2] = [
 ];
 /// Object 0 was set to 0 before this log adopted its name, and object 1 to 1 afterwards.
 const ADOPTED: &[u8] = include_bytes!("released/adopted.log");
-/// The partial state from the cluster without a name, as a message and as a change.
-const PARTIAL: &[u8] = include_bytes!("released/partial.message");
-const PARTIAL_CHANGE: &[u8] = include_bytes!("released/partial.change");
-
 /// The first message of node 0 to node 1, with and without the setting `adopts_unnamed`.
 const HELLO: &str = "51520b01010051527369676e6c3500000000000000005cfd6a48";
 const ENVELOPE: &str = "51521201047465737400000000000bff07a7d1c2b982824201001fd330b5";
@@ -101,61 +93,4 @@ fn a_node_that_is_adopting_the_name_is_tolerated_and_one_without_a_name_is_refus
     let refused = store.receive(START, id(0).node, PARTIAL);
     assert!(matches!(refused, Err(TagStoreError::UnnamedPeer { .. })));
     assert!(version(&store).is_empty());
-}
-
-#[test]
-fn signals_have_the_released_bytes() {
-    for (signal, hex) in [
-        (
-            Signal::Ping { round: 2 },
-            "51520b01010051527369676e6c3002000000000000009316fee7",
-        ),
-        (
-            Signal::Pong { round: 2 },
-            "51520b01010051527369676e6c3102000000000000000a1f5e3e",
-        ),
-        (
-            Signal::Offer { events: 2 },
-            "51520b01010051527369676e6c3202000000000000008bd4c8b1",
-        ),
-        (
-            Signal::Accept,
-            "51520b01010051527369676e6c330000000000000000fd52603e",
-        ),
-        (
-            Signal::Done,
-            "51520b01010051527369676e6c3400000000000000007c06d5c5",
-        ),
-    ] {
-        let message = SyncMessage::Signal {
-            epoch: Epoch(0),
-            signal,
-        };
-        assert_eq!(message.encode(), from_hex(hex), "{signal:?}");
-        assert_eq!(SyncMessage::decode(&from_hex(hex)), Ok(message));
-    }
-}
-
-#[test]
-fn a_partial_state_has_the_released_bytes() {
-    let Ok(SyncMessage::Partial(partial)) = SyncMessage::decode(PARTIAL) else {
-        panic!("it is not read as a partial state");
-    };
-    assert_eq!((partial.sender(), partial.live().len()), (id(0), 1));
-    assert_eq!(SyncMessage::Partial(partial.clone()).encode(), PARTIAL);
-    let change = Change::Partial(partial);
-    assert_eq!(change.encode(), PARTIAL_CHANGE);
-    assert_eq!(Change::decode(PARTIAL_CHANGE), Ok(change));
-}
-
-#[test]
-fn a_partial_state_with_a_malformed_marker_removes_nothing() {
-    // The embedded frame follows the message's header and type.
-    let frame = Reader::new(&PARTIAL[5..]).bytes().unwrap();
-    let mut state = FullState::decode(frame).unwrap();
-    state.live.last_mut().unwrap().payload = [1].into();
-    let message = SyncMessage::Full(state.clone());
-    assert_eq!(SyncMessage::decode(&message.encode()), Ok(message));
-    let refused = Store::new(id(1)).apply_full(&state);
-    assert!(matches!(refused, Err(ApplyError::OutsideContext { .. })));
 }

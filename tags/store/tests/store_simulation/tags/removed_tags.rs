@@ -1,7 +1,7 @@
 //! The name of a removed tag reaches neither a new node nor a new log.
 
-use quorate::crdt::TagStore;
-use quorate::crdt::keyspace::{Operation, TagName};
+use quorate_replica::keyspace::{Operation, TagName};
+use quorate_tag_store::TagStore;
 
 use super::cluster::Cluster;
 use super::{apply, key, tag};

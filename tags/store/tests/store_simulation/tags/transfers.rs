@@ -1,8 +1,9 @@
 //! The bytes and the time that a named cluster needs to fill a node, or to keep it current.
 
-use quorate::Micros;
-use quorate::crdt::keyspace::Operation;
-use quorate::crdt::{Alarm, TagStoreError};
+use quorate_base::Micros;
+use quorate_replica::Alarm;
+use quorate_replica::keyspace::Operation;
+use quorate_tag_store::TagStoreError;
 use quorate_testing::scaled;
 
 use super::cluster::{Cluster, TICKS_PER_SECOND};

@@ -1,7 +1,7 @@
 //! The kinds of message, which are the steps of a transfer, read as the format's documentation describes them.
 
-use quorate::codec::Reader;
-use quorate::crdt::Delta;
+use quorate_base::codec::Reader;
+use quorate_crdt::Delta;
 
 /// The parts of an envelope, in the order of their numbers.
 pub(super) const KINDS: [&str; 10] = [
@@ -35,8 +35,8 @@ pub(super) fn edit(envelope: &[u8], change: impl FnOnce(&mut Vec<Part>)) -> Vec<
     change(&mut parts);
     let mut bytes = header.to_vec();
     for (kind, fields) in parts {
-        quorate::codec::put_varint(&mut bytes, kind as u64);
-        quorate::codec::put_bytes(&mut bytes, &fields);
+        quorate_base::codec::put_varint(&mut bytes, kind as u64);
+        quorate_base::codec::put_bytes(&mut bytes, &fields);
     }
     bytes.extend(&xxhash_rust::xxh3::xxh3_64(&bytes).to_le_bytes()[..4]);
     bytes
@@ -72,10 +72,10 @@ pub(super) fn edit_pieces(
     change(&mut pieces);
     let mut changed = Vec::new();
     for piece in pieces {
-        quorate::codec::put_bytes(&mut changed, &piece);
+        quorate_base::codec::put_bytes(&mut changed, &piece);
     }
     let mut fields = fragments[0][..NUMBERS].to_vec();
-    quorate::codec::put_bytes(&mut fields, &changed);
+    quorate_base::codec::put_bytes(&mut fields, &changed);
     edit(envelopes.last().unwrap(), |parts| parts[0].1 = fields)
 }
 

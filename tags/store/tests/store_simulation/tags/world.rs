@@ -3,19 +3,21 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{Alarm, ClusterConfig, ReplicaConfig, TagStore, TagStoreError, VersionVector};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_crdt::VersionVector;
+use quorate_replica::{Alarm, ReplicaConfig};
+use quorate_tag_store::{ClusterConfig, TagStore, TagStoreError};
 use quorate_testing::{note, op};
 
-use super::super::removed_names::check_delta;
 use super::clients::{Clients, Reader};
 use super::disk::Disk;
 use super::feeds::Follower;
 use super::ledger::{Ledger, registry};
-use super::network::Network;
 use super::operator::Intruder;
 use super::wire::{KINDS, deltas_of, kinds_of};
 use super::{START, YEAR, id, version};
+use crate::network::Network;
+use crate::removed_names::check_delta;
 
 /// Runs one seed, and panics at a violation.
 pub(super) fn run(seed: u64) {

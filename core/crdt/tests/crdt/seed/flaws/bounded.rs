@@ -1,8 +1,7 @@
 //! Bounded metadata never evicts an element, a deletion or a count.
 
-use quorate::Micros;
-use quorate::NodeId;
-use quorate::crdt::{GCounter, ReplicaId, Replicated};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{GCounter, ReplicaId, Replicated};
 
 use super::{exchange, ours, test};
 

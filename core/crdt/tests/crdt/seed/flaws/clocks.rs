@@ -1,7 +1,7 @@
 //! Registers converge whatever their clocks say.
 
-use quorate::crdt::{LwwRegister, ReplicaId, Replicated};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{LwwRegister, ReplicaId, Replicated};
 
 use super::super::DAY;
 use super::test;

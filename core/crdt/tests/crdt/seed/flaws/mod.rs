@@ -7,8 +7,8 @@ mod clocks;
 mod garbage;
 mod sync;
 
-use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
 
 use super::test;
 

@@ -1,7 +1,7 @@
 //! Restarts and repeated deliveries.
 
-use quorate::crdt::{OrSet, ReplicaId, Replicated};
-use quorate::{Micros, NodeId};
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{OrSet, ReplicaId, Replicated};
 
 use super::{exchange, ours, test, text};
 

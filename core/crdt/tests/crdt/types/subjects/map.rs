@@ -6,10 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::crdt::{
+use quorate_base::{Micros, Random};
+use quorate_crdt::{
     Dot, Event, Kind, MapMut, MapRef, OrMap, ReplicaId, Replicated, Stamp, StoreError,
 };
-use quorate::{Micros, Random};
 
 use super::super::world::{Done, Seen, Subject};
 

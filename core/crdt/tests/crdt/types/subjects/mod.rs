@@ -18,8 +18,8 @@ mod registers;
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{Dot, EwFlag, GCounter, OrSet, PnCounter, ReplicaId, Replicated};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_crdt::{Dot, EwFlag, GCounter, OrSet, PnCounter, ReplicaId, Replicated};
 
 use super::world::{Seen, Subject};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{Dot, LwwRegister, MvRegister, ReplicaId, Replicated, Stamp};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_crdt::{Dot, LwwRegister, MvRegister, ReplicaId, Replicated, Stamp};
 
 use super::super::world::{Seen, Subject};
 
