@@ -8,7 +8,7 @@ use super::tree::Tree;
 const BROWSER: &[&str] = &["js-sys", "wasm-bindgen", "web-sys"];
 const KERNEL_PARTS: &[&str] = &["quorate-autoscale", "quorate-crdt", "quorate-raft"];
 const KERNEL: &[&str] = &["quorate"];
-/// The crates of the products that are built on the kernel, and the facade, which re-exports documents and the tag store.
+/// The crates of the products that are built on the kernel, and the facade, which re-exports two of them.
 const PRODUCTS: &[&str] = &[
     "quorate",
     "quorate-advisor",

@@ -262,6 +262,7 @@ impl Digest {
 }
 
 /// Fails unless a delta or a state comes from the replica that made it.
+#[doc(hidden)]
 pub fn check_maker(from: ReplicaId, made_by: ReplicaId) -> Result<(), ReplicaError> {
     if from == made_by {
         Ok(())

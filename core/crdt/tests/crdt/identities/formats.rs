@@ -1,9 +1,7 @@
 //! Greetings as bytes: short, one form, and nothing else is taken for one.
 
-use quorate_base::codec::DecodeError;
 use quorate_base::{Micros, NodeId, Random};
-use quorate_crdt::{Answer, EncodingError, Greeting, OrSet, PruneOptions, ReplicaId, Replicated};
-use quorate_replica::SyncMessage;
+use quorate_crdt::{Answer, Greeting, OrSet, PruneOptions, ReplicaId, Replicated};
 
 use super::exchange::{fresh, tell};
 
@@ -93,14 +91,6 @@ fn damaged_and_foreign_bytes_are_refused() {
                 "bit {bit}"
             );
         }
-        let old = SyncMessage::decode(bytes);
-        assert!(
-            matches!(
-                old,
-                Err(EncodingError::Decode(DecodeError::BadValue { .. }))
-            ),
-            "{old:?}"
-        );
     }
     assert!(Greeting::decode(&answer).is_err() && Answer::decode(&greeting).is_err());
 }

@@ -95,6 +95,7 @@ pub fn put_change(out: &mut impl Sink, change: &Change) {
 }
 
 /// Reads what [`put_change`] wrote.
+#[doc(hidden)]
 pub fn read_change(reader: &mut Reader<'_>) -> Result<Change, EncodingError> {
     let offset = reader.offset();
     Ok(match reader.byte()? {

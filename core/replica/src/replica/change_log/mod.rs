@@ -184,6 +184,7 @@ impl ChangeLog {
 }
 
 /// Passes the content and the offset of each complete record to `read`, and returns the length of those records.
+#[doc(hidden)]
 pub fn read_records<'a>(
     bytes: &'a [u8],
     mut read: impl FnMut(Reader<'a>, usize) -> Result<(), ChangeLogError>,
@@ -213,6 +214,7 @@ pub fn read_records<'a>(
 }
 
 /// The state after a record, of which there is none before the first.
+#[doc(hidden)]
 pub fn read_record(
     reader: Reader<'_>,
     before: Option<Store>,

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use quorate_base::codec::DecodeError;
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{Epoch, OrSet, ReplicaId, Replicated, Table, VersionVector};
+use quorate_crdt::{EncodingError, Epoch, OrSet, ReplicaId, Replicated, Table, VersionVector};
 use quorate_replica::{Digest, SyncMessage};
 
 fn messages() -> Vec<SyncMessage> {
@@ -52,5 +53,23 @@ fn damaged_messages_are_refused() {
             bad[bit / 8] ^= 1 << (bit % 8);
             assert!(SyncMessage::decode(&bad).is_err(), "bit {bit}");
         }
+    }
+}
+
+#[test]
+fn a_sync_request_or_its_response_is_not_taken_for_a_message() {
+    let [mut set, newcomer] =
+        [1, 2].map(|node| OrSet::<String>::new(ReplicaId::first(NodeId(node))));
+    set.add(Micros(5), "milk").unwrap();
+    let greeting = newcomer.greeting();
+    for bytes in [greeting.encode(), set.answer(&greeting).unwrap().encode()] {
+        let read = SyncMessage::decode(&bytes);
+        assert!(
+            matches!(
+                read,
+                Err(EncodingError::Decode(DecodeError::BadValue { .. }))
+            ),
+            "{read:?}"
+        );
     }
 }

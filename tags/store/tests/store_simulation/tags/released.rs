@@ -14,6 +14,10 @@ const UNNAMED: [&[u8]; 2] = [
 ];
 /// Object 0 was set to 0 before this log adopted its name, and object 1 to 1 afterwards.
 const ADOPTED: &[u8] = include_bytes!("released/adopted.log");
+/// A partial state from the cluster without a name.
+const PARTIAL: &[u8] =
+    include_bytes!("../../../../../core/replica/tests/replica/codec/fixtures/partial.message");
+
 /// The first message of node 0 to node 1, with and without the setting `adopts_unnamed`.
 const HELLO: &str = "51520b01010051527369676e6c3500000000000000005cfd6a48";
 const ENVELOPE: &str = "51521201047465737400000000000bff07a7d1c2b982824201001fd330b5";

@@ -1,12 +1,8 @@
 //! Pruning: each history runs on the classic OR-Set, and then on ours.
 
-use std::sync::Arc;
-
-use quorate_base::{Micros, NodeId};
+use quorate_base::Micros;
 use quorate_crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions};
-use quorate_crdt::{
-    PruneOptions, PruneTrigger, ReplicaId, Replicated, Store, Table, VersionVector,
-};
+use quorate_crdt::{PruneOptions, PruneTrigger, Replicated, VersionVector};
 
 use super::super::{DAY, MINUTE, morning};
 use super::{exchange, forget_all, ours, test};
