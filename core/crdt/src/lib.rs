@@ -41,7 +41,9 @@ mod version_vector;
 // Rustdoc lists methods in the order of their modules. This puts `OrSet`'s legacy conversions after its own methods.
 pub mod seed;
 
-use quorate_base::{Micros, NodeId, Random, codec};
+#[cfg(test)]
+use quorate_base::Random;
+use quorate_base::{Micros, NodeId, codec};
 
 pub use bugs::Bug;
 pub use delta::{ApplyError, Delta, FullState, LiveEvent};

@@ -53,7 +53,7 @@ fn cutting_a_state_into_batches_takes_linear_time() {
         let mut version = VersionVector::new();
         let region = Region::new(GLOBAL);
         while version != *set.context() {
-            version = set.store().batch_since(&version, 100).unwrap().upto;
+            version = set.store().batches_since(&version, 100, 0).remove(0).upto;
         }
         region.change().bytes_allocated
     });

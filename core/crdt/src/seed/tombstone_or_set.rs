@@ -5,7 +5,6 @@ use alloc::format;
 use alloc::string::{String, ToString};
 
 use super::Timestamp;
-use crate::Random;
 
 /// The classic add-wins OR-Set of strings, which keeps a tag for every add and a tombstone for every removed tag.
 ///
@@ -58,12 +57,6 @@ impl TombstoneOrSet {
         let tags = self.add_set.entry(element.to_string()).or_default();
         tags.insert(tag.clone());
         tag
-    }
-
-    /// Adds an element with a randomly generated tag, and returns the tag.
-    pub fn add_random(&mut self, element: &str, node: &str, random: &mut Random) -> String {
-        let high = u128::from(random.next_u64()) << 64;
-        self.add(element, node, high | u128::from(random.next_u64()))
     }
 
     /// Removes an element by creating a tombstone for each of its tags, and returns the number of new tombstones.

@@ -147,11 +147,6 @@ impl PruneCertificate {
         }
     }
 
-    /// Returns whether all active replicas had acknowledged everything that was pruned, so none needs a full state.
-    pub fn covers_everything(&self) -> bool {
-        self.uncovered.is_empty()
-    }
-
     /// Checks the certificate against the membership table of its epoch, and against each replica's durable version
     /// vector.
     ///

@@ -25,25 +25,11 @@ use crate::{Bug, Delta, Dot, Tombstone, VersionVector};
 const CHEAP_SCAN: u64 = 1_024;
 
 impl Store {
-    /// Returns a delta of about `limit` events for a replica whose version vector is `since`.
+    /// Returns a delta of about `limit` events for a replica at version `since`, and further batches that cover about
+    /// `extra` more events. The store must still have every tombstone after `since`.
     ///
-    /// The delta is larger if a smaller one would separate a tombstone from an event that it removes. A delta is never
-    /// split if the store has collaborative text or the delta deletes such text. Returns `None` if the delta would need
-    /// tombstones that were pruned.
-    ///
-    /// The receiver's next acknowledgement requests the rest. Until the rest arrives, the receiver may have an event
-    /// without all of its causal dependencies.
-    ///
-    /// The time is proportional to the size of the batch plus the number of tombstones after `since`.
-    pub fn batch_since(&self, since: &VersionVector, limit: usize) -> Option<Delta> {
-        if !self.can_send_delta_since(since) || self.is_one_batch(since, limit) {
-            return self.delta_since(since);
-        }
-        Some(self.next_batch(since, limit, &self.removals_since(since)))
-    }
-
-    /// Returns the next batch, and further batches that cover about `extra` more events. The store must still have
-    /// every tombstone after `since`.
+    /// A batch is larger if a smaller one would separate a tombstone from an event that it removes. A delta is never
+    /// split if the store has collaborative text or the delta deletes such text.
     ///
     /// Each call scans all tombstones after `since`. If there are many, the call returns more batches than requested,
     /// because one scan per batch would make the whole transfer take quadratic time.

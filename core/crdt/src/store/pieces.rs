@@ -1,7 +1,7 @@
 //! A snapshot of a store, cut into pieces of a bounded size, and merged one piece at a time.
 //!
-//! Unlike the batches of [`Store::batch_since`], pieces work even if tombstones were pruned, and a piece can end at any
-//! event. The price is that the receiving store is inconsistent between the first piece and the last, so merge the
+//! Unlike the batches of [`Store::batches_since`], pieces work even if tombstones were pruned, and a piece can end at
+//! any event. The price is that the receiving store is inconsistent between the first piece and the last, so merge the
 //! pieces into a private copy.
 //!
 //! Handling an event has a *cost*: [`EVENT_COST`] plus the bytes of its path and payload. A *budget* is the total cost

@@ -38,11 +38,6 @@ impl<'a, K: Element> MapRef<'a, K> {
             .is_live_under(&self.path.child(&key.element_bytes()))
     }
 
-    /// Returns whether a key has a field of the given type.
-    pub fn contains_field(&self, key: &(impl AsElement<K> + ?Sized), kind: Kind) -> bool {
-        self.store.is_live_under(&kind.field(&self.path, key))
-    }
-
     /// Iterates over the keys in byte order, skipping any that do not decode as `K`. Scans all live events in the map.
     pub fn keys(&self) -> impl Iterator<Item = K> + '_ {
         let mut previous = None;

@@ -368,7 +368,9 @@ impl Cluster {
     /// The beginning of a delta, with about so many events.
     pub fn batch(&self, from: usize, since: &VersionVector, limit: usize) -> Option<Message> {
         let source = self.source(from);
-        Some(self.checked(source, source.batch_since(since, limit)?))
+        source
+            .can_send_delta_since(since)
+            .then(|| self.checked(source, source.batches_since(since, limit, 0).remove(0)))
     }
 
     fn checked(&self, source: &Store, delta: Delta) -> Message {

@@ -95,7 +95,9 @@ fn a_vector_that_claims_everything_does_not_end_what_is_local() {
     let event = store.record(Micros(1), &Path::root(), put()).unwrap();
     assert_eq!(event.unwrap().dot, Dot::new(id(1), 1));
     for limit in [0, 1, 2, usize::MAX] {
-        let batch = store.batch_since(&VersionVector::new(), limit).unwrap();
+        let batch = store
+            .batches_since(&VersionVector::new(), limit, 0)
+            .remove(0);
         assert!(store.context().covers(&batch.upto) && !batch.upto.is_empty());
     }
 }

@@ -50,7 +50,8 @@ pub(crate) fn use_up(mut store: Store, random: &mut Random, hint: &str) {
     let since = mutation::vector(random, store.context());
     let _ = store.delta_since(&since);
     for limit in [0, 1, usize::MAX] {
-        if let Some(batch) = store.batch_since(&since, limit) {
+        if store.can_send_delta_since(&since) {
+            let batch = store.batches_since(&since, limit, 0).remove(0);
             assert!(batch.upto.covers(&batch.since), "{hint}");
         }
     }

@@ -41,7 +41,7 @@ fn what_the_frontier_covers_is_certified_and_the_rest_listed() {
     assert_eq!(certificate.frontier, seen(&[('A', 5), ('B', 3)]));
     assert_eq!(certificate.pruned, [(id('A'), 3..=5), (id('B'), 1..=3)]);
     assert_eq!(certificate.uncovered, [(id('A'), 6..=8)]);
-    assert!(!certificate.covers_everything());
+    assert!(!certificate.uncovered.is_empty());
     assert_eq!(certificate.verify(&table(), durable), Ok(()));
 }
 
@@ -53,7 +53,7 @@ fn a_horizon_already_beyond_the_frontier_leaves_nothing_to_certify() {
     assert_eq!(certificate.uncovered, [(id('A'), 8..=8)]);
     assert_eq!(certificate.verify(&table(), durable), Ok(()));
     let idle = PruneCertificate::of(&acks(), &table(), &after, &after);
-    assert!(idle.pruned.is_empty() && idle.covers_everything());
+    assert!(idle.pruned.is_empty() && idle.uncovered.is_empty());
 }
 
 #[test]

@@ -177,7 +177,7 @@ fn random_sets_keep_their_elements_and_only_what_the_rule_leaves() {
             let element = random.below(8).to_string();
             let at = morning().plus(random.span(Micros::ZERO, Micros::from_secs(600)));
             if random.chance(600) {
-                set.add_random(&element, "n1", &mut random);
+                set.add(&element, "n1", random.next_u64().into());
             } else {
                 set.remove(&element, at);
             }

@@ -1,6 +1,5 @@
 //! The set as such: tags, tombstones, merging.
 
-use quorate_base::Random;
 use quorate_crdt::seed::{Timestamp, TombstoneOrSet, tag_of};
 
 use super::{MINUTE, morning, test};
@@ -8,9 +7,8 @@ use super::{MINUTE, morning, test};
 #[test]
 fn a_tag_is_the_node_and_thirty_two_hexadecimal_digits() {
     assert_eq!(tag_of("n1", 0xab), format!("n1:{}ab", "0".repeat(30)));
-    let mut random = Random::new(7);
     let mut set = TombstoneOrSet::new();
-    let tags = [0; 2].map(|_| set.add_random("x", "n1", &mut random));
+    let tags = [0, u128::MAX].map(|unique| set.add("x", "n1", unique));
     assert_ne!(tags[0], tags[1]);
     assert!(tags.iter().all(|tag| tag.len() == 3 + 32));
     assert_eq!(set.add_tags("x").count(), 2);

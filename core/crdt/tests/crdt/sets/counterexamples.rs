@@ -3,12 +3,9 @@
 //! Random search misses some of them, so they are written down. `A1` is the first event of A;
 //! `e` and `f` are elements.
 
-use std::sync::Arc;
-
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{
-    ApplyError, Epoch, OrSet, PruneOptions, ReplicaId, Replicated, Store, StoreError, Table,
-    VersionVector,
+    ApplyError, OrSet, PruneOptions, ReplicaId, Replicated, StoreError, VersionVector,
 };
 
 use super::test;
@@ -246,7 +243,7 @@ pub fn ce11_a_cut_keeps_the_dead_and_their_removers_together() {
     let crashed = b.clone();
     b.add(NOW, &e()).unwrap();
     b.add(NOW, &f()).unwrap();
-    let batch = b.store().batch_since(a.context(), 1).unwrap();
+    let batch = b.store().batches_since(a.context(), 1, 0).remove(0);
     assert_eq!(
         batch.upto,
         seen(&[('B', 2)]),

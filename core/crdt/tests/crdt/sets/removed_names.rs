@@ -43,7 +43,11 @@ fn encodings<T: Replicated>(ours: &mut T, theirs: &T) -> Vec<Vec<u8>> {
         store.smaller_update_since(since).bytes,
         store.sparse_update_since(&VersionVector::new()).0.bytes,
     ]);
-    let deltas = [store.delta_since(since), store.batch_since(since, 3)];
+    let batch = || store.batches_since(since, 3, 0).remove(0);
+    let deltas = [
+        store.delta_since(since),
+        store.can_send_delta_since(since).then(batch),
+    ];
     all.extend(deltas.iter().flatten().map(quorate_crdt::Delta::encode));
     all
 }

@@ -63,7 +63,7 @@ fn two_replicas_that_make_a_key_with_two_kinds_have_both() {
         assert_eq!(map.view().register::<String>("k").as_deref(), Some("text"));
     }
     a.edit(NOW).remove_field("k", Kind::Counter).unwrap();
-    assert!(a.contains_key("k") && !a.view().contains_field("k", Kind::Counter));
+    assert!(a.contains_key("k") && a.view().fields().all(|(_, kind)| kind != Kind::Counter));
     a.edit(NOW).remove("k").unwrap();
     assert!(a.is_empty());
 }

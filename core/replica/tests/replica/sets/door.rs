@@ -233,7 +233,7 @@ fn a_pruning_under_a_table_comes_with_its_certificate() {
     let effects = group.give(id('A'), Input::Prune).unwrap();
     assert_eq!(effects.pruned.unwrap().tags_removed, 1);
     let certificate = effects.certificate.unwrap();
-    assert!(certificate.covers_everything());
+    assert!(certificate.uncovered.is_empty());
     let verdict = certificate.verify(&group.table, |owner| durable.get(&owner).cloned());
     assert_eq!(verdict, Ok(()));
     assert!(certificate.verify(&group.table, |_| None).is_err());

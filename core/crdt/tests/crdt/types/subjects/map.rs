@@ -195,7 +195,10 @@ fn check_map(map: &MapRef<'_, u32>, fields: &BTreeMap<Place, Vec<&Done<MapOp>>>,
             let mut prefix = place.to_vec();
             prefix.extend([key.to_string(), kind.to_string()]);
             let is_present = fields.keys().any(|place| place.starts_with(&prefix));
-            assert_eq!(map.contains_field(&key, kind), is_present);
+            assert_eq!(
+                map.fields().any(|it| it.0 == key && it.1 == kind),
+                is_present
+            );
             if is_present {
                 present.push((key, kind));
             }
