@@ -50,13 +50,14 @@ export { TagError } from "./error.js";
  * @typedef {object} ClientOptions
  * @property {string} [accessToken] The server's `--token` or `--read-token`.
  * @property {number} [timeoutMs] The time for a call, on all nodes together. The default is 10,000.
- * @property {number} [copies] The number of nodes that must store a write. The default is 1.
+ * @property {number} [copies] The number of nodes that must store a write. The default is the server's `--copies`, or
+ *   else a majority.
  * @property {number} [contact] Use only nodes that have caught up since their start, and reach this many members,
  *   including themselves. The default is 1. With 0, a node that is catching up answers from its old data.
  * @property {boolean} [repeatWrites] Whether to send a write again if its answer was lost. The first attempt can then
  *   still arrive later, and bring back a tag that you have removed since. The default is to throw `unknown_outcome`.
- * @property {number} [forgetReadsMs] Set it to make calls fail with `behind` for this long, instead of returning older
- *   data than the client has read. With `Infinity`, they never return older data.
+ * @property {number} [forgetReadsMs] How long calls fail with `behind` before the client stops waiting for what it has
+ *   read. By default, one call fails. With `Infinity`, the client never returns older data.
  * @property {Fetch | undefined} [fetch]
  */
 
@@ -68,10 +69,9 @@ export { TagError } from "./error.js";
  */
 
 /**
- * Uses one node until it fails, and then the next. A call sees what the client has written, or throws.
+ * Uses one node until it fails, and then the next. A call sees what the client has written and read, or throws.
  *
- * It also waits for what the client has read, but only for a third of `timeoutMs`. So after a node is lost or cut off,
- * a read can return older data than an earlier one, without an error. Set `forgetReadsMs` to get an error instead.
+ * If no node has what the client has read, the call throws `behind`. Later calls then go on without it.
  */
 export class TagClient {
   #nodes;

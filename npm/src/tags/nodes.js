@@ -20,10 +20,11 @@ const POLL_SECONDS = 10;
 /** The events that are read while the program is busy. The node resets a stream whose reader leaves them unread. */
 const READ_AHEAD_BYTES = 64 << 20;
 const DEFAULT_TIMEOUT_MS = 10_000;
-const DEFAULT_FORGET_READS_MS = 30_000;
+/** How long a feed waits for a write that it has seen, before it starts again with a reset. */
+const FEED_FORGET_READS_MS = 30_000;
 
 export class Nodes {
-  tokens;
+  tokens = new Tokens();
   #current = 0;
   #urls;
   #options;
@@ -39,7 +40,6 @@ export class Nodes {
     checkNames(options, ["accessToken", "timeoutMs", "copies", "contact", "repeatWrites", "forgetReadsMs", "fetch"]);
     this.#urls = urls.map((url) => url.replace(/\/+$/, ""));
     this.#options = options;
-    this.tokens = new Tokens(options.forgetReadsMs ?? DEFAULT_FORGET_READS_MS);
   }
 
   /**
@@ -53,7 +53,7 @@ export class Nodes {
     try {
       return await this.#postToAny(path, body, options);
     } catch (error) {
-      if (error instanceof TagError && this.tokens.giveUpReads(error.code, start)) {
+      if (error instanceof TagError && this.tokens.giveUpReads(error.code, start, this.#options.forgetReadsMs ?? 0)) {
         error.message += "\nThe client no longer waits for what it has read, so read that again.";
       }
       throw error;
@@ -78,15 +78,14 @@ export class Nodes {
       const url = this.#url;
       // Each node gets a share of the time, so that a silent one does not use all of it.
       const waitMs = Math.ceil(Math.max(0, Math.min(timeoutMs / this.#urls.length, deadline - performance.now(), 3e5)));
-      const seconds = Math.min(waitMs, this.#longestWaitMs(timeoutMs, isWrite && (copies ?? 1) > 1)) / 1_000;
+      const seconds = Math.min(waitMs, this.#longestWaitMs(timeoutMs, isWrite ? copies : 1)) / 1_000;
       const query = `timeout=${seconds}${isWrite && copies !== undefined ? `&copies=${copies}` : ""}`;
-      const outcome = await this.#attempt(`${url}${path}?${query}`, text, waitMs + GRACE_MS, signal);
+      const address = `${url}${path}?${query}`;
+      const outcome = await (isWrite || this.#urls.length > 1
+        ? this.#attempt(address, text, waitMs + GRACE_MS, signal)
+        : this.#attemptTwice(address, text, waitMs, signal));
       if (!(outcome instanceof TagError)) return outcome;
       signal?.throwIfAborted();
-      // A read can have shown a write that only a lost node has. Unless the program has chosen to wait for that, it
-      // must not fail a call that another node could answer. A third of the time lets a healthy node catch up first.
-      const hasWaited = deadline - performance.now() <= (timeoutMs * 2) / 3;
-      if (outcome.code === "behind" && hasWaited && this.#options.forgetReadsMs === undefined) this.tokens.dropReads();
       const isUnknown = outcome.code === "unknown_outcome";
       const mayRepeat = isUnknown ? !isWrite || this.#options.repeatWrites : isRefusal(outcome);
       if (mayRepeat || isUnknown || outcome.code === "too_few_copies") this.#leave(url);
@@ -167,7 +166,6 @@ export class Nodes {
    * @returns {Promise<FeedPage | undefined>} `undefined` if the signal is aborted.
    */
   async #nextPage(query, seconds, signal) {
-    const forgetMs = this.#options.forgetReadsMs ?? DEFAULT_FORGET_READS_MS;
     let [body, behindSince] = [encode(query), Infinity];
     const failures = new LastingFailures(this.#urls, this.#timeoutMs);
     for (let attempt = 1; !signal?.aborted; attempt++) {
@@ -179,7 +177,7 @@ export class Nodes {
       if (outcome.code === "behind") {
         behindSince = Math.min(behindSince, start);
         // The cursor may have seen a write whose only node is lost. Without a cursor, the next page has `reset`.
-        if (performance.now() - behindSince >= forgetMs) body = encode({ ...query, cursor: null });
+        if (performance.now() - behindSince >= this.#feedForgetMs) body = encode({ ...query, cursor: null });
       }
       this.#leave(url);
       if (attempt % this.#urls.length === 0) await pause();
@@ -195,7 +193,7 @@ export class Nodes {
    * @param {LastingFailures} failures
    */
   #throwIfFinal(error, url, start, failures) {
-    const mayPass = this.tokens.giveUpReads(error.code, start) || error.code === "unknown_outcome";
+    const mayPass = this.tokens.giveUpReads(error.code, start, this.#feedForgetMs) || error.code === "unknown_outcome";
     if (!mayPass && !isRefusal(error)) throw error;
     failures.note(url, error);
   }
@@ -203,11 +201,15 @@ export class Nodes {
   /**
    * A single address may be a load balancer's, which gives the next attempt to another node.
    * @param {number} timeoutMs
-   * @param {boolean} awaitsCopies The same limit then applies to the copies, and missing those is final.
+   * @param {number | undefined} copies Unless it is 1, the same limit applies to them, and missing them is final.
    */
-  #longestWaitMs(timeoutMs, awaitsCopies) {
-    if (this.#urls.length > 1 || (awaitsCopies && !this.#options.contact)) return Infinity;
-    return Math.min(Math.ceil(timeoutMs / 3), awaitsCopies ? Infinity : BALANCED_WAIT_MS);
+  #longestWaitMs(timeoutMs, copies) {
+    if (this.#urls.length > 1 || ((copies ?? 1) > 1 && !this.#options.contact)) return Infinity;
+    return Math.min(Math.ceil(timeoutMs / 3), copies === 1 ? BALANCED_WAIT_MS : Infinity);
+  }
+
+  get #feedForgetMs() {
+    return this.#options.forgetReadsMs ?? FEED_FORGET_READS_MS;
   }
 
   get #timeoutMs() {
@@ -257,6 +259,30 @@ export class Nodes {
   }
 
   /**
+   * Sends a read again after half of its time, because a load balancer may have passed it to a node that is frozen. The
+   * first request goes on, because it may only be a large query.
+   * @param {string} url
+   * @param {string} body
+   * @param {number} waitMs
+   * @param {AbortSignal | undefined} signal
+   * @returns {Promise<object | TagError>} The outcome of the request that ends first.
+   */
+  async #attemptTwice(url, body, waitMs, signal) {
+    const both = following(signal);
+    const send = () => this.#attempt(url, body, waitMs + GRACE_MS, both.signal);
+    let timer;
+    try {
+      return await new Promise((resolve) => {
+        timer = setTimeout(() => send().then(resolve), waitMs / 2);
+        send().then(resolve);
+      });
+    } finally {
+      clearTimeout(timer);
+      both.abort();
+    }
+  }
+
+  /**
    * @param {string} url
    * @param {RequestInit} init
    * @returns {Promise<object>}
@@ -293,7 +319,7 @@ function timedOut(failures, isWrite, timeoutMs) {
 }
 
 /**
- * A misspelled `copies` would silently leave writes on a single disk.
+ * A misspelled `copies` would silently leave writes on fewer disks.
  * @param {object | undefined} options
  * @param {string[]} names
  */

@@ -16,12 +16,6 @@ export class Tokens {
   #read = [];
   /** @type {number | undefined} The start of the first request that was `behind` since the last answer. */
   #behindSince;
-  #forgetReadsMs;
-
-  /** @param {number} forgetReadsMs */
-  constructor(forgetReadsMs) {
-    this.#forgetReadsMs = forgetReadsMs;
-  }
 
   /** @returns {string[]} */
   get all() {
@@ -74,15 +68,11 @@ export class Tokens {
    * writes, so one lost write would otherwise stop every reader of its node for good.
    * @param {string} code The error of a request.
    * @param {number} start When that request began.
+   * @param {number} limitMs How long requests must have been `behind`.
    */
-  giveUpReads(code, start) {
-    const isOverdue = code === "behind" && performance.now() - (this.#behindSince ??= start) >= this.#forgetReadsMs;
-    return (isOverdue || code === "foreign_token") && this.dropReads();
-  }
-
-  /** Stops waiting for what the client has only read. Returns whether there was anything. */
-  dropReads() {
-    if (this.#read.length === 0) return false;
+  giveUpReads(code, start, limitMs) {
+    const isOverdue = code === "behind" && performance.now() - (this.#behindSince ??= start) >= limitMs;
+    if (!(isOverdue || code === "foreign_token") || this.#read.length === 0) return false;
     [this.#read, this.#behindSince] = [[], undefined];
     this.losses++;
     return true;

@@ -38,6 +38,25 @@ test("with a signal, a call and a feed leave a frozen node, also after a garbage
   assert.deepEqual(answers, [PAGE, PAGE]);
 });
 
+test("behind one address, a read gets past a frozen node, a slow one goes on, and a write is sent once", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const answerAfter = (delayMs) => () => new Promise((resolve) => setTimeout(resolve, delayMs, Response.json(PAGE)));
+  const outcomeOf = async (call, ...nodes) => {
+    const fetch = t.mock.fn((url, init) => nodes.shift()(url, init));
+    const outcome = call(new TagClient(URLS[0], { fetch })).catch((error) => error.code);
+    for (let second = 0; second < 12; second++) {
+      await nextTurn();
+      t.mock.timers.tick(1_000);
+    }
+    return [await outcome, fetch.mock.callCount()];
+  };
+  const read = (client) => client.query({});
+  assert.deepEqual(await outcomeOf(read, answerAfter(1_000)), [PAGE, 1]);
+  assert.deepEqual(await outcomeOf(read, freeze, answerAfter(1_000)), [PAGE, 2]);
+  assert.deepEqual(await outcomeOf(read, answerAfter(8_000), answerAfter(8_000)), [PAGE, 2]);
+  assert.deepEqual(await outcomeOf((client) => client.delete("a"), freeze), ["unknown_outcome", 1]);
+});
+
 test("a signal ends all of its calls through one listener, and keeps nothing of a finished one", async () => {
   const stop = new AbortController();
   let request;
