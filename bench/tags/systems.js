@@ -46,7 +46,8 @@ function send(client, method, path, body) {
 
 /** @type {(folder: string, program: string) => Promise<System>} */
 export async function quorate(folder, program) {
-  const nodes = await startNodes(program, mkdtempSync(join(folder, "quorate-")), 3);
+  // Redis does not wait for its replicas either.
+  const nodes = await startNodes(program, mkdtempSync(join(folder, "quorate-")), 3, { COPIES: 1 });
   const clients = Array.from({ length: MOST_CLIENTS }, () => new Client(nodes[0].url, { keepAliveTimeout: 15_000 }));
   /** @type {(client: number, conditions: Conditions, options: object) => Promise<any>} */
   const search = (client, conditions, options) => {

@@ -26,9 +26,14 @@ fn an_unsafe_or_invalid_start_says_what_to_change_and_creates_nothing() {
         ("--id 2 --members 1=localhost:1", "this node, 2, is missing"),
         ("--id 1 --members 1=localhost:1,1=localhost:2", "twice"),
         (
-            "--id 1 --members 1=localhost:1,2=localhost:1",
+            "--cluster a --id 1 --members 1=localhost:1,2=localhost:1",
             "two have the address",
         ),
+        (
+            "--id 1 --members 1=localhost:1,2=localhost:2",
+            "needs --cluster",
+        ),
+        ("--copies 0", "--copies"),
         ("--id 1 --members 1=localhost", "host:port"),
     ] {
         let mut program = Command::new(env!("CARGO_BIN_EXE_quorate-tags"));

@@ -2,13 +2,14 @@
 
 use std::{fmt, io};
 
-use quorate_tag_store::TagStoreError;
+use quorate_tag_store::{TagStoreError, WriteToken};
 
 use crate::StartError;
 
 /// An error from a [`TagNode`](super::TagNode).
 ///
-/// A write that fails has no effect, except with [`TagStoreError::NotStored`] and [`Stopped`](Self::Stopped).
+/// A write that fails has no effect, except with [`TooFewCopies`](Self::TooFewCopies), [`TagStoreError::NotStored`]
+/// and [`Stopped`](Self::Stopped).
 #[derive(thiserror::Error)]
 #[non_exhaustive]
 pub enum TagError {
@@ -32,6 +33,27 @@ pub enum TagError {
         "the other nodes do not count this one as a member; use another node, or add this one on each"
     )]
     Removed,
+    /// Too few members have answered before a write, so it was not applied.
+    #[error(
+        "fewer than {needed} members answer this node, counting itself, so nothing was done; \
+         use another node, or set `copies` to 1 to accept writes on a single disk"
+    )]
+    #[non_exhaustive]
+    CutOff {
+        /// The number of members that the write needs.
+        needed: usize,
+    },
+    /// This node has stored a write, but too few others have confirmed it in time.
+    #[error(
+        "this node has stored the write, but {needed} copies were not confirmed in time; it keeps replicating"
+    )]
+    #[non_exhaustive]
+    TooFewCopies {
+        /// The number of copies that the write needs.
+        needed: usize,
+        /// Pass it to [`wait_for`](super::TagNode::wait_for) to wait longer.
+        token: WriteToken,
+    },
     /// The node has stopped.
     #[error("the node has stopped; use another node")]
     Stopped,

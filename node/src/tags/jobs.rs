@@ -132,7 +132,7 @@ mod tests {
     #[tokio::test]
     async fn closing_waits_two_seconds_for_a_peer_that_lacks_a_write() {
         let folders = [(); 2].map(|()| tempfile::tempdir().unwrap());
-        let node = TagNode::start(config(&folders[0]).block_runtime())
+        let node = TagNode::start(config(&folders[0]).copies(1).block_runtime())
             .await
             .unwrap();
         let peer = TagConfig::new(

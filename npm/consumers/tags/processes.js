@@ -43,7 +43,8 @@ export class Node {
     const node = Object.assign(new Node(), { program, id, port: await freePort() });
     node.address = `127.0.0.1:${await freePort()}`;
     node.url = `${options.TLS_CA ? "https" : "http"}://127.0.0.1:${node.port}`;
-    node.options = { ID: id, DIR: join(folder, `${id}`), LISTEN: `127.0.0.1:${node.port}`, URL: node.url, ...options };
+    const own = { ID: id, DIR: join(folder, `${id}`), LISTEN: `127.0.0.1:${node.port}`, URL: node.url };
+    node.options = { CLUSTER: "local", ...own, ...options };
     node.ca = options.TLS_CA && readFileSync(options.TLS_CA);
     return node;
   }

@@ -13,6 +13,9 @@ const artifacts = readFileSync(process.env.QUORATE_BUILD, "utf8").trim().split("
 export const PROGRAM = artifacts.find((it) => it.target?.name === "quorate-tags" && !it.profile.test).executable;
 export const IS_FULL = Number(process.env.QUORATE_EFFORT) >= 100;
 
+/** With these options, a node takes writes while its peers are down. */
+export const ONE_COPY = { COPIES: 1 };
+
 export const source = (path) => readFileSync(join(process.env.QUORATE_ROOT, "tags", path), "utf8");
 export const API = JSON.parse(source("openapi.json"));
 const schemas = new Ajv({ strict: false }).addSchema(API, "api");

@@ -40,9 +40,9 @@ pub(super) struct Upload {
     /// Write the objects even if the same input was imported before
     #[arg(long)]
     again: bool,
-    /// Wait until this many nodes have stored each batch
-    #[arg(long, default_value_t = 1)]
-    copies: usize,
+    /// Wait until this many nodes have stored each batch [default: the server's --copies]
+    #[arg(long)]
+    copies: Option<usize>,
     #[command(flatten)]
     target: Target,
 }
@@ -154,11 +154,12 @@ impl Upload {
             progress("Importing {wide_bar} {percent}%, {eta} left", total as u64),
             Instant::now(),
         );
+        let copies = self.copies.map_or_default(|it| format!("&copies={it}"));
         let (mut changed, mut repeated, mut after) = (0, 0, String::new());
         for (number, changes) in batches.full.iter().enumerate() {
             let id = json::write(&(!self.again).then(|| format!("{input}-{number}")));
             let reply = remote.json(
-                &format!("/batch?timeout=20&copies={}{after}", self.copies),
+                &format!("/batch?timeout=20{copies}{after}"),
                 &format!(r#"{{"id":{id},"changes":{changes}}}"#),
             );
             let reply = reply.map_err(|error| {

@@ -16,12 +16,18 @@ use super::{Error, State, headers};
 /// The reads that take a body.
 const POSTED_READS: [&str; 5] = ["/read", "/query", "/facets", "/names", "/changes"];
 
+/// Only its name tells a cluster from another. Two with the default name would take each other's nodes and backups.
+pub(crate) const UNNAMED: &str = "a node with peers needs --cluster, with a name that no other cluster has; \
+    to keep data that was stored without that option, pass --cluster local";
+
 /// Tokens are kept as hashes, so the time of a comparison reveals nothing about them.
 pub(crate) struct Access {
     full: Vec<[u8; 32]>,
     reading: Vec<[u8; 32]>,
     /// Whether the operator has set both a secret and a token.
     pub(super) is_protected: bool,
+    /// Whether the operator has named the cluster.
+    pub(crate) may_have_peers: bool,
 }
 
 impl Access {
@@ -30,6 +36,7 @@ impl Access {
             full: full.iter().map(|token| hash(token)).collect(),
             reading: reading.iter().map(|token| hash(token)).collect(),
             is_protected: has_secret && !full.is_empty(),
+            may_have_peers: false,
         }
     }
 

@@ -240,6 +240,9 @@ pub(super) async fn members(server: State) -> Reply {
 }
 
 pub(super) async fn set_members(server: State, Body(list): Body<BTreeMap<u64, String>>) -> Reply {
+    if list.len() > 1 && !server.access.may_have_peers {
+        return Err(Error::invalid(super::UNNAMED));
+    }
     if !server.access.is_protected
         && let Some(address) = list.values().find(|address| !is_loopback(address))
     {

@@ -6,7 +6,7 @@
 use std::convert::Infallible;
 use std::time::{Duration, UNIX_EPOCH};
 
-use quorate_node::tags::{Mutation, TagError, TagNode, TagStore};
+use quorate_node::tags::{Mutation, TagError, TagNode, TagStore, WriteOptions};
 use quorate_replica::keyspace::Operation;
 use serde::Deserialize;
 
@@ -72,12 +72,15 @@ pub(crate) async fn expire_batch_ids(node: &TagNode) -> Infallible {
 async fn remove_expired(node: &TagNode) -> Result<(), TagError> {
     // The time is fixed, so that the loop ends although more IDs expire meanwhile.
     let now = unix_time();
+    // No client waits for this write, and another node repeats it if it is lost.
+    let mut options = WriteOptions::default();
+    options.copies = Some(1);
     // Even an empty write can add to the log, so look first.
     while node
         .read(move |store| !removals(store, now, 1).is_empty())
         .await?
     {
-        node.update(move |store| removals(store, now, TIMER_BYTES))
+        node.update_with(options, move |store| removals(store, now, TIMER_BYTES))
             .await?;
     }
     Ok(())

@@ -13,7 +13,7 @@ pub(super) struct Error {
     message: String,
     /// That of a write which was applied nevertheless.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) token: Option<String>,
+    token: Option<String>,
 }
 
 impl Error {
@@ -79,6 +79,13 @@ impl From<TagError> for Error {
                 return Self::too_large(format!(
                     "the {what} counts as {bytes} bytes, and the limit is {limit}; split it"
                 ));
+            }
+            TagError::CutOff { .. } => (StatusCode::GATEWAY_TIMEOUT, "cut_off"),
+            TagError::TooFewCopies { token, .. } => {
+                return Self {
+                    token: Some(token.to_string()),
+                    ..Self::late("too_few_copies", error.to_string())
+                };
             }
             TagError::Store(TagStoreError::ForeignToken) => {
                 (StatusCode::BAD_REQUEST, "foreign_token")

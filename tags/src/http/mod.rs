@@ -27,7 +27,7 @@ use axum::routing::{get, post};
 use quorate_node::tags::TagNode;
 use tokio::sync::Semaphore;
 
-pub(crate) use access::{Access, is_loopback};
+pub(crate) use access::{Access, UNNAMED, is_loopback};
 pub(crate) use batch_ids::{BATCH_IDS, expire_batch_ids};
 use connections::Connections;
 pub(crate) use connections::{Shutdown, serve};

@@ -4,7 +4,6 @@ use axum::http::StatusCode;
 use quorate_node::tags::{TagSearch, TagStore};
 use serde::Deserialize;
 use serde_json::json;
-use tokio::time::timeout_at;
 
 use super::request::{Body, NoBody, PathKey, Wait};
 use super::search::BYTES_PER_STEP;
@@ -120,6 +119,7 @@ async fn write(server: &Server, wait: &Wait, batch: Batch) -> Reply {
         change.append_to(&mut mutations).map_err(Error::invalid)?;
     }
     wait.before_write(server).await?;
+    let options = wait.write_options(&mutations);
     let record = batch
         .id
         .as_ref()
@@ -130,26 +130,7 @@ async fn write(server: &Server, wait: &Wait, batch: Batch) -> Reply {
         Some(Key(id)) if batch_ids::is_known(store, &id) => Vec::new(),
         _ => mutations,
     };
-    let receipt = server.node.update(unless_repeated).await?;
-    if wait.copies > 1 {
-        // The write has happened, so no error may suggest otherwise.
-        let waited = timeout_at(
-            wait.deadline,
-            server.node.wait_for(receipt.token, wait.copies),
-        )
-        .await;
-        if !matches!(waited, Ok(Ok(()))) {
-            let mut error = Error::late(
-                "too_few_copies",
-                format!(
-                    "this node has stored the write, but {} copies were not confirmed in time; it keeps replicating",
-                    wait.copies
-                ),
-            );
-            error.token = Some(receipt.token.to_string());
-            return Err(error);
-        }
-    }
+    let receipt = server.node.update_with(options, unless_repeated).await?;
     let mut body = json!({ "changed": receipt.changed.saturating_sub(recorded), "token": receipt.token.to_string() });
     if recorded > 0 {
         body["repeated"] = (receipt.changed == 0).into();

@@ -6,7 +6,7 @@ use axum::extract::{FromRequest, FromRequestParts, Path, Query, Request};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
 use futures_util::StreamExt;
-use quorate_node::tags::{TagError, TagStore, WriteToken};
+use quorate_node::tags::{Mutation, TagError, TagStore, WriteOptions, WriteToken};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
@@ -27,7 +27,8 @@ pub(super) struct NoBody;
 /// The parameters `after`, `copies`, `contact` and `timeout`.
 pub(super) struct Wait {
     after: Vec<WriteToken>,
-    pub(super) copies: usize,
+    /// It is 0 without the parameter. A write then takes the setting of its node.
+    copies: usize,
     /// The number of members, including this node, that must be connected. Above 0, the node must be caught up.
     pub(super) contact: usize,
     pub(super) deadline: Instant,
@@ -59,6 +60,14 @@ impl Wait {
 
     pub(super) async fn before_write(&self, server: &Server) -> Result<(), Error> {
         self.until(server, 0).await
+    }
+
+    /// Returns what a write waits for in the time that remains.
+    pub(super) fn write_options(&self, mutations: &[Mutation]) -> WriteOptions {
+        let mut options = WriteOptions::of(mutations);
+        options.copies = (self.copies > 0).then_some(self.copies);
+        options.timeout = self.deadline.saturating_duration_since(Instant::now());
+        options
     }
 
     /// Fails unless the node has caught up, and reaches enough members now.

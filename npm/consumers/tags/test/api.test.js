@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 
 import { READ_TOKEN, TOKEN, until } from "../processes.js";
-import { API, IS_FULL, cluster, exercised, metric, ok, refused, settle, source } from "../support.js";
+import { API, IS_FULL, ONE_COPY, cluster, exercised, metric, ok, refused, settle, source } from "../support.js";
 
 const LABEL = { addLabels: ["x"] };
 
@@ -81,7 +81,7 @@ test("a prefix selects exactly its keys, and a page of labels has only those tha
 });
 
 test("batch IDs with a lifetime leave nothing behind, even if their node is gone, and others stay", async (t) => {
-  const [one, two] = await cluster(t, 2);
+  const [one, two] = await cluster(t, 2, ONE_COPY);
   const send = (node, id, idLifetime) => ok(node, "POST /batch", { id, idLifetime, changes: [{ key: "a", ...LABEL }] });
   assert.equal((await send(one, "long", 3_600)).changed, 1);
   await send(one, "\x01permanent");
@@ -160,7 +160,7 @@ test("only the full token writes, and only readiness and the description are pub
 });
 
 test("waits end with a clear answer, and a concurrent addition wins", async (t) => {
-  const [one, two] = await cluster(t, 2);
+  const [one, two] = await cluster(t, 2, ONE_COPY);
   await ok(one, "PATCH /objects/a?copies=2", { addLabels: ["kept", "removed"] });
   assert.equal(await two.stop("SIGTERM"), 0);
   await until(async () => !(await ok(one, "GET /status")).peers[0].connected);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { TagClient } from "quorate/tags";
 
 import { TOKEN } from "../processes.js";
-import { cluster, ok, refused } from "../support.js";
+import { ONE_COPY, cluster, ok, refused } from "../support.js";
 
 const urls = (nodes) => nodes.map((node) => node.url);
 const LABEL = { addLabels: ["x"] };
@@ -39,7 +39,7 @@ test("values return without rounding, and none is lost silently", async (t) => {
 });
 
 test("on another node, the client reads its own writes or times out", async (t) => {
-  const nodes = await cluster(t, 2);
+  const nodes = await cluster(t, 2, ONE_COPY);
   const client = new TagClient(urls(nodes), { timeoutMs: 60_000 });
   await nodes[1].stop();
   await Promise.all(Array.from({ length: 40 }, (_, n) => client.update(`${n}`, LABEL)));
@@ -56,7 +56,7 @@ test("on another node, the client reads its own writes or times out", async (t) 
 });
 
 test("the client waits for what it has read, until it gives that up with an error and a reset", async (t) => {
-  const nodes = await cluster(t, 2);
+  const nodes = await cluster(t, 2, ONE_COPY);
   const stop = new AbortController();
   t.after(() => stop.abort());
   await nodes[1].stop();
@@ -80,8 +80,8 @@ test("the client waits for what it has read, until it gives that up with an erro
   assert.equal((await patient.delete("a", { timeoutMs: 60_000 })).changed, 1);
 });
 
-test("by default, a reader and a session with its token go on without a lost node, but a writer does not", async (t) => {
-  const nodes = await cluster(t, 2);
+test("without a lost node, a reader and a session with its token fail once, and a writer for good", async (t) => {
+  const nodes = await cluster(t, 2, ONE_COPY);
   await new TagClient(nodes[0].url, { copies: 2, timeoutMs: 60_000 }).update("kept", LABEL);
   await nodes[1].stop();
   const create = (token, options) => Object.assign(new TagClient(urls(nodes), options), { token });
@@ -97,13 +97,17 @@ test("by default, a reader and a session with its token go on without a lost nod
   await nodes[1].start();
   await nodes[1].ready();
 
-  const read = (client) => client.getMany(["kept", "lost"], { timeoutMs: 4_000 });
+  const read = (client) => client.getMany(["kept", "lost"], { timeoutMs: 2_000 });
   const survivors = [reader, create(cookie), create([cookie, cookie].join())].map(async (client) => {
+    await assert.rejects(read(client), { code: "behind", message: /no longer waits/ });
     assert.deepEqual((await read(client)).map((object) => object?.key), ["kept", undefined]);
   });
   const strict = [writer, create(writer.token), create(cookie, { forgetReadsMs: Infinity })];
   strict.push(create([writer.token, cookie, writer.token].join()));
-  await Promise.all([...survivors, ...strict.map((client) => assert.rejects(read(client), { code: "behind" }))]);
+  const failures = strict.map(async (client) => {
+    for (let call = 0; call < 2; call++) await assert.rejects(read(client), { code: "behind" });
+  });
+  await Promise.all([...survivors, ...failures]);
 });
 
 test("joining the tokens of concurrent requests does not make a session's token grow", async () => {
@@ -120,7 +124,7 @@ test("joining the tokens of concurrent requests does not make a session's token 
   assert.equal(client.token, token);
 });
 
-test("a reader leaves a node that is cut off, but first waits a third of its time for what it has read", async (t) => {
+test("a reader leaves a node that is cut off, and gives up what it has read only with an error", async (t) => {
   const SHOWN = "c-1-a-1-0";
   let [now, isCutOff] = [0, false];
   t.mock.method(performance, "now", () => now);
@@ -134,15 +138,16 @@ test("a reader leaves a node that is cut off, but first waits a third of its tim
     return code ? Response.json({ code, message: "" }, { status: 504 }) : Response.json({ objects: [null] });
   };
   const addresses = [1, 2, 3].map((port) => `http://127.0.0.1:${port}`);
-  const client = new TagClient(addresses, { fetch, contact: 2, timeoutMs: 9_000 });
+  const client = new TagClient(addresses, { fetch, contact: 2, timeoutMs: 4_000 });
   await client.get("a");
   isCutOff = true;
+  await assert.rejects(client.get("a"), { code: "behind", message: /no longer waits/ });
   assert.equal(await client.get("a"), null);
   assert.deepEqual(attempts, [
     [0, "1", SHOWN],
     [1_000, "2", SHOWN],
     [2_000, "3", SHOWN],
-    [3_000, "1", null],
+    [3_000, "1", SHOWN],
     [4_000, "2", null],
   ]);
 });
@@ -175,7 +180,7 @@ test("a feed that goes on behind a load balancer does not keep the client waitin
 });
 
 test("a write without an answer is repeated only on request", async (t) => {
-  const nodes = await cluster(t, 2);
+  const nodes = await cluster(t, 2, ONE_COPY);
   nodes[0].child.kill("SIGSTOP");
   const [careful, eager] = [false, true].map((repeatWrites) => new TagClient(urls(nodes), { repeatWrites }));
   await assert.rejects(careful.update("a", LABEL, { timeoutMs: 100 }), { code: "unknown_outcome" });
@@ -184,7 +189,7 @@ test("a write without an answer is repeated only on request", async (t) => {
 });
 
 test("changes go on from another node, after a reset", async (t) => {
-  const nodes = await cluster(t, 2);
+  const nodes = await cluster(t, 2, ONE_COPY);
   const stop = new AbortController();
   t.after(() => stop.abort());
   const [writer, reader] = [new TagClient(nodes[1].url), new TagClient(urls(nodes))];

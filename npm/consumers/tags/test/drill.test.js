@@ -103,7 +103,7 @@ test("no write with two copies is lost, no removed label returns, and no refused
     await until(() => one.log.includes('"staging"'));
     await clients.progress();
     await two.stop();
-    delete two.options.CLUSTER;
+    two.options.CLUSTER = "local";
     rmSync(two.options.DIR, { recursive: true });
     assert.equal((await two.run(["restore", backup])).code, 0);
   });

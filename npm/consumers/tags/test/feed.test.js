@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { TagClient } from "quorate/tags";
 
 import { READ_TOKEN, TOKEN, until } from "../processes.js";
-import { cluster, metric, ok, refused, settle } from "../support.js";
+import { ONE_COPY, cluster, metric, ok, refused, settle } from "../support.js";
 
 const LABEL = { addLabels: ["x"] };
 const keysOf = (page) => page.objects.map((object) => object.key);
@@ -88,7 +88,7 @@ test("a reader with `contact` does not wait on a node that is cut off", async (t
 });
 
 test("a node that lacks what a cursor has seen refuses, and the client starts again if that is lost", async (t) => {
-  const nodes = await cluster(t, 2);
+  const nodes = await cluster(t, 2, ONE_COPY);
   await nodes[1].stop();
   await write(nodes[0], [{ key: "lost", ...LABEL }]);
   const { cursor } = await poll(nodes[0], {});

@@ -14,14 +14,14 @@ import { TagClient } from "quorate/tags";
 
 import { distantCluster } from "../network.js";
 import { READ_TOKEN, TOKEN, protection, until } from "../processes.js";
-import { cluster, metric, ok, refused, reload, restart, scratch, settle } from "../support.js";
+import { ONE_COPY, cluster, metric, ok, refused, reload, restart, scratch, settle } from "../support.js";
 
 const LABEL = { addLabels: ["x"] };
 const tokenOf = async (node, ...request) => (await node.send(...request)).headers["quorate-token"];
 const logBytes = (node) => statSync(join(node.options.DIR, "tags.log")).size;
 
 test("another node waits for what any read or event has shown", async (t) => {
-  const [one, two] = await distantCluster(t, 2, {});
+  const [one, two] = await distantCluster(t, 2, ONE_COPY);
   await ok(two, `POST /query?after=${await tokenOf(one, "GET /objects/a")}`, {});
   two.allowance = 0;
   const stream = await one.open("GET /changes");
@@ -67,7 +67,7 @@ test("after many restarts, tokens stay short, reads write nothing, and they work
 });
 
 test("a returning node serves a request when it has caught up, or at once with `contact=0`", async (t) => {
-  const [one, two] = await distantCluster(t, 2, {});
+  const [one, two] = await distantCluster(t, 2, ONE_COPY);
   await two.stop();
   for (let key = 0; key < 20; key++) await ok(one, `PATCH /objects/${key}`, { tags: { "t:v": `${key}`.repeat(3e4) } });
   two.allowance = 20_000;

@@ -98,7 +98,7 @@ impl Connection {
         matches!(&self.serving, Serving::Snapshot(sender) if sender.has_work())
     }
 
-    fn is_exact(&self) -> bool {
+    pub(super) fn is_exact(&self) -> bool {
         self.total == Some(total(&self.version))
     }
 

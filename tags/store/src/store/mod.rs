@@ -1,7 +1,7 @@
 //! A replica together with its log, its index and its housekeeping, so that a host only moves bytes.
 //!
-//! - `write`, `token`, `read`, `search`, `changes`, `feed` and `status` are what clients see. `rehearsal` checks a
-//!   write before any of it is applied.
+//! - `write`, `token`, `barrier`, `read`, `search`, `changes`, `feed` and `status` are what clients see. `rehearsal`
+//!   checks a write before any of it is applied.
 //! - `commit` runs the timers and the background work, and `log` makes changes durable.
 //! - `history` keeps tombstones for the readers of the feed, and `last_tombstones` finds them by object.
 //! - `peer` knows who is at the other end, `connection` what that process has, and `envelope` the messages.
@@ -11,6 +11,7 @@
 //! Nodes never split a write: a delta is sent whole, and a snapshot is merged into a copy. So each version
 //! of a node is a union of versions that nodes had between two writes. Tokens and atomic writes rest on that.
 
+mod barrier;
 mod changes;
 mod commit;
 mod config;
@@ -37,6 +38,7 @@ mod write;
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
+pub use barrier::Barrier;
 pub use changes::ChangedKeys;
 pub use config::ClusterConfig;
 pub use error::TagStoreError;
@@ -70,7 +72,8 @@ use peer::Peer;
 ///
 /// 1. Call [`apply`](Self::apply) and [`receive`](Self::receive) for what has arrived.
 /// 2. Call [`commit_to`](Self::commit_to), and send the messages that it returns. If it succeeds, the writes are
-///    durable on this node. For a log in memory, [`commit`](Self::commit) is shorter.
+///    durable on this node, and [`copies`](Self::copies) counts the other nodes that store them. For a log in memory,
+///    [`commit`](Self::commit) is shorter.
 /// 3. Log what [`take_alarm`](Self::take_alarm) returns.
 /// 4. Wait for more input, but not beyond [`Replica::next_deadline`].
 ///
@@ -194,8 +197,9 @@ impl TagStore {
     /// Start at least one node of the new cluster from the result. The two clusters refuse each other's logs, messages
     /// and tokens, so a forgotten node cannot undo the rollback. Never use a name twice.
     ///
-    /// This also names a [`ChangeLog`](quorate_replica::ChangeLog), or the log of a cluster without a name from version 0.7.0 or
-    /// earlier. Fork the log of each of that cluster's nodes with the same name, to keep the writes that only one has.
+    /// This also names a [`ChangeLog`](quorate_replica::ChangeLog), or the log of a cluster without a name from version
+    /// 0.7.0 or earlier. Fork the log of each of that cluster's nodes with the same name, to keep the writes that only
+    /// one has.
     ///
     /// # Errors
     ///

@@ -84,6 +84,11 @@ impl Peer {
         self.connection()?.version()
     }
 
+    /// The same, if it is all that the peer had stored when it made its newest report.
+    pub(super) fn exact_version(&self) -> Option<&VersionVector> {
+        self.connection().filter(|it| it.is_exact())?.version()
+    }
+
     pub(super) fn goal(&self) -> Option<&Goal> {
         self.goal.as_ref()
     }

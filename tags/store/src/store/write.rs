@@ -45,8 +45,7 @@ impl TagStore {
         let changed = self.mutate(now, mutations, &written, bytes)?;
         // A write that did nothing may rely on another node's, such as an earlier attempt at the same removal.
         if self.written.is_empty() || self.written != *self.store().context() {
-            self.step(now, |replica, _| replica.write_marker())?;
-            self.written = self.store().context().clone();
+            self.write_marker(now)?;
         }
         Ok(WriteReceipt {
             changed,
@@ -65,8 +64,15 @@ impl TagStore {
         self.mutate(now, &mutations, &[None], bytes).map(drop)
     }
 
+    /// Makes an event that changes no value, and stands for everything that this node has.
+    pub(super) fn write_marker(&mut self, now: Micros) -> Result<(), TagStoreError> {
+        self.step(now, |replica, _| replica.write_marker())?;
+        self.written = self.store().context().clone();
+        Ok(())
+    }
+
     /// Checks the node's state and the limits, and returns the size of the write.
-    fn admit(&self, mutations: &[Mutation]) -> Result<usize, TagStoreError> {
+    pub(super) fn admit(&self, mutations: &[Mutation]) -> Result<usize, TagStoreError> {
         let additions = mutations
             .iter()
             .filter(|mutation| !makes_room(mutation))

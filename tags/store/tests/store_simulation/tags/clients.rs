@@ -72,7 +72,7 @@ impl World {
             return assert_eq!(before, after, "a refused write has an effect");
         };
         let last = last_dots(&after).find(|&dot| !before.contains(dot));
-        let (first_call, mut seen) = (self.ledger.calls.len(), before);
+        let (first_call, mut seen) = (self.ledger.calls.len(), before.clone());
         let author = last.map(|dot| dot.replica);
         let changed: usize = intents
             .into_iter()
@@ -82,11 +82,9 @@ impl World {
         // Only the token of a write without events can take one of its own.
         let may_mark = receipt.is_some() && first_call == self.ledger.calls.len();
         assert!(after.covers(&seen) && after.excess_over(&seen) <= may_mark.into());
-        self.clients
-            .writes
-            .extend(last.map(|dot| (dot, after.clone())));
-        node.reader.last_written = last.or(node.reader.last_written);
+        self.note_write(at, &before);
         if let Some(receipt) = receipt {
+            let node = &self.nodes[at];
             assert_eq!(receipt.changed, changed);
             assert_eq!(node.store.has(receipt.token), Ok(true));
             self.clients.tokens.push((
@@ -96,6 +94,16 @@ impl World {
             ));
         }
         self.check_promises(at);
+    }
+
+    /// Records the events that a node has made since it had the version `before`.
+    pub(super) fn note_write(&mut self, at: usize, before: &VersionVector) {
+        let node = &mut self.nodes[at];
+        let after = version(&node.store);
+        if let Some(last) = last_dots(after).find(|&dot| !before.contains(dot)) {
+            self.clients.writes.insert(last, after.clone());
+            node.reader.last_written = Some(last);
+        }
     }
 
     fn invalid_mutations(&mut self) -> Vec<Mutation> {
@@ -183,6 +191,7 @@ impl World {
         self.check_version(at);
         self.check_read_tokens(at);
         self.check_write_token(at);
+        self.check_barrier(at);
         let node = &self.nodes[at];
         if let Some(owed) = node
             .reader

@@ -1,5 +1,6 @@
 //! Tag stores on a simulated network: what syncing costs, and what survives faults.
 
+mod barriers;
 mod clients;
 mod cluster;
 mod disk;

@@ -9,6 +9,7 @@ use quorate_replica::{Alarm, ReplicaConfig};
 use quorate_tag_store::{ClusterConfig, TagStore, TagStoreError};
 use quorate_testing::{note, op};
 
+use super::barriers::Begun;
 use super::clients::{Clients, Reader};
 use super::disk::Disk;
 use super::feeds::Follower;
@@ -31,6 +32,8 @@ pub(super) fn run(seed: u64) {
     world.finish();
     world.catch_up_followers();
     world.check_alarms();
+    world.pass_barriers();
+    world.finish();
     world.roll_back();
     world.catch_up_followers();
 }
@@ -50,6 +53,7 @@ pub(super) struct Node {
     pub(super) on_disk: VersionVector,
     pub(super) uncommitted: Vec<usize>,
     pub(super) reader: Reader,
+    pub(super) barrier: Option<Begun>,
     /// Its clock at the start of the run.
     pub(super) clock: Micros,
     pub(super) is_cut_off: bool,
@@ -112,6 +116,7 @@ impl World {
             on_disk: VersionVector::new(),
             uncommitted: Vec::new(),
             reader: Reader::default(),
+            barrier: None,
             clock: START,
             is_cut_off: false,
             excluded: None,
@@ -139,7 +144,7 @@ impl World {
 
     fn step(&mut self) {
         let at = self.random.index(self.nodes.len());
-        match self.random.below(54) {
+        match self.random.below(57) {
             0 => self.restart(at),
             1 => self.backups.push(self.nodes[at].disk.log.clone()),
             2 => {
@@ -161,6 +166,7 @@ impl World {
                 self.write(turn % self.nodes.len());
                 self.advance();
             }),
+            38..=40 => self.begin_barrier(at),
             _ => self.advance(),
         }
         self.follow();
@@ -217,6 +223,9 @@ impl World {
         node.disk = Disk::new(log, self.random.next_u64());
         node.on_disk = VersionVector::new();
         node.reader.erased.clear();
+        for begun in self.nodes.iter_mut().filter_map(|it| it.barrier.as_mut()) {
+            begun.stored[at] = VersionVector::new();
+        }
         self.restart(at);
     }
 
@@ -276,6 +285,7 @@ impl World {
         node.on_disk.clone_from(version(&node.store));
         node.uncommitted.clear();
         node.excluded = None;
+        node.barrier = None;
         for call in &mut self.ledger.calls {
             call.must_survive &= self
                 .nodes
