@@ -199,7 +199,7 @@ pub(crate) const fn page(profile: Profile) -> [&'static str; 8] {
 }
 
 /// The arguments that set the optimization level of the libraries in a profile. The level is a TOML value.
-pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 15] {
+pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; LIBRARIES.len()] {
     LIBRARIES.map(|name| format!("--config=profile.{profile}.package.{name}.opt-level={level}"))
 }
 
