@@ -1,7 +1,7 @@
 //! Writes, and the other nodes that they wait for.
 //!
 //! By default, a write is acknowledged when a majority has stored it, and a removal first takes in what half of the
-//! members have stored. Those two sets share a node, so a removal finds every tag that was acknowledged before it began.
+//! members have stored. Those two sets share a node, so a removal finds every tag that was acknowledged before it.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ pub struct WriteOptions {
     pub copies: Option<usize>,
     /// The limit for all waits for other nodes together. The default is five seconds.
     pub timeout: Duration,
-    /// Whether to take in the writes that other nodes have acknowledged first. That costs a round trip, and is the default.
+    /// Whether to take in first what other nodes have acknowledged. That costs a round trip, and is the default.
     pub catches_up: bool,
 }
 

@@ -1,6 +1,6 @@
 //! Barriers, with which a node finds out that it has what its peers had stored at some moment.
 //!
-//! A removal removes only what its node has seen. Suppose that a write was acknowledged when W of N nodes had stored it.
+//! A removal removes only what its node has seen. Suppose that a write was acknowledged when W of N nodes had it.
 //! Any N − W + 1 nodes include one of those. So a node that has what that many nodes had stored has the write.
 //!
 //! A peer's last report may be older than the write. A barrier therefore makes a marker event, and counts only reports
@@ -25,8 +25,8 @@ pub struct Barrier {
 impl TagStore {
     /// Begins to find out what the other nodes have stored. It makes an empty write, which the next commit sends.
     ///
-    /// Pass a barrier before a removal, so that it finds the tags that other nodes have acknowledged. If writes wait for
-    /// a majority of [`copies`](Self::copies), it is enough that half of the members are [`reached`](Barrier::reached).
+    /// Pass a barrier before a removal, so that it finds the tags that other nodes have acknowledged. If writes wait
+    /// for a majority of [`copies`](Self::copies), it is enough to [reach](Barrier::reached) half of the members.
     ///
     /// # Errors
     ///
