@@ -44,6 +44,7 @@ const LIBRARIES: &[&str] = &[
     "quorate-host",
     "quorate-raft",
     "quorate-replica",
+    "quorate-tag-store",
     "quorate-json",
     "quorate-lincheck",
     "quorate-advisor",

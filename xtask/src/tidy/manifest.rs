@@ -22,6 +22,7 @@ const PRODUCTS: &[&str] = &[
     "quorate-doc",
     "quorate-manifests",
     "quorate-node",
+    "quorate-tag-store",
     "quorate-tags",
     "quorate-workbench",
 ];
@@ -51,6 +52,8 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
     ("npm/wasm/", KERNEL),
     ("documents/core/", BROWSER),
     ("documents/", KERNEL),
+    ("tags/store/", BROWSER),
+    ("tags/store/", KERNEL),
     ("core/", PRODUCTS),
     ("sim/", PRODUCTS),
     ("web/", PRODUCTS),

@@ -6,11 +6,11 @@
 
 use std::sync::Arc;
 
-use quorate::crdt::{
+use quorate_base::{Micros, NodeId};
+use quorate_crdt::{
     Acks, ApplyError, Delta, Dot, EnterError, Entered, Entry, EntryRefused, Epoch, FullState,
     MergeReport, NotClosable, Path, ReadmitError, ReplicaId, Store, Table, VersionVector, Write,
 };
-use quorate::{Micros, NodeId};
 
 use super::ledger::{Ledger, check_report};
 
@@ -368,7 +368,9 @@ impl Cluster {
     /// The beginning of a delta, with about so many events.
     pub fn batch(&self, from: usize, since: &VersionVector, limit: usize) -> Option<Message> {
         let source = self.source(from);
-        Some(self.checked(source, source.batch_since(since, limit)?))
+        source
+            .can_send_delta_since(since)
+            .then(|| self.checked(source, source.batches_since(since, limit, 0).remove(0)))
     }
 
     fn checked(&self, source: &Store, delta: Delta) -> Message {

@@ -1,8 +1,8 @@
 //! The pruner's rule, case by case, and what its report says.
 
-use quorate::crdt::seed::{RemovalAcks, Timestamp, TombstoneOrSet, TombstonePruneOptions};
-use quorate::crdt::{Compaction, PruneOptions, PruneTrigger};
-use quorate::{Micros, Random};
+use quorate_base::{Micros, Random};
+use quorate_crdt::seed::{RemovalAcks, Timestamp, TombstoneOrSet, TombstonePruneOptions};
+use quorate_crdt::{Compaction, PruneOptions, PruneTrigger};
 
 use super::{DAY, MINUTE, morning, test};
 
@@ -177,7 +177,7 @@ fn random_sets_keep_their_elements_and_only_what_the_rule_leaves() {
             let element = random.below(8).to_string();
             let at = morning().plus(random.span(Micros::ZERO, Micros::from_secs(600)));
             if random.chance(600) {
-                set.add_random(&element, "n1", &mut random);
+                set.add(&element, "n1", random.next_u64().into());
             } else {
                 set.remove(&element, at);
             }
