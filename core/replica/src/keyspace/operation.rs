@@ -76,6 +76,7 @@ impl Operation {
     /// `keys` runs from the outermost map inwards. The last key is the field's own, and `kind` is the field's type.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub mod crdt { pub use {quorate_crdt::*, quorate_replica::*}; } }
     /// use quorate::crdt::Kind;
     /// use quorate::crdt::keyspace::Operation;
     ///

@@ -16,6 +16,7 @@ use super::tags::{TagName, TagValue};
 /// any of them does.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub mod crdt { pub use {quorate_crdt::*, quorate_replica::*}; } }
 /// use quorate::crdt::keyspace::{Query, TagName, TagValue};
 ///
 /// let name = |name| TagName::new(name);

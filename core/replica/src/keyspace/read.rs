@@ -21,6 +21,7 @@ use super::value::{Value, value_of};
 /// initial value.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub mod crdt { pub use {quorate_crdt::*, quorate_replica::*}; } }
 /// use quorate::crdt::keyspace::{KeyKind, Keyspace, Operation, Registry, Value, apply};
 /// use quorate::crdt::{HybridClock, ReplicaId, Store};
 /// use quorate::{Micros, NodeId};
@@ -125,6 +126,7 @@ impl<'a> Keyspace<'a> {
     /// there is no such tag.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub mod crdt { pub use {quorate_crdt::*, quorate_replica::*}; } }
     /// use quorate::crdt::keyspace::{
     ///     Keyspace, MergeMode, Operation, Registry, TagName, TagScope, TagValue, apply,
     ///     set_merge_mode,

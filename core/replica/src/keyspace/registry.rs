@@ -18,6 +18,7 @@ use super::paths::is_reserved;
 /// registry is not replicated, so give every replica the same registry.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub mod crdt { pub use {quorate_crdt::*, quorate_replica::*}; } }
 /// use quorate::crdt::keyspace::{KeyKind, Registry};
 ///
 /// let registry = Registry::new()

@@ -141,6 +141,7 @@ pub enum Input {
 /// - **Alarms.** After each step, [`alarm`](Self::alarm) reports any problem that needs an operator.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub mod crdt { pub use {quorate_crdt::*, quorate_replica::*}; } }
 /// use quorate::crdt::keyspace::Operation;
 /// use quorate::crdt::{Input, Mutation, Replica, ReplicaConfig, ReplicaId, Store};
 /// use quorate::{Micros, NodeId};

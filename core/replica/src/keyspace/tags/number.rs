@@ -41,6 +41,7 @@ impl Number {
     /// Creates the number `coefficient` divided by ten to the power of `scale`.
     ///
     /// ```
+    /// # mod quorate { pub use quorate_base::*; pub mod crdt { pub use {quorate_crdt::*, quorate_replica::*}; } }
     /// use quorate::crdt::keyspace::Number;
     ///
     /// assert_eq!(Number::new(150, 2)?, "1.5".parse()?);

@@ -30,6 +30,7 @@ use super::{Change, Persist, Replica, ReplicaError};
 /// `TagStore` does all of this for you.
 ///
 /// ```
+/// # mod quorate { pub use quorate_base::*; pub mod crdt { pub use {quorate_crdt::*, quorate_replica::*}; } }
 /// use std::fs::{self, File, OpenOptions};
 /// use std::io::Write as _;
 /// use std::path::Path;
