@@ -103,8 +103,10 @@ pub use history::patch::{Change, Patch, Step};
 #[doc(hidden)]
 pub use history::scopes::Interest;
 pub(crate) use history::scopes::Scopes;
+pub(crate) use history::swept::Swept;
 pub use history::undo::Undo;
 pub use json::Json;
+pub(crate) use merge::deletions::Moment;
 pub(crate) use migrations::{can_remove, is_repair, is_repair_time};
 pub use paths::layout::Held;
 pub(crate) use paths::layout::register_path;
@@ -128,6 +130,7 @@ use containers::list::sequence::Sequence;
 use containers::list::trail::Trail;
 use containers::text::marks::Marks;
 use history::undone::Undone;
+use merge::deletions::RecentDeletions;
 use migrations::is_labelled;
 use notes::Note;
 use paths::existing::Existing;
@@ -190,6 +193,7 @@ pub struct Doc {
     counters: CounterIndex,
     marks: Marks,
     undone: Undone,
+    pub(super) deletions: RecentDeletions,
     /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
     pub(super) is_template: bool,
     #[cfg(feature = "mutants")]
@@ -258,6 +262,7 @@ impl Doc {
             counters: CounterIndex::default(),
             marks: Marks::default(),
             undone: Undone::default(),
+            deletions: RecentDeletions::default(),
             is_template: false,
             #[cfg(feature = "mutants")]
             injected_bug: None,

@@ -125,6 +125,7 @@ impl Doc {
         for event in removed {
             self.settle(event.path.as_ref());
             self.cache.existing.update(&self.store, Live::from(&event));
+            self.deletions.note_removal(Live::from(&event));
             self.note_copy(event.clone(), false, true);
             self.touch_row((&event).into());
             self.marks.follow((&event).into(), false);
@@ -175,6 +176,7 @@ impl Doc {
                 is_new = is_stand_in(old);
                 if is_container(old) {
                     self.cache.existing.forget_last();
+                    self.deletions.note_removal(old);
                 }
                 replaced = self.notes.is_some().then(|| LiveEvent::from(old));
             })?;
@@ -227,6 +229,11 @@ impl Doc {
     /// Makes change events leave out the first notes of the step. Returns how many notes it has.
     pub(crate) fn skip_notes(&mut self, count: usize) -> usize {
         self.skipped_notes = count;
+        self.note_count()
+    }
+
+    /// Returns how many notes the open step has.
+    pub(crate) fn note_count(&self) -> usize {
         self.notes.as_ref().map_or(0, Vec::len)
     }
 
@@ -237,7 +244,7 @@ impl Doc {
 
     /// Runs edits that undo must not revert.
     pub(super) fn untracked<R>(&mut self, edits: impl FnOnce(&mut Self) -> R) -> R {
-        let start = self.notes.as_ref().map_or(0, Vec::len);
+        let start = self.note_count();
         let result = edits(self);
         for note in self.notes.iter_mut().flat_map(|notes| &mut notes[start..]) {
             note.is_local = false;

@@ -12,6 +12,6 @@ pub(crate) fn template_node(key: &[u8]) -> NodeId {
 }
 
 /// Whether a node is one that [`template_node`] returns.
-pub(super) fn is_template_node(node: NodeId) -> bool {
+pub(crate) fn is_template_node(node: NodeId) -> bool {
     node.0 >> 34 == 1
 }

@@ -1,58 +1,42 @@
 //! Keeping hidden edits from the replicas that never saw their container.
 //!
 //! An edit is *hidden* if its container was deleted concurrently. It stays live, so that an undo of the deletion shows
-//! it. An update cannot leave out a live event, so before one would reach a new reader, this replica sweeps it. An undo
-//! history that has the deletion keeps what is swept.
+//! it. An update cannot leave out a live event, so before one would reach a new reader, this replica sweeps it. This
+//! replica's undo histories keep what it sweeps.
+//!
+//! Invariant: no tombstone decides whether an edit is swept. A sweep changes what an undo restores, and pruning must
+//! not.
 
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_base::codec::hash;
-use quorate_crdt::{Greeting, Live, ReplicaId, Replicated, Tombstone, Update, VersionVector};
+use quorate_crdt::{Greeting, Live, Replicated, Update, VersionVector};
 
 use super::link::{Link, Role};
 use super::{Origin, SyncedDoc};
-use crate::doc::Place;
-
-/// Where the tag of a deleter starts among the flags of a sync request.
-const TAG_SHIFT: u32 = 32;
+use crate::doc::template::is_template_node;
+use crate::doc::{Doc, Moment, Place};
 
 /// What a link knows about the deletions that the other side has seen happen.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
-    /// This replica's version at the first handshake. `None` for a replica of the same user or an equal peer.
-    met_at: Option<VersionVector>,
-    /// The tag of the replica ID under which the other side can undo the deletion of a container, or zero.
-    tag: u64,
+    /// The moment of the first handshake. `None` for a replica of the same user or an equal peer.
+    met_at: Option<Moment>,
     /// The version after which updates are held back, until their hidden edits are swept.
     pub(super) held_since: Option<VersionVector>,
 }
 
-/// Returns the flags by which a sync request says that its sender can undo the deletions of this replica ID.
-pub(super) fn deleter_flags(deleter: Option<ReplicaId>) -> u64 {
-    deleter.map_or(0, |replica| tag_of(replica) << TAG_SHIFT)
-}
-
-fn tag_of(replica: ReplicaId) -> u64 {
-    let id = [replica.node.0, replica.incarnation].map(u64::to_le_bytes);
-    hash(id.as_flattened()) >> TAG_SHIFT | 1
-}
-
-impl Reader {
-    /// Whether the other side may get the edits in a container with these deletions.
+impl Link {
+    /// Whether the other side may get the edits in a container that was deleted at this moment, if that is known.
     ///
     /// Its version cannot tell: that of a reader who joined after the deletion covers the container's events too.
-    fn may_see(&self, deletions: &[&Tombstone]) -> bool {
-        let Some(met_at) = &self.met_at else {
+    fn may_see(&self, deleted_at: Option<Moment>) -> bool {
+        let Some(met_at) = self.reader.met_at else {
             return true;
         };
-        // Without a tombstone, the deletion may be of any age.
-        let was_connected =
-            !deletions.is_empty() && deletions.iter().all(|it| !met_at.contains(it.dot));
-        was_connected
-            || deletions
-                .iter()
-                .any(|it| tag_of(it.dot.replica) == self.tag)
+        // A read-only client would sweep the edits when it encodes its copy. The server would ignore that, and after an
+        // undo the two would differ.
+        !self.options.is_read_only && deleted_at.is_some_and(|deleted_at| met_at <= deleted_at)
     }
 }
 
@@ -64,20 +48,16 @@ impl SyncedDoc {
         now: Micros,
         index: usize,
         theirs: &Greeting,
-        flags: u64,
     ) -> bool {
-        let (doc, link) = (&self.doc, &mut self.links[index]);
-        if link.reader.met_at.is_none() && is_guarded(link.options.role, &theirs.context) {
-            link.reader.met_at = Some(doc.context().clone());
-        }
-        if flags >> TAG_SHIFT != 0 {
-            link.reader.tag = flags >> TAG_SHIFT;
+        let (doc, link) = (&mut self.doc, &mut self.links[index]);
+        if link.reader.met_at.is_none() && is_guarded(link.options.role, doc, &theirs.context) {
+            link.reader.met_at = Some(doc.deletions.follow());
         }
         if link.reader.met_at.is_none() || theirs.context.covers(doc.context()) {
             return false;
         }
         let mut places = doc.places_hiding_from(&theirs.context);
-        places.retain(|place| !link.reader.may_see(&doc.deletions_of(place)));
+        places.retain(|place| !link.may_see(doc.deletions.latest(place)));
         if places.is_empty() {
             return false;
         }
@@ -116,11 +96,10 @@ impl SyncedDoc {
     ) -> Vec<Place> {
         let doc = &self.doc;
         places.retain(|place| {
-            let (deletions, mut is_withheld) = (doc.deletions_of(place), false);
+            let deleted_at = doc.deletions.latest(place);
+            let mut is_withheld = false;
             for link in self.links.iter_mut().filter(|link| is_target(link)) {
-                // The first step may have loaded a store, whose deletions no link has seen happen.
-                let is_loaded = earlier.is_empty() && link.reader.met_at.is_some();
-                if is_loaded || !link.reader.may_see(&deletions) {
+                if !link.may_see(deleted_at) {
                     link.reader
                         .held_since
                         .get_or_insert_with(|| earlier.clone());
@@ -129,8 +108,7 @@ impl SyncedDoc {
             }
             is_withheld
         });
-        // A lazy or streamed update may have to be worked out again later, when the deleter's copy of the edits is
-        // swept.
+        // The other links encode their update at once, because the sweep is about to remove its events.
         for link in self.links.iter_mut().filter(|link| is_target(link)) {
             if link.reader.held_since.is_none() {
                 link.relay(None, earlier, doc.revision());
@@ -151,17 +129,30 @@ impl SyncedDoc {
         }
     }
 
-    fn sweep(&mut self, now: Micros, places: &[Place]) {
+    /// Deletes the edits in these deleted containers, as a step of its own unless one is open.
+    pub(super) fn sweep(&mut self, now: Micros, places: &[Place]) {
+        if places.is_empty() {
+            return;
+        }
+        let start = self.doc.note_count();
         // Only a disputed replica ID cannot write, and the edits must not leave because of that.
         if self.doc.sweep_hidden(places).is_err() {
             self.renew_id(&VersionVector::new());
             let _ = self.doc.sweep_hidden(places);
         }
+        self.keep_swept(&self.doc.swept_since(start));
         self.end_step(now, Origin::NONE.into());
     }
 }
 
-/// Whether the other side of a link can be a new reader. A peer that has data may be the only way to the deleter.
-fn is_guarded(role: Role, theirs: &VersionVector) -> bool {
-    role == Role::Server || matches!(role, Role::Peer | Role::Leader) && theirs.is_empty()
+/// Whether a replica with this version has none of the document's edits. It may have edits of its own, or the same
+/// template. Any other replica may have deleted a container, or be the only way to the one that has.
+pub(super) fn is_new_reader(doc: &Doc, theirs: &VersionVector) -> bool {
+    let mut authors = theirs.iter().map(|(replica, _)| replica);
+    authors.all(|replica| is_template_node(replica.node) || doc.context().get(replica) == 0)
+}
+
+/// Whether the other side of a link must not get the edits of containers that were deleted before the two met.
+fn is_guarded(role: Role, doc: &Doc, theirs: &VersionVector) -> bool {
+    role == Role::Server || matches!(role, Role::Peer | Role::Leader) && is_new_reader(doc, theirs)
 }

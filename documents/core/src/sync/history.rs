@@ -3,10 +3,9 @@
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::Replicated;
 
 use super::{Event, HistoryId, Origin, SyncedDoc};
-use crate::doc::{DocError, Place, Undo};
+use crate::doc::{DocError, Place, Swept, Undo};
 
 /// The options of an undo history: which steps (transactions) it records, and how it groups them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -114,27 +113,14 @@ impl SyncedDoc {
 
     /// Adds a step to the histories that want it.
     pub(super) fn remember(&mut self, now: Micros, origin: Origin, undo: &Undo) {
-        if undo.deleted_containers().next().is_some() {
-            self.deleter = Some(self.doc.store().replica());
-            for link in &mut self.links {
-                link.deleter = self.deleter;
-            }
-        }
         for index in 0..self.histories.len() {
             let id = self.histories[index].id;
             self.change_history(id, &mut |history| history.record(now, origin, undo));
         }
     }
 
-    /// Adds the hidden edits that were swept in the ending step to the steps that deleted their containers.
-    pub(super) fn keep_swept(&mut self) {
-        if self.histories.is_empty() {
-            return;
-        }
-        let swept = self.doc.swept_since(&self.published.0);
-        if swept.is_empty() {
-            return;
-        }
+    /// Adds the hidden edits that this replica has swept to the steps that deleted their containers.
+    pub(super) fn keep_swept(&mut self, swept: &Swept) {
         for history in &mut self.histories {
             let [done, undone] = &mut history.stacks;
             let mut steps: Vec<&mut Undo> = undone.iter_mut().chain(done).flatten().collect();

@@ -3,11 +3,11 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use quorate_crdt::{Greeting, ReplicaId, Replicated, VersionVector};
+use quorate_crdt::{Greeting, Replicated, VersionVector};
 
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
-use super::hidden::{Reader, deleter_flags};
+use super::hidden::Reader;
 use super::message::{DECLINED, HELLO, PRESENCE, PROBE, STORED, weight};
 use super::offer;
 use super::outbox::{CHUNK_BYTES, Outbox};
@@ -134,12 +134,10 @@ pub(super) struct Link {
     pub(super) owner: Option<u64>,
     pub(super) presence_weight: usize,
     pub(super) reader: Reader,
-    /// The replica ID whose deletions this side can undo. A server sends it the edits that they hide.
-    pub(super) deleter: Option<ReplicaId>,
 }
 
 impl Link {
-    pub(super) fn new(id: LinkId, options: LinkOptions, deleter: Option<ReplicaId>) -> Self {
+    pub(super) fn new(id: LinkId, options: LinkOptions) -> Self {
         Self {
             id,
             options,
@@ -164,7 +162,6 @@ impl Link {
             owner: None,
             presence_weight: 0,
             reader: Reader::default(),
-            deleter,
         }
     }
 
@@ -218,9 +215,7 @@ impl Link {
     /// Sends a sync request.
     pub(super) fn request(&mut self, doc: &Doc) {
         self.offer(doc);
-        let flags = deleter_flags(self.deleter.filter(|_| self.options.role == Role::Client));
-        self.outbox
-            .push(doc, HELLO, doc.greeting().encode_with_features(flags));
+        self.outbox.push(doc, HELLO, doc.greeting().encode());
         if self.awaits != Awaits::VersionAfterReconcile {
             self.awaits = Awaits::Version;
         }

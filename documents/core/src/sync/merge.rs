@@ -6,17 +6,14 @@ use alloc::vec::Vec;
 use quorate_base::Micros;
 use quorate_base::codec::Kind;
 use quorate_crdt::{
-    AnswerError, ApplyError, Delta, FullState, Greeting, Replicated, Store, Update, VersionVector,
+    AnswerError, ApplyError, Delta, FullState, Replicated, Store, Update, VersionVector,
 };
 
 use super::event::Source;
 use super::message::{Received, event_weight};
 use super::pending::Pending;
-use super::{Origin, SyncError, SyncedDoc, copies};
+use super::{Origin, SyncError, SyncedDoc};
 use crate::doc::decode_store;
-
-/// The flag of a version whose replica can complete a [partial state](super::partial).
-const ACCEPTS_PARTIAL: u64 = 1;
 
 /// The most that a byte of a text event adds to the size of a store.
 const TEXT_EXPANSION: usize = 64;
@@ -35,41 +32,6 @@ const SHORT_PATH: u64 = 64;
 const TEXT: usize = 96;
 
 impl SyncedDoc {
-    /// Returns this replica's encoded version vector and content hash. Pass it to [`update_for`](Self::update_for) on
-    /// another replica.
-    pub fn version(&self) -> Vec<u8> {
-        // An empty replica needs the whole document in any case.
-        let flags = if self.doc.context().is_empty() {
-            0
-        } else {
-            ACCEPTS_PARTIAL
-        };
-        self.doc.greeting().encode_with_features(flags)
-    }
-
-    /// Returns the update that a replica at this [`version`](Self::version) lacks, or `None` if it lacks nothing.
-    /// It has no key that was both added and removed since that version.
-    ///
-    /// # Errors
-    ///
-    /// Fails if `version` cannot be decoded.
-    pub fn update_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
-        let (theirs, flags) = Greeting::decode_with_features(version)?;
-        let accepts_partial = flags & ACCEPTS_PARTIAL != 0;
-        Ok(copies::response(
-            &self.doc,
-            &theirs,
-            &theirs.context,
-            accepts_partial,
-            &|bytes| bytes,
-        ))
-    }
-
-    /// Returns the whole document as an update, without the tombstones that would reveal deleted keys.
-    pub fn full_update(&self) -> Vec<u8> {
-        copies::full_update(&self.doc)
-    }
-
     /// The whole document with every tombstone, for its own stores. A session that loads those has to send deltas.
     pub(super) fn snapshot(&self) -> Vec<u8> {
         self.doc.store().update_since(None).bytes

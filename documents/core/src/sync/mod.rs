@@ -45,6 +45,7 @@ mod copies;
 mod deletion;
 mod error;
 mod event;
+mod export;
 mod hidden;
 mod history;
 mod identity;
@@ -69,6 +70,7 @@ mod template;
 
 pub use error::SyncError;
 pub use event::{Event, HistoryId, LinkId, Origin, StoreId};
+pub use export::WithHiddenEdits;
 pub use history::HistoryOptions;
 pub use link::{LinkOptions, Role};
 pub use storage::{StoreLayout, StoreWrite};
@@ -98,8 +100,7 @@ pub const TICK: Micros = Micros::from_secs(5);
 
 /// How many tombstones are kept by default.
 const TOMBSTONES: usize = 5_000;
-/// About what a tombstone takes in a saved document, and how many are saved however small it is.
-const TOMBSTONE_BYTES: usize = 4;
+/// How many tombstones are saved however small the document is.
 const FEW_TOMBSTONES: usize = 64;
 
 /// A [`Doc`] with the sync protocol, presence, undo history, automatic pruning and storage.
@@ -150,8 +151,6 @@ pub struct SyncedDoc {
     links: Vec<Link>,
     writers: Vec<Writer>,
     histories: Vec<History>,
-    /// The replica ID under which a history has last recorded the deletion of a container.
-    deleter: Option<ReplicaId>,
 }
 
 impl SyncedDoc {
@@ -212,33 +211,12 @@ impl SyncedDoc {
             links: Vec::new(),
             writers: Vec::new(),
             histories: Vec::new(),
-            deleter: None,
         }
     }
 
     /// Returns the document for reading.
     pub fn doc(&self) -> &Doc {
         &self.doc
-    }
-
-    /// Encodes the document for [`load`](Self::load).
-    ///
-    /// Unlike [`Replicated::encode`], it leaves out the tombstones that would reveal deleted keys, and all of them
-    /// once they outweigh the contents.
-    pub fn encode(&self) -> Vec<u8> {
-        let horizon = self.horizon_for_saving();
-        self.doc.store().encode_above(&horizon)
-    }
-
-    /// Encodes the document like [`encode`](Self::encode), in the smallest format. See [`Doc::encode_packed`].
-    pub fn encode_packed(&self) -> Vec<u8> {
-        self.doc.encode_packed_above(&self.horizon_for_saving())
-    }
-
-    /// Returns whether [`encode`](Self::encode) keeps every tombstone, so that a binding may reuse the loaded bytes.
-    #[doc(hidden)]
-    pub fn saves_all_tombstones(&self) -> bool {
-        self.horizon_for_saving() == *self.doc.store().horizon()
     }
 
     /// Runs `edits` as one step (transaction), which produces one update, one change event and one undo entry.
@@ -340,20 +318,6 @@ impl SyncedDoc {
         }
     }
 
-    /// Tombstones make a delta smaller than the full state, and tell an inspection who deleted a value. They are not
-    /// worth more space than the contents.
-    fn horizon_for_saving(&self) -> VersionVector {
-        let store = self.doc.store();
-        let size = store.size();
-        if store.journal_len() <= FEW_TOMBSTONES.max((size.content + size.dots) / TOMBSTONE_BYTES) {
-            return copies::horizon_for(&self.doc, &VersionVector::new());
-        }
-        let dots: Vec<_> = store.tombstones().map(|tombstone| tombstone.dot).collect();
-        let mut horizon = store.horizon().clone();
-        horizon.raise_all(&dots);
-        horizon
-    }
-
     fn next_id(&mut self) -> u32 {
         self.last_id += 1;
         self.last_id
@@ -364,7 +328,6 @@ impl SyncedDoc {
         if self.is_in_step || self.published.1 == self.doc.revision() {
             return;
         }
-        self.keep_swept();
         let hidden = self.publish(source);
         let (undo, origin) = (
             (!self.histories.is_empty()).then(|| self.doc.undone()),
@@ -401,6 +364,10 @@ impl SyncedDoc {
     /// be swept before some of the links get it.
     fn publish(&mut self, source: Source) -> Vec<Place> {
         let mut earlier = core::mem::take(&mut self.published.0);
+        if earlier.is_empty() {
+            // The first step may have loaded a store, whose deletions no link has seen happen.
+            self.doc.deletions.clear();
+        }
         let hidden = self.send_since(&earlier, source);
         earlier.clone_from(self.doc.context());
         self.published = (earlier, self.doc.revision());

@@ -25,7 +25,7 @@ impl SyncedDoc {
     pub fn connect(&mut self, options: LinkOptions) -> LinkId {
         self.finish_template();
         let id = LinkId(self.next_id());
-        self.links.push(Link::new(id, options, self.deleter));
+        self.links.push(Link::new(id, options));
         id
     }
 
@@ -219,16 +219,16 @@ impl SyncedDoc {
         Ok(())
     }
 
-    /// Decodes a version and its flags.
-    fn read_version(&self, version: &[u8]) -> Result<(Greeting, u64), SyncError> {
-        let (theirs, flags) = Greeting::decode_with_features(version)?;
+    /// Decodes a version. Its flags mean nothing on a link.
+    fn read_version(&self, version: &[u8]) -> Result<Greeting, SyncError> {
+        let (theirs, _) = Greeting::decode_with_features(version)?;
         self.check_not_deleted(&theirs.context)?;
-        Ok((theirs, flags))
+        Ok(theirs)
     }
 
     fn on_request(&mut self, now: Micros, index: usize, version: &[u8]) -> Result<(), SyncError> {
-        let (theirs, flags) = self.read_version(version)?;
-        let has_swept = self.sweep_for_request(now, index, &theirs, flags);
+        let theirs = self.read_version(version)?;
+        let has_swept = self.sweep_for_request(now, index, &theirs);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
@@ -248,8 +248,8 @@ impl SyncedDoc {
     }
 
     fn on_version(&mut self, now: Micros, index: usize, version: &[u8]) -> Result<(), SyncError> {
-        let (theirs, flags) = self.read_version(version)?;
-        let has_swept = self.sweep_for_request(now, index, &theirs, flags);
+        let theirs = self.read_version(version)?;
+        let has_swept = self.sweep_for_request(now, index, &theirs);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let is_shared = link.options.role == Role::Broadcast;
         // When both sides start at once, this version was just answered. A peer notices if that was lost. On a shared
@@ -273,7 +273,7 @@ impl SyncedDoc {
     }
 
     fn on_probe(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
-        let (theirs, _) = self.read_version(version)?;
+        let theirs = self.read_version(version)?;
         let (doc, link) = (&self.doc, &mut self.links[index]);
         link.compare(doc, &theirs)?;
         let kind = if link.options.is_read_only && !doc.context().covers(&theirs.context) {

@@ -39,7 +39,8 @@ impl Replica {
         let doc = self.synced.doc();
         let state = (doc.revision(), doc.store().journal_len());
         if self.measured.get().0 != state {
-            self.measured.set((state, self.synced.encode().len()));
+            self.measured
+                .set((state, self.synced.with_hidden_edits().encode().len()));
         }
         self.measured.get().1
     }

@@ -1,12 +1,15 @@
-//! Keeping hidden edits for undo, after they were swept out of the document to keep them from a new reader.
+//! Keeping hidden edits for undo, when this replica sweeps them out of the document to keep them from a new reader.
 //!
 //! The step that deleted their container takes them over, as if it had seen and removed them itself.
+//!
+//! Invariant: what an undo restores does not depend on tombstones, because those may have been pruned. So a step takes
+//! over only what its own replica sweeps. Suppose that Bob's hidden edit disappears here through a merge. Either a
+//! server has swept it, and it should come back, or Bob has deleted it, and it must not. Only the tombstone tells the
+//! two apart, and a full state can arrive without it. Both therefore count as a deletion.
 
 use alloc::vec::Vec;
 
-use quorate_base::Micros;
-use quorate_crdt::text::{Deletion, Span, Spans};
-use quorate_crdt::{Live, VersionVector};
+use quorate_crdt::Live;
 
 use super::undo::Undo;
 use crate::doc::containers::counter::label::is_row;
@@ -15,42 +18,20 @@ use crate::doc::notes::{Note, net};
 use crate::doc::paths::layout::{is_container, parent};
 use crate::doc::{Doc, Held, Place, RegisterWrite as _};
 
-/// The time of the deletions that [`Doc::sweep_hidden`] makes. No user made them, so undo may bring their events back.
-pub(in crate::doc) const SWEEP_TIME: Micros = Micros::ZERO;
-
-/// The hidden edits that were swept in one step, in the order of their paths.
+/// The hidden edits that one sweep has removed, in the order of their paths.
 pub(crate) struct Swept(Vec<Note>);
 
 impl Doc {
-    /// Returns the hidden edits that were swept in the open step, which began at the version `earlier`.
-    pub(crate) fn swept_since(&self, earlier: &VersionVector) -> Swept {
-        let mut spans = Vec::new();
-        for tombstone in self.store.tombstones_beyond(earlier) {
-            if tombstone.at == SWEEP_TIME {
-                match Deletion::of(tombstone) {
-                    Some(deletion) => spans.extend_from_slice(&deletion.spans),
-                    None => spans.extend(tombstone.removes.iter().copied().map(Span::of)),
-                }
-            }
-        }
+    /// Returns what was removed since the open step had `start` notes. Only sweeps may have happened since.
+    pub(crate) fn swept_since(&self, start: usize) -> Swept {
+        let notes = self.notes.as_deref().unwrap_or_default();
         let mut swept = Vec::new();
-        if spans.is_empty() {
-            return Swept(swept);
-        }
-        let spans = Spans::new(&spans);
-        for note in net(self.notes.as_deref().unwrap_or_default(), false) {
-            let event = Live::from(&note.event);
-            match &note.run {
-                _ if note.is_added || note.is_local => {}
-                Some(run) => {
-                    for piece in run.within(event.payload, &spans) {
-                        let mut part = note.clone();
-                        (part.event.payload, part.run) = ((*piece.text).into(), Some(piece.run));
-                        swept.push(part);
-                    }
-                }
-                None if spans.has(event.dot) && !is_repair(event) => swept.push(note.clone()),
-                None => {}
+        for note in net(&notes[start..], false) {
+            // A note with the counter zero stands for no event: see `note_shown`.
+            let is_edit = note.run.is_some()
+                || note.event.dot.counter != 0 && !is_repair(Live::from(&note.event));
+            if is_edit && !note.is_added {
+                swept.push(note.clone());
             }
         }
         Swept(swept)
@@ -58,10 +39,6 @@ impl Doc {
 }
 
 impl Swept {
-    pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
     /// Adds each edit to the step that deleted the innermost container around it, because only that step can restore
     /// it. Among equals, it takes the last of `steps`.
     pub(crate) fn add_to(&self, steps: &mut [&mut Undo]) {
@@ -82,7 +59,7 @@ impl Swept {
 
 impl Undo {
     /// The containers that the step has deleted or replaced.
-    pub(crate) fn deleted_containers(&self) -> impl Iterator<Item = Place> {
+    fn deleted_containers(&self) -> impl Iterator<Item = Place> {
         let removed = self.notes.iter().filter(|note| note.is_removal());
         removed.filter_map(|note| {
             let event = Live::from(&note.event);
@@ -93,11 +70,14 @@ impl Undo {
         })
     }
 
+    /// Makes the removal of a hidden edit part of the step. The notes stay sorted by path.
     fn take_over(&mut self, swept: &Note) {
         let path = &swept.event.path;
         let start = self.notes.partition_point(|note| note.event.path < *path);
         let mut end = self.notes.partition_point(|note| note.event.path <= *path);
-        // Undo restores no value under a hidden write, and that must not depend on whether the write was swept.
+        // The step removed "A", and Bob's hidden write has replaced it by "B". While "B" is live, undo leaves it and
+        // does not restore "A". After the sweep it would restore both, and "A" could win. So the step forgets "A".
+        // Characters and additions do not replace each other, and all stay.
         if !swept.is_in_text() && !is_row(path.as_ref()) {
             let is_replaced =
                 |note: &mut Note| note.is_local && !note.is_added && !note.is_reversal;

@@ -174,7 +174,7 @@ impl Doc {
         redo: &mut Undo,
     ) -> Result<(), DocError> {
         self.untracked(|doc| {
-            let start = doc.notes.as_ref().map_or(0, Vec::len);
+            let start = doc.note_count();
             let result = steps.iter().rev().try_for_each(|step| doc.undo(now, step));
             *redo = doc.undone_from(start);
             result

@@ -1,5 +1,6 @@
 //! Merging what other replicas send, and the updates that are sent to them.
 
+pub(super) mod deletions;
 mod salvage;
 mod sweep;
 
@@ -320,6 +321,7 @@ impl Doc {
                 items.push(event.path.clone());
             }
             self.cache.existing.update(&self.store, event.into());
+            self.deletions.note_removal(event.into());
             self.note_copy(event.clone(), false, false);
             self.counters.touch(event.into());
             if !self.injects(DocBug::MergeLeavesStaleMarks) {

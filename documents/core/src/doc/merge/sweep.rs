@@ -3,13 +3,12 @@
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::{Live, Path, PathRef, Tombstone, VersionVector};
+use quorate_crdt::{Live, Path, PathRef, VersionVector};
 
 use crate::doc::containers::counter::label::Label;
-use crate::doc::history::swept::SWEEP_TIME;
 use crate::doc::migrations::is_repair;
 use crate::doc::paths::ancestors::Ancestors;
-use crate::doc::paths::layout::{MOVE, item_entry, parent, register_path};
+use crate::doc::paths::layout::{MOVE, entries_around, item_entry, parent, register_path};
 use crate::doc::{Doc, DocError, Held, Place, RegisterWrite as _, Shape};
 
 impl Doc {
@@ -46,9 +45,11 @@ impl Doc {
     /// Returns the outermost deleted containers in which an edit among `events` is hidden.
     pub(crate) fn places_hiding(&self, events: &mut dyn Iterator<Item = Live<'_>>) -> Vec<Place> {
         let (mut ancestors, mut places) = (Ancestors::default(), Vec::new());
+        // A top-level container cannot be deleted, so only an event in a nested one can be hidden.
+        let is_nested = |live: &Live<'_>| entries_around(live.path).next().is_some();
         let is_edit =
             |&live: &Live<'_>| !is_repair(live) && !Label::of(live).is_some_and(Label::is_marker);
-        for live in events.filter(is_edit) {
+        for live in events.filter(is_nested).filter(is_edit) {
             let Some(place) = Place::of(live) else {
                 continue;
             };
@@ -73,18 +74,11 @@ impl Doc {
         self.places_hiding(&mut self.store.events_since(version).live.iter().map(Live::from))
     }
 
-    /// Returns the tombstones of the deletions that have removed a container, or one around it.
-    pub(crate) fn deletions_of(&self, place: &Place) -> Vec<&Tombstone> {
-        let register = register_path(parent(place.path.as_ref(), 1));
-        let tombstones = self.store.tombstones();
-        tombstones
-            .filter(|it| it.at != SWEEP_TIME && register.is_under(&it.path))
-            .collect()
-    }
-
     /// Deletes the edits in these deleted containers. Unlike [`sweep`](Self::sweep), it changes nothing else.
     pub(crate) fn sweep_hidden(&mut self, places: &[Place]) -> Result<(), DocError> {
-        for place in places {
+        // A hidden edit may have created a container. No reader has seen that one, so its removal is not remembered.
+        let deletions = core::mem::take(&mut self.deletions);
+        let result = places.iter().try_for_each(|place| {
             let entry = parent(place.path.as_ref(), 1).to_path();
             // The entry's own markers lie among the rows of a counter.
             let is_hidden = |live: Live<'_>| {
@@ -92,9 +86,11 @@ impl Doc {
                     && !(place.shape == Shape::Counter
                         && Label::of(live).is_some_and(Label::is_marker))
             };
-            self.untracked(|doc| doc.record(SWEEP_TIME, &entry, None, &is_hidden))?;
-        }
-        Ok(())
+            // Encoding a document sweeps it, and has no clock. The time of a tombstone decides no merge.
+            self.untracked(|doc| doc.record(Micros::ZERO, &entry, None, &is_hidden))
+        });
+        self.deletions = deletions;
+        result
     }
 
     /// The outermost containers that have events, but that their entries no longer name.

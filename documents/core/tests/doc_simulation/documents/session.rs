@@ -354,7 +354,8 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
 
 /// Serves a copy of a document to an empty client, which must get its contents and none of its hidden edits.
 fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
-    let mut server = SyncedDoc::load(&synced.encode(), 1).expect("its own bytes");
+    let mut server =
+        SyncedDoc::load(&synced.with_hidden_edits().encode(), 1).expect("its own bytes");
     let mut reader = SyncedDoc::new(2);
     let wire = Wire::to_server(&mut reader, &mut server);
     wire.run(&mut reader, &mut server).expect("valid messages");
@@ -369,7 +370,10 @@ fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
 
 /// Checks that a saved document has the same contents.
 fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
-    let (doc, saved) = (synced.doc(), Doc::load_as_saved(&synced.encode()));
+    let (doc, saved) = (
+        synced.doc(),
+        Doc::load_as_saved(&synced.with_hidden_edits().encode()),
+    );
     let saved = saved.expect("its own bytes");
     if saved.store().horizon() == doc.store().horizon() {
         return Ok(());
@@ -378,6 +382,6 @@ fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     let mut pruned = doc.store().clone();
     pruned.raise_horizon(saved.store().horizon());
     let is_same = *saved.store() == pruned
-        && Doc::load_as_saved(&synced.encode_packed()) == Ok(saved.clone());
+        && Doc::load_as_saved(&synced.with_hidden_edits().encode_packed()) == Ok(saved.clone());
     Property::Convergence.require(is_same, || "saving is more than pruning".into())
 }

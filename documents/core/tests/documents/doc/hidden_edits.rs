@@ -1,4 +1,4 @@
-//! An edit in a deleted record reaches no new reader, and the deleter's undo still shows it.
+//! An edit in a deleted record reaches no new reader. The deleter's undo shows it, unless another replica has swept it.
 
 use quorate::crdt::sync::{HistoryId, HistoryOptions, LinkOptions, Origin, Role, SyncedDoc};
 use quorate_testing::sweep;
@@ -81,6 +81,8 @@ struct Scene {
     deleter: Client,
     history: HistoryId,
     offline: SyncedDoc,
+    /// The record's contents before the deletion.
+    as_deleted: Value,
 }
 
 impl Scene {
@@ -100,6 +102,7 @@ impl Scene {
         let mut deleter = Client::join(deleter, &mut server);
         offline.set_in(20, SECRET, "role", "2");
         (21..21 + random.below(12)).for_each(|time| edit_record(&mut offline, time, random));
+        let as_deleted = shown(&deleter.doc)["map"][SECRET].clone();
         if random.chance(500) {
             deleter.doc.delete(40, SECRET);
         } else {
@@ -113,6 +116,7 @@ impl Scene {
             deleter,
             history,
             offline,
+            as_deleted,
         }
     }
 }
@@ -137,8 +141,38 @@ fn check_undo(seed: u64, mut deleter: Client, server: &mut SyncedDoc) {
     assert_eq!(shown(server)["map"][SECRET]["role"], 2);
 }
 
+/// Checks that undo gives the record as its deleter saw it.
+fn check_undo_after_sweep(seed: u64, mut deleter: Client, server: &mut SyncedDoc) {
+    let scene = Scene::new(seed);
+    deleter.run(server);
+    assert_eq!(
+        deleter.doc.undo(at(50), scene.history, Origin::NONE),
+        Ok(true)
+    );
+    deleter.run(server);
+    assert_eq!(shown(server)["map"][SECRET], scene.as_deleted);
+}
+
 #[test]
-fn a_reader_that_joins_after_the_upload_gets_nothing_and_the_deleter_keeps_all() {
+fn a_connected_deleter_gets_the_edits_for_its_undo_whether_or_not_the_server_prunes() {
+    sweep(200, |seed| {
+        let Scene {
+            mut server,
+            mut deleter,
+            offline,
+            ..
+        } = Scene::new(seed);
+        if seed % 2 == 0 {
+            server.prune_all();
+        }
+        Client::join(offline, &mut server);
+        deleter.run(&mut server);
+        check_undo(seed, deleter, &mut server);
+    });
+}
+
+#[test]
+fn a_reader_that_joins_after_the_upload_gets_nothing() {
     sweep(600, |seed| {
         let Scene {
             mut server,
@@ -149,13 +183,18 @@ fn a_reader_that_joins_after_the_upload_gets_nothing_and_the_deleter_keeps_all()
         Client::join(offline, &mut server);
         deleter.run(&mut server);
         assert!(has_secret(&server), "nobody has asked yet");
+        let away = deleter.leave(&mut server);
         for reader in [4, 5] {
             assert!(!has_secret(
                 &Client::join(SyncedDoc::new(reader), &mut server).doc
             ));
         }
-        deleter.run(&mut server);
-        check_undo(seed, deleter, &mut server);
+        // The deleter then learns of the sweep without its tombstone.
+        if seed % 2 == 0 {
+            server.prune_all();
+        }
+        let deleter = Client::join(away, &mut server);
+        check_undo_after_sweep(seed, deleter, &mut server);
     });
 }
 
@@ -164,7 +203,7 @@ fn a_reader_that_joined_after_the_deletion_gets_nothing_of_a_later_upload() {
     sweep(600, |seed| {
         let Scene {
             mut server,
-            mut deleter,
+            deleter,
             offline,
             ..
         } = Scene::new(seed);
@@ -178,43 +217,88 @@ fn a_reader_that_joined_after_the_deletion_gets_nothing_of_a_later_upload() {
             reader = Client::join(away, &mut server);
         }
         assert!(!has_secret(&reader.doc));
-        deleter.run(&mut server);
-        check_undo(seed, deleter, &mut server);
+        check_undo_after_sweep(seed, deleter, &mut server);
     });
 }
 
 #[test]
-fn a_deleter_that_reconnects_gets_the_edits_for_its_undo() {
-    sweep(100, |seed| {
+fn a_read_only_client_gets_nothing_that_it_would_have_to_sweep() {
+    let [mut server, mut offline, mut viewer] = [1, 2, 3].map(SyncedDoc::new);
+    server.set_in(1, SECRET, "role", "1");
+    sync(&mut server, &mut offline);
+    let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
+    options[1].is_read_only = true;
+    let wire = Wire::new(&mut viewer, &mut server, options);
+    wire.run(&mut viewer, &mut server).unwrap();
+    offline.set_in(2, SECRET, "role", "2");
+    server.delete(3, SECRET);
+    sync(&mut server, &mut offline);
+    wire.run(&mut viewer, &mut server).unwrap();
+    viewer.encode();
+    assert_eq!(viewer.doc().context(), server.doc().context());
+}
+
+/// Gives a new reader the document in one of the ways that there are.
+fn copy_to(reader: &mut SyncedDoc, from: &mut SyncedDoc, way: u64) {
+    let bytes = match way {
+        0 => from.encode(),
+        1 => from.encode_packed(),
+        2 => from.full_update(),
+        3 => from.update_for(&reader.version()).unwrap().unwrap(),
+        _ => {
+            let wire = Wire::new(reader, from, [LinkOptions::new(Role::Peer); 2]);
+            wire.run(reader, from).unwrap();
+            return;
+        }
+    };
+    assert_eq!(reader.apply(at(0), &bytes, Origin::REMOTE), Ok(true));
+}
+
+#[test]
+fn no_copy_has_a_hidden_edit_and_the_undo_of_its_source_keeps_all() {
+    sweep(600, |seed| {
         let Scene {
             mut server,
-            deleter,
-            offline,
+            mut deleter,
+            mut offline,
             ..
         } = Scene::new(seed);
-        let away = deleter.leave(&mut server);
-        Client::join(offline, &mut server).leave(&mut server);
-        let deleter = Client::join(away, &mut server);
-        check_undo(seed, deleter, &mut server);
+        sync(&mut deleter.doc, &mut offline);
+        assert!(has_secret(&deleter.doc));
+        let mut reader = SyncedDoc::new(4);
+        if seed % 2 == 0 {
+            reader.vote(1, 1);
+        }
+        copy_to(&mut reader, &mut deleter.doc, seed % 5);
+        assert!(!has_secret(&reader));
+        assert_eq!(shown(&reader)["map"], shown(&deleter.doc)["map"]);
+
+        // The copy is merged back after the undo, and takes nothing away.
+        let history = Scene::new(seed).history;
+        let mut twin = Scene::new(seed).deleter.doc;
+        sync(&mut twin, &mut Scene::new(seed).offline);
+        for doc in [&mut twin, &mut deleter.doc] {
+            assert_eq!(doc.undo(at(50), history, Origin::NONE), Ok(true));
+        }
+        sync(&mut reader, &mut deleter.doc);
+        deleter.run(&mut server);
+        assert_eq!(shown(&server)["map"], shown(&twin)["map"]);
+        assert_eq!(deltas(server.doc()), deltas(twin.doc()));
     });
 }
 
 #[test]
-fn a_new_peer_gets_nothing() {
+fn a_backup_has_the_hidden_edits() {
     let Scene {
         deleter,
         mut offline,
-        history,
         ..
     } = Scene::new(1);
-    let (mut deleter, mut reader) = (deleter.doc, SyncedDoc::new(4));
-    sync(&mut deleter, &mut offline);
-    let wire = Wire::new(&mut reader, &mut deleter, [LinkOptions::new(Role::Peer); 2]);
-    wire.run(&mut reader, &mut deleter).unwrap();
-    assert_eq!(shown(&reader), shown(&deleter));
-    assert!(!has_secret(&reader));
-    deleter.undo(at(50), history, Origin::NONE).unwrap();
-    assert_eq!(shown(&deleter)["map"][SECRET]["role"], 2);
+    let mut doc = deleter.doc;
+    sync(&mut doc, &mut offline);
+    let backup = SyncedDoc::load(&doc.with_hidden_edits().encode(), 4).unwrap();
+    assert!(has_secret(&backup));
+    assert_eq!(backup.doc().context(), doc.doc().context());
 }
 
 #[test]
@@ -224,6 +308,7 @@ fn undo_does_not_bring_back_what_a_program_has_swept() {
         mut deleter,
         offline,
         history,
+        ..
     } = Scene::new(2);
     Client::join(offline, &mut server);
     deleter.run(&mut server);

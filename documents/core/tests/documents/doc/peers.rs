@@ -93,7 +93,7 @@ pub(super) fn updates(doc: &mut SyncedDoc, edits: impl FnOnce(&mut SyncedDoc)) -
 
 /// Exchanges updates without a link until both have the same version.
 pub(super) fn sync(left: &mut SyncedDoc, right: &mut SyncedDoc) {
-    let send = |from: &SyncedDoc, to: &mut SyncedDoc| {
+    let send = |from: &mut SyncedDoc, to: &mut SyncedDoc| {
         if let Some(update) = from.update_for(&to.version()).unwrap() {
             assert_eq!(to.apply(at(0), &update, Origin::REMOTE), Ok(true));
         }

@@ -46,6 +46,8 @@ struct Run {
     pruning: Option<Random>,
     /// The kinds of container in this history. Few kinds make many conflicts.
     shapes: Vec<Shape>,
+    /// Whether the writers encode copies for others, which sweeps hidden edits.
+    shares_copies: bool,
     sessions: Vec<Session>,
     skews: [u64; REPLICAS],
     /// Every update that a writer made.
@@ -71,6 +73,7 @@ impl Run {
             sessions: (0..REPLICAS)
                 .map(|_| Session::new(SyncedDoc::new(users.next_u64())))
                 .collect(),
+            shares_copies: seed % 4 == 2,
             skews: [0; REPLICAS],
             updates: Vec::new(),
             users,
@@ -100,6 +103,9 @@ impl Run {
                 }
             }),
         }
+        if self.shares_copies && index < WRITERS && time.is_multiple_of(4) {
+            self.sessions[index].doc.encode();
+        }
         self.collect_updates();
         if let Some(random) = &mut self.pruning {
             let doc = &mut self.sessions[random.index(REPLICAS)].doc;
@@ -128,19 +134,16 @@ impl Run {
         if to == WRITERS {
             let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
             options[1].is_read_only = true;
-            let version = sender.doc.version();
             let wire = Wire::new(&mut receiver.doc, &mut sender.doc, options);
             wire.run(&mut receiver.doc, &mut sender.doc).unwrap();
             receiver.doc.disconnect(wire.left);
             sender.doc.disconnect(wire.right);
-            // The server has swept hidden edits. Only the tombstone of that tells an undo history that no user removed
-            // them, so the writers get it before it can be pruned, as connected clients do.
-            if sender.doc.version() != version {
-                for writer in (0..WRITERS).filter(|&it| it != from) {
-                    self.pull(writer, from);
-                }
-            }
-        } else if let Some(update) = sender.doc.update_for(&receiver.doc.version()).unwrap() {
+        } else if let Some(update) = sender
+            .doc
+            .with_hidden_edits()
+            .update_for(&receiver.doc.version())
+            .unwrap()
+        {
             assert_eq!(receiver.doc.apply(at(0), &update, Origin::REMOTE), Ok(true));
         }
     }
@@ -154,13 +157,19 @@ impl Run {
         match self.pruning.as_mut().map(|random| random.below(4)) {
             None => {
                 _ = doc
-                    .apply(at(0), &old.full_update(), Origin::REMOTE)
+                    .apply(
+                        at(0),
+                        &old.with_hidden_edits().full_update(),
+                        Origin::REMOTE,
+                    )
                     .unwrap();
             }
-            Some(0) => doc = SyncedDoc::load(&old.encode(), seed).unwrap(),
-            Some(1) => doc = SyncedDoc::load(&old.encode_packed(), seed).unwrap(),
+            Some(0) => doc = SyncedDoc::load(&old.with_hidden_edits().encode(), seed).unwrap(),
+            Some(1) => {
+                doc = SyncedDoc::load(&old.with_hidden_edits().encode_packed(), seed).unwrap()
+            }
             Some(2) => {
-                let stored = records::compact(&[&old.full_update()]).unwrap();
+                let stored = records::compact(&[&old.with_hidden_edits().full_update()]).unwrap();
                 let store = doc.attach_store(StoreLayout::Records);
                 doc.load_records(at(0), store, &[&stored[0]], Origin::REMOTE)
                     .unwrap();
@@ -299,4 +308,11 @@ fn no_seed_shows_other_contents_after_pruning_saving_or_loading() {
 #[test]
 fn a_counter_is_counted_again_after_it_was_deleted_with_one_nested_under_its_key() {
     check(7_480);
+}
+
+#[test]
+fn an_undo_restores_the_same_whether_or_not_it_has_seen_the_tombstone_of_a_sweep() {
+    [499, 621, 1_232, 1_323, 1_381, 1_681]
+        .into_iter()
+        .for_each(check);
 }

@@ -116,9 +116,9 @@ fn a_saved_copy_lacks_the_key_that_the_open_document_keeps() {
     for way in 0..USES {
         let (mut doc, key) = (SyncedDoc::new(1), ("secret".into(), way));
         add(&mut doc, &key);
-        assert!(doc.saves_all_tombstones());
+        assert!(doc.with_hidden_edits().saves_all_tombstones());
         remove(&mut doc, &key);
-        assert!(!doc.saves_all_tombstones());
+        assert!(!doc.with_hidden_edits().saves_all_tombstones());
         assert!(holds(doc.doc(), "secret"));
         for bytes in [doc.encode(), doc.full_update()] {
             assert!(!contains(&bytes, "secret"), "{way}");

@@ -24,7 +24,7 @@ impl User {
 
     /// Another session, which has loaded what this one saved.
     pub(super) fn copy(&self, seed: u64) -> Self {
-        Self::with(SyncedDoc::load(&self.doc.encode(), seed).unwrap())
+        Self::with(SyncedDoc::load(&self.doc.with_hidden_edits().encode(), seed).unwrap())
     }
 
     pub(super) fn undo(&mut self) {

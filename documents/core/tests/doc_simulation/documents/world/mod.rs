@@ -471,9 +471,12 @@ impl World {
             self.session(process).doc.version(),
         );
         let update = match &self.processes[other] {
-            Some(other) if self.random.chance(200) => {
-                other.session.doc.update_for(&version).expect("a version")
-            }
+            Some(other) if self.random.chance(200) => other
+                .session
+                .doc
+                .with_hidden_edits()
+                .update_for(&version)
+                .expect("a version"),
             _ => Some(self.carried[self.random.index(self.carried.len())].clone()),
         };
         let (now, session, oracle) = self.call(process);
