@@ -144,7 +144,7 @@ async function bothStorages(t) {
     dir: await storageAt(t, dir.options),
     postgres: await storageAt(t, postgres.options),
     forth: () => run(["import", ...dir.flags, ...postgres.flags]),
-    back: () => run(["export", ...postgres.flags, "--out", dir.options.dir]),
+    back: () => run(["export", ...postgres.flags, "--out", dir.options.dir, "--merge"]),
   };
 }
 

@@ -165,7 +165,7 @@ testEach("a live export can be imported twice, and offline clients still merge",
   const [out, target] = [join(await scratch(t), "backup"), await STORAGES.postgres(t)];
   for (const key of ["first", "second"]) {
     await save(client, key);
-    assert.equal((await run(["export", ...flags, "--out", out])).status, 0);
+    assert.equal((await run(["export", ...flags, "--out", out, "--merge"])).status, 0);
     assert.match((await run(["import", "--dir", out, ...target.flags])).stderr, /imported 1 document\n/);
   }
   const moved = await serve(t, { ...target.options, basePath: undefined });
@@ -175,6 +175,20 @@ testEach("a live export can be imported twice, and offline clients still merge",
   client.doc.counter("c").add(1);
   await enter(t, moved, "/team/Trip", { doc: client.doc });
   assert.equal((await contentsOf(moved, "Trip")).c, 2);
+});
+
+testEach("an export leaves an earlier backup as it is", async (t, start, { flags }) => {
+  const client = await enter(t, await start(), "/trip");
+  const out = await scratch(t);
+  await save(client, "tent");
+  assert.equal((await run(["export", ...flags, "--out", out])).status, 0);
+  client.doc.map("m").delete("tent");
+  await client.connection.saved;
+
+  const { status, stderr } = await run(["export", ...flags, "--out", out]);
+  assert.notEqual(status, 0);
+  assert.match(stderr, /already has documents, such as "trip".*--merge/);
+  assert.deepEqual(JSON.parse((await run(["export", "--dir", out])).stdout).data, { m: { tent: true } });
 });
 
 test("a server is unhealthy while another keeps it from opening a document", async (t) => {

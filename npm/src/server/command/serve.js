@@ -9,7 +9,7 @@ import { SHORTEST_TOKEN, comparerOf } from "../access.js";
 import { directoryStorage } from "../directory-storage.js";
 import { DEFAULT_BASE_PATH } from "../names.js";
 import { importOptional } from "../optional.js";
-import { numberOf, storageOf, usage } from "./settings.js";
+import { isOn, numberOf, storageOf, usage } from "./settings.js";
 
 /** @typedef {import("./settings.js").Settings} Settings */
 /** @typedef {import("../options.js").ServeOptions} ServeOptions */
@@ -64,10 +64,9 @@ export async function serve(settings) {
  * @returns {Promise<ServeOptions>}
  */
 async function optionsOf(settings, { authorize, onCreate }) {
-  const { host = "127.0.0.1", "base-path": basePath, "tls-cert": cert, "tls-key": key, metrics = "0" } = settings;
+  const { host = "127.0.0.1", "base-path": basePath, "tls-cert": cert, "tls-key": key } = settings;
   if (!cert !== !key) throw usage("pass both --tls-cert and --tls-key");
   if (basePath && !basePath.startsWith("/")) throw usage("--base-path must start with /");
-  if (!/^(1|true|0|false)$/i.test(metrics)) throw usage("QUORATE_METRICS must be true or false");
   if (authorize && (settings.token || settings["read-token"])) {
     throw usage("the hook authorize replaces the fixed tokens; unset QUORATE_TOKEN and QUORATE_READ_TOKEN");
   }
@@ -80,7 +79,7 @@ async function optionsOf(settings, { authorize, onCreate }) {
     basePath,
     origins: settings.origins?.split(",").map((origin) => origin.trim()),
     tls: cert && key ? { cert: await readFile(cert), key: await readFile(key) } : undefined,
-    metrics: /1|true/i.test(metrics),
+    metrics: isOn(settings, "metrics"),
     limits: {
       clients: numberOf(settings, "max-clients"),
       documents: numberOf(settings, "max-documents"),

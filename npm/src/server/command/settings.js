@@ -34,6 +34,7 @@ const FLAGS = /** @type {const} */ ({
   "max-document-bytes": ["SIZE", `One document (default: ${mebibytes(LIMITS.documentBytes)})`],
   "max-total-bytes": ["SIZE", `All open documents (default: ${mebibytes(LIMITS.totalBytes)})`],
   out: ["DIR", "export: write a directory that can be served or imported"],
+  merge: ["", "export: merge into the documents that --out has, and repeat deletions there"],
   prefix: ["TEXT", "import, export: only the names that start with this"],
 });
 
@@ -115,6 +116,18 @@ export function numberOf(settings, flag) {
   const expected =
     kind === "SIZE" ? "a size such as 500kB or 64MiB" : kind === "PORT" ? "a port" : "a positive integer";
   throw usage(`--${flag} must be ${expected}, not ${JSON.stringify(text)}`);
+}
+
+/**
+ * The value of a flag that takes none. Its environment variable does take one.
+ *
+ * @param {Settings} settings
+ * @param {"metrics" | "merge"} flag
+ */
+export function isOn(settings, flag) {
+  const text = settings[flag] ?? "0";
+  if (!/^(1|true|0|false)$/i.test(text)) throw usage(`QUORATE_${flag.toUpperCase()} must be true or false`);
+  return /1|true/i.test(text);
 }
 
 /** @param {string} problem */

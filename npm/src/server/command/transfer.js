@@ -8,7 +8,7 @@ import { messageOf } from "../../sync/failures.js";
 import { openStorage } from "../open-storage.js";
 import { withTemporaryDoc } from "../temporary.js";
 import { mergeDeletions, mergeDocument } from "./merge.js";
-import { storageOf, usage } from "./settings.js";
+import { isOn, storageOf, usage } from "./settings.js";
 
 /** @typedef {import("./settings.js").Settings} Settings */
 /** @typedef {import("../storage.js").Doc} Doc */
@@ -24,13 +24,36 @@ export function importDocuments(settings) {
 }
 
 /** @param {Settings} settings */
-export function exportDocuments(settings) {
+export async function exportDocuments(settings) {
   // As in `quorate-server export | head`.
   process.stdout.on("error", (/** @type {NodeJS.ErrnoException} */ error) => {
     if (error.code !== "EPIPE") console.error(`quorate-server: cannot write the output: ${messageOf(error)}`);
     process.exit(1);
   });
+  if (settings.out && !isOn(settings, "merge")) await requireNoDocuments(settings.out, settings.prefix);
   return transfer("exported", storageOf(settings), settings.out ? { dir: settings.out } : undefined, settings.prefix);
+}
+
+/**
+ * Refuses a directory with an earlier backup. Merging would delete from it whatever the source has deleted since, which
+ * may be what that backup was kept for.
+ *
+ * @param {string} dir
+ */
+async function requireNoDocuments(dir, prefix = "") {
+  if (!(await stat(dir).catch(() => undefined))?.isDirectory()) return;
+  await init();
+  const earlier = await openStorage({ dir }, () => {}, { isReadOnly: true });
+  try {
+    for await (const name of earlier.list(prefix.normalize("NFC"))) {
+      throw usage(
+        `${JSON.stringify(dir)} already has documents, such as ${JSON.stringify(name)}. Nothing was changed. ` +
+          "Pass a new directory as --out. To update these documents, with the source's deletions, add --merge",
+      );
+    }
+  } finally {
+    await earlier.close();
+  }
 }
 
 /**
@@ -134,7 +157,8 @@ class Tally {
     }
     const problems = this.#problems;
     const records = deleted > 0 ? ` and the deletion records of ${count(deleted, "name")}` : "";
-    const advice = problems > 0 ? `, with ${count(problems, "problem")}. It is safe to run the command again.` : "";
+    const again = `It is safe to run the command again${this.#verb === "exported" ? ", with --merge if it has --out" : ""}.`;
+    const advice = problems > 0 ? `, with ${count(problems, "problem")}. ${again}` : "";
     console.error(`${this.#verb} ${count(this.copied, "document")}${records}${advice}`);
     return problems === 0;
   }
