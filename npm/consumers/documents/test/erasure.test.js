@@ -170,10 +170,11 @@ test("redo restores an import whose keys were erased", () => {
 });
 
 for (const [kind, storage] of Object.entries(storagesOn(database))) {
-  test(`with ${kind}, a new client gets no hidden edit, and the deleter's undo keeps it`, async (t) => {
+  test(`with ${kind}, a new client gets no hidden edit, and undo restores what the deleter saw`, async (t) => {
     const server = await serve(t, (await storage(t)).options);
     const deleter = await enter(t, server, "/roster");
     await save(deleter, KEY, shared.map());
+    deleter.doc.map("m").map(KEY).set("note", "as deleted");
     const offline = Doc.load(deleter.doc.encode());
     offline.map("m").map(KEY).set("note", HIDDEN);
     const history = deleter.doc.keepHistory();
@@ -184,11 +185,46 @@ for (const [kind, storage] of Object.entries(storagesOn(database))) {
 
     for (const reader of [early, await enter(t, server, "/roster")]) {
       await save(reader, "seen");
+      assert.equal(reader.doc.sweep(), false);
       const copy = Buffer.from(reader.doc.deltaSince());
       assert.deepEqual([copy.includes(KEY), copy.includes(HIDDEN)], [false, false]);
     }
     await save(deleter, "seen");
     history.undo();
-    assert.deepEqual(deleter.doc.toJSON().m[KEY], { note: HIDDEN });
+    assert.deepEqual(deleter.doc.toJSON().m[KEY], { note: "as deleted" });
+  });
+}
+
+const COPIES = {
+  encode: (doc) => doc.encode(),
+  encodeCompact: (doc) => doc.encodeCompact(),
+  encodePacked: (doc) => doc.encodePacked(),
+  "deltaSince without a version": (doc) => doc.deltaSince(),
+  "deltaSince for a new replica": (doc) => doc.deltaSince(new Doc().version()),
+};
+
+for (const [way, copyOf] of Object.entries(COPIES)) {
+  test(`${way} leaves out a hidden edit, which its source's undo keeps`, () => {
+    const [deleter, editor] = [new Doc(), new Doc()];
+    deleter.map("m").map(KEY).set("note", "as deleted");
+    editor.apply(deleter.deltaSince());
+    editor.map("m").map(KEY).set("note", HIDDEN);
+    const history = deleter.keepHistory();
+    deleter.on("update", (update) => editor.apply(update));
+    const edit = editor.deltaSince(deleter.version());
+    deleter.map("m").delete(KEY);
+    deleter.apply(edit);
+
+    const copy = copyOf(deleter);
+    assert.equal(Doc.load(copy).sweep(), false);
+    const plain = Buffer.from(Doc.load(copy).encode());
+    assert.deepEqual([plain.includes(KEY), plain.includes(HIDDEN)], [false, false]);
+    assert.equal(deleter.deltaSince(editor.version()), undefined, "the sweep was an update");
+
+    history.undo();
+    for (const doc of [deleter, editor]) {
+      doc.apply(copy);
+      assert.deepEqual(doc.toJSON(), { m: { [KEY]: { note: HIDDEN } } });
+    }
   });
 }
