@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::panic::{self, AssertUnwindSafe};
 use std::path::Path;
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll};
 
 use futures_util::Stream;
@@ -37,6 +37,8 @@ use crate::system::now;
 pub struct Document {
     shared: Arc<Shared>,
     store: Option<Store>,
+    /// The connections that had not ended when the latest one started.
+    connections: Arc<Mutex<Vec<Connection>>>,
     /// Each connection holds a receiver until it has ended.
     is_closing: watch::Sender<bool>,
 }
@@ -47,6 +49,7 @@ impl Document {
         Self {
             shared: Arc::new(Shared::new()),
             store: None,
+            connections: Arc::default(),
             is_closing: watch::Sender::new(false),
         }
     }
@@ -90,13 +93,18 @@ impl Document {
         token: impl Into<Token>,
         headers: &[(&str, &str)],
     ) -> Result<Connection, Error> {
-        Connection::start(
+        let connection = Connection::start(
             Arc::clone(&self.shared),
             url,
             token.into(),
             headers,
+            self.store.is_some(),
             self.is_closing.subscribe(),
-        )
+        )?;
+        let mut connections = self.connections();
+        connections.retain(|earlier| !earlier.has_ended());
+        connections.push(connection.clone());
+        Ok(connection)
     }
 
     /// Reads the current contents.
@@ -185,20 +193,33 @@ impl Document {
 
     /// Closes the connections, ends the event streams, writes the pending changes and releases the directory.
     ///
-    /// Later edits stay in memory.
+    /// Without a directory, it first waits up to ten seconds for each server to store the edits. Later edits stay in
+    /// memory.
     ///
     /// # Errors
     ///
-    /// Fails if the changes could not be written. The directory is released in that case too.
+    /// Fails if the changes could not be written to the directory or, without one, if a server has not confirmed them.
+    /// Everything is closed in those cases too.
     pub async fn close(&self) -> Result<(), Error> {
+        let connections = std::mem::take(&mut *self.connections());
+        let mut saved = Ok(());
+        for connection in connections {
+            saved = saved.and(connection.save_only_copy().await);
+        }
         // The connections go first, because a server keeps the replica ID beyond the end of this process.
         self.is_closing.send_replace(true);
         self.is_closing.closed().await;
         self.shared.lock().listeners.clear();
         match &self.store {
             Some(store) => store.close().await,
-            None => Ok(()),
+            None => saved,
         }
+    }
+
+    fn connections(&self) -> MutexGuard<'_, Vec<Connection>> {
+        self.connections
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -68,6 +68,24 @@ async fn a_hanging_attempt_times_out_and_closing_fails_the_waiters() {
     assert_eq!(saved.unwrap_err().kind(), ErrorKind::Closed);
 }
 
+#[tokio::test(start_paused = true)]
+async fn closing_fails_if_the_edits_are_only_in_memory() {
+    for closes_document in [false, true] {
+        let doc = Document::new();
+        let connection = doc.connect(URL, no_token()).unwrap();
+        doc.edit(|edit| edit.list("items").push("milk")).unwrap();
+        let outcome = if closes_document {
+            doc.close().await
+        } else {
+            connection.close().await
+        };
+        let error = outcome.unwrap_err();
+        assert!(error.to_string().contains("has not confirmed"), "{error}");
+        assert_eq!(connection.state().status, Status::Closed);
+        assert_eq!(doc.close().await, Ok(()));
+    }
+}
+
 #[tokio::test]
 async fn invalid_urls_fail_at_once() {
     let error = |url| {
@@ -92,7 +110,7 @@ async fn invalid_urls_fail_at_once() {
 #[tokio::test]
 async fn a_document_has_one_name_on_each_server() {
     let doc = Document::new();
-    doc.connect(URL, no_token()).unwrap().close().await;
+    doc.connect(URL, no_token()).unwrap().close().await.unwrap();
     let error = doc
         .clone()
         .connect("ws://127.0.0.1:0/other", no_token())

@@ -35,7 +35,7 @@ impl Client {
             ["stored"] => doc.saved().await?,
             ["synced"] => connection().synced().await?,
             ["saved"] => connection().saved().await?,
-            ["disconnect"] => connection().close().await,
+            ["disconnect"] => connection().close().await?,
             ["close"] => doc.close().await?,
             ["listen"] => self.events = Some(doc.events()),
             ["skip", seconds] => {

@@ -17,6 +17,8 @@ use crate::error::{Error, ErrorKind};
 use crate::shared::Shared;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long closing waits for the server to store the edits of a document without a directory.
+const SAVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Keeps a document in sync with a server, and reconnects after interruptions. The [crate](crate) has an example.
 ///
@@ -26,6 +28,8 @@ pub struct Connection {
     shared: Arc<Shared>,
     endpoint: Endpoint,
     initial: u64,
+    /// Whether the document has a directory, which keeps unsaved edits for the next connection.
+    has_directory: bool,
     state: watch::Receiver<ConnectionState>,
     progress: watch::Receiver<Progress>,
     wanted: Arc<Notify>,
@@ -38,6 +42,7 @@ impl Connection {
         url: &str,
         token: Token,
         headers: &[(&str, &str)],
+        has_directory: bool,
         mut is_closing: watch::Receiver<bool>,
     ) -> Result<Self, Error> {
         let endpoint = Endpoint::parse(url, headers)?;
@@ -48,6 +53,7 @@ impl Connection {
             shared,
             endpoint,
             initial: session.initial,
+            has_directory,
             state: session.state.subscribe(),
             progress: session.progress.subscribe(),
             wanted: Arc::clone(&session.wanted),
@@ -130,11 +136,41 @@ impl Connection {
 
     /// Sends the waiting edits if the WebSocket is open, returns the replica ID to the server, and ends the connection.
     ///
-    /// It gives up after ten seconds. Only [`saved`](Self::saved) tells you that the server has the edits.
-    pub async fn close(&self) {
+    /// If the document has no directory, this first waits up to ten seconds for the server to store its edits. The
+    /// close handshake may take as long.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the document has no directory, and the server has not confirmed its edits. The connection ends in that
+    /// case too, and the document keeps the edits in memory.
+    pub async fn close(&self) -> Result<(), Error> {
+        let saved = self.save_only_copy().await;
         self.stop.notify_one();
         let mut progress = self.progress.clone();
         while progress.changed().await.is_ok() {}
+        saved
+    }
+
+    /// Returns whether the connection has ended.
+    pub(crate) fn has_ended(&self) -> bool {
+        self.progress.borrow().ended.is_some()
+    }
+
+    /// Waits until the server has the edits that would otherwise end with this process.
+    pub(crate) async fn save_only_copy(&self) -> Result<(), Error> {
+        // An earlier call of `close` has reported the edits from before it.
+        let ending = self.progress.borrow().ended.as_ref().map(Error::kind);
+        let was_closed = ending == Some(ErrorKind::Closed);
+        if self.has_directory || was_closed || !self.state().has_unsaved_edits {
+            return Ok(());
+        }
+        timeout(SAVE_TIMEOUT, self.saved()).await.unwrap_or_else(|_| {
+            let what = format!(
+                "the server has not confirmed the latest edits within {SAVE_TIMEOUT:?}, and the document has no \
+                 directory. Connect it again, and await `saved`."
+            );
+            Err(self.endpoint.error(ErrorKind::Unavailable, what))
+        })
     }
 
     async fn wait(

@@ -1,6 +1,7 @@
 // One WebSocket or channel of a client, from fetching the token until it closes.
 
 import { QuorateError } from "../error.js";
+import { DocState } from "../quorate.js";
 import { causedBy, messageOf } from "./failures.js";
 import { Link } from "./link.js";
 import { CLOSE, CONNECT_MS, FIRST_TOKEN, REFUSED, RENEW, SILENCE_MS, TOKEN } from "./wire.js";
@@ -19,6 +20,8 @@ import { CLOSE, CONNECT_MS, FIRST_TOKEN, REFUSED, RENEW, SILENCE_MS, TOKEN } fro
 const BUFFER_BYTES = 512 << 10;
 const POLL_MS = 20;
 const OPEN = 1;
+/** How long a connection that is closing waits for the server to confirm its last edits. */
+const LAST_PROBE_MS = 10_000;
 
 /**
  * The error for each close code, and its description if the server gives no reason.
@@ -65,6 +68,12 @@ export class Attempt {
   #isHeard = false;
   #isClosing = false;
   #isOver = false;
+  /**
+   * Set while the attempt only waits for the reply to it.
+   *
+   * @type {{ probe: Uint8Array, settle: (isStored: boolean) => void } | undefined}
+   */
+  #lastProbe;
   /** Exists while the socket is open. @type {Link | undefined} */
   link;
 
@@ -114,6 +123,29 @@ export class Attempt {
     this.#closeLink();
     if (this.isOpen) this.#socket?.close();
     else this.#abandon();
+  }
+
+  /**
+   * Detaches the document at once, and closes the open socket when the server has replied to a probe. Resolves with
+   * whether the server has stored everything that the probe asks about.
+   *
+   * @param {Uint8Array} probe
+   * @returns {Promise<boolean>}
+   */
+  closeWhenStored(probe) {
+    return new Promise((resolve) => {
+      const settle = (/** @type {boolean} */ isStored) => {
+        this.#lastProbe = undefined;
+        clearTimeout(timer);
+        this.close();
+        resolve(isStored);
+      };
+      const timer = setTimeout(settle, LAST_PROBE_MS, false);
+      this.#lastProbe = { probe, settle };
+      this.#isClosing = true;
+      this.#closeLink();
+      this.#socket?.send(/** @type {import("../types.js").Bytes} */ (probe));
+    });
   }
 
   /**
@@ -174,6 +206,10 @@ export class Attempt {
   /** @param {ArrayBuffer | Uint8Array | string} data */
   #receive(data) {
     this.#expectMessage();
+    if (this.#lastProbe && typeof data !== "string") {
+      const isStored = DocState.answersLastProbe(this.#lastProbe.probe, new Uint8Array(data));
+      if (isStored !== undefined) this.#lastProbe.settle(isStored);
+    }
     if (!this.link) return;
     if (data === RENEW) this.#renew();
     else if (typeof data === "string") this.#events.text(data);
@@ -270,6 +306,7 @@ export class Attempt {
     withOwnSocket.delete(this);
     clearTimeout(this.#deadline);
     this.#closeLink();
+    this.#lastProbe?.settle(false);
     this.#events.closed(error, isFinal);
   }
 

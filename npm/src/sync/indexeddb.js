@@ -155,20 +155,30 @@ class BrowserStore {
     return this.#writer.saved;
   }
 
-  /** Writes the pending edits and stops storing. What is stored stays. A failure goes to `onError` and `saved`. */
-  async close() {
-    await (this.#closed ??= this.#close());
+  /**
+   * Writes the pending edits and stops storing. What is stored stays. Rejects with `storage-failed` if edits remain
+   * unwritten.
+   *
+   * @returns {Promise<void>}
+   */
+  close() {
+    // `onError` has reported the failure, so a caller that does not wait need not hear of it twice.
+    return handled(this.#stop().then(() => (this.#deleted || this.#session.isFreed ? undefined : this.#lastSaved)));
   }
 
   /** Deletes what is stored, and ends every store of this name, in all tabs. */
   async delete() {
-    await this.close();
+    await this.#stop();
     const database = await openDatabase();
     const deletions = await deleteRecords(database, this.#name).finally(() => database.close());
     this.#end();
     const channel = deletionChannel(this.#name);
     channel?.postMessage(deletions);
     channel?.close();
+  }
+
+  #stop() {
+    return (this.#closed ??= this.#close());
   }
 
   async #close() {

@@ -82,6 +82,8 @@ class ServerConnection {
   #stableTimer;
   /** Why the connection has ended for good. @type {QuorateError | undefined} */
   #ended;
+  /** What `close` returns. @type {Promise<void> | undefined} */
+  #closing;
   /** @type {Waiter | undefined} */
   #firstSync;
   /** The promises of `saved` that have not settled. @type {Set<Waiter>} */
@@ -207,13 +209,36 @@ class ServerConnection {
     return () => void this.#watchers.delete(listener);
   }
 
-  /** Sends the edits that are still waiting, closes the connection, and does not connect again. */
+  /**
+   * Sends the edits that are still waiting, closes the connection, and does not connect again. No later edit is sent or
+   * received.
+   *
+   * If the document has no store, the promise resolves when the server has stored its edits. It rejects with `closed`
+   * if the server has not confirmed that, as when the client is offline.
+   *
+   * @returns {Promise<void>}
+   */
   close() {
-    if (this.#ended) return;
-    const advice = "Await `synced` or `saved` before you call close().";
-    this.#end(new QuorateError("closed", `the connection to ${this.#url} was closed. ${advice}`));
-    this.#handOver();
-    this.#attempt?.close();
+    return (this.#closing ??= handled(this.#close()));
+  }
+
+  async #close() {
+    const session = sessionOf(this.#doc);
+    // A store keeps the edits for the next connection.
+    const isOnlyCopy = !session.hasStore && (this.#edits.exist || session.isInStep);
+    let isStored = false;
+    if (!this.#ended) {
+      const advice = "Await `synced` or `saved` before you call close().";
+      this.#end(new QuorateError("closed", `the connection to ${this.#url} was closed. ${advice}`));
+      this.#handOver();
+      const attempt = this.#attempt;
+      const canAsk = this.#server.acknowledges && !this.#isReadOnly && !session.isFreed && attempt?.isOpen;
+      if (isOnlyCopy && canAsk) isStored = await attempt.closeWhenStored(session.state.lastProbe());
+      else attempt?.close();
+    }
+    if (!isOnlyCopy || isStored) return;
+    const what = `the connection to ${this.#url} was closed, and the server has not confirmed the latest edits`;
+    throw new QuorateError("closed", `${what}. The document has no store. Connect it again, and await \`saved\`.`);
   }
 
   /** @type {[string, (event: any) => void][]} */

@@ -49,6 +49,7 @@ mod export;
 mod hidden;
 mod history;
 mod identity;
+mod last_probe;
 mod limits;
 mod link;
 pub mod log;

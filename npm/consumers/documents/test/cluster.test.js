@@ -30,7 +30,7 @@ class Load extends EventEmitter {
     for (;;) {
       const client = visit(t, balancer, `/${name}`);
       const { doc, connection, statuses } = client;
-      statuses.find((status) => status === "closed").then(() => connection.close());
+      statuses.find((status) => status === "closed").then(() => void connection.close());
       doc.on("change", (changes, origin) => {
         for (const { path } of changes) if (origin === connection && path[0] === "m") this.relayed.add(path[1]);
       });

@@ -46,7 +46,7 @@ class Load extends EventEmitter {
       const doc = new release.Doc();
       const onStatus = (status) => status === "closed" && queueMicrotask(() => connection.close());
       const connection = release.connect(doc, `ws://127.0.0.1:${port}/board`, { token: TOKEN, WebSocket, onStatus });
-      defer(t, () => connection.close());
+      defer(t, () => void connection.close());
       try {
         await connection.synced;
         while (!this.isStopped) await this.#edit(doc, connection);

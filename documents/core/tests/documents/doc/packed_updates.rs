@@ -43,7 +43,8 @@ fn response(doc: SyncedDoc, role: Role) -> Vec<u8> {
 }
 
 fn is_as_small_as_packed(bytes: usize, doc: &SyncedDoc) -> bool {
-    bytes <= doc.with_hidden_edits().encode_packed().len() * 21 / 20 && bytes < doc.with_hidden_edits().full_update().len() / 3
+    bytes <= doc.with_hidden_edits().encode_packed().len() * 21 / 20
+        && bytes < doc.with_hidden_edits().full_update().len() / 3
 }
 
 #[test]

@@ -30,7 +30,10 @@ impl Process {
         let log = SharedLog::attach(&mut doc);
         let mut process = Self { doc, log };
         process
-            .read(Reply::Whole(vec![row(1, &first.with_hidden_edits().full_update())]))
+            .read(Reply::Whole(vec![row(
+                1,
+                &first.with_hidden_edits().full_update(),
+            )]))
             .unwrap();
         process
     }

@@ -1,6 +1,6 @@
 //! Connections and presence.
 
-use quorate_doc::sync::{LinkId, LinkOptions, Origin, Role};
+use quorate_doc::sync::{LinkId, LinkOptions, Origin, Role, SyncedDoc};
 use quorate_wasm::error::QuorateError;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -51,6 +51,18 @@ impl DocState {
     /// Asks for a confirmation, and returns the revision that it has to reach.
     pub fn confirm(&mut self, link: u32) -> f64 {
         number(self.synced.confirm(LinkId(link)))
+    }
+
+    /// The message that asks a server whether it has stored everything, after the link was removed.
+    #[wasm_bindgen(js_name = lastProbe)]
+    pub fn last_probe(&self) -> Vec<u8> {
+        self.synced.last_probe()
+    }
+
+    /// Whether the server has stored everything, if this message tells.
+    #[wasm_bindgen(js_name = answersLastProbe)]
+    pub fn answers_last_probe(probe: &[u8], message: &[u8]) -> Option<bool> {
+        SyncedDoc::answers_last_probe(probe, message)
     }
 
     /// Handles a message.
