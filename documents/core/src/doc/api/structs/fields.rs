@@ -50,7 +50,8 @@ pub(super) fn edits<'a>(
     old: &'a Value,
     new: Site<'a>,
 ) -> Vec<FieldEdit<'a>> {
-    let (olds, update) = (old.by_key(), new.value.by_key());
+    let olds = old.by_key();
+    let update = new.value.by_key();
     let [old_enums, new_enums] = [new.with(old), new].map(enums);
     let is_same =
         |key: &str| olds.get(key).map(|it| &it.json) == update.get(key).map(|it| &it.json);
@@ -59,6 +60,7 @@ pub(super) fn edits<'a>(
     for (&key, &field) in update.iter().chain(removed) {
         let owner = new_enums.iter().chain(&old_enums).find(|it| it.has(key));
         let tags = || owner.into_iter().flat_map(|it| it.tags.iter().copied());
+        // The draft switches the variant of the enum that this key belongs to.
         let switches = tags().any(|tag| !is_same(tag));
         // Someone else has switched the variant, which wins over an edit of a field that it has not carried over.
         let is_outdated = tags().any(|tag| {
@@ -66,6 +68,7 @@ pub(super) fn edits<'a>(
             current != stored.seen.get(tag).copied()
                 && current != update.get(tag).map(|it| &*it.json)
         });
+        // `update` writes only the fields that the draft has changed, and `store` considers them all.
         let is_due = !is_same(key) || method != Method::Update;
         let shared_by = || match owner?.tags[..] {
             [tag] if tag != key && stored.current.contains_key(key) => {
@@ -87,6 +90,7 @@ pub(super) fn edits<'a>(
         } else {
             new.with(old)
         };
+        // If the field is stored under one of its aliases, the edit goes to that key, and the field's own is removed.
         let alias = unknown
             .iter()
             .take_while(|_| field.is_field())
@@ -139,7 +143,8 @@ fn unknown_keys<'a>(
         .map(|it| &it.key)
         .collect();
     let may_switch = !old.value.outline().eq(new.value.outline()) && old.value.is_object();
-    let (mut removals, mut others) = (Vec::new(), Vec::new());
+    let mut removals = Vec::new();
+    let mut others = Vec::new();
     for (key, json) in stored
         .current
         .iter()

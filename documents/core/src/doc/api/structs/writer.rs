@@ -1,4 +1,11 @@
 //! Applies the difference between two versions of a struct to a document that may have changed since the first.
+//!
+//! A [`Change`] has three versions of a value: what was stored when the draft was read, how the type serializes what it
+//! read, and the changed draft. Only the difference between the last two is the user's edit. The document holds a
+//! fourth version, with other users' edits since, which must survive wherever the user has changed nothing.
+//!
+//! The ID of a template is a hash of its events. So every release has to derive the same events from a template, and
+//! several rules here do not apply to one.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -26,7 +33,9 @@ use crate::doc::{Cursor, Doc, DocError, Held, Key, Place, Shape, Stick};
 #[derive(Debug)]
 pub(super) struct Seen {
     pub(super) shape: Shape,
+    /// The IDs of a list's items, in order.
     items: Vec<Vec<u8>>,
+    /// The characters of a text, with their positions.
     characters: Sequence,
 }
 
@@ -47,7 +56,9 @@ impl Seen {
 pub(super) struct Writer<'a> {
     pub(super) doc: &'a mut Doc,
     pub(super) now: Micros,
+    /// The containers as the draft read them.
     pub(super) seen: &'a BTreeMap<Path, Seen>,
+    /// The entries whose stored values the type rejects, and for which the draft read a carried value instead.
     pub(super) rejected: &'a BTreeSet<Path>,
     pub(super) method: Method,
     pub(super) creates_lists: bool,
@@ -60,7 +71,9 @@ pub(super) struct Writer<'a> {
 pub(super) struct Change<'a> {
     /// The JSON that was stored when the draft was read.
     pub(super) seen: &'a str,
+    /// The draft before the user changed it.
     pub(super) old: &'a Value,
+    /// The draft after the user changed it.
     pub(super) new: Site<'a>,
 }
 
@@ -77,7 +90,8 @@ impl Writer<'_> {
             // The draft has not read the stored value. Carrying or patching that would leave no readable one.
             if !self.rejected.is_empty() && self.rejected.contains(&map.entry(Key::Name(edit.key)))
             {
-                (edit.replaces, edit.carried) = (true, None);
+                edit.replaces = true;
+                edit.carried = None;
             }
             if !self.carry_over(map, &edit)? {
                 edits.push(edit);
@@ -197,7 +211,8 @@ impl Writer<'_> {
         stamp: Option<Stamp>,
     ) -> Result<(), DocError> {
         let Change { old, new, .. } = change;
-        let (seen, held) = (self.seen.get(entry), self.doc.held(entry));
+        let seen = self.seen.get(entry);
+        let held = self.doc.held(entry);
         // Writing a whole struct also stores the fields that were filled in by their defaults.
         let is_complete = match self.method {
             Method::Update => true,
@@ -224,7 +239,8 @@ impl Writer<'_> {
             Some(Held::Json(current)) if is_composite(current) || is_composite(change.seen) => {
                 let patched = plain::patch(self.method, [current, change.seen], old, new);
                 if self.method == Method::Store && self.shape_for(outer, new, stamp).is_some() {
-                    let (old, value) = (&Value::default(), new.value.extended(&patched));
+                    let old = &Value::default();
+                    let value = new.value.extended(&patched);
                     return self.create(
                         outer,
                         entry,
@@ -261,10 +277,8 @@ impl Writer<'_> {
         stamp: Option<Stamp>,
     ) -> Result<(), DocError> {
         let value = change.new.value;
-        let (shape, bytes) = (
-            self.shape_for(outer, change.new, stamp),
-            self.bytes_of(value),
-        );
+        let shape = self.shape_for(outer, change.new, stamp);
+        let bytes = self.bytes_of(value);
         self.hold(entry, held(shape, bytes.as_deref(), value), stamp)?;
         self.fill(entry, shape, change)
     }
@@ -279,7 +293,8 @@ impl Writer<'_> {
         let Some(place) = shape.map(|shape| Place::in_entry(entry, shape)) else {
             return Ok(());
         };
-        let (Change { old, new, .. }, absent) = (change, &Value::default());
+        let Change { old, new, .. } = change;
+        let absent = &Value::default();
         if place.shape == Shape::List {
             let has_defaults =
                 change.seen.is_empty() && old.kind == Kind::Sequence && !self.updates_template();
@@ -326,13 +341,15 @@ impl Writer<'_> {
     /// Every replica gives the items of a default the same IDs, so that they appear once.
     fn insert_defaults(&mut self, list: &Place, default: Site<'_>) -> Result<(), DocError> {
         let shared = Positions::new(hash(default.value.json.as_bytes()));
-        let own = (self.doc.positions.replace(shared), self.now);
+        let own_positions = self.doc.positions.replace(shared);
+        let now = self.now;
         // An unchanged default loses to any concurrent write.
         self.now = Micros::ZERO;
         let mut items = default.value.parts.iter().enumerate();
         let result =
             items.try_for_each(|(index, item)| self.insert(list, index, default.part(item)));
-        (self.doc.positions, self.now) = own;
+        self.doc.positions = own_positions;
+        self.now = now;
         result
     }
 
@@ -371,8 +388,10 @@ impl Writer<'_> {
         seen: Option<&Seen>,
         change: Change<'_>,
     ) -> Result<bool, DocError> {
-        let (now, value) = (self.now, change.new.value);
-        let (old, new) = (&*change.old.json, &*value.json);
+        let now = self.now;
+        let value = change.new.value;
+        let old = &*change.old.json;
+        let new = &*value.json;
         let written = match place.shape {
             Shape::Map => {
                 let is_other = value.kind == Kind::Variant
@@ -425,6 +444,7 @@ impl Writer<'_> {
         Ok(written.transpose()?.is_some())
     }
 
+    /// Edits a list in place. Items are addressed by ID, because other users' edits may have shifted the indices.
     fn list(
         &mut self,
         list: &Place,
@@ -449,6 +469,7 @@ impl Writer<'_> {
         for id in edits.removed.iter().filter_map(|index| ids.get(index)) {
             self.doc.remove(self.now, list, Key::Item(id))?;
         }
+        // The index after the previous item of the draft, where an inserted or moved item goes.
         let mut next = 0;
         for (item, source) in change.new.value.parts.iter().zip(edits.sources) {
             let new = change.new.part(item);
@@ -459,6 +480,7 @@ impl Writer<'_> {
             match (source, place) {
                 (Some(source), Some((id, from))) => {
                     let to = if source.is_moved {
+                        // An item that leaves an earlier index shifts its target down by one.
                         next - usize::from(from < next)
                     } else {
                         from
@@ -472,6 +494,7 @@ impl Writer<'_> {
                     self.entry(list, &list.entry(Key::Item(id)), change, None)?;
                     next = to + 1;
                 }
+                // Someone else has removed the item since. That wins over an edit inside it, but not over a write.
                 (Some(source), None) if !source.is_overwritten_by(item) => {}
                 _ => {
                     self.insert(list, next, new)?;
@@ -501,7 +524,8 @@ impl Writer<'_> {
 
     fn insert(&mut self, list: &Place, index: usize, new: Site<'_>) -> Result<(), DocError> {
         let was_in_new_item = core::mem::replace(&mut self.is_in_new_item, true);
-        let (shape, bytes) = (self.shape_for(list, new, None), self.bytes_of(new.value));
+        let shape = self.shape_for(list, new, None);
+        let bytes = self.bytes_of(new.value);
         let id = self.doc.insert(
             self.now,
             list,
