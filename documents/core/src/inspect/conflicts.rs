@@ -392,9 +392,9 @@ fn shown(doc: &Doc, level: &Level<'_>, is_whole: bool) -> Option<String> {
     } else if level.has_register() {
         // A level without a shape is the position of a moved item, which is stored two segments below that item.
         let entry = level.entry.above(if level.shape.is_none() { 2 } else { 0 });
-        match doc.register(entry).winner?.held() {
-            Some(Held::Container(shape)) => Place::in_entry(&entry.to_path(), shape),
-            held => return Some(preview_value(held)),
+        match doc.register(entry).held? {
+            Held::Container(shape) => Place::in_entry(&entry.to_path(), shape),
+            held => return Some(preview_value(Some(held))),
         }
     } else {
         // The key of a set is its element.

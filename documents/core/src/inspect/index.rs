@@ -365,8 +365,7 @@ impl<'a> Builder<'a> {
             let shape = match level.shape {
                 Some(Shape::Set) => None,
                 Some(Shape::Map | Shape::List) => {
-                    let winner = self.walker.register(depth, level.entry).winner;
-                    match winner.and_then(|winner| winner.held()) {
+                    match self.walker.register(depth, level.entry).held {
                         Some(Held::Container(shape)) => Some(shape),
                         _ => None,
                     }

@@ -4,8 +4,7 @@
 //! container are stored beside that register, and show while the winner names a container of their type. So an event
 //! is checked against every register on its path, from the outermost. The first that disagrees is its *obstacle*.
 //!
-//! A container whose creation was undone can also show without a winner, because of its marker. This check reads no
-//! markers, so it takes the contents of such a container for hidden.
+//! A container whose creation was undone has no winner. Its marker stands in for one while it has contents.
 
 use alloc::vec::Vec;
 
@@ -69,7 +68,18 @@ impl<'a> Walker<'a> {
                 break;
             }
             let register = self.register(depth, level.entry);
-            let rule = match (register.winner, Inside::of(levels.get(depth + 1))) {
+            let inside = Inside::of(levels.get(depth + 1));
+            if let (None, Some(Held::Container(shown))) = (register.winner, register.held) {
+                // Markers are stored like the rows of a counter in their entry. The container may have no other event.
+                let is_own_marker =
+                    depth + 2 == levels.len() && Label::of(event).is_some_and(Label::is_marker);
+                match inside {
+                    Inside::Move => continue,
+                    Inside::Container(shape) if shape == shown || is_own_marker => continue,
+                    _ => {}
+                }
+            }
+            let rule = match (register.winner, inside) {
                 (None, Inside::Move) => ConflictRule::DeletionWinsOverMove,
                 (None, _) => ConflictRule::DeletedContainerDiscardsEdit,
                 // A move applies to an item whatever its value is.

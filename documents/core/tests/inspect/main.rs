@@ -10,6 +10,7 @@ mod histories;
 mod marks;
 mod reports;
 mod rules;
+mod undone;
 
 use quorate::NodeId;
 use quorate::crdt::doc::{Doc, Key, Place, Shape};

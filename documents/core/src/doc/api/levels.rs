@@ -28,6 +28,8 @@ pub(crate) struct Level<'a> {
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Register<'a> {
     pub(crate) winner: Option<Live<'a>>,
+    /// What the entry shows. Without a winner, that can be a container whose creation was undone.
+    pub(crate) held: Option<Held<'a>>,
     /// A bit for each type of container among the values.
     shapes: u8,
 }
@@ -125,6 +127,10 @@ impl Doc {
                 register.shapes |= 1 << shape as u8;
             }
         }
+        register.held = match register.winner {
+            Some(winner) => winner.held(),
+            None => self.undone.shape(&entry.to_path()).map(Held::Container),
+        };
         register
     }
 
