@@ -7,7 +7,7 @@ import { readFile, readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 
 import { JOURNAL } from "../disk/directory.js";
-import { IDS_FILE, forgetIds } from "../sync/ids.js";
+import { forgetIds } from "../sync/ids.js";
 import { NAME_FILE, exists, ifMissing } from "./directory-names.js";
 
 /** @typedef {import("../disk/directory.js").Directory} Directory */
@@ -68,8 +68,7 @@ export async function writeRecords(directory, records, deletes) {
  */
 async function removeDocument(directory) {
   forgetIds(directory.path);
-  // The IDs go first: after a crash in between, an older release must not lend them for a new document.
-  for (const file of [IDS_FILE, JOURNAL]) await directory.remove(file);
+  await directory.remove(JOURNAL);
   const entries = await readdir(directory.path, { withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile()).map((entry) => entry.name);
   const kept = [DELETIONS_FILE, NEXT_FILE, NAME_FILE];

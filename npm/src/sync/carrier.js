@@ -31,7 +31,7 @@ export class Carrier {
   #outbox = new Outbox((record) => this.#send(record));
   /** The most channels, once the server has announced that. @type {number | undefined} */
   #limit;
-  /** The server's process, and its ticket for this handshake. A server of 0.7.0 sends neither. @type {string[]} */
+  /** The server's process, and its ticket for this handshake. @type {string[]} */
   #handshake = [];
   /** The channels that have not begun, in order. @type {Set<Channel>} */
   #waiting;
@@ -73,7 +73,7 @@ export class Carrier {
    */
   handOver(other) {
     const [server, ticket] = this.#handshake;
-    if (!ticket || other.#handshake[0] !== server || other.#channels.size === 0) return false;
+    if (other.#handshake[0] !== server || other.#channels.size === 0) return false;
     other.#send(USE + ticket);
     for (const channel of this.#waiting) other.#waiting.add(channel);
     this.#waiting.clear();

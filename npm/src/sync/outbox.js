@@ -33,8 +33,7 @@ export class Outbox {
   #overtakingBytes = 0;
   #sentBytes = 0;
   #receivedBytes = 0;
-  /** There is none before the first receipt, because a server of 0.7.0 sends no receipts. */
-  #windowBytes = Infinity;
+  #windowBytes = LEAST_WINDOW_BYTES;
   /** The bytes of the receipts, each weighted by how recent it was at the time `at`. */
   #delivered = { bytes: 0, at: 0 };
   /** The record whose round trip is being measured. @type {{ sentBytes: number, at: number } | undefined} */
@@ -107,7 +106,7 @@ export class Outbox {
 
   get #isStale() {
     const pauseMs = this.#now() - this.#delivered.at;
-    return this.#windowBytes < Infinity && pauseMs > 2 * (this.#leastRoundTripMs + QUEUE_MS);
+    return pauseMs > 2 * (this.#leastRoundTripMs + QUEUE_MS);
   }
 
   get #hasRoom() {

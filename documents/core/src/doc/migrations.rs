@@ -1,4 +1,4 @@
-//! Events that earlier releases have stored, and that peers of 0.7.0 still send.
+//! Events that earlier releases have stored.
 //!
 //! Releases 0.3.0 to 0.7.0 write *repairs*, so that the releases before them show the same contents: a *stand-in* for a
 //! container that shows because of a [marker](crate::doc::history::undone), and a *correction*, a *supplement* or an

@@ -54,8 +54,7 @@ pub struct LinkOptions {
     /// values and 32 bytes for each value. There is no limit by default.
     pub document_bytes: Option<usize>,
     /// Whether a [`Role::Server`] ignores the client's updates. The client still receives updates and shares its
-    /// presence. It is not disconnected for sending an update, because a client of version 0.7.0 can write one
-    /// after any merge.
+    /// presence. It is not disconnected for sending an update, because it may have edits from when it could write.
     pub is_read_only: bool,
 }
 

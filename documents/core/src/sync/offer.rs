@@ -1,11 +1,10 @@
 //! The *offer*, which precedes each version on a link and says whether its sender accepts the [stream](super::stream).
 //!
-//! An offer is an empty presence list, followed by four characters of white space. Only the first has a meaning here.
-//! Version 0.7.0 needs the other three: without them, it sends older forms of the stream, which this release cannot
-//! read.
+//! An offer is an empty presence list, followed by a space if the sender accepts the stream, or by a tab. Further
+//! characters are ignored: version 0.8.0 sends three.
 
-const WITH_STREAM: &[u8] = b"[]  \n ";
-const WITHOUT_STREAM: &[u8] = b"[]\t \n ";
+const WITH_STREAM: &[u8] = b"[] ";
+const WITHOUT_STREAM: &[u8] = b"[]\t";
 
 /// Returns the content of the presence message that makes an offer.
 pub(super) fn encode(accepts_stream: bool) -> &'static [u8] {
@@ -33,6 +32,8 @@ mod tests {
     fn only_the_first_flag_of_an_offer_counts() {
         for (offer, accepts_stream) in [
             ("[]", None),
+            ("[] ", Some(true)),
+            ("[]\t", Some(false)),
             ("[]  \n ", Some(true)),
             ("[]\t \n ", Some(false)),
             ("[]  \n\t  ", Some(true)),

@@ -168,8 +168,7 @@ impl SyncedDoc {
         }
         if matches!(kind, HELLO | VERSION) {
             link.has_met = true;
-            // A lost offer may have declined the stream. A peer of 0.7.0 that has missed an offer makes no more, and
-            // so cannot decline it.
+            // A lost offer may have declined the stream, so an earlier one does not count.
             link.outbox.uses_stream = offered == Some(true);
         }
         match kind {

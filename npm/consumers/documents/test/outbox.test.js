@@ -19,7 +19,6 @@ function simulate({ bytesPerMs, roundTripMs }) {
     receipts.push({ at: busyUntil + roundTripMs, total });
   }
   const outbox = new Outbox(send, () => now);
-  outbox.acknowledge(0);
   const buffer = new ArrayBuffer(CHUNK);
   function post(lane, length) {
     const record = new Uint8Array(buffer, 0, length);

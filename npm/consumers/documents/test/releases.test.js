@@ -1,8 +1,8 @@
-// Random histories shared with the released packages that must sync with this one. They are not part of the repository.
+// Random histories shared with the latest release, which must sync with this one. Its package is not part of the repository.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
@@ -15,7 +15,7 @@ import { Network, generator, send } from "../replicas.js";
 
 await init();
 const peers = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers");
-const packages = existsSync(peers) ? readdirSync(peers).filter((file) => file.endsWith(".tgz")) : [];
+const packages = ["quorate-3706e79a.tgz"].filter((file) => existsSync(join(peers, file)));
 if (packages.length === 0) test("released packages", { skip: "../shared/compat/peers is missing" });
 const seeds = 10 * Number(process.env.QUORATE_EFFORT ?? 5);
 
@@ -162,7 +162,7 @@ for (const file of packages) {
     assert.deepEqual(receiver.toJSON(), sender.toJSON());
   });
 
-  test(`${file} passes an ID with sums to this release, and takes it back`, async (t) => {
+  test(`${file} passes an ID with additions to this release, and takes it back`, async (t) => {
     const release = await unpack(t, file);
     const docs = [new release.Doc(), new Doc(), new release.Doc()];
     docs[0].counter("votes").add(1);

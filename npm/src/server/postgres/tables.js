@@ -19,7 +19,7 @@ const [TAIL_ROWS, TAIL_ROW_BYTES] = [32, 8 << 10];
 export class Tables {
   #database;
   #schema;
-  /** The last argument of each function. Its default is for older servers, and an edited dump may leave it wrong. */
+  /** The last argument of each function. It is always passed, because an edited dump may leave its default wrong. */
   #home;
   /** Appends that share transactions. @type {Appends} */
   appends = new Appends(this);

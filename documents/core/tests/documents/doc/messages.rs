@@ -15,7 +15,7 @@ pub(super) const CHUNK: u8 = 7;
 pub(super) const LAST_CHUNK: u8 = 8;
 pub(super) const PROBE: u8 = 9;
 pub(super) const REPORT: u8 = 10;
-pub(super) const OFFER: &[u8] = b"[]  \n ";
+pub(super) const OFFER: &[u8] = b"[] ";
 
 /// A document with one link, whose other side is played by the test.
 pub(super) struct End {

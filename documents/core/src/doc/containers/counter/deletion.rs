@@ -1,8 +1,9 @@
 //! Deleting counters.
 //!
-//! A tombstone removes additions. But a peer of 0.7.0 may be adding to its running sum while this replica deletes it.
-//! The new version includes the deleted amounts, and shows if the counter is created again. So the deletion of such a
-//! sum leaves a *cutoff*, which says how much of it was seen. A tombstone cannot say that, because it may be pruned.
+//! A tombstone removes additions. But a copy that was stored by a release up to 0.7.0 may be merged later, with a newer
+//! version of a running sum that this replica deletes. That version includes the deleted amounts, and shows if the
+//! counter is created again. So the deletion of such a sum leaves a *cutoff*, which says how much of it was seen. A
+//! tombstone cannot say that, because it may be pruned.
 
 use alloc::vec::Vec;
 use core::cell::RefCell;

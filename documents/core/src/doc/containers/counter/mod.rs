@@ -4,7 +4,7 @@
 //! and restoring remove the additions that their replica has seen, or write [copies](self::copies) under the same
 //! names. Each name counts once.
 //!
-//! Releases up to 0.7.0 kept [running sums](self::sums) instead. Stored documents and peers still have them.
+//! Releases up to 0.7.0 kept [running sums](self::sums) instead. Stored documents still have them.
 
 mod copies;
 mod deletion;
