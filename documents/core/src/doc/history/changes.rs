@@ -2,6 +2,9 @@
 //!
 //! The state before the step is the current one, without the events that the step added and with those that it
 //! removed. Each key, item, element and counter that the step touched is compared between the two.
+//!
+//! Invariant: applying a step's patches in order to the JSON from before the step gives the JSON after it. Each change
+//! is in exactly one patch, so whatever appears or disappears with a container is left to that container's patch.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -77,12 +80,14 @@ impl Doc {
 
     /// With `scopes`, returns only what they want, and a path leaves out what it shares with the previous patch's.
     pub(crate) fn patches_for(&mut self, scopes: Option<&Scopes>) -> Vec<Patch> {
-        let (abbreviates, scopes) = (scopes.is_some(), scopes.unwrap_or(Scopes::ALL));
+        let abbreviates = scopes.is_some();
+        let scopes = scopes.unwrap_or(Scopes::ALL);
         if !self.has_notes_for(scopes, Interest::Patches) {
             return Vec::new();
         }
         let mut cache = mem::take(&mut self.cache);
-        let (diff, mut drafts) = (Diff::of(self, scopes), Vec::new());
+        let diff = Diff::of(self, scopes);
+        let mut drafts = Vec::new();
         let mut rest = &diff.notes[..];
         while let [first, ..] = rest {
             let name = layout::prefix(first.event.path.as_ref(), 1);
@@ -107,7 +112,9 @@ impl Doc {
                 if splice.is_some() && !scopes.wants(spot.as_ref(), Interest::Patches) {
                     continue;
                 }
-                (patch.shared, patch.change.path) = diff.steps(spot, *suffix, &mut cache.trail);
+                let (shared, steps) = diff.steps(spot, *suffix, &mut cache.trail);
+                patch.shared = shared;
+                patch.change.path = steps;
             }
             patches.push(mem::replace(patch, Patch::EMPTY));
         }
@@ -139,10 +146,11 @@ impl Doc {
             return;
         }
         let diff = Diff::of(self, scopes);
-        let (mut spots, mut paths) = (Vec::new(), Vec::new());
+        let mut spots = Vec::new();
         for notes in diff.notes.chunk_by(|a, b| a.event.path == b.event.path) {
             spots.push(Target::of(notes[0].event.path.as_ref()).path.to_path());
         }
+        let mut paths = Vec::new();
         for spot in outermost(spots) {
             paths.append(&mut diff.texts_under(&spot));
         }
@@ -182,7 +190,7 @@ impl Doc {
     }
 
     fn has_notes_for(&self, scopes: &Scopes, interest: Interest) -> bool {
-        // Most notes of a step lie in the same few containers.
+        // Most notes of a step lie in the same few containers, so one unwanted prefix spares the search for many.
         let mut unwanted = None;
         for note in self.reported_notes() {
             let path = note.event.path.as_ref();
@@ -199,7 +207,8 @@ impl Doc {
 
 impl<'a> Diff<'a> {
     fn of(doc: &'a Doc, scopes: &'a Scopes) -> Self {
-        let (notes, mut added) = (net(doc.reported_notes(), false), Vec::new());
+        let notes = net(doc.reported_notes(), false);
+        let mut added = Vec::new();
         for note in &notes {
             if note.is_added && note.run.is_none() {
                 added.push(note.event.dot);
@@ -227,7 +236,8 @@ impl<'a> Diff<'a> {
     ) {
         let [old, new] = self.first_shapes(name, notes);
         if old.is_some() && new.is_some() && old != new {
-            // Another container has the plain name now.
+            // Another container has the plain name now, which changes the JSON keys of all that share the name. So each
+            // is reported as deleted, and then as added.
             for side in [Side::Before, Side::After] {
                 let part = self.part(name, side);
                 for (key, place) in part.json_keys() {
@@ -249,7 +259,7 @@ impl<'a> Diff<'a> {
         for same in notes.chunk_by(|a, b| a.event.path == b.event.path) {
             let event = same[0].event.path.as_ref();
             let target = Target::of(event);
-            // The index of an item depends on what happened to the others.
+            // The index of an item depends on what happened to the others, so a listener of one item needs the whole list.
             let scope = if target.shape == Shape::List {
                 target.container
             } else {
@@ -264,7 +274,9 @@ impl<'a> Diff<'a> {
             ));
             paths.push(target.path.as_bytes());
         }
-        let (mut last, mut replaced) = (None, None);
+        // The path that was compared last, and the last entry that was found to hold something else.
+        let mut last = None;
+        let mut replaced = None;
         for index in order_of(&paths) {
             let (target, suffix) = targets[index];
             let Target {
@@ -298,10 +310,12 @@ impl<'a> Diff<'a> {
         let omits_values = !self.scopes.wants(target.path, Interest::Values);
         let mut push = |old, new, order, splice, text: Option<TextEdits>| {
             let mut draft = Draft::new(old, new, order);
-            (draft.spot, draft.splice) = (Some((spot.clone(), suffix)), splice);
+            draft.spot = Some((spot.clone(), suffix));
+            draft.splice = splice;
             draft.patch.omits_values = omits_values;
             if let Some(text) = text {
-                (draft.patch.text, draft.patch.formatted) = (text.plain, text.formatted);
+                draft.patch.text = text.plain;
+                draft.patch.formatted = text.formatted;
             }
             drafts.push(draft);
         };
@@ -342,8 +356,11 @@ impl<'a> Diff<'a> {
             .and_then(item_of)
         {
             let [from, to] = self.values(&moved_path(spot));
-            let (from, to) = (old.and(from.or(Some(name))), new.and(to.or(Some(name))));
+            // An item that was never moved has its name as its position, and one that does not exist has none.
+            let from = old.and(from.or(Some(name)));
+            let to = new.and(to.or(Some(name)));
             if from != to {
+                // `sequence` needs the deletions first, and each group in the order of its positions.
                 let rank = 1 + u8::from(to.is_some());
                 let order = target
                     .container
@@ -429,7 +446,8 @@ impl<'a> Diff<'a> {
         let register = register_path(entry.as_ref());
         let [old, new] = self.values(&register);
         let undone = self.doc.undone.shape(entry).map(Held::Container);
-        // See `note_shown`.
+        // A container that shows through its marker has no write. If the step changed what shows, `note_shown` has left
+        // notes with the counter zero, from which `values` takes the old container. Without any, it showed before too.
         let was_shown = |_: &Held<'_>| {
             self.notes_under(register.as_ref())
                 .iter()
@@ -443,8 +461,10 @@ impl<'a> Diff<'a> {
 
     /// The value of a register before and after the step.
     fn values(&self, register: &Path) -> [Option<&'a [u8]>; 2] {
-        let (store, register) = (&self.doc.store, register.as_ref());
-        let (mut old, mut new) = (None, None);
+        let store = &self.doc.store;
+        let register = register.as_ref();
+        let mut old = None;
+        let mut new = None;
         for note in self.notes_under(register) {
             if !note.is_added {
                 compete(&mut old, Live::from(&note.event));
@@ -537,7 +557,10 @@ impl<'a> Diff<'a> {
     /// The shape of the container that has a top-level name for itself, before and after the step.
     fn first_shapes(&self, name: &Path, notes: &[&Note]) -> [Option<Shape>; 2] {
         let removed = notes.iter().find(|note| note.is_removal());
-        let (mut old, mut new) = (removed.map(|note| note.event.path.as_ref()), None);
+        // The plain name goes to the container of the first event in path order. Before the step, that was the first
+        // removed event or the first that has stayed. A text has it only if there is no event.
+        let mut old = removed.map(|note| note.event.path.as_ref());
+        let mut new = None;
         for event in self.doc.store.live_in(name.as_ref()) {
             if is_mark(event) {
                 continue;
@@ -587,7 +610,8 @@ impl<'a> Diff<'a> {
         if suffix.is_some() {
             trail.named.clear();
         }
-        let (shared, start) = (trail.named.len(), trail.named.last().copied().unwrap_or(0));
+        let shared = trail.named.len();
+        let start = trail.named.last().copied().unwrap_or(0);
         let mut rest = PathRef::trusted(&bytes[start..]);
         let mut items = trail.items.partition_point(|&(end, _)| end <= start);
         let mut steps = Vec::new();

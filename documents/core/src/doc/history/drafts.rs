@@ -1,4 +1,6 @@
 //! Puts the patches of a step in order, and works out their list indices.
+//!
+//! Invariant: a patch's indices are right for a copy to which exactly the earlier patches have been applied.
 
 use alloc::vec::Vec;
 
@@ -22,7 +24,8 @@ pub(super) struct Draft {
 impl Draft {
     pub(super) fn new(old: Option<Json>, new: Option<Json>, order: Path) -> Self {
         let mut patch = Patch::EMPTY;
-        (patch.change.old, patch.change.new) = (old, new);
+        patch.change.old = old;
+        patch.change.new = new;
         Self {
             patch,
             spot: None,
@@ -52,8 +55,13 @@ impl Doc {
             let splices = run
                 .iter()
                 .filter_map(|&index| drafts[index].splice.as_ref());
-            // Positions that are still to be taken, and those that moved items still have to leave. Both ascend.
-            let (mut entering, mut leaving) = (Vec::new(), Sequence::default());
+            // The document has the list as it is after all patches. A copy that is part of the way there differs in two
+            // ways: it lacks the positions that are still to be taken, and it has those that moved items still have to
+            // leave. So an index there is the final rank, less the former and plus the latter below that position.
+            //
+            // Deleted items need no such correction. They go first, in ascending order, so none is left below.
+            let mut entering = Vec::new();
+            let mut leaving = Sequence::default();
             for (_, old, new) in splices.clone() {
                 entering.extend(new.as_deref());
                 if let (Some(old), Some(_)) = (old, new)
@@ -81,7 +89,9 @@ impl Doc {
         for &index in &order {
             let Draft { patch, splice, .. } = &mut drafts[index];
             if splice.is_some() {
-                (patch.from, patch.to) = indices.next().unwrap_or_default();
+                let (from, to) = indices.next().unwrap_or_default();
+                patch.from = from;
+                patch.to = to;
             }
         }
         order

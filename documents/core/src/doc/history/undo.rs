@@ -2,6 +2,9 @@
 //!
 //! An event that is made again keeps its time and its payload. That identifies it for earlier steps, and it does not
 //! win over a write that another replica made in the meantime. A character is identified by its position.
+//!
+//! Invariant: an undo changes only what its own step changed, and reads only live events and the step's notes. It
+//! reads no tombstone, so pruning cannot change its result.
 
 use alloc::vec::Vec;
 
@@ -63,7 +66,8 @@ impl Undo {
     pub fn within(&self, scope: &[Place]) -> Self {
         let concerns = |place: &Place, note: &Note| {
             let path = note.event.path.as_ref();
-            // The step may have created the container, or those around it.
+            // Writing into a container creates it and those around it, and undoing the write must remove them again.
+            // The register of an entry lies one segment below that entry, and its markers lie three below.
             let is_around = |levels| place.path.as_ref().is_under(layout::parent(path, levels));
             let event = Live::from(&note.event);
             place.holds(path)
@@ -101,12 +105,13 @@ impl Doc {
     /// Fails if the replica ID is in use elsewhere or exhausted.
     pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
         debug_assert!(undo.notes.is_sorted_by_key(|note| &note.event.path));
-        // The rows of a counter are reverted together.
+        // The value of a counter depends on several of its rows at once, so they form one unit.
         let paths = || {
             undo.notes
                 .chunk_by(|one, next| unit_of(one) == unit_of(next))
         };
-        // The removed containers that show again because of a marker. Redo must not delete what they hold now.
+        // Suppose that the step removed a container, which now shows again through its marker and Bob's edit. Restoring
+        // its write does not make it appear. So that must not count as a reversal, or redo would delete Bob's edit.
         let mut marked = Vec::new();
         for removed in events(&undo.notes, false).filter(|&event| is_container(event)) {
             let entry = layout::parent(removed.path, 1).to_path();
@@ -114,7 +119,8 @@ impl Doc {
                 marked.push(removed.dot);
             }
         }
-        let (mut superseded, mut reversals) = (Vec::new(), Vec::new());
+        let mut superseded = Vec::new();
+        let mut reversals = Vec::new();
         for notes in paths().filter(|notes| notes[0].is_in_text()) {
             self.list_superseded_marks(notes, &mut superseded);
             reversals.push((notes, self.begin_reversals(notes, &undo.surrounding_marks)));
@@ -126,7 +132,9 @@ impl Doc {
                 free.push(notes);
             }
         }
-        // Containers last. Their paths sort after those of the containers within them.
+        // A container that the step created is removed only if it is empty, so its contents must be retracted first.
+        // Plain values therefore go in the first pass. In the second, an inner container precedes the outer one,
+        // because its kind `M` sorts before the `R` of the outer one's register.
         for containers in [false, true] {
             for notes in paths() {
                 let creates = |note: &Note| note.is_added && is_container(Live::from(&note.event));
@@ -138,7 +146,9 @@ impl Doc {
             }
         }
         let mut waiting = free.clone();
-        // A container has to be back before its contents. Each pass restores one more level.
+        // Nothing is restored into a missing container, because it would be hidden. But contents sort before their
+        // container's write, so each pass restores one more level. A pass without an edit leaves only the contents of
+        // containers that other users have deleted.
         loop {
             let revision = self.revision;
             let mut blocked = Vec::new();
@@ -280,7 +290,8 @@ impl Doc {
         }
         let entry = layout::parent(path.as_ref(), 1).to_path();
         let container = Place::in_entry(&entry, shape);
-        // A container of another kind may come back in its place, and needs the edits that are hidden in it.
+        // The step may have replaced a container of another type, which this undo is about to restore with the edits
+        // that are hidden in it. So only this container, its write and its own markers are deleted from the entry.
         self.delete_under(
             now,
             entry.as_ref().above(1),
@@ -315,6 +326,7 @@ impl Doc {
         under: &Path,
         event: Live<'_>,
     ) -> Result<bool, DocError> {
+        // While the event itself is live, a copy is another user's equal write or restoration, and stays.
         let is_live = self.store.get(event.dot) == Some(event);
         let revision = self.revision;
         self.record(now, under, None, &|live| {
@@ -348,17 +360,20 @@ impl Doc {
                     self.revert_mark(now, note)?;
                 }
             }
-        } else if self
-            .store
-            .live_under(path)
-            .all(|live| is_stand_in(live) || undo.bystanders.contains(&live.dot))
-        {
-            let was_undone = notes.iter().any(|note| !note.is_added && note.is_reversal);
-            for event in events(notes, false) {
-                self.record(event.at, path, Some(event.payload), NONE)?;
-                if is_container(event) && !was_undone && !marked.contains(&event.dot) {
-                    self.note_reversal(path);
-                }
+            return Ok(true);
+        }
+        // Any live value that the step did not leave here was written since. It stays, and nothing competes with it.
+        let was_left = |live: Live<'_>| is_stand_in(live) || undo.bystanders.contains(&live.dot);
+        if !self.store.live_under(path).all(was_left) {
+            return Ok(true);
+        }
+        // If the step undid a creation, this undo repeats that creation. Otherwise it reverses a deletion, and is
+        // flagged so that a redo deletes the whole container again.
+        let was_undone = notes.iter().any(|note| !note.is_added && note.is_reversal);
+        for event in events(notes, false) {
+            self.record(event.at, path, Some(event.payload), NONE)?;
+            if is_container(event) && !was_undone && !marked.contains(&event.dot) {
+                self.note_reversal(path);
             }
         }
         Ok(true)

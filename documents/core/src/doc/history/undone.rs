@@ -3,6 +3,9 @@
 //! Another replica may write into such a container at the same time, and that edit must not be lost. So undo leaves a
 //! live marker in the entry: while the entry has no value, the container shows if it has contents. A deletion removes
 //! the marker with everything else. No tombstone takes part, and no replica has to write anything to see the result.
+//!
+//! Invariant: what an entry shows follows from the live events alone. [`Undone`] only caches that, and is right
+//! whenever it has no outdated entries.
 
 use alloc::vec::Vec;
 
@@ -70,7 +73,8 @@ impl Doc {
         place.enclosing().all(|(entry, shape)| {
             match value_at(&self.store, &register_path(entry.as_ref())) {
                 Some(value) => Held::trusted(value) == Some(Held::Container(shape)),
-                // A container that shows only because of its marker does not rule out another marked one.
+                // An entry can have markers of several types, and shows the first that has contents. The undo that
+                // asks may be about to change which one that is, so every marked type counts.
                 None => self.markers(&entry).contains(&Label::Undone(shape)),
             }
         })
@@ -94,7 +98,10 @@ impl Doc {
         Ok(())
     }
 
-    /// Call this before an edit that may empty a container, which must not vanish under its user's hands.
+    /// Call this before an edit that may empty a container.
+    ///
+    /// A marked container shows only while it has contents. A user who deletes its last key expects an empty container
+    /// to remain, so a second marker makes it show without any.
     pub(in crate::doc) fn keep(&mut self, place: &Place) -> Result<(), DocError> {
         if !self.undone.shown.is_empty() {
             let entry = parent(place.path.as_ref(), 1).to_path();
@@ -107,12 +114,13 @@ impl Doc {
 
     /// Brings the index up to date, and with it the order of lists and the notes for change events.
     pub(in crate::doc) fn update_undone(&mut self) {
-        // The value of a counter decides whether it has contents.
+        // A marked counter shows only if it has contents, and its index answers that. So that index goes first.
         self.counters.update(&self.store);
         if self.undone.outdated.is_empty() {
             return;
         }
-        // Inner entries come first, because they are the contents of outer ones.
+        // Whether a container has contents depends on whether those within it show. An inner entry's path sorts after
+        // the outer one's, so the reverse order settles it first.
         for entry in distinct(core::mem::take(&mut self.undone.outdated))
             .into_iter()
             .rev()
