@@ -203,7 +203,8 @@ impl Session {
         [0, 1, 2].map(|device| std::mem::take(&mut self.replicas[device].incoming))
     }
 
-    /// Encodes the merge of all three copies, so that no offline edit is left out.
+    /// Encodes the merge of all three copies, so that no offline edit is left out. Hidden edits stay for the
+    /// inspector to show.
     pub(super) fn save(&self, seed: u64) -> Result<Vec<u8>, CompareError> {
         let mut merged = self.doc(0).clone();
         for device in 1..3 {
@@ -212,7 +213,9 @@ impl Session {
                     inspect::compare(&merged, self.doc(device), files::fresh_id(seed), 0)?.merged;
             }
         }
-        Ok(SyncedDoc::with_doc(merged, seed).encode())
+        Ok(SyncedDoc::with_doc(merged, seed)
+            .with_hidden_edits()
+            .encode())
     }
 
     fn now(&self) -> Micros {

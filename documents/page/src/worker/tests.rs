@@ -179,7 +179,11 @@ impl Visit {
             assert!((1..3).all(|device| session.doc(device).to_json() == session.doc(0).to_json()));
         }
         let (inside, store) = (&view.inside, session.doc(view.inside.device).store());
-        let bytes = session.replicas[inside.device].synced.encode().len();
+        let bytes = session.replicas[inside.device]
+            .synced
+            .with_hidden_edits()
+            .encode()
+            .len();
         assert!(
             inside
                 .size

@@ -146,7 +146,7 @@ impl Doc {
             }
         }
         let mut waiting = free.clone();
-        // Nothing is restored into a missing container, because it would be hidden. But contents sort before their
+        // Nothing is restored into a missing container, because it would be hidden. But contents can sort before their
         // container's write, so each pass restores one more level. A pass without an edit leaves only the contents of
         // containers that other users have deleted.
         loop {
