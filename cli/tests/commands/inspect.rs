@@ -113,7 +113,7 @@ fn control_characters_in_a_document_are_escaped() {
     let (key, [mut doc, other]) = ("\x1b[2J\u{9b}\u{202e}\r", copies());
     set(&mut doc, 5, key, "1");
     let text = Place::new("t", Shape::Text).unwrap();
-    doc.insert_text(Micros(5), &text, 0, key).unwrap();
+    doc.insert_text_utf16(Micros(5), &text, 0, key).unwrap();
     let (path, other) = (save("control.doc", &doc), save("plain.doc", &other));
     for options in [
         &[][..],

@@ -184,10 +184,11 @@ fn trip() -> Doc {
 fn notes() -> Doc {
     let [mut a, mut b] = [A, B].map(Doc::new);
     let text = Place::new("notes", Shape::Text).unwrap();
-    a.insert_text(at(0), &text, 0, "Pack the tent").unwrap();
+    a.insert_text_utf16(at(0), &text, 0, "Pack the tent")
+        .unwrap();
     b.merge(&a).unwrap();
-    a.insert_text(at(1), &text, 9, "🏕 ").unwrap();
-    b.delete_text(at(1), &text, 5, 4).unwrap();
+    a.insert_text_utf16(at(1), &text, 9, "🏕 ").unwrap();
+    b.delete_text_utf16(at(1), &text, 5, 4).unwrap();
     let days = Place::new("days", Shape::List).unwrap();
     for day in 0..70 {
         let json = day.to_string();

@@ -92,7 +92,8 @@ fn bytes_of_marks(count: usize, layout: Layout) -> [usize; 3] {
     let (mut doc, now) = (Doc::new(ReplicaId::first(NodeId(1))), Micros(1));
     let text = &Place::new("text", Shape::Text).unwrap();
     if layout != Layout::Appended {
-        doc.insert_text(now, text, 0, &"w".repeat(count)).unwrap();
+        doc.insert_text_utf16(now, text, 0, &"w".repeat(count))
+            .unwrap();
     }
     let writing = bytes_of(|| {
         for index in 0..count {
@@ -105,9 +106,9 @@ fn bytes_of_marks(count: usize, layout: Layout) -> [usize; 3] {
                 TextOp::Retain(index).into(),
                 FormattedOp::new(op, with("1")),
             ];
-            doc.apply_text_delta(now, text, &ops).unwrap();
+            doc.apply_text_delta_utf16(now, text, &ops).unwrap();
             if layout == Layout::Stacked {
-                doc.format_text(now, text, index + 1, count - index - 1, &with("null"))
+                doc.format_text_utf16(now, text, index + 1, count - index - 1, &with("null"))
                     .unwrap();
             }
         }
@@ -119,7 +120,7 @@ fn bytes_of_marks(count: usize, layout: Layout) -> [usize; 3] {
         0
     };
     let reading = bytes_of(|| {
-        let delta = doc.text_delta(text, start, count - start).unwrap();
+        let delta = doc.text_delta_utf16(text, start, count - start).unwrap();
         assert_eq!(
             delta.iter().flat_map(|op| op.attributes.iter()).count(),
             count

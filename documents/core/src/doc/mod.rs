@@ -37,7 +37,7 @@
 //! - An item of a list has one position: the last that it was moved to. Items that one replica inserts one after the
 //!   other stay together.
 //! - Concurrent edits of a text are all kept, and a passage that one session types stays together.
-//! - [Formatting](Doc::format_text) also covers text that is typed inside it concurrently. Each attribute of a
+//! - [Formatting](Doc::format_text_utf16) also covers text that is typed inside it concurrently. Each attribute of a
 //!   character merges like a key of a map.
 //! - A counter is a set of additions, and shows their sum. Clearing it removes the additions that its replica has seen.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
@@ -46,8 +46,9 @@
 //!
 //! # Text offsets
 //!
-//! Methods that end in `_utf8`, such as [`Doc::insert_text_utf8`], count bytes like [`str`]. The other text methods
-//! and [`TextOp`] count UTF-16 code units like JavaScript.
+//! Every method that takes an offset names its unit. Those that end in `_utf8`, such as [`Doc::insert_text_utf8`],
+//! count bytes like [`str`]. Those that end in `_utf16` count UTF-16 code units like JavaScript, as do [`Doc::len`] and
+//! [`TextOp`].
 
 mod api;
 mod bugs;

@@ -189,7 +189,7 @@ pub(super) fn preview_of(doc: &Doc, place: &Place) -> String {
 fn attributes_of(doc: &Doc, place: &Place) -> Vec<String> {
     let mut kinds = Vec::<String>::new();
     // This fails for a container that is not a text, which has no attributes.
-    let delta = doc.text_delta(place, 0, doc.characters(place).len());
+    let delta = doc.text_delta_utf16(place, 0, doc.characters(place).len());
     for part in &delta.unwrap_or_default() {
         for kind in part.attributes.iter().map(|(name, _)| kind_of(name)) {
             if let Err(index) = kinds.binary_search_by(|other| (**other).cmp(kind)) {

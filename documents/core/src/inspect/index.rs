@@ -23,7 +23,7 @@ use super::compression::Compression;
 use super::edit::{characters, time};
 use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{Summary, Writer};
-use crate::doc::{Doc, Held, Level, Place, RegisterWrite as _, Shape, marked_text};
+use crate::doc::{Doc, Held, Level, Place, Shape, marked_text};
 
 /// The ID of the slot of the document itself, which is its own parent.
 pub(super) const ROOT: usize = 0;

@@ -353,7 +353,7 @@ mod tests {
                     Held::Json("1"),
                 )
                 .unwrap();
-                doc.insert_text(now, &place(name, Shape::Text), 0, "text")
+                doc.insert_text_utf16(now, &place(name, Shape::Text), 0, "text")
                     .unwrap();
             }
         });

@@ -44,7 +44,7 @@ impl SyncedDoc {
     /// let (body, now) = (Place::new("body", Shape::Text).expect("a name"), SyncedDoc::TEMPLATE_TIME);
     /// let [mut first, mut second] = [1, 2].map(|seed| SyncedDoc::template(b"notes", seed));
     /// for template in [&mut first, &mut second] {
-    ///     template.transact(now, Origin::NONE, |doc| doc.insert_text(now, &body, 0, "Agenda"))?;
+    ///     template.transact(now, Origin::NONE, |doc| doc.insert_text_utf16(now, &body, 0, "Agenda"))?;
     ///     template.finish_template();
     /// }
     /// first.apply(now, &second.full_update(), Origin::NONE)?;

@@ -19,8 +19,8 @@ fn sample(items: usize) -> Doc {
         doc.insert(now, &place("l", Shape::List), index, value)
             .unwrap();
     }
-    doc.insert_text(now, &text, 0, "hello").unwrap();
-    doc.delete_text(now, &text, 1, 1).unwrap();
+    doc.insert_text_utf16(now, &text, 0, "hello").unwrap();
+    doc.delete_text_utf16(now, &text, 1, 1).unwrap();
     doc
 }
 

@@ -80,10 +80,10 @@ impl Users {
             (Shape::Flag, choice) => doc.raise(now, at, choice < 7),
             (Shape::Set, ..7) => doc.add(now, at, name),
             (Shape::Set, _) => doc.discard(now, at, name).map(drop),
-            (Shape::Text, ..4) => doc.insert_text(now, at, index, "añb"),
+            (Shape::Text, ..4) => doc.insert_text_utf16(now, at, index, "añb"),
             (Shape::Text, choice @ 4..7) => {
-                doc.insert_text(now, at, index, "añb")?;
-                doc.format_text(
+                doc.insert_text_utf16(now, at, index, "añb")?;
+                doc.format_text_utf16(
                     now,
                     at,
                     index / 2,
@@ -91,7 +91,7 @@ impl Users {
                     &bold(if choice < 6 { "true" } else { "null" }),
                 )
             }
-            (Shape::Text, _) => doc.delete_text(now, at, index, (len - index).min(4)),
+            (Shape::Text, _) => doc.delete_text_utf16(now, at, index, (len - index).min(4)),
             (Shape::List, choice) if item.is_none() && choice < 6 => doc
                 .insert_map(now, at, index, &[("x", Held::Json(&number))])
                 .map(drop),

@@ -17,7 +17,7 @@ fn texts() -> [(Doc, Place, &'static str); 2] {
     let nested = within(&place("m", Shape::Map), "t", Shape::Text);
     [(place("t", Shape::Text), "/t"), (nested, "/m/t")].map(|(text, path)| {
         let mut doc = Doc::new(id(1));
-        doc.insert_text(NOW, &text, 0, "hello").unwrap();
+        doc.insert_text_utf16(NOW, &text, 0, "hello").unwrap();
         (doc, text, path)
     })
 }
@@ -36,8 +36,8 @@ fn a_text_has_the_attributes_bytes_and_tombstones_of_its_marks() {
         let long = bold("1")
             .with("comment:7", &format!("{:?}", "a".repeat(1_000)))
             .unwrap();
-        doc.format_text(NOW, &text, 0, 2, &long).unwrap();
-        doc.format_text(NOW, &text, 0, 3, &bold("2")).unwrap();
+        doc.format_text_utf16(NOW, &text, 0, 2, &long).unwrap();
+        doc.format_text_utf16(NOW, &text, 0, 3, &bold("2")).unwrap();
         let inspection = Inspection::new(doc, None);
         let node = inspection.node(path).unwrap();
         assert_eq!(node.attributes, ["bold", "comment"]);
@@ -54,10 +54,16 @@ fn a_text_has_the_attributes_bytes_and_tombstones_of_its_marks() {
 #[test]
 fn a_comparison_lists_formatting_also_after_pruning() {
     for (mut first, text, path) in texts() {
-        first.format_text(NOW, &text, 0, 2, &bold("true")).unwrap();
+        first
+            .format_text_utf16(NOW, &text, 0, 2, &bold("true"))
+            .unwrap();
         let mut second = copy(&first, 2);
-        first.format_text(NOW, &text, 0, 2, &bold("null")).unwrap();
-        second.format_text(NOW, &text, 3, 2, &bold("true")).unwrap();
+        first
+            .format_text_utf16(NOW, &text, 0, 2, &bold("null"))
+            .unwrap();
+        second
+            .format_text_utf16(NOW, &text, 3, 2, &bold("true"))
+            .unwrap();
         for _ in 0..2 {
             let found = compare(&first, &second, id(3), ALL).unwrap();
             assert_eq!(
@@ -78,7 +84,9 @@ fn a_comparison_lists_formatting_also_after_pruning() {
 fn formatting_conflicts_with_the_deletion_of_its_text() {
     let [_, (mut first, text, path)] = texts();
     let mut second = copy(&first, 2);
-    first.format_text(NOW, &text, 0, 2, &bold("true")).unwrap();
+    first
+        .format_text_utf16(NOW, &text, 0, 2, &bold("true"))
+        .unwrap();
     second
         .remove(NOW, &place("m", Shape::Map), Key::Name("t"))
         .unwrap();

@@ -34,7 +34,7 @@ fn the_bytes_of_a_path_are_close_to_what_deleting_it_saves() {
         ];
         doc.insert_map(Micros(1_000 * index as u64), &list, index, &fields)
             .unwrap();
-        doc.insert_text(now, &text, index * 7 % (index + 1), "some words")
+        doc.insert_text_utf16(now, &text, index * 7 % (index + 1), "some words")
             .unwrap();
     }
     let parts = Inspection::new(doc.clone(), None).largest(3);
@@ -59,12 +59,14 @@ fn tombstones_say_who_deleted_what_newest_first_and_weigh_what_pruning_saves() {
     let (mut first, text) = (Doc::new(id(1)), place("t", Shape::Text));
     set(&mut first, 10, "a", "1");
     set(&mut first, 11, "b", "1");
-    first.insert_text(Micros(12), &text, 0, "hello").unwrap();
+    first
+        .insert_text_utf16(Micros(12), &text, 0, "hello")
+        .unwrap();
     let mut doc = copy(&first, 2);
     set(&mut doc, 30, "a", "2");
     doc.remove(Micros(40), &place("m", Shape::Map), Key::Name("b"))
         .unwrap();
-    doc.delete_text(Micros(20), &text, 1, 3).unwrap();
+    doc.delete_text_utf16(Micros(20), &text, 1, 3).unwrap();
 
     let inspection = Inspection::new(doc.clone(), None);
     let tombstones = inspection.tombstones("", ALL).items;
@@ -147,10 +149,12 @@ fn children_come_in_pages_with_short_previews() {
 #[test]
 fn every_character_has_the_dot_with_which_it_was_typed() {
     let (mut first, text) = (Doc::new(id(1)), place("t", Shape::Text));
-    first.insert_text(Micros(2), &text, 0, "aé😀").unwrap();
+    first
+        .insert_text_utf16(Micros(2), &text, 0, "aé😀")
+        .unwrap();
     let mut doc = copy(&first, 2);
     for letter in ["x", "y", "z"] {
-        doc.insert_text(Micros(3), &text, 1, letter).unwrap();
+        doc.insert_text_utf16(Micros(3), &text, 1, letter).unwrap();
     }
     let mut found = Vec::new();
     for run in inspect::text_runs(&doc, &text) {

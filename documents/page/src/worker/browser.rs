@@ -226,9 +226,9 @@ impl Browser {
             Edit::Type(ref splices) => {
                 let text = self.text().ok_or(DocError::Deleted)?;
                 for splice in splices {
-                    doc.delete_text(now, &text, splice.start, splice.deleted)?;
+                    doc.delete_text_utf16(now, &text, splice.start, splice.deleted)?;
                     if !splice.inserted.is_empty() {
-                        doc.insert_text(now, &text, splice.start, &splice.inserted)?;
+                        doc.insert_text_utf16(now, &text, splice.start, &splice.inserted)?;
                     }
                 }
                 Ok(())

@@ -34,7 +34,7 @@ pub(super) fn fields(item: &[u8]) -> Place {
 
 /// Writes the first contents, and returns the IDs of the items.
 pub(super) fn fill(doc: &mut Doc, now: Micros) -> Result<Vec<Vec<u8>>, DocError> {
-    doc.insert_text(now, &note(), 0, NOTE)?;
+    doc.insert_text_utf16(now, &note(), 0, NOTE)?;
     let mut items = Vec::new();
     for title in ["Tent", "Stove", "Coffee"] {
         items.push(add_item(doc, now, title)?);

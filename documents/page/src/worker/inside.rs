@@ -125,7 +125,9 @@ fn cells(session: &Session, doc: &Doc, screen: &Screen) -> Vec<Cell> {
         let position = label
             .and_then(|label| label.position.as_ref())
             .filter(|it| shown.as_ref() == Some(&it.0));
-        let offset = position.map_or(usize::MAX, |(text, cursor)| doc.cursor_index(text, cursor));
+        let offset = position.map_or(usize::MAX, |(text, cursor)| {
+            doc.cursor_index_utf16(text, cursor)
+        });
         let mut tombstone = cell(label.map_or("a value", |label| &label.text), record.dot);
         (tombstone.id, tombstone.is_tombstone) = (format!("tombstone {}", tombstone.id), true);
         cells.insert(

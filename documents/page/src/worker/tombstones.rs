@@ -53,8 +53,12 @@ impl Labels {
                 };
                 removed.insert_str(offset, &label.text);
             }
-            let position =
-                |text: &Place| Some((text.clone(), doc.cursor(text, start, Stick::Left).ok()?));
+            let position = |text: &Place| {
+                Some((
+                    text.clone(),
+                    doc.cursor_utf16(text, start, Stick::Left).ok()?,
+                ))
+            };
             self.0.push(Label {
                 dot: record.dot,
                 text: removed.chars().take(LENGTH).collect(),

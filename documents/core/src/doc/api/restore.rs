@@ -17,9 +17,9 @@ impl Doc {
     ///
     /// let mut doc = Doc::new(ReplicaId::first(NodeId(1)));
     /// let title = Place::new("title", Shape::Text).expect("a name");
-    /// doc.insert_text(Micros(1), &title, 0, "First draft")?;
+    /// doc.insert_text_utf16(Micros(1), &title, 0, "First draft")?;
     /// let saved = doc.clone();
-    /// doc.delete_text(Micros(2), &title, 0, 6)?;
+    /// doc.delete_text_utf16(Micros(2), &title, 0, 6)?;
     /// doc.restore(Micros(3), &saved)?;
     /// assert_eq!(doc.read_text(&title), "First draft");
     /// # Ok::<(), Box<dyn std::error::Error>>(())

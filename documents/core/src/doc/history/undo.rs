@@ -434,8 +434,8 @@ mod tests {
         for (insertions, deleted, expected) in
             [(1, 0, false), (1, 1, true), (2, 2, true), (2, 1, false)]
         {
-            (0..insertions).for_each(|_| doc.insert_text(now, &text, 0, "a").unwrap());
-            doc.delete_text(now, &text, 0, deleted).unwrap();
+            (0..insertions).for_each(|_| doc.insert_text_utf16(now, &text, 0, "a").unwrap());
+            doc.delete_text_utf16(now, &text, 0, deleted).unwrap();
             assert_eq!(doc.changes().1.changes_nothing(), expected);
         }
     }

@@ -410,7 +410,7 @@ mod tests {
         stored.discard(Micros(2), &set, "removed").unwrap();
         let (mut typist, mut doc) = (with_elements(1, &[]).0, with_elements(2, &[]).0);
         typist
-            .insert_text(Micros(1), &Place::new("text", Shape::Text).unwrap(), 0, "a")
+            .insert_text_utf16(Micros(1), &Place::new("text", Shape::Text).unwrap(), 0, "a")
             .unwrap();
         doc.merge(&typist).unwrap();
         doc.merge(&other).unwrap();

@@ -195,7 +195,7 @@ impl Users {
                         .tokens,
                 );
             } else if let Removes::Tokens(tokens) = self
-                .delete_text(doc, now, &text, index, if turn == 0 { 90 } else { 2 })?
+                .delete_text_utf16(doc, now, &text, index, if turn == 0 { 90 } else { 2 })?
                 .removes
             {
                 deleted.extend(tokens);

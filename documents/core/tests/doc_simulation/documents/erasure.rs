@@ -37,16 +37,16 @@ pub(super) fn marked_updates(random: &mut Random) -> [Vec<u8>; 2] {
     }
     let formatted = top("formatted", Shape::Text);
     ada.step(1, |doc, now| {
-        doc.insert_text(now, &formatted, 0, "ab")?;
-        doc.format_text(now, &formatted, 0, 2, &attribute(MARK, "true"))
+        doc.insert_text_utf16(now, &formatted, 0, "ab")?;
+        doc.format_text_utf16(now, &formatted, 0, 2, &attribute(MARK, "true"))
     });
     sync(&mut ada, &mut bob);
     let written = ada.full_update();
 
     // Neither of these edits can collect the attribute.
-    ada.step(2, |doc, now| doc.delete_text(now, &formatted, 0, 1));
+    ada.step(2, |doc, now| doc.delete_text_utf16(now, &formatted, 0, 1));
     bob.step(2, |doc, now| {
-        doc.format_text(now, &formatted, 1, 1, &attribute(MARK, "null"))
+        doc.format_text_utf16(now, &formatted, 1, 1, &attribute(MARK, "null"))
     });
     for place in [&deleted, &replaced, &reshaped] {
         bob.step(2, |doc, now| fill(doc, now, place));
@@ -81,8 +81,8 @@ fn fill(doc: &mut Doc, now: Micros, place: &Place) -> Result<(), DocError> {
         Shape::Map => doc.put(now, place, Key::Name(MARK), VALUE),
         Shape::List => doc.insert(now, place, 0, VALUE).map(drop),
         Shape::Text => {
-            doc.insert_text(now, place, 0, MARK)?;
-            doc.format_text(now, place, 0, MARK.len(), &attribute(MARK, "true"))
+            doc.insert_text_utf16(now, place, 0, MARK)?;
+            doc.format_text_utf16(now, place, 0, MARK.len(), &attribute(MARK, "true"))
         }
         Shape::Set => doc.add(now, place, MARK),
         Shape::Counter => doc.increment(now, place, 1),

@@ -177,36 +177,36 @@ impl Editor<'_> {
         match random.below(12) {
             0 => [op!(text, clear()), twin.clear(now, place)],
             1 => [
-                op!(text, delete(at, units)),
-                twin.delete_text(now, place, at, units),
+                op!(text, delete_utf16(at, units)),
+                twin.delete_text_utf16(now, place, at, units),
             ],
             2 => [
                 op!(text, delete_utf8(offset, bytes)),
-                twin.delete_text(now, place, at, units),
+                twin.delete_text_utf16(now, place, at, units),
             ],
             3 => [
-                op!(text, format(at, units, &style)),
-                twin.format_text(now, place, at, units, &style),
+                op!(text, format_utf16(at, units, &style)),
+                twin.format_text_utf16(now, place, at, units, &style),
             ],
             4 => [
                 op!(text, format_utf8(offset, bytes, &style)),
-                twin.format_text(now, place, at, units, &style),
+                twin.format_text_utf16(now, place, at, units, &style),
             ],
             5 | 6 => [
-                op!(text, apply_delta(&delta)),
-                twin.apply_text_delta(now, place, &delta),
+                op!(text, apply_delta_utf16(&delta)),
+                twin.apply_text_delta_utf16(now, place, &delta),
             ],
             7 | 8 => [
                 op!(text, push_str(typed)),
-                twin.insert_text(now, place, end, typed),
+                twin.insert_text_utf16(now, place, end, typed),
             ],
             9 | 10 => [
                 op!(text, insert_utf8(offset, typed)),
-                twin.insert_text(now, place, at, typed),
+                twin.insert_text_utf16(now, place, at, typed),
             ],
             _ => [
-                op!(text, insert(at, typed)),
-                twin.insert_text(now, place, at, typed),
+                op!(text, insert_utf16(at, typed)),
+                twin.insert_text_utf16(now, place, at, typed),
             ],
         }
     }

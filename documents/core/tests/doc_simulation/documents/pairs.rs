@@ -117,10 +117,10 @@ fn type_after_a_mark(doc: &mut Doc, random: &mut Random, now: Micros) -> bool {
     );
     op!(doc, configure_mark("tag", expand));
     doc.clear(now, &text).unwrap();
-    doc.insert_text(now, &text, 0, "ab").unwrap();
-    doc.format_text(now, &text, 0, 1, &attribute("tag", "1"))
+    doc.insert_text_utf16(now, &text, 0, "ab").unwrap();
+    doc.format_text_utf16(now, &text, 0, 1, &attribute("tag", "1"))
         .unwrap();
-    doc.insert_text(now, &text, 1, "c").unwrap();
+    doc.insert_text_utf16(now, &text, 1, "c").unwrap();
     let value = Model::of(doc, &text).value(1, "tag").is_some();
     assert_eq!(value, expand == Expand::After);
     false
@@ -255,7 +255,7 @@ pub(super) fn restore_after_an_undone_creation(shape: Shape) {
         Shape::Set => map.set_of("inner").insert("element"),
         Shape::Counter => map.counter("inner").add(1),
         Shape::Flag => map.flag("inner").set(true),
-        _ => map.text("inner").insert(0, "a"),
+        _ => map.text("inner").insert_utf16(0, "a"),
     }
     .unwrap();
     creator.undo(now, &undo).unwrap();

@@ -23,7 +23,7 @@ fn fill(doc: &mut Doc, place: &Place, name: &str) {
         Shape::Set => doc.add(NOW, place, name),
         Shape::Counter => doc.increment(NOW, place, 2),
         Shape::Flag => doc.raise(NOW, place, true),
-        _ => doc.insert_text(NOW, place, 0, name),
+        _ => doc.insert_text_utf16(NOW, place, 0, name),
     };
     result.unwrap();
 }
@@ -165,7 +165,9 @@ fn the_revision_grows_with_every_change_and_only_then() {
     assert!(!grows(&|doc, _| doc
         .shift(NOW, &place("a", Shape::List), 0, 0)
         .unwrap()));
-    assert!(!grows(&|doc, _| doc.delete_text(NOW, &text, 0, 0).unwrap()));
+    assert!(!grows(&|doc, _| doc
+        .delete_text_utf16(NOW, &text, 0, 0)
+        .unwrap()));
     // A full state that only lacks characters.
     assert!(grows(&|doc, _| {
         let mut state = doc.full_state();
@@ -200,12 +202,12 @@ fn watching_again_keeps_the_changes_and_stopping_drops_them() {
 #[test]
 fn a_cursor_at_an_end_of_a_text_is_one_byte_and_stays_there() {
     let (mut doc, text) = (doc(1), place("text", Shape::Text));
-    let bytes =
-        [Stick::Left, Stick::Right].map(|stick| doc.cursor(&text, 0, stick).unwrap().encode());
+    let bytes = [Stick::Left, Stick::Right]
+        .map(|stick| doc.cursor_utf16(&text, 0, stick).unwrap().encode());
     assert_eq!(bytes, [[0], [1]]);
     fill(&mut doc, &text, "abc");
     assert_eq!(
-        bytes.map(|bytes| doc.cursor_index(&text, &Cursor::decode(&bytes).unwrap())),
+        bytes.map(|bytes| doc.cursor_index_utf16(&text, &Cursor::decode(&bytes).unwrap())),
         [0, 3]
     );
     assert!(Cursor::decode(&[]).is_none() && Cursor::decode(&[2]).is_none());
@@ -226,8 +228,8 @@ fn handles_remove_and_clear_what_they_wrote() -> Result<(), DocError> {
     }
     edit.list("list").push(&1)?;
     let id = edit.list("list").insert_map(0)?;
-    edit.text("text").insert(0, "😀ab")?;
-    edit.text("text").delete(2, 1)?;
+    edit.text("text").insert_utf16(0, "😀ab")?;
+    edit.text("text").delete_utf16(2, 1)?;
     edit.counter("counter").add(2)?;
     edit.flag("flag").set(true)?;
     let expected = serde_json::json!({

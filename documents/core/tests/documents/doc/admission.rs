@@ -44,8 +44,8 @@ fn edit(doc: &mut SyncedDoc, random: &mut Random, now: Micros) {
         let index = random.index(doc.length(&text) + 1);
         // An index can lie within a character, or at the end. The edit is then refused.
         let _ = match random.below(5) {
-            0 => doc.insert_text(now, &text, index, ["plan", "käse", "🧀"][random.index(3)]),
-            1 => doc.delete_text(now, &text, index, 1),
+            0 => doc.insert_text_utf16(now, &text, index, ["plan", "käse", "🧀"][random.index(3)]),
+            1 => doc.delete_text_utf16(now, &text, index, 1),
             _ => return act(doc, random, now),
         };
     });

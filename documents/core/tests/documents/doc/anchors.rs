@@ -34,7 +34,7 @@ impl Pair {
             let record = within(&parent, key, Shape::Map);
             writer.step(1, |doc, now| {
                 doc.put(now, &record, Key::Name("x"), Held::Json("0"))?;
-                doc.insert_text(now, &within(&record, "text", Shape::Text), 0, "ab")
+                doc.insert_text_utf16(now, &within(&record, "text", Shape::Text), 0, "ab")
             });
         }
         let wire = Wire::new(&mut writer, &mut reader, [LinkOptions::new(Role::Peer); 2]);
@@ -82,8 +82,8 @@ fn an_edit_is_short_at_any_depth_and_key_length() {
                     1 => doc
                         .put(now, &record, Key::Name("y"), Held::Json("true"))
                         .map(drop),
-                    2 => doc.insert_text(now, &text, 2, "c"),
-                    3 => doc.delete_text(now, &text, 0, 1),
+                    2 => doc.insert_text_utf16(now, &text, 2, "c"),
+                    3 => doc.delete_text_utf16(now, &text, 0, 1),
                     _ => doc
                         .remove(now, &pair.parent, Key::Name(&pair.keys[index]))
                         .map(drop),

@@ -15,7 +15,7 @@ fn filled(seed: u64) -> SyncedDoc {
     let (mut server, now) = (SyncedDoc::template(b"poll", seed), SyncedDoc::TEMPLATE_TIME);
     server.transact(now, Origin::NONE, |doc| {
         doc.increment(now, &votes(), 1).unwrap();
-        doc.insert_text(now, &place("text", Shape::Text), 0, "Poll")
+        doc.insert_text_utf16(now, &place("text", Shape::Text), 0, "Poll")
             .unwrap();
     });
     server.finish_template();

@@ -232,8 +232,8 @@ fn edit(doc: &mut Doc, random: &mut Random, now: Micros) {
         (5, _) => doc.remove(now, &map(), Key::Name("a")).map(drop),
         (6, _) => doc.put(now, &map(), Key::Name("a"), Held::Container(shape)),
         (_, Shape::Counter) => doc.increment(now, &place, random.below(5).cast_signed() - 2),
-        (7, Shape::Text) => doc.delete_text(now, &place, index, 1),
-        (_, Shape::Text) => doc.insert_text(now, &place, index, "ab"),
+        (7, Shape::Text) => doc.delete_text_utf16(now, &place, index, 1),
+        (_, Shape::Text) => doc.insert_text_utf16(now, &place, index, "ab"),
         _ => doc.put(now, &place, Key::Name("x"), Held::Json(&index.to_string())),
     };
 }

@@ -36,11 +36,11 @@ fn edit_record(doc: &mut SyncedDoc, time: u64, random: &mut Random) {
             3 => doc.insert(now, &list, 0, value).map(drop),
             4 => doc.add(now, &set, &json),
             5 => doc.increment(now, &votes, 3),
-            6 => doc.delete_text(now, &text, index, (length - index).min(3)),
+            6 => doc.delete_text_utf16(now, &text, index, (length - index).min(3)),
             7 if index < length => {
-                doc.format_text(now, &text, index, length - index, &attribute("link", &json))
+                doc.format_text_utf16(now, &text, index, length - index, &attribute("link", &json))
             }
-            _ => doc.insert_text(now, &text, index, SECRET),
+            _ => doc.insert_text_utf16(now, &text, index, SECRET),
         }
     });
 }

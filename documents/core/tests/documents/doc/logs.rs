@@ -289,7 +289,7 @@ fn recovery_can_reapply_formatting_whose_end_is_lost() {
     fn format(doc: &mut SyncedDoc, length: usize, value: &str) {
         let text = place("text", Shape::Text);
         doc.step(2, |doc, now| {
-            doc.format_text(now, &text, 0, length, &attribute("color", value))
+            doc.format_text_utf16(now, &text, 0, length, &attribute("color", value))
         });
     }
     let edits: [Edit; 5] = [

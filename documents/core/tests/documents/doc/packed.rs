@@ -32,7 +32,9 @@ fn document(seed: u64, items: usize) -> Doc {
         match (random.below(40), seed % 4) {
             (0, _) => exchange(doc, other),
             (1, _) => drop(doc.remove(now, list, Key::Item(&id))),
-            (2, _) => doc.insert_text(now, &text::text(), 0, "text").unwrap(),
+            (2, _) => doc
+                .insert_text_utf16(now, &text::text(), 0, "text")
+                .unwrap(),
             (3..6, _) => act(doc, &mut random, now),
             (6, 1) => doc.shift(now, list, 0, len).unwrap(),
             (6, 2) => doc
@@ -57,7 +59,7 @@ fn a_packed_document_loads_as_the_same_bytes_and_previews_as_the_same_json() {
     for seed in 0..scaled(24) {
         let mut doc = document(seed, 400);
         let note = within(&place("map", Shape::Map), "note", Shape::Text);
-        doc.insert_text(Micros(1), &note, 0, &"\"é\n".repeat(5_000))
+        doc.insert_text_utf16(Micros(1), &note, 0, &"\"é\n".repeat(5_000))
             .unwrap();
         for bytes in [doc.encode(), doc.encode_compact()] {
             let preview = Preview::open(&bytes).unwrap();

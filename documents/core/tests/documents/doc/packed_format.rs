@@ -105,7 +105,8 @@ fn a_preview_needs_1024_bytes_to_skip_and_32_for_each_event() {
         (2_048, 65, false),
     ] {
         let mut doc = doc(1);
-        doc.insert_text(NOW, &text, 0, &"a".repeat(bytes)).unwrap();
+        doc.insert_text_utf16(NOW, &text, 0, &"a".repeat(bytes))
+            .unwrap();
         for element in 1..events {
             doc.add(NOW, &set, &element.to_string()).unwrap();
         }
@@ -122,10 +123,10 @@ fn a_preview_reads_only_containers_that_exist_and_only_texts_as_text() {
     let (map, list) = (place("map", Shape::Map), place("list", Shape::List));
     let [shown, hidden] = ["shown", "hidden"].map(|key| within(&map, key, Shape::Text));
     let (mut doc, mut other) = (with_list("list", 1_000, "1"), doc(2));
-    doc.insert_text(NOW, &shown, 0, "a").unwrap();
-    doc.insert_text(NOW, &hidden, 0, "b").unwrap();
+    doc.insert_text_utf16(NOW, &shown, 0, "a").unwrap();
+    doc.insert_text_utf16(NOW, &hidden, 0, "b").unwrap();
     other.merge(&doc).unwrap();
-    other.insert_text(NOW, &hidden, 1, "c").unwrap();
+    other.insert_text_utf16(NOW, &hidden, 1, "c").unwrap();
     doc.remove(NOW, &map, Key::Name("hidden")).unwrap();
     doc.merge(&other).unwrap();
 

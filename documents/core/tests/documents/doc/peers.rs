@@ -47,8 +47,8 @@ pub(super) trait Steps {
     fn splice(&mut self, index: usize, length: usize, string: &str) {
         let text = place("text", Shape::Text);
         self.step(1, |doc, now| {
-            doc.delete_text(now, &text, index, length)?;
-            doc.insert_text(now, &text, index, string)
+            doc.delete_text_utf16(now, &text, index, length)?;
+            doc.insert_text_utf16(now, &text, index, string)
         });
     }
 

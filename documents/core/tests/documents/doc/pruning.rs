@@ -220,16 +220,16 @@ fn edit(doc: &mut Doc, random: &mut Random, shapes: &[Shape], now: Micros) -> Re
         return match (container.shape(), random.below(24)) {
             (_, 0) | (Shape::Counter, 1..5) => doc.clear(now, &container),
             (Shape::Counter, amount) => doc.increment(now, &container, amount.cast_signed() - 8),
-            (Shape::Text, 1..8) => doc.delete_text(now, &container, index, len.min(1)),
+            (Shape::Text, 1..8) => doc.delete_text_utf16(now, &container, index, len.min(1)),
             (Shape::Text, 8..20) => {
-                doc.insert_text(now, &container, index, &number)?;
+                doc.insert_text_utf16(now, &container, index, &number)?;
                 // With a generator of its own, formatting does not change the other edits of a recorded seed.
                 let style = &mut Random::new(quorate::codec::hash(number.as_bytes()));
                 let start = style.index(len);
                 let length = 1 + style.index(len + number.len() - start);
-                doc.format_text(now, &container, start, length, &random_attributes(style))
+                doc.format_text_utf16(now, &container, start, length, &random_attributes(style))
             }
-            (Shape::Text, _) => doc.insert_text(now, &container, index, &number),
+            (Shape::Text, _) => doc.insert_text_utf16(now, &container, index, &number),
             (Shape::Set, 1..8) => doc.discard(now, &container, name).map(drop),
             (Shape::Set, _) => doc.add(now, &container, name),
             (Shape::Flag, choice) => doc.raise(now, &container, choice > 8),

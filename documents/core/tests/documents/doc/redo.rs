@@ -43,7 +43,7 @@ fn edit(doc: &mut Doc, random: &mut Random, time: u64) -> Result<String, DocErro
         match shape {
             Shape::Map => doc.put(now, &inner, Key::Name(["a", "b"][random.index(2)]), value)?,
             Shape::List => _ = doc.insert(now, &inner, 0, value)?,
-            Shape::Text => doc.insert_text(now, &inner, 0, &number)?,
+            Shape::Text => doc.insert_text_utf16(now, &inner, 0, &number)?,
             Shape::Counter => doc.increment(now, &inner, time.cast_signed())?,
             Shape::Set => doc.add(now, &inner, &number)?,
             _ => doc.raise(now, &inner, true)?,

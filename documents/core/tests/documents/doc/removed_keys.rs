@@ -25,8 +25,8 @@ fn add(doc: &mut SyncedDoc, (key, way): &Use) {
         3 => (0..2).for_each(|_| doc.set_in(1, key, "role", "1")),
         _ => doc.step(1, |doc, now| {
             let text = if *way == 4 { &nested } else { &text };
-            doc.insert_text(now, text, 0, "ab")?;
-            doc.delete_text(now, text, 0, 1)
+            doc.insert_text_utf16(now, text, 0, "ab")?;
+            doc.delete_text_utf16(now, text, 0, 1)
         }),
     }
 }

@@ -21,12 +21,12 @@ fn work(docs: &mut [Doc; 2], random: &mut Random, now: Micros) {
         let index = random.index(doc.len(text) + 1);
         doc.changes();
         match random.below(12) {
-            0 | 1 => _ = doc.insert_text(now, text, index, "wörd"),
-            2 => _ = doc.delete_text(now, text, index, 3),
+            0 | 1 => _ = doc.insert_text_utf16(now, text, index, "wörd"),
+            2 => _ = doc.delete_text_utf16(now, text, index, 3),
             3 => _ = doc.increment(now, &place("visits", Shape::Counter), i64::MAX / 3),
             4 | 5 => {
                 let length = random.index(doc.len(text) - index + 1);
-                doc.format_text(now, text, index, length, &random_attributes(random))
+                doc.format_text_utf16(now, text, index, length, &random_attributes(random))
                     .unwrap();
             }
             _ => act(doc, random, now),
@@ -108,19 +108,19 @@ fn a_restore_shows_the_saved_version_everywhere_and_can_be_undone_or_repeated() 
 fn a_restore_sends_only_the_difference_and_keeps_concurrent_edits() {
     let (text, list) = (place("text", Shape::Text), place("list", Shape::List));
     let (mut one, mut other, now) = (doc(1), doc(2), Micros(1));
-    one.insert_text(now, &text, 0, &"word ".repeat(1_000))
+    one.insert_text_utf16(now, &text, 0, &"word ".repeat(1_000))
         .unwrap();
     for index in 0..1_000 {
         one.insert(now, &list, index, Held::Json("1")).unwrap();
     }
     let saved = one.clone();
-    one.delete_text(now, &text, 0, 5).unwrap();
-    one.insert_text(now, &text, 4_000, "spam").unwrap();
+    one.delete_text_utf16(now, &text, 0, 5).unwrap();
+    one.insert_text_utf16(now, &text, 4_000, "spam").unwrap();
     one.shift(now, &list, 0, 999).unwrap();
     exchange(&mut one, &mut other);
     one.restore(now, &saved).unwrap();
     assert!(one.delta_since(other.context()).unwrap().encode().len() < 300);
-    other.insert_text(now, &text, 5, "new ").unwrap();
+    other.insert_text_utf16(now, &text, 5, "new ").unwrap();
     exchange(&mut one, &mut other);
     assert_eq!(
         one.read_text(&text),

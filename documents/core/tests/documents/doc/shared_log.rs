@@ -198,7 +198,7 @@ fn a_dot_that_is_a_character_at_one_server_and_something_else_at_another_is_a_re
     let value: [Edit; 2] = [|doc| doc.set(1, "a", "1"), |doc| doc.delete(2, "a")];
     let elsewhere: Edit = |doc| {
         doc.step(1, |doc, now| {
-            doc.insert_text(now, &place("title", Shape::Text), 0, "a")
+            doc.insert_text_utf16(now, &place("title", Shape::Text), 0, "a")
         });
     };
     for (case, ([write, delete], in_row, is_reused)) in [

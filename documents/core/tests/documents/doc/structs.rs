@@ -68,7 +68,7 @@ fn board() -> Result<Doc, DocError> {
 }
 
 fn edit_elsewhere(card: &mut MapMut<'_>) -> Result<(), DocError> {
-    card.text("title").insert(17, " 🏕")?;
+    card.text("title").insert_utf16(17, " 🏕")?;
     card.counter("votes").add(3)?;
     card.set_of("tags").insert("urgent")?;
     card.list("steps").insert(0, &Task::default()).map(drop)

@@ -27,20 +27,20 @@ fn pair(seed: u64, string: &str) -> (SyncedDoc, SyncedDoc) {
 #[test]
 fn a_bad_index_is_refused_and_changes_nothing() {
     let (mut doc, text, now) = (doc(1), text(), Micros(1));
-    doc.insert_text(now, &text, 0, "a😀é").unwrap();
+    doc.insert_text_utf16(now, &text, 0, "a😀é").unwrap();
     let before = doc.clone();
     assert_eq!(doc.len(&text), 4);
     let inside = Err(DocError::InsidePair { index: 2 });
-    assert_eq!(doc.insert_text(now, &text, 2, "x"), inside);
-    assert_eq!(doc.delete_text(now, &text, 0, 2), inside);
-    assert_eq!(doc.delete_text(now, &text, 2, 1), inside);
+    assert_eq!(doc.insert_text_utf16(now, &text, 2, "x"), inside);
+    assert_eq!(doc.delete_text_utf16(now, &text, 0, 2), inside);
+    assert_eq!(doc.delete_text_utf16(now, &text, 2, 1), inside);
     assert_eq!(
-        doc.delete_text(now, &text, 3, 2),
+        doc.delete_text_utf16(now, &text, 3, 2),
         Err(DocError::OutOfText { index: 5, len: 4 })
     );
     let nested = within(&place("map", Shape::Map), "note", Shape::Text);
     assert_eq!(
-        doc.insert_text(now, &nested, 1, "x"),
+        doc.insert_text_utf16(now, &nested, 1, "x"),
         Err(DocError::OutOfText { index: 1, len: 0 })
     );
     assert_eq!(doc, before);
@@ -97,10 +97,10 @@ fn a_step_is_reported_as_one_list_of_operations() {
     let (mut doc, _) = pair(1, "one 😀 three");
     doc.subscribe_text(true);
     doc.step(1, |doc, now| {
-        doc.insert_text(now, &text(), 12, "!?")?;
-        doc.delete_text(now, &text(), 13, 1)?;
-        doc.delete_text(now, &text(), 4, 2)?;
-        doc.insert_text(now, &text(), 4, "two")
+        doc.insert_text_utf16(now, &text(), 12, "!?")?;
+        doc.delete_text_utf16(now, &text(), 13, 1)?;
+        doc.delete_text_utf16(now, &text(), 4, 2)?;
+        doc.insert_text_utf16(now, &text(), 4, "two")
     });
     let insert = |string: &str| TextOp::Insert(string.into());
     let ops = vec![
@@ -130,13 +130,17 @@ fn cursors_survive_deletion_pruning_and_undo() {
         (4, Stick::Right),
         (6, Stick::Right),
     ];
-    let cursors =
-        places.map(|(index, stick)| left.doc().cursor(&text(), index, stick).unwrap().encode());
+    let cursors = places.map(|(index, stick)| {
+        left.doc()
+            .cursor_utf16(&text(), index, stick)
+            .unwrap()
+            .encode()
+    });
     let indices = |doc: &SyncedDoc| {
         let doc = reopen(doc.doc());
         cursors
             .each_ref()
-            .map(|cursor| doc.cursor_index(&text(), &Cursor::decode(cursor).unwrap()))
+            .map(|cursor| doc.cursor_index_utf16(&text(), &Cursor::decode(cursor).unwrap()))
     };
     for index in [6, 4, 0] {
         right.splice(index, 0, "-");
@@ -231,7 +235,7 @@ fn updates_stay_small_at_one_spot_and_over_many_sessions() {
 fn a_very_deep_position_needs_no_stack() {
     let (mut doc, text) = (doc(1), text());
     let mut delta = {
-        doc.insert_text(Micros(1), &text, 0, "x").unwrap();
+        doc.insert_text_utf16(Micros(1), &text, 0, "x").unwrap();
         doc.delta_since(&VersionVector::new()).unwrap()
     };
     // One character under 300,000 deleted ancestors.
@@ -242,7 +246,7 @@ fn a_very_deep_position_needs_no_stack() {
     let mut deep = super::doc(2);
     deep.apply(&delta).unwrap();
     assert!(deep.store().size().total() > 300_000 * 32);
-    deep.insert_text(Micros(1), &text, 0, "y").unwrap();
+    deep.insert_text_utf16(Micros(1), &text, 0, "y").unwrap();
     assert_eq!(reopen(&deep).read_text(&text), "yx");
 }
 
@@ -285,7 +289,7 @@ fn only_frames_with_text_have_a_new_version_and_a_bare_store_refuses_them() {
     let mut doc = doc(1);
     doc.add(Micros(1), &place("set", Shape::Set), "a").unwrap();
     assert_eq!(versions(&doc), [3, 2, 2, 2]);
-    doc.insert_text(Micros(1), &text(), 0, "abc").unwrap();
+    doc.insert_text_utf16(Micros(1), &text(), 0, "abc").unwrap();
     assert_eq!(versions(&doc), [67, 66, 66, 66]);
 
     let mut store = Store::new(ReplicaId::first(NodeId(2)));
@@ -323,7 +327,8 @@ fn a_damaged_payload_is_refused_or_leaves_a_sound_document() {
             continue;
         }
         accepted += 1;
-        doc.insert_text(Micros(1), &text(), 0, "more").unwrap();
+        doc.insert_text_utf16(Micros(1), &text(), 0, "more")
+            .unwrap();
         assert_eq!(reopen(&doc), doc);
         doc.clear(Micros(1), &text()).unwrap();
         assert_eq!(reopen(&doc).read_text(&text()), "");

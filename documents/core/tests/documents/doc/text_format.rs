@@ -45,7 +45,9 @@ fn layer(text: impl AsRef<[u8]>, integers: &[&[u64]]) -> Vec<u8> {
 /// A delta with one text event, which covers the author's dots up to a counter.
 fn delta(counter: u64, payload: &[u8], upto: u64) -> Delta {
     let mut author = doc(1);
-    author.insert_text(Micros(1), &text(), 0, "x").unwrap();
+    author
+        .insert_text_utf16(Micros(1), &text(), 0, "x")
+        .unwrap();
     let mut delta = author.delta_since(&VersionVector::new()).unwrap();
     (delta.live[0].dot, delta.live[0].payload) = (dot(counter), payload.into());
     delta.upto.raise(AUTHOR, upto);
@@ -256,7 +258,7 @@ fn a_dot_that_occurs_twice_is_refused() {
 
     let mut other = doc(1);
     other
-        .insert_text(Micros(1), &place("other", Shape::Text), 0, "x")
+        .insert_text_utf16(Micros(1), &place("other", Shape::Text), 0, "x")
         .unwrap();
     other
         .add(Micros(1), &place("set", Shape::Set), "x")
@@ -297,11 +299,11 @@ fn a_cursor_is_a_side_and_exactly_one_position() {
         (2, Stick::Right, &[1]),
     ] {
         assert_eq!(
-            reader.cursor(&text(), index, stick).unwrap().encode(),
+            reader.cursor_utf16(&text(), index, stick).unwrap().encode(),
             bytes
         );
         assert_eq!(
-            reader.cursor_index(&text(), &Cursor::decode(bytes).unwrap()),
+            reader.cursor_index_utf16(&text(), &Cursor::decode(bytes).unwrap()),
             index
         );
     }
@@ -324,8 +326,17 @@ fn a_replica_stops_typing_before_its_counters_reach_the_limit() {
     assert!(synced.take_over(dot(LIMIT - 4)));
     let author = synced.begin();
     let exhausted = Err(StoreError::Exhausted { replica: AUTHOR }.into());
-    assert_eq!(author.insert_text(Micros(1), &text(), 1, "bcd"), exhausted);
-    assert_eq!(author.insert_text(Micros(1), &text(), 1, "bc"), Ok(()));
-    assert_eq!(author.insert_text(Micros(1), &text(), 3, "d"), exhausted);
+    assert_eq!(
+        author.insert_text_utf16(Micros(1), &text(), 1, "bcd"),
+        exhausted
+    );
+    assert_eq!(
+        author.insert_text_utf16(Micros(1), &text(), 1, "bc"),
+        Ok(())
+    );
+    assert_eq!(
+        author.insert_text_utf16(Micros(1), &text(), 3, "d"),
+        exhausted
+    );
     assert_eq!(reopen(author).read_text(&text()), "abc");
 }

@@ -29,13 +29,15 @@ fn a_run_holds_up_to_255_bytes_of_whole_characters() {
                 vec![bytes - width, width]
             };
             let (mut pasted, mut typed, mut backwards) = (doc(1), doc(1), doc(1));
-            pasted.insert_text(NOW, &text(), 0, &string).unwrap();
-            backwards.insert_text(NOW, &text(), 0, ".").unwrap();
+            pasted.insert_text_utf16(NOW, &text(), 0, &string).unwrap();
+            backwards.insert_text_utf16(NOW, &text(), 0, ".").unwrap();
             for character in string.chars().map(String::from) {
                 typed
-                    .insert_text(NOW, &text(), typed.len(&text()), &character)
+                    .insert_text_utf16(NOW, &text(), typed.len(&text()), &character)
                     .unwrap();
-                backwards.insert_text(NOW, &text(), 0, &character).unwrap();
+                backwards
+                    .insert_text_utf16(NOW, &text(), 0, &character)
+                    .unwrap();
             }
             for doc in [reopen(&typed), pasted, typed] {
                 assert_eq!(
@@ -59,14 +61,14 @@ fn a_range_is_deleted_at_either_end_of_a_full_run() {
     for character in ["a", "é", "€", "😀"] {
         let (full, units) = (255 / character.len(), character.encode_utf16().count());
         let mut base = doc(1);
-        base.insert_text(NOW, &text(), 0, &character.repeat(2 * full + 1))
+        base.insert_text_utf16(NOW, &text(), 0, &character.repeat(2 * full + 1))
             .unwrap();
         for first in [0, 1, full - 1, full] {
             for count in [1, full - 1, full, full + 1] {
                 let (mut author, mut reader) = (base.clone(), doc(2));
                 exchange(&mut author, &mut reader);
                 author
-                    .delete_text(NOW, &text(), first * units, count * units)
+                    .delete_text_utf16(NOW, &text(), first * units, count * units)
                     .unwrap();
                 exchange(&mut author, &mut reader);
                 for doc in [author, reader] {
@@ -114,10 +116,10 @@ fn session(seed: u64) -> Vec<u8> {
                 2..=4 => *caret = caret.saturating_sub(1 + random.index(3)),
                 5..=7 if *caret > 0 => {
                     *caret -= 1;
-                    own.delete_text(NOW, text, *caret, 1).unwrap();
+                    own.delete_text_utf16(NOW, text, *caret, 1).unwrap();
                 }
                 8 => own
-                    .delete_text(NOW, text, *caret, random.index(4).min(len - *caret))
+                    .delete_text_utf16(NOW, text, *caret, random.index(4).min(len - *caret))
                     .unwrap(),
                 9 => {
                     let (_, undo) = own.changes();
@@ -125,7 +127,7 @@ fn session(seed: u64) -> Vec<u8> {
                 }
                 _ => {
                     let string = ["a", "é", "b€", "word"][random.index(4)];
-                    own.insert_text(NOW, text, *caret, string).unwrap();
+                    own.insert_text_utf16(NOW, text, *caret, string).unwrap();
                     *caret += string.chars().count();
                 }
             }

@@ -31,7 +31,7 @@ fn edits_at_any_offset_do_what_a_string_does() {
             assert_eq!(doc.utf16_to_utf8(&text, index), Ok(offset));
             for stick in [Stick::Left, Stick::Right] {
                 let cursor = doc.cursor_utf8(&text, offset, stick).unwrap();
-                assert_eq!(doc.cursor_index(&text, &cursor), index);
+                assert_eq!(doc.cursor_index_utf16(&text, &cursor), index);
                 assert_eq!(doc.cursor_index_utf8(&text, &cursor), offset);
             }
         }

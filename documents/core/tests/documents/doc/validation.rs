@@ -168,7 +168,7 @@ fn a_delta_is_refused_if_any_event_or_tombstone_is_foreign() {
     );
 
     let mut doc = super::doc(1);
-    doc.insert_text(Micros(1), &place("a", Shape::Text), 0, "x")
+    doc.insert_text_utf16(Micros(1), &place("a", Shape::Text), 0, "x")
         .unwrap();
     for (segments, is_valid) in [("a M b text", true), ("a S b text", false)] {
         let mut state = doc.full_state();
@@ -266,7 +266,7 @@ fn a_sync_response_that_gives_a_known_dot_to_another_kind_of_event_is_refused() 
         .add(Micros(1), &place("set", Shape::Set), "a")
         .unwrap();
     typist
-        .insert_text(Micros(1), &place("text", Shape::Text), 0, "a")
+        .insert_text_utf16(Micros(1), &place("text", Shape::Text), 0, "a")
         .unwrap();
     for (known, other) in [(&setter, &typist), (&typist, &setter)] {
         let [mut receiver, mut sender] = [2, 3].map(doc);

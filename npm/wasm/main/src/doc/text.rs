@@ -28,10 +28,10 @@ impl DocState {
     ) -> Result<(), QuorateError> {
         let (doc, now, text) = self.edit(text)?;
         if length > 0 {
-            doc.delete_text(now, &text, index, length)?;
+            doc.delete_text_utf16(now, &text, index, length)?;
         }
         if length == 0 || !string.is_empty() {
-            doc.insert_text(now, &text, index, string)?;
+            doc.insert_text_utf16(now, &text, index, string)?;
         }
         Ok(())
     }
@@ -44,7 +44,9 @@ impl DocState {
         index: usize,
         length: usize,
     ) -> Result<String, QuorateError> {
-        let ops = self.doc().text_delta(&read_place(text)?, index, length)?;
+        let ops = self
+            .doc()
+            .text_delta_utf16(&read_place(text)?, index, length)?;
         let mut json = Json::default();
         put_delta(&mut json, &[], &ops);
         Ok(json.text)
@@ -58,7 +60,7 @@ impl DocState {
             ops.push(read_op(parts.get(index).unchecked_ref())?);
         }
         let (doc, now, text) = self.edit(text)?;
-        Ok(doc.apply_text_delta(now, &text, &ops)?)
+        Ok(doc.apply_text_delta_utf16(now, &text, &ops)?)
     }
 
     /// Sets whether typing continues an attribute, within the open step.
@@ -90,7 +92,7 @@ impl DocState {
         };
         Ok(id(&self
             .doc()
-            .cursor(&read_place(text)?, index, stick)?
+            .cursor_utf16(&read_place(text)?, index, stick)?
             .encode()))
     }
 
@@ -103,7 +105,7 @@ impl DocState {
         let cursor = cursor.ok_or_else(|| {
             QuorateError::bad_argument("the cursor is invalid; pass a result of text.cursor()")
         })?;
-        Ok(self.doc().cursor_index(&read_place(text)?, &cursor))
+        Ok(self.doc().cursor_index_utf16(&read_place(text)?, &cursor))
     }
 }
 

@@ -567,9 +567,10 @@ impl Writer<'_> {
             });
             let index = self
                 .doc
-                .cursor_index(text, &Cursor::at(old, from, Stick::Left));
+                .cursor_index_utf16(text, &Cursor::at(old, from, Stick::Left));
             self.doc.keep(text)?;
-            self.doc.insert_text(self.now, text, index, inserted)?;
+            self.doc
+                .insert_text_utf16(self.now, text, index, inserted)?;
             self.doc
                 .delete_characters(self.now, &text.path, &old.range(from, to))?;
         }

@@ -7,7 +7,7 @@ use quorate_crdt::text::{Gap, Position, Sequence};
 
 /// A position in a text that moves with edits. It stays valid after its character was deleted and pruned.
 ///
-/// Get one from [`cursor_utf8`](super::Doc::cursor_utf8) or [`cursor`](super::Doc::cursor). Any replica can
+/// Get one from [`cursor_utf8`](super::Doc::cursor_utf8) or [`cursor_utf16`](super::Doc::cursor_utf16). Any replica can
 /// [resolve](super::Doc::cursor_index_utf8) it.
 #[derive(Clone, Debug)]
 pub struct Cursor {

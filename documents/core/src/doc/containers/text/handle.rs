@@ -3,7 +3,7 @@
 use crate::doc::containers::handle::{Handle, existing};
 use crate::doc::{Attributes, Doc, DocError, FormattedOp};
 
-/// A handle for editing a text. The methods that end in `_utf8` count bytes, and the others count UTF-16 code units.
+/// A handle for editing a text. The methods that end in `_utf8` count bytes, and those in `_utf16` code units.
 ///
 /// ```
 /// use quorate::crdt::ReplicaId;
@@ -54,9 +54,9 @@ impl TextMut<'_> {
     ///
     /// Fails if the index is beyond the end or inside a surrogate pair, or if the text [is not
     /// writable](crate::doc::Edit#errors).
-    pub fn insert(&mut self, index: usize, string: &str) -> Result<(), DocError> {
+    pub fn insert_utf16(&mut self, index: usize, string: &str) -> Result<(), DocError> {
         self.0
-            .with(|doc, now, text| doc.insert_text(now, text, index, string))
+            .with(|doc, now, text| doc.insert_text_utf16(now, text, index, string))
     }
 
     /// Appends a string.
@@ -66,7 +66,7 @@ impl TextMut<'_> {
     /// Fails if the text [is not writable](crate::doc::Edit#errors).
     pub fn push_str(&mut self, string: &str) -> Result<(), DocError> {
         self.0
-            .with(|doc, now, text| doc.insert_text(now, text, doc.len(text), string))
+            .with(|doc, now, text| doc.insert_text_utf16(now, text, doc.len(text), string))
     }
 
     /// Deletes `length` UTF-16 code units, starting at an index. For bytes, use [`delete_utf8`](Self::delete_utf8).
@@ -75,12 +75,12 @@ impl TextMut<'_> {
     ///
     /// Fails if the range extends beyond the end or splits a surrogate pair, or if the text
     /// [is not writable](crate::doc::Edit#errors).
-    pub fn delete(&mut self, index: usize, length: usize) -> Result<(), DocError> {
+    pub fn delete_utf16(&mut self, index: usize, length: usize) -> Result<(), DocError> {
         self.0
-            .with(|doc, now, text| doc.delete_text(now, text, index, length))
+            .with(|doc, now, text| doc.delete_text_utf16(now, text, index, length))
     }
 
-    /// Sets attributes on `length` UTF-8 bytes, starting at an offset. See [`Doc::format_text`].
+    /// Sets attributes on `length` UTF-8 bytes, starting at an offset. See [`Doc::format_text_utf16`].
     ///
     /// # Errors
     ///
@@ -94,33 +94,33 @@ impl TextMut<'_> {
         self.0.with(|doc, now, text| {
             let start = doc.utf8_to_utf16(text, offset)?;
             let end = doc.utf8_to_utf16(text, offset.saturating_add(length))?;
-            doc.format_text(now, text, start, end - start, attributes)
+            doc.format_text_utf16(now, text, start, end - start, attributes)
         })
     }
 
-    /// Sets attributes on `length` UTF-16 code units, starting at an index. See [`Doc::format_text`].
+    /// Sets attributes on `length` UTF-16 code units, starting at an index. See [`Doc::format_text_utf16`].
     ///
     /// # Errors
     ///
-    /// Fails in the same cases as [`delete`](Self::delete).
-    pub fn format(
+    /// Fails in the same cases as [`delete_utf16`](Self::delete_utf16).
+    pub fn format_utf16(
         &mut self,
         index: usize,
         length: usize,
         attributes: &Attributes,
     ) -> Result<(), DocError> {
         self.0
-            .with(|doc, now, text| doc.format_text(now, text, index, length, attributes))
+            .with(|doc, now, text| doc.format_text_utf16(now, text, index, length, attributes))
     }
 
     /// Inserts, deletes and formats text. Insertions get exactly their attributes.
     ///
     /// # Errors
     ///
-    /// Fails in the same cases as [`Doc::apply_text_delta`].
-    pub fn apply_delta(&mut self, ops: &[FormattedOp]) -> Result<(), DocError> {
+    /// Fails in the same cases as [`Doc::apply_text_delta_utf16`].
+    pub fn apply_delta_utf16(&mut self, ops: &[FormattedOp]) -> Result<(), DocError> {
         self.0
-            .with(|doc, now, text| doc.apply_text_delta(now, text, ops))
+            .with(|doc, now, text| doc.apply_text_delta_utf16(now, text, ops))
     }
 
     /// Deletes all characters and their formatting.

@@ -30,7 +30,7 @@ impl Doc {
     ///
     /// Fails if `text` is not a text, if the index is beyond the end or inside a surrogate pair, or if the container
     /// [is not writable](Self#write-errors).
-    pub fn insert_text(
+    pub fn insert_text_utf16(
         &mut self,
         now: Micros,
         text: &Place,
@@ -51,7 +51,7 @@ impl Doc {
     ///
     /// Fails if `text` is not a text, if the range extends beyond the end or splits a surrogate pair, or if the replica
     /// ID is in use elsewhere or exhausted.
-    pub fn delete_text(
+    pub fn delete_text_utf16(
         &mut self,
         now: Micros,
         text: &Place,
@@ -89,7 +89,12 @@ impl Doc {
     /// # Errors
     ///
     /// Fails if `text` is not a text, or if the index is beyond the end or inside a surrogate pair.
-    pub fn cursor(&self, text: &Place, index: usize, stick: Stick) -> Result<Cursor, DocError> {
+    pub fn cursor_utf16(
+        &self,
+        text: &Place,
+        index: usize,
+        stick: Stick,
+    ) -> Result<Cursor, DocError> {
         Ok(Cursor::at(
             self.characters(text),
             self.gap(text, index)?,
@@ -99,7 +104,7 @@ impl Doc {
 
     /// Returns the current UTF-16 index of a cursor in the text that it was made for. For bytes, use
     /// [`cursor_index_utf8`](Self::cursor_index_utf8).
-    pub fn cursor_index(&self, text: &Place, cursor: &Cursor) -> usize {
+    pub fn cursor_index_utf16(&self, text: &Place, cursor: &Cursor) -> usize {
         cursor.index(self.characters(text))
     }
 

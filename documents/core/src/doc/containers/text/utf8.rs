@@ -44,7 +44,7 @@ impl Doc {
         offset: usize,
         string: &str,
     ) -> Result<(), DocError> {
-        self.insert_text(now, text, self.utf8_to_utf16(text, offset)?, string)
+        self.insert_text_utf16(now, text, self.utf8_to_utf16(text, offset)?, string)
     }
 
     /// Deletes `length` UTF-8 bytes of a text, starting at an offset.
@@ -62,7 +62,7 @@ impl Doc {
     ) -> Result<(), DocError> {
         let start = self.utf8_to_utf16(text, offset)?;
         let end = self.utf8_to_utf16(text, offset.saturating_add(length))?;
-        self.delete_text(now, text, start, end - start)
+        self.delete_text_utf16(now, text, start, end - start)
     }
 
     /// Returns the length of a text in UTF-8 bytes.
@@ -81,13 +81,13 @@ impl Doc {
         offset: usize,
         stick: Stick,
     ) -> Result<Cursor, DocError> {
-        self.cursor(text, self.utf8_to_utf16(text, offset)?, stick)
+        self.cursor_utf16(text, self.utf8_to_utf16(text, offset)?, stick)
     }
 
     /// Returns the current UTF-8 offset of a cursor in the text that it was made for.
     pub fn cursor_index_utf8(&self, text: &Place, cursor: &Cursor) -> usize {
         // A cursor always resolves to a character boundary.
-        let index = self.cursor_index(text, cursor);
+        let index = self.cursor_index_utf16(text, cursor);
         self.characters(text).offset_of(index).unwrap_or_default()
     }
 

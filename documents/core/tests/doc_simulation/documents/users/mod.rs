@@ -113,7 +113,7 @@ impl Users {
     }
 
     /// Deletes up to `count` characters.
-    pub(super) fn delete_text(
+    pub(super) fn delete_text_utf16(
         &mut self,
         doc: &mut Doc,
         now: Micros,
@@ -208,7 +208,7 @@ impl Users {
         }
         match self.random.below(30) {
             0 if length < 100 => clear(doc, now, text),
-            0..=10 => self.delete_text(doc, now, text, index.saturating_sub(1), count),
+            0..=10 => self.delete_text_utf16(doc, now, text, index.saturating_sub(1), count),
             _ => {
                 let width = 1 + self.random.index(4);
                 self.type_text(doc, now, text, index, (count, width))
@@ -259,9 +259,9 @@ impl Users {
         let [from, to] = [range.start, range.end].map(|index| expected.units(0..index));
         match (typed.is_empty(), self.random.chance(300)) {
             (true, true) => call!(doc, delete_text_utf8(now, text, start, end - start))?,
-            (true, false) => call!(doc, delete_text(now, text, from, to - from))?,
+            (true, false) => call!(doc, delete_text_utf16(now, text, from, to - from))?,
             (false, true) => call!(doc, insert_text_utf8(now, text, start, typed))?,
-            (false, false) => call!(doc, insert_text(now, text, from, typed))?,
+            (false, false) => call!(doc, insert_text_utf16(now, text, from, typed))?,
         }
         expected.0.drain(range.clone());
         expected.type_text(range.start, typed);
@@ -485,7 +485,7 @@ fn apply_formatted(
         ] if units % 2 == 1 => {
             call!(
                 doc,
-                format_text(
+                format_text_utf16(
                     now,
                     text,
                     expected.units(0..range.start),
@@ -494,7 +494,7 @@ fn apply_formatted(
                 )
             )?;
         }
-        _ => call!(doc, apply_text_delta(now, text, &ops))?,
+        _ => call!(doc, apply_text_delta_utf16(now, text, &ops))?,
     }
     expected.apply(&ops).expect("it fits");
     assert_eq!(Model::of(doc, text), expected);

@@ -20,7 +20,7 @@ const SHAPES: [(&str, Shape, &str); 6] = [
     (
         "text",
         Shape::Text,
-        "insert_text insert_text_utf8 delete_text delete_text_utf8 format_text apply_text_delta clear",
+        "insert_text_utf16 insert_text_utf8 delete_text_utf16 delete_text_utf8 format_text_utf16 apply_text_delta_utf16 clear",
     ),
 ];
 

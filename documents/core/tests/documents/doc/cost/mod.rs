@@ -190,11 +190,11 @@ fn replicas_converge_on_a_deep_text_with_many_restorations() {
             let (doc, copy) = &mut replicas[to];
             let index = random.index(copy.len() + 1);
             if random.chance(300) {
-                doc.insert_text(NOW, &text, index, &round.to_string())
+                doc.insert_text_utf16(NOW, &text, index, &round.to_string())
                     .unwrap();
             } else {
                 let length = random.index(copy.len() - index + 1).min(60);
-                doc.delete_text(NOW, &text, index, length).unwrap();
+                doc.delete_text_utf16(NOW, &text, index, length).unwrap();
                 if random.chance(900) {
                     let undo = doc.changes().1;
                     doc.undo(NOW, &undo).unwrap();

@@ -94,7 +94,7 @@ fn edits_in_removed(n: usize, shape: Shape, is_undo: bool) -> Case {
                     "n",
                 );
             }
-            Shape::Text => doc.insert_text(NOW, &inner(shape), 0, "a").unwrap(),
+            Shape::Text => doc.insert_text_utf16(NOW, &inner(shape), 0, "a").unwrap(),
             Shape::Counter => doc.increment(NOW, &inner(shape), 1).unwrap(),
             _ => set(doc, &inner(shape), "n"),
         }
@@ -175,7 +175,7 @@ pub(super) fn many_lists(n: usize) -> Case {
 fn with_texts(n: usize) -> Doc {
     let (map, mut doc) = (top("m", Shape::Map), doc(2));
     for number in 0..n {
-        doc.insert_text(NOW, &within(&map, &descending(number), Shape::Text), 0, "a")
+        doc.insert_text_utf16(NOW, &within(&map, &descending(number), Shape::Text), 0, "a")
             .unwrap();
     }
     doc
@@ -318,7 +318,7 @@ pub(super) fn one_large_value_removed_by_many(n: usize) -> Case {
 fn typed_at_random(n: usize) -> Doc {
     let (text, mut doc, mut random) = (top("t", Shape::Text), doc(1), Random::new(1));
     for len in 0..n {
-        doc.insert_text(NOW, &text, random.index(len + 1), "a")
+        doc.insert_text_utf16(NOW, &text, random.index(len + 1), "a")
             .unwrap();
     }
     doc
@@ -333,7 +333,7 @@ pub(super) fn scattered_deletions(n: usize) -> Case {
     let mut client = copy(&server, 2);
     for len in (n / 4..n).rev() {
         client
-            .delete_text(NOW, &top("t", Shape::Text), random.index(len), 1)
+            .delete_text_utf16(NOW, &top("t", Shape::Text), random.index(len), 1)
             .unwrap();
     }
     upload(server, &client)
@@ -362,7 +362,7 @@ fn varints(numbers: impl IntoIterator<Item = usize>) -> Vec<u8> {
     bytes
 }
 
-fn text_delta(event: LiveEvent, upto: VersionVector) -> Delta {
+fn text_delta_utf16(event: LiveEvent, upto: VersionVector) -> Delta {
     let live = vec![event];
     Delta {
         upto,
@@ -378,7 +378,7 @@ pub(super) fn insertions_at_one_spot(n: usize) -> Case {
         let mut runs = varints([1, 9, 0, 1, 2]);
         runs.extend(varints([1, 0, 8, 2]).repeat(len - 1));
         let event = text_event(Dot::new(replica(2), 1), &[(len, runs)]);
-        text_delta(event, [(replica(2), len as u64)].into_iter().collect())
+        text_delta_utf16(event, [(replica(2), len as u64)].into_iter().collect())
     };
     let mut server = doc(1);
     server.apply(&chain(n / 2)).unwrap();
@@ -401,7 +401,7 @@ pub(super) fn a_character_restored_by_many(n: usize) -> Case {
             incarnation: 0,
         };
         let event = text_event(Dot::new(author(nodes.start), 1), &layers);
-        text_delta(event, nodes.map(|node| (author(node), 1)).collect())
+        text_delta_utf16(event, nodes.map(|node| (author(node), 1)).collect())
     };
     let mut server = doc(1);
     server.apply(&copies(n / 2..n)).unwrap();
@@ -432,7 +432,7 @@ pub(super) fn sessions_that_prepend(n: usize) -> Case {
     let event = text_event(Dot::new(author(2), 1), &[(n, runs)]);
     send(
         doc(1),
-        &text_delta(event, (2..n + 2).map(|node| (author(node), 1)).collect()),
+        &text_delta_utf16(event, (2..n + 2).map(|node| (author(node), 1)).collect()),
     )
 }
 
@@ -444,10 +444,10 @@ pub(super) fn overwrites_of_one_key(n: usize) -> Case {
 
 pub(super) fn typing_and_deleting(n: usize) -> Case {
     let (text, mut client) = (top("t", Shape::Text), doc(2));
-    client.insert_text(NOW, &text, 0, "a").unwrap();
+    client.insert_text_utf16(NOW, &text, 0, "a").unwrap();
     for _ in 0..n {
-        client.insert_text(NOW, &text, 1, "b").unwrap();
-        client.delete_text(NOW, &text, 1, 1).unwrap();
+        client.insert_text_utf16(NOW, &text, 1, "b").unwrap();
+        client.delete_text_utf16(NOW, &text, 1, 1).unwrap();
     }
     upload(doc(1), &client)
 }
@@ -519,7 +519,7 @@ pub(super) fn concurrent_values_of_a_long_key(n: usize) -> Case {
 fn color(doc: &mut Doc, value: &str) {
     let text = top("t", Shape::Text);
     for index in (0..doc.len(&text)).step_by(2).rev() {
-        doc.format_text(NOW, &text, index, 1, &attribute("color", value))
+        doc.format_text_utf16(NOW, &text, index, 1, &attribute("color", value))
             .unwrap();
     }
 }
@@ -527,12 +527,12 @@ fn color(doc: &mut Doc, value: &str) {
 fn recolored(n: usize, old: &str) -> Case {
     let mut server = doc(1);
     server
-        .insert_text(NOW, &top("t", Shape::Text), 0, &"ab".repeat(n))
+        .insert_text_utf16(NOW, &top("t", Shape::Text), 0, &"ab".repeat(n))
         .unwrap();
     color(&mut server, old);
     let mut client = copy(&server, 2);
     client
-        .format_text(
+        .format_text_utf16(
             NOW,
             &top("t", Shape::Text),
             0,

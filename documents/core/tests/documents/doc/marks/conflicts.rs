@@ -33,14 +33,16 @@ impl User {
 
     fn type_text(&mut self, index: usize, string: &str) {
         self.doc
-            .insert_text(self.now, &text(), index, string)
+            .insert_text_utf16(self.now, &text(), index, string)
             .unwrap();
     }
 
     fn apply(&mut self, index: usize, ops: &[FormattedOp]) {
         self.now = Micros(self.now.0 + 1);
         let ops = [&[TextOp::Retain(index).into()], ops].concat();
-        self.doc.apply_text_delta(self.now, &text(), &ops).unwrap();
+        self.doc
+            .apply_text_delta_utf16(self.now, &text(), &ops)
+            .unwrap();
     }
 
     fn format(&mut self, range: Range<usize>, name: &str, value: &str) {

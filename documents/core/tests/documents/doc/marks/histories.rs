@@ -36,7 +36,7 @@ impl Editor {
     fn new(seed: u64, string: &str) -> Self {
         let text = &texts()[usize::from(seed % 2 == 1)];
         let mut synced = SyncedDoc::new(seed);
-        synced.step(0, |doc, now| doc.insert_text(now, text, 0, string));
+        synced.step(0, |doc, now| doc.insert_text_utf16(now, text, 0, string));
         Self::load(&synced.encode(), text, !seed)
     }
 
@@ -99,8 +99,9 @@ impl Editor {
         let mut expected = before.clone();
         expected.apply(ops).unwrap();
         let revision = self.synced.doc().revision();
-        self.synced
-            .step(time, |doc, now| doc.apply_text_delta(now, &self.text, ops));
+        self.synced.step(time, |doc, now| {
+            doc.apply_text_delta_utf16(now, &self.text, ops)
+        });
         assert_eq!(self.shown(), expected, "{ops:?}");
         if expected == before && ops.iter().all(|it| matches!(it.op, TextOp::Retain(_))) {
             assert_eq!(self.synced.doc().revision(), revision, "{ops:?}");
@@ -128,8 +129,8 @@ impl Editor {
         let mut expected = self.model();
         let index = expected.units(0..range.start);
         self.synced.step(time, |doc, now| {
-            doc.delete_text(now, &self.text, index, expected.units(range.clone()))?;
-            doc.insert_text(now, &self.text, index, string)
+            doc.delete_text_utf16(now, &self.text, index, expected.units(range.clone()))?;
+            doc.insert_text_utf16(now, &self.text, index, string)
         });
         expected.0.drain(range.clone());
         expected.type_text(range.start, string);

@@ -21,7 +21,7 @@ fn edit_before(doc: &mut Doc, text: &Place, cursor: usize, random: &mut Random) 
         TextOp::Retain(start).into(),
         FormattedOp::new(op, random_attributes(random)),
     ];
-    doc.apply_text_delta(NOW, text, &ops).unwrap();
+    doc.apply_text_delta_utf16(NOW, text, &ops).unwrap();
     moved
 }
 
@@ -31,7 +31,7 @@ fn a_keystroke_after_a_remote_edit_changes_only_its_own_character() {
         let mut random = Random::new(seed);
         let text = &texts()[random.index(2)];
         let [mut typist, mut other] = [1, 2].map(doc);
-        typist.insert_text(NOW, text, 0, "()").unwrap();
+        typist.insert_text_utf16(NOW, text, 0, "()").unwrap();
         let (mut cursor, attributes) = (1, random_attributes(&mut random));
         for letter in 'a'..='p' {
             let mut expected = Model::of(&typist, text);
@@ -39,11 +39,11 @@ fn a_keystroke_after_a_remote_edit_changes_only_its_own_character() {
             if random.chance(800) {
                 let keystroke = FormattedOp::new(TextOp::Insert(letter.into()), attributes.clone());
                 let ops = [TextOp::Retain(cursor).into(), keystroke];
-                typist.apply_text_delta(NOW, text, &ops).unwrap();
+                typist.apply_text_delta_utf16(NOW, text, &ops).unwrap();
                 expected.apply(&ops).unwrap();
             } else {
                 typist
-                    .insert_text(NOW, text, cursor, &letter.to_string())
+                    .insert_text_utf16(NOW, text, cursor, &letter.to_string())
                     .unwrap();
                 expected.type_text(cursor, &letter.to_string());
             }

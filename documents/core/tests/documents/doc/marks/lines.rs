@@ -9,7 +9,7 @@ use super::{test, *};
 
 fn insert(doc: &mut Doc, text: &Place, index: usize, string: String) {
     let ops = [TextOp::Retain(index), TextOp::Insert(string)].map(FormattedOp::from);
-    doc.apply_text_delta(NOW, text, &ops).unwrap();
+    doc.apply_text_delta_utf16(NOW, text, &ops).unwrap();
 }
 
 #[test]
@@ -18,7 +18,7 @@ fn added_and_undone_lines_take_no_typing_of_other_lines() {
         let random = &mut Random::new(seed);
         let text = &texts()[random.index(2)];
         let mut docs = [1, 2, 3].map(|node| doc(3 * seed + node));
-        docs[0].insert_text(NOW, text, 0, "a\nb\n").unwrap();
+        docs[0].insert_text_utf16(NOW, text, 0, "a\nb\n").unwrap();
         for doc in &mut docs {
             doc.configure_blocks(text);
             doc.watch(true);

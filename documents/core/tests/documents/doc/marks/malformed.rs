@@ -16,9 +16,9 @@ const VALUE: usize = 13;
 /// Returns whether the first character is bold after its mark was changed, and stored under the key for that.
 fn is_bold_with(change: impl FnOnce(&mut [u8])) -> bool {
     let (mut author, text) = (doc(1), place("text", Shape::Text));
-    author.insert_text(Micros(1), &text, 0, "ab").unwrap();
+    author.insert_text_utf16(Micros(1), &text, 0, "ab").unwrap();
     author
-        .format_text(Micros(1), &text, 0, 1, &attribute("bold", "1"))
+        .format_text_utf16(Micros(1), &text, 0, 1, &attribute("bold", "1"))
         .unwrap();
     let mut state = author.full_state();
     let is_mark = |payload: &[u8]| payload.get(VALUE - 5..=VALUE) == Some(b"bold\x011");

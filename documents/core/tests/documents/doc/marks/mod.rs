@@ -29,7 +29,7 @@ pub(super) fn deltas(doc: &Doc) -> Vec<Vec<FormattedOp>> {
     paths
         .iter()
         .map(|path| Place::from_bytes(path.as_bytes(), Shape::Text).unwrap())
-        .map(|text| doc.text_delta(&text, 0, doc.len(&text)).unwrap())
+        .map(|text| doc.text_delta_utf16(&text, 0, doc.len(&text)).unwrap())
         .filter(|delta| !delta.is_empty())
         .collect()
 }
@@ -44,9 +44,9 @@ fn texts() -> [Place; 2] {
 
 fn append_bold(doc: &mut Doc, text: &Place, string: &str) {
     let index = doc.len(text);
-    doc.insert_text(NOW, text, index, &format!("({string})"))
+    doc.insert_text_utf16(NOW, text, index, &format!("({string})"))
         .unwrap();
-    doc.format_text(
+    doc.format_text_utf16(
         NOW,
         text,
         index + 1,
@@ -80,10 +80,10 @@ fn a_damaged_mark_with_a_valid_key_breaks_no_replica() {
     let [text, _] = &texts();
     let mut plain = doc(1);
     append_bold(&mut plain, text, "ab");
-    plain.insert_text(NOW, text, 2, "😀").unwrap();
+    plain.insert_text_utf16(NOW, text, 2, "😀").unwrap();
     let valid = plain.store().iter().next().unwrap().payload.to_vec();
     plain
-        .format_text(NOW, text, 0, 6, &attribute("bold", "null"))
+        .format_text_utf16(NOW, text, 0, 6, &attribute("bold", "null"))
         .unwrap();
     let mut payloads = vec![(valid.clone(), Some("a😀b"))];
     for index in 3..valid.len() {
@@ -105,7 +105,7 @@ fn a_damaged_mark_with_a_valid_key_breaks_no_replica() {
         assert_eq!(deltas(&reopen(&other)), deltas(&author));
         assert!(expected.is_none_or(|expected| bold(&other, text) == expected));
         other
-            .format_text(NOW, text, 0, 6, &attribute("bold", "1"))
+            .format_text_utf16(NOW, text, 0, 6, &attribute("bold", "1"))
             .unwrap();
         assert_eq!(bold(&other, text), "(a😀b)");
         other.clear(NOW, text).unwrap();
@@ -172,9 +172,9 @@ fn reconciling_keeps_the_formatting_of_both_sides() {
         let mut one = doc(1);
         append_bold(&mut one, text, "abc");
         let mut twin = one.clone();
-        one.format_text(NOW, text, 1, 1, &attribute("bold", "null"))
+        one.format_text_utf16(NOW, text, 1, 1, &attribute("bold", "null"))
             .unwrap();
-        twin.format_text(NOW, text, 4, 1, &attribute("bold", "true"))
+        twin.format_text_utf16(NOW, text, 4, 1, &attribute("bold", "true"))
             .unwrap();
         one.reconcile(NOW, ReplicaId::first(NodeId(2)), &twin.full_state())
             .unwrap();
@@ -195,14 +195,14 @@ fn a_handle_formats_by_bytes_or_units_and_a_bad_range_writes_nothing() {
     let mut text = edit.text("text");
     text.push_str("é😀ab").unwrap();
     text.format_utf8(2, 4, &on).unwrap();
-    text.format(4, 1, &on).unwrap();
+    text.format_utf16(4, 1, &on).unwrap();
     assert!(text.format_utf8(0, 3, &on).is_err());
-    assert!(text.format(0, 2, &on).is_err());
-    assert!(text.format(3, usize::MAX, &on).is_err());
+    assert!(text.format_utf16(0, 2, &on).is_err());
+    assert!(text.format_utf16(3, usize::MAX, &on).is_err());
     assert!(
-        text.apply_delta(&[insertion.clone(), TextOp::Delete(6).into()])
+        text.apply_delta_utf16(&[insertion.clone(), TextOp::Delete(6).into()])
             .is_err()
     );
-    text.apply_delta(&[insertion]).unwrap();
+    text.apply_delta_utf16(&[insertion]).unwrap();
     assert_eq!(bold(&doc, &texts()[0]), "x😀b");
 }

@@ -18,7 +18,9 @@ pub(in super::super) struct Model(pub(in super::super) Vec<(char, Style)>);
 
 impl Model {
     pub(in super::super) fn of(doc: &Doc, text: &Place) -> Self {
-        let ops = doc.text_delta(text, 0, doc.len(text)).expect("a text");
+        let ops = doc
+            .text_delta_utf16(text, 0, doc.len(text))
+            .expect("a text");
         assert!(ops.is_sorted_by(|one, next| one.attributes != next.attributes));
         let mut model = Self::default();
         model.apply(&ops).expect("insertions");

@@ -49,7 +49,7 @@ fn format(doc: &mut Doc, text: &Place, time: u64, random: &mut Random) -> BTreeS
     let (name, unique) = (NAMES[random.index(2)], time.to_string());
     let attributes = attribute(name, if random.chance(400) { "null" } else { &unique });
     // Clocks differ, so the order of two edits must not depend on them.
-    doc.format_text(at(random.below(50)), text, start, length, &attributes)
+    doc.format_text_utf16(at(random.below(50)), text, start, length, &attributes)
         .unwrap();
     string[start..][..length]
         .chars()
@@ -66,7 +66,7 @@ fn edit_text(doc: &mut Doc, text: &Place, time: u64, random: &mut Random) {
         _ => return,
     };
     let ops = [TextOp::Retain(random.index(length)).into(), op.into()];
-    doc.apply_text_delta(at(time), text, &ops).unwrap();
+    doc.apply_text_delta_utf16(at(time), text, &ops).unwrap();
 }
 
 fn check_reversal(step: &Step, calls: &[BTreeSet<Cell>], current: &Values, shown: &Values) {
@@ -105,7 +105,7 @@ fn undo_and_redo_change_only_what_their_step_changed() {
         let random = &mut Random::new(seed);
         let text = &texts()[random.index(2)];
         let [mut user, mut other] = [1, 2].map(doc);
-        user.insert_text(NOW, text, 0, LETTERS).unwrap();
+        user.insert_text_utf16(NOW, text, 0, LETTERS).unwrap();
         user.watch(true);
         let (mut stacks, mut calls) = ([Vec::<Step>::new(), Vec::new()], Vec::new());
         for time in 1..50 {
@@ -153,7 +153,7 @@ fn undo_leaves_a_concurrent_edit_of_the_same_characters() {
         let color = |doc: &mut SyncedDoc, time, start, length, value| {
             let attributes = attribute("color", value);
             doc.step(time, |doc, now| {
-                doc.format_text(now, text, start, length, &attributes)
+                doc.format_text_utf16(now, text, start, length, &attributes)
             });
         };
         user.splice(0, 0, "abcd");

@@ -26,14 +26,14 @@ impl Doc {
     ///
     /// let [mut phone, mut laptop] = [1, 2].map(|node| Doc::new(ReplicaId::first(NodeId(node))));
     /// let note = Place::new("note", Shape::Text).expect("a valid name");
-    /// phone.insert_text(Micros(1), &note, 0, "Buy milk today")?;
+    /// phone.insert_text_utf16(Micros(1), &note, 0, "Buy milk today")?;
     /// laptop.merge(&phone)?;
     ///
     /// let bold = Attributes::new().with("bold", "true")?;
-    /// phone.format_text(Micros(2), &note, 0, 8, &bold)?;
-    /// laptop.insert_text(Micros(2), &note, 4, "oat ")?;
+    /// phone.format_text_utf16(Micros(2), &note, 0, 8, &bold)?;
+    /// laptop.insert_text_utf16(Micros(2), &note, 4, "oat ")?;
     /// phone.merge(&laptop)?;
-    /// assert_eq!(phone.text_delta(&note, 0, phone.len(&note))?, [
+    /// assert_eq!(phone.text_delta_utf16(&note, 0, phone.len(&note))?, [
     ///     FormattedOp::new(TextOp::Insert("Buy oat milk".into()), bold),
     ///     TextOp::Insert(" today".into()).into(),
     /// ]);
@@ -42,8 +42,8 @@ impl Doc {
     ///
     /// # Errors
     ///
-    /// Fails in the same cases as [`delete_text`](Self::delete_text).
-    pub fn format_text(
+    /// Fails in the same cases as [`delete_text_utf16`](Self::delete_text_utf16).
+    pub fn format_text_utf16(
         &mut self,
         now: Micros,
         text: &Place,
@@ -52,7 +52,7 @@ impl Doc {
         attributes: &Attributes,
     ) -> Result<(), DocError> {
         let format = FormattedOp::new(TextOp::Retain(length), attributes.clone());
-        self.apply_text_delta(now, text, &[TextOp::Retain(index).into(), format])
+        self.apply_text_delta_utf16(now, text, &[TextOp::Retain(index).into(), format])
     }
 
     /// Inserts, deletes and formats text. Insertions get exactly their attributes, and inherit none.
@@ -61,7 +61,7 @@ impl Doc {
     ///
     /// Fails before it writes anything if `text` is not a text, if an operation extends beyond the end or splits a
     /// surrogate pair, or if the container [is not writable](Self#write-errors).
-    pub fn apply_text_delta(
+    pub fn apply_text_delta_utf16(
         &mut self,
         now: Micros,
         text: &Place,
@@ -82,7 +82,7 @@ impl Doc {
             let start = index;
             match op {
                 TextOp::Retain(length) => index += length,
-                TextOp::Delete(length) => self.delete_text(now, text, index, *length)?,
+                TextOp::Delete(length) => self.delete_text_utf16(now, text, index, *length)?,
                 TextOp::Insert(string) => {
                     // `placement` has decided for all adjacent insertions at the first one. The others follow it.
                     let placement = if is_inserted {
@@ -115,7 +115,7 @@ impl Doc {
     /// # Errors
     ///
     /// Fails if `text` is not a text, or if the range extends beyond the end or splits a surrogate pair.
-    pub fn text_delta(
+    pub fn text_delta_utf16(
         &self,
         text: &Place,
         index: usize,

@@ -90,7 +90,7 @@ impl Attributes {
 
 /// One part of a formatted text, or of a change to one, as in Quill's deltas.
 ///
-/// [`Doc::format_text`](crate::doc::Doc::format_text) has an example.
+/// [`Doc::format_text_utf16`](crate::doc::Doc::format_text_utf16) has an example.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct FormattedOp {
