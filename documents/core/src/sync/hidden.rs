@@ -15,7 +15,7 @@ use quorate_crdt::{Greeting, Live, Replicated, Update, VersionVector};
 use super::link::{Link, Role};
 use super::{Origin, SyncedDoc};
 use crate::doc::template::is_template_node;
-use crate::doc::{Doc, Moment, Place};
+use crate::doc::{Doc, Moment, Place, Swept};
 
 /// What a link knows about the deletions that the other side has seen happen.
 #[derive(Debug, Default)]
@@ -131,17 +131,22 @@ impl SyncedDoc {
 
     /// Deletes the edits in these deleted containers, as a step of its own unless one is open.
     pub(super) fn sweep(&mut self, now: Micros, places: &[Place]) {
-        if places.is_empty() {
-            return;
+        if !places.is_empty() {
+            let swept = self.sweep_within_step(places);
+            self.keep_swept(&swept);
+            self.end_step(now, Origin::NONE.into());
         }
+    }
+
+    /// Deletes them as part of a step that the caller ends, and returns them.
+    pub(super) fn sweep_within_step(&mut self, places: &[Place]) -> Swept {
         let start = self.doc.note_count();
         // Only a disputed replica ID cannot write, and the edits must not leave because of that.
         if self.doc.sweep_hidden(places).is_err() {
             self.renew_id(&VersionVector::new());
             let _ = self.doc.sweep_hidden(places);
         }
-        self.keep_swept(&self.doc.swept_since(start));
-        self.end_step(now, Origin::NONE.into());
+        self.doc.swept_since(start)
     }
 }
 

@@ -135,10 +135,23 @@ impl SyncedDoc {
         origin: Origin,
         from: usize,
     ) -> Result<bool, DocError> {
-        let history = self.histories.iter().find(|history| history.id == id);
-        let Some(group) = history.and_then(|history| history.stacks[from].last()) else {
+        let Some(index) = self.histories.iter().position(|history| history.id == id) else {
             return Ok(false);
         };
+        let Some(group) = self.histories[index].stacks[from].last() else {
+            return Ok(false);
+        };
+        // Suppose that Bob's hidden edit has replaced a card's title, and that this undo merely showed it again. Another
+        // replica may be sweeping it at this moment, and the card would then lose its title altogether. So the steps
+        // take the hidden edits over, and restore them as new events, which no earlier sweep can remove.
+        let places = self.doc.places_to_uncover(group);
+        let swept = self.sweep_within_step(&places);
+        let stack = &mut self.histories[index].stacks[from];
+        let top = stack.len() - 1;
+        let group = &mut stack[top];
+        if !places.is_empty() {
+            swept.add_to(&mut group.iter_mut().collect::<Vec<_>>());
+        }
         let mut back = Undo::default();
         let result = self.doc.revert(now, group, &mut back);
         self.end_step(now, origin.into());

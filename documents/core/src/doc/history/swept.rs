@@ -1,4 +1,4 @@
-//! Keeping hidden edits for undo, when this replica sweeps them out of the document to keep them from a new reader.
+//! Keeping hidden edits for undo, when this replica sweeps them out of the document.
 //!
 //! The step that deleted their container takes them over, as if it had seen and removed them itself.
 //!
@@ -9,14 +9,14 @@
 
 use alloc::vec::Vec;
 
-use quorate_crdt::Live;
+use quorate_crdt::{Live, Path};
 
 use super::undo::Undo;
 use crate::doc::containers::counter::label::is_row;
 use crate::doc::migrations::is_repair;
 use crate::doc::notes::{Note, net};
 use crate::doc::paths::layout::{is_container, parent};
-use crate::doc::{Doc, Held, Place, RegisterWrite as _};
+use crate::doc::{Doc, Held, Place, RegisterWrite as _, Shape};
 
 /// The hidden edits that one sweep has removed, in the order of their paths.
 pub(crate) struct Swept(Vec<Note>);
@@ -35,6 +35,30 @@ impl Doc {
             }
         }
         Swept(swept)
+    }
+
+    /// Returns the containers that these steps have deleted, if they have hidden edits that an undo would all show.
+    ///
+    /// An edit in an inner container that another user has deleted stays hidden, and waits for that user's undo. A
+    /// sweep would lose it, so such a container is left out.
+    pub(crate) fn places_to_uncover(&self, steps: &[Undo]) -> Vec<Place> {
+        let deleted: Vec<Place> = steps.iter().flat_map(Undo::deleted_containers).collect();
+        let will_exist = |(entry, shape): (Path, Shape)| match self.held(&entry) {
+            Some(held) => held == Held::Container(shape),
+            None => deleted.contains(&Place::in_entry(&entry, shape)),
+        };
+        let will_show =
+            |live: Live<'_>| Place::of(live).is_none_or(|it| it.enclosing().all(will_exist));
+        let mut places = Vec::new();
+        for place in &deleted {
+            let entry = parent(place.path.as_ref(), 1).to_path();
+            let hiding = self.places_hiding(&mut self.contents(&entry));
+            let mut edits = self.contents(&entry).filter(|&live| place.owns(live));
+            if hiding.contains(place) && edits.all(will_show) {
+                places.push(place.clone());
+            }
+        }
+        places
     }
 }
 
@@ -75,6 +99,12 @@ impl Undo {
         let path = &swept.event.path;
         let start = self.notes.partition_point(|note| note.event.path < *path);
         let mut end = self.notes.partition_point(|note| note.event.path <= *path);
+        // A deletion can write events itself, such as a counter's cutoffs. Its undo removes those, so none must return.
+        let is_own =
+            |note: &Note| note.is_added && note.run.is_none() && note.event.dot == swept.event.dot;
+        if self.notes[start..end].iter().any(is_own) {
+            return;
+        }
         // The step removed "A", and Bob's hidden write has replaced it by "B". While "B" is live, undo leaves it and
         // does not restore "A". After the sweep it would restore both, and "A" could win. So the step forgets "A".
         // Characters and additions do not replace each other, and all stay.

@@ -352,13 +352,28 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
     })
 }
 
-/// Serves a copy of a document to an empty client, which must get its contents and none of its hidden edits.
+/// Gives a copy of a document to an empty replica, in one of the ways that there are. That replica must get its contents
+/// and none of its hidden edits.
 fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     let mut server =
         SyncedDoc::load(&synced.with_hidden_edits().encode(), 1).expect("its own bytes");
     let mut reader = SyncedDoc::new(2);
-    let wire = Wire::to_server(&mut reader, &mut server);
-    wire.run(&mut reader, &mut server).expect("valid messages");
+    let copy = match synced.doc().revision() % 8 {
+        0 => Some(op!(server, encode())),
+        1 => Some(op!(server, encode_packed())),
+        2 => Some(op!(server, full_update())),
+        3 => op!(server, update_for(&reader.version())).expect("a version"),
+        _ => {
+            let wire = Wire::to_server(&mut reader, &mut server);
+            wire.run(&mut reader, &mut server).expect("valid messages");
+            None
+        }
+    };
+    if let Some(copy) = copy {
+        reader
+            .apply(Micros::ZERO, &copy, Origin::REMOTE)
+            .expect("a whole document");
+    }
     // A top-level container is listed while it has hidden edits.
     let [shown, expected] =
         [&reader, synced].map(|it| mirror::normalized(&mirror::parse(&it.doc().to_json())));

@@ -232,7 +232,8 @@ fn a_read_only_client_gets_nothing_that_it_would_have_to_sweep() {
     wire.run(&mut viewer, &mut server).unwrap();
     offline.set_in(2, SECRET, "role", "2");
     server.delete(3, SECRET);
-    sync(&mut server, &mut offline);
+    let edit = offline.update_for(&server.version()).unwrap().unwrap();
+    server.apply(at(4), &edit, Origin::REMOTE).unwrap();
     wire.run(&mut viewer, &mut server).unwrap();
     viewer.encode();
     assert_eq!(viewer.doc().context(), server.doc().context());
@@ -284,6 +285,26 @@ fn no_copy_has_a_hidden_edit_and_the_undo_of_its_source_keeps_all() {
         deleter.run(&mut server);
         assert_eq!(shown(&server)["map"], shown(&twin)["map"]);
         assert_eq!(deltas(server.doc()), deltas(twin.doc()));
+    });
+}
+
+#[test]
+fn a_sweep_that_crosses_an_undo_takes_nothing_away() {
+    sweep(300, |seed| {
+        let Scene {
+            deleter,
+            mut offline,
+            history,
+            ..
+        } = Scene::new(seed);
+        let mut deleter = deleter.doc;
+        sync(&mut deleter, &mut offline);
+        offline.encode();
+        assert_eq!(deleter.undo(at(50), history, Origin::NONE), Ok(true));
+        let undone = (shown(&deleter), deltas(deleter.doc()));
+        assert_eq!(undone.0["map"][SECRET]["role"], 2);
+        sync(&mut deleter, &mut offline);
+        assert_eq!((shown(&offline), deltas(offline.doc())), undone);
     });
 }
 

@@ -166,7 +166,7 @@ impl Run {
             }
             Some(0) => doc = SyncedDoc::load(&old.with_hidden_edits().encode(), seed).unwrap(),
             Some(1) => {
-                doc = SyncedDoc::load(&old.with_hidden_edits().encode_packed(), seed).unwrap()
+                doc = SyncedDoc::load(&old.with_hidden_edits().encode_packed(), seed).unwrap();
             }
             Some(2) => {
                 let stored = records::compact(&[&old.with_hidden_edits().full_update()]).unwrap();
