@@ -37,7 +37,7 @@
 //! - An item of a list has one position: the last that it was moved to. Items that one replica inserts one after the
 //!   other stay together.
 //! - Concurrent edits of a text are all kept, and a passage that one session types stays together.
-//! - [Formatting](Doc::format_text) also covers text that is typed inside it concurrently. Each attribute of a
+//! - [Formatting](Doc::format_text_utf16) also covers text that is typed inside it concurrently. Each attribute of a
 //!   character merges like a key of a map.
 //! - A counter is a set of additions, and shows their sum. Clearing it removes the additions that its replica has seen.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
@@ -46,8 +46,9 @@
 //!
 //! # Text offsets
 //!
-//! Methods that end in `_utf8`, such as [`Doc::insert_text_utf8`], count bytes like [`str`]. The other text methods
-//! and [`TextOp`] count UTF-16 code units like JavaScript.
+//! Every method that takes an offset names its unit. Those that end in `_utf8`, such as [`Doc::insert_text_utf8`],
+//! count bytes like [`str`]. Those that end in `_utf16` count UTF-16 code units like JavaScript, as do [`Doc::len`] and
+//! [`TextOp`].
 
 mod api;
 mod bugs;
@@ -103,8 +104,10 @@ pub use history::patch::{Change, Patch, Step};
 #[doc(hidden)]
 pub use history::scopes::Interest;
 pub(crate) use history::scopes::Scopes;
+pub(crate) use history::swept::Swept;
 pub use history::undo::Undo;
 pub use json::Json;
+pub(crate) use merge::deletions::Moment;
 pub(crate) use migrations::{can_remove, is_repair, is_repair_time};
 pub use paths::layout::Held;
 pub(crate) use paths::layout::register_path;
@@ -128,6 +131,7 @@ use containers::list::sequence::Sequence;
 use containers::list::trail::Trail;
 use containers::text::marks::Marks;
 use history::undone::Undone;
+use merge::deletions::RecentDeletions;
 use migrations::is_labelled;
 use notes::Note;
 use paths::existing::Existing;
@@ -190,6 +194,7 @@ pub struct Doc {
     counters: CounterIndex,
     marks: Marks,
     undone: Undone,
+    pub(super) deletions: RecentDeletions,
     /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
     pub(super) is_template: bool,
     #[cfg(feature = "mutants")]
@@ -258,6 +263,7 @@ impl Doc {
             counters: CounterIndex::default(),
             marks: Marks::default(),
             undone: Undone::default(),
+            deletions: RecentDeletions::default(),
             is_template: false,
             #[cfg(feature = "mutants")]
             injected_bug: None,

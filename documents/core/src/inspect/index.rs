@@ -23,7 +23,7 @@ use super::compression::Compression;
 use super::edit::{characters, time};
 use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{Summary, Writer};
-use crate::doc::{Doc, Held, Level, Place, RegisterWrite as _, Shape, marked_text};
+use crate::doc::{Doc, Held, Level, Place, Shape, marked_text};
 
 /// The ID of the slot of the document itself, which is its own parent.
 pub(super) const ROOT: usize = 0;
@@ -365,8 +365,7 @@ impl<'a> Builder<'a> {
             let shape = match level.shape {
                 Some(Shape::Set) => None,
                 Some(Shape::Map | Shape::List) => {
-                    let winner = self.walker.register(depth, level.entry).winner;
-                    match winner.and_then(|winner| winner.held()) {
+                    match self.walker.register(depth, level.entry).held {
                         Some(Held::Container(shape)) => Some(shape),
                         _ => None,
                     }

@@ -1,5 +1,6 @@
 //! Merging what other replicas send, and the updates that are sent to them.
 
+pub(super) mod deletions;
 mod salvage;
 mod sweep;
 
@@ -320,6 +321,7 @@ impl Doc {
                 items.push(event.path.clone());
             }
             self.cache.existing.update(&self.store, event.into());
+            self.deletions.note_removal(event.into());
             self.note_copy(event.clone(), false, false);
             self.counters.touch(event.into());
             if !self.injects(DocBug::MergeLeavesStaleMarks) {
@@ -408,7 +410,7 @@ mod tests {
         stored.discard(Micros(2), &set, "removed").unwrap();
         let (mut typist, mut doc) = (with_elements(1, &[]).0, with_elements(2, &[]).0);
         typist
-            .insert_text(Micros(1), &Place::new("text", Shape::Text).unwrap(), 0, "a")
+            .insert_text_utf16(Micros(1), &Place::new("text", Shape::Text).unwrap(), 0, "a")
             .unwrap();
         doc.merge(&typist).unwrap();
         doc.merge(&other).unwrap();

@@ -15,7 +15,7 @@ pub(super) const CHUNK: u8 = 7;
 pub(super) const LAST_CHUNK: u8 = 8;
 pub(super) const PROBE: u8 = 9;
 pub(super) const REPORT: u8 = 10;
-pub(super) const OFFER: &[u8] = b"[]  \n ";
+pub(super) const OFFER: &[u8] = b"[] ";
 
 /// A document with one link, whose other side is played by the test.
 pub(super) struct End {
@@ -81,8 +81,8 @@ pub(super) fn kinds(messages: &[Vec<u8>]) -> String {
         [UPDATE, ..] => "update",
         [ASK_ALL, ..] => "ask-all",
         [ALL, ..] => "all",
-        [PRESENCE, b'[', b']', b' ', b' ', b'\n', b' '] => "offer",
-        [PRESENCE, b'[', b']', b'\t', b' ', b'\n', b' '] => "offer-without-stream",
+        [PRESENCE, b'[', b']', b' '] => "offer",
+        [PRESENCE, b'[', b']', b'\t'] => "offer-without-stream",
         [PRESENCE, ..] => "presence",
         [CHUNK, ..] => "chunk",
         [LAST_CHUNK, ..] => "last-chunk",
@@ -115,7 +115,7 @@ pub(super) fn merge(doc: &mut SyncedDoc, update: &[u8]) {
 /// A copy under another replica ID. Two copies with one seed share their ID.
 pub(super) fn copy(doc: &SyncedDoc, seed: u64) -> SyncedDoc {
     let mut copy = SyncedDoc::new(seed);
-    merge(&mut copy, &doc.full_update());
+    merge(&mut copy, &doc.with_hidden_edits().full_update());
     copy
 }
 

@@ -25,8 +25,8 @@ fn add(doc: &mut SyncedDoc, (key, way): &Use) {
         3 => (0..2).for_each(|_| doc.set_in(1, key, "role", "1")),
         _ => doc.step(1, |doc, now| {
             let text = if *way == 4 { &nested } else { &text };
-            doc.insert_text(now, text, 0, "ab")?;
-            doc.delete_text(now, text, 0, 1)
+            doc.insert_text_utf16(now, text, 0, "ab")?;
+            doc.delete_text_utf16(now, text, 0, 1)
         }),
     }
 }
@@ -116,9 +116,9 @@ fn a_saved_copy_lacks_the_key_that_the_open_document_keeps() {
     for way in 0..USES {
         let (mut doc, key) = (SyncedDoc::new(1), ("secret".into(), way));
         add(&mut doc, &key);
-        assert!(doc.saves_all_tombstones());
+        assert!(doc.with_hidden_edits().saves_all_tombstones());
         remove(&mut doc, &key);
-        assert!(!doc.saves_all_tombstones());
+        assert!(!doc.with_hidden_edits().saves_all_tombstones());
         assert!(holds(doc.doc(), "secret"));
         for bytes in [doc.encode(), doc.full_update()] {
             assert!(!contains(&bytes, "secret"), "{way}");
