@@ -53,7 +53,9 @@ pub use config::ReplicaConfig;
 pub use effects::{Change, Effects, Persist, ReplicaError};
 pub use message::{Digest, Envelope, Signal, SyncMessage};
 #[doc(hidden)]
-pub use tag_replica::{Stability, TagChange, TagEffects, TagReplica, TagReplicaError, TagWrite};
+pub use tag_replica::{
+    Call, Stability, TagChange, TagEffects, TagMember, TagReplica, TagReplicaError, TagWrite,
+};
 pub use tag_store::{
     ChangedKeys, ClusterConfig, Feed, FeedCursor, FeedError, FeedPage, FeedReset, LogFiles,
     LogWrite, PeerStatus, TagSearch, TagSnapshot, TagStatus, TagStore, TagStoreError, WriteReceipt,
@@ -189,8 +191,9 @@ pub struct Replica {
     durable: Durable,
     /// The number of the last persist asked for.
     last_io: u64,
-    /// What becomes durable, by the persist that makes it so; numbers ascend.
-    unpersisted: VecDeque<(u64, Durable)>,
+    /// What becomes durable, by the persist that makes it so; numbers ascend. It is `None` within a larger write.
+    unpersisted: VecDeque<(u64, Option<Durable>)>,
+    writes: Writes,
     /// The messages that wait for a write, in the order of the writes' numbers.
     held: VecDeque<(u64, Envelope)>,
     next_round: Micros,
@@ -204,6 +207,15 @@ pub struct Replica {
     pruned_from: Option<VersionVector>,
     alarm: Option<Alarm>,
     effects: Effects,
+}
+
+/// Which numbers the host reports as durable. Each needs a copy of the version, which grows with every restart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Writes {
+    /// Any.
+    EachStep,
+    /// Only those at which it calls `end_write`.
+    Grouped,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -277,6 +289,7 @@ impl Replica {
             random,
             last_io: 0,
             unpersisted: VecDeque::new(),
+            writes: Writes::EachStep,
             held: VecDeque::new(),
             next_round,
             has_work: false,
@@ -488,8 +501,10 @@ impl Replica {
         let id = self.id();
         let is_done = |number: u64| number <= io;
         while let Some((_, durable)) = pop_if(&mut self.unpersisted, is_done) {
-            self.acks.record(id, durable.epoch, &durable.context);
-            self.durable = durable;
+            if let Some(durable) = durable {
+                self.acks.record(id, durable.epoch, &durable.context);
+                self.durable = durable;
+            }
         }
         while let Some((_, envelope)) = pop_if(&mut self.held, is_done) {
             self.effects.send.push(envelope);
@@ -508,11 +523,19 @@ impl Replica {
             }
         });
         persist.changes.push(change);
-        let after = Durable::of(&self.store);
+        let after = (self.writes == Writes::EachStep).then(|| Durable::of(&self.store));
         match self.unpersisted.back_mut() {
             Some((io, durable)) if *io == self.last_io => *durable = after,
             _ => self.unpersisted.push_back((self.last_io, after)),
         }
+    }
+
+    /// Records that the host stores all changes so far in one write, and returns its number.
+    fn end_write(&mut self) -> u64 {
+        if let Some((_, durable)) = self.unpersisted.back_mut() {
+            *durable = Some(Durable::of(&self.store));
+        }
+        self.last_io
     }
 
     /// Implements [`Bug::AssumesFenceIsStored`]: treats the current state as durable before the host confirms it.

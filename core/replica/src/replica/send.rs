@@ -22,6 +22,8 @@ pub(super) struct Pushed {
     round: Option<u64>,
     /// The version at the start, or when the epoch began. A peer that has not reported its own probably has this one.
     pub(super) baseline: VersionVector,
+    /// The version at the last push. Only a [`TagReplica`](super::TagReplica) keeps it.
+    pub(super) version: Option<VersionVector>,
 }
 
 impl Pushed {
@@ -31,6 +33,7 @@ impl Pushed {
             io: 0,
             round: None,
             baseline: store.context().clone(),
+            version: None,
         }
     }
 }
@@ -65,6 +68,9 @@ impl Replica {
             if let Some(delta) = self.delta_to_push(to, from, is_broadcast) {
                 self.send_delta(to, delta);
             }
+        }
+        if let Some(version) = &mut self.pushed.version {
+            version.clone_from(self.store.context());
         }
     }
 
@@ -229,6 +235,12 @@ impl Replica {
     fn send_delta(&mut self, to: ReplicaId, mut delta: Delta) {
         let link = self.flow.link(to);
         link.sent(&delta.upto);
+        // A peer that is down acknowledges nothing. A delta that continues the last push depends on that push, which
+        // has named the sessions before it.
+        let last_push = self.pushed.version.as_ref();
+        if let Some(version) = last_push.filter(|version| delta.since.covers(version)) {
+            omit_idle_sessions(&mut delta, version);
+        }
         if let Some(acked) = link.acked().filter(|_| self.store.session_count() > 0) {
             omit_idle_sessions(&mut delta, acked);
         }

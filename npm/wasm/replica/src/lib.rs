@@ -1,6 +1,7 @@
 //! The module of the entry point `quorate/replica`: [`quorate_replica::TagReplica`] with its values converted.
 
 mod effects;
+mod hosts;
 mod options;
 
 use quorate_base::{Micros, NodeId};
@@ -19,7 +20,7 @@ const IMPORTED_TYPES: &str = r#"
 import type { Stability, TagEffects, TagInput, TagReplicaOptions } from "./replica/types.js";
 "#;
 
-/// Tags on objects, replicated between a fixed list of members, without I/O.
+/// Tags on objects, replicated between the members of a group, without I/O.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct TagReplica {
@@ -42,12 +43,13 @@ impl TagReplica {
         Ok(Self { inner, given_time })
     }
 
-    /// Adds a tag to an object. The next `step` returns the write. An addition wins over a concurrent removal.
+    /// Adds a tag to an object, and returns whether it is new. The next `step` returns the write. An addition wins over
+    /// a concurrent removal.
     pub fn add(
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "string")] object: &JsValue,
         #[wasm_bindgen(unchecked_param_type = "string")] tag: &JsValue,
-    ) -> Result<(), QuorateError> {
+    ) -> Result<bool, QuorateError> {
         let (object, tag) = object_and_tag(object, tag)?;
         Ok(self.inner.add(self.now(), object, tag)?)
     }
@@ -127,14 +129,29 @@ impl TagReplica {
     #[wasm_bindgen(unchecked_return_type = "Stability")]
     pub fn stability(&self) -> Result<JsValue, QuorateError> {
         let stability = self.inner.stability();
-        let waiting_for = stability.waiting_for.iter().map(|node| number(node.0));
-        let waiting_for = waiting_for.collect::<Result<js_sys::Array, _>>()?;
         Ok(record(&[
             ("tombstones", number(stability.tombstones as u64)?),
             ("stable", number(stability.stable as u64)?),
-            ("waitingFor", waiting_for.into()),
+            ("waitingFor", ids(&stability.waiting_for)?),
             ("bytes", number(stability.bytes as u64)?),
         ]))
+    }
+
+    /// Returns the other members that have not reported all of this one's edits as stored. Once it is empty, you can
+    /// remove this member without losing an edit.
+    #[wasm_bindgen(unchecked_return_type = "number[]")]
+    pub fn lacking(&self) -> Result<JsValue, QuorateError> {
+        ids(&self.inner.lacking(self.inner.edit_count()))
+    }
+
+    /// Replaces the list of members, which must include this one. The file does not store it.
+    #[wasm_bindgen(js_name = setMembers)]
+    pub fn set_members(
+        &mut self,
+        #[wasm_bindgen(unchecked_param_type = "readonly number[]")] members: &JsValue,
+    ) -> Result<(), QuorateError> {
+        let members = options::members(members, "members")?;
+        Ok(self.inner.set_members(&members)?)
     }
 
     /// The time of the next `{ do: "tick" }`, in microseconds since 1970. It is 0 while an edit waits for a step.
@@ -155,6 +172,11 @@ impl TagReplica {
     fn now(&self) -> Micros {
         self.given_time.unwrap_or_else(clock)
     }
+}
+
+fn ids(nodes: &[NodeId]) -> Result<JsValue, QuorateError> {
+    let numbers = nodes.iter().map(|node| number(node.0));
+    Ok(numbers.collect::<Result<js_sys::Array, _>>()?.into())
 }
 
 fn object_and_tag(object: &JsValue, tag: &JsValue) -> Result<(String, String), QuorateError> {

@@ -136,8 +136,7 @@ impl ChangeLog {
     /// Encodes the first record of a change log, which holds the store's whole state.
     pub fn start(store: &Store) -> Vec<u8> {
         let mut content = Vec::new();
-        content.put(&[STATE]);
-        put_bytes(&mut content, &store.encode());
+        put_state(&mut content, store);
         record(&content)
     }
 
@@ -147,11 +146,8 @@ impl ChangeLog {
     pub fn record<'a>(persists: impl IntoIterator<Item = &'a Persist>) -> Vec<u8> {
         let persists = persists.into_iter();
         let changes: Vec<_> = persists.flat_map(|persist| &persist.changes).collect();
-        let mut content = Vec::from([CHANGES]);
-        put_varint(&mut content, changes.len() as u64);
-        for change in changes {
-            put_change(&mut content, change);
-        }
+        let mut content = Vec::new();
+        put_changes(&mut content, changes.into_iter());
         record(&content)
     }
 
@@ -227,6 +223,22 @@ pub(super) fn read_record(
         redone.map_err(|why| ChangeLogError::OutOfPlace { offset, why })?;
     }
     Ok(store)
+}
+
+pub(super) fn put_state(content: &mut Vec<u8>, store: &Store) {
+    content.put(&[STATE]);
+    put_bytes(content, &store.encode());
+}
+
+pub(super) fn put_changes<'a>(
+    content: &mut Vec<u8>,
+    changes: impl ExactSizeIterator<Item = &'a Change>,
+) {
+    content.put(&[CHANGES]);
+    put_varint(content, changes.len() as u64);
+    for change in changes {
+        put_change(content, change);
+    }
 }
 
 fn read_state(mut reader: Reader<'_>) -> Result<Store, EncodingError> {

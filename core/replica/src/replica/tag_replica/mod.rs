@@ -1,7 +1,11 @@
 //! A replica whose keys are sets of tags, with its log and its pruning. The npm package binds it as `TagReplica`.
 //!
-//! The messages are [`SyncMessage`]s, and the file is a [`ChangeLog`](super::ChangeLog).
+//! A message is a [`SyncMessage`](super::SyncMessage), and the file is a [`ChangeLog`](super::ChangeLog). Both also name
+//! the group.
 
+mod calls;
+mod error;
+mod group;
 mod log;
 mod stability;
 
@@ -9,26 +13,36 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
+pub use calls::Call;
+pub use error::TagReplicaError;
+pub use group::TagMember;
 pub use log::TagWrite;
 pub use stability::Stability;
 
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{EncodingError, Path, ReplicaId};
+use quorate_crdt::{Path, ReplicaId, VersionVector};
 
-use super::{Alarm, ChangeLogError, Mutation, Replica, ReplicaConfig, ReplicaError, SyncMessage};
+use super::{Alarm, Change, Mutation, Replica, ReplicaConfig, ReplicaError, Writes};
 use crate::keyspace::{KeyKind, Operation, Registry};
+use group::Group;
 use log::Log;
 
 /// The longest name of an object, and the longest tag, in bytes.
 const LONGEST_TEXT: usize = 64 << 10;
+/// The longest name of a group, in bytes.
+const LONGEST_GROUP: usize = 256;
+/// The least time between two alarms about a wrong clock, which would otherwise come with every write.
+const ALARM_PAUSE: Micros = Micros::from_secs(60);
 
-/// Tags on objects, replicated between a fixed list of members.
+/// Tags on objects, replicated between the members of a group.
 ///
 /// Edits and inputs collect their effects, until [`take_effects`](Self::take_effects) returns them.
 #[derive(Debug)]
 pub struct TagReplica {
     replica: Replica,
+    group: Group,
     log: Log,
+    last_clock_alarm: Option<Micros>,
     effects: TagEffects,
 }
 
@@ -45,7 +59,7 @@ pub struct TagEffects {
     pub alarm: Option<Alarm>,
 }
 
-/// A tag that a merge has added or removed.
+/// A tag that is added or removed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TagChange {
     /// The name of the object.
@@ -56,36 +70,15 @@ pub struct TagChange {
     pub is_present: bool,
 }
 
-/// The reason why a [`TagReplica`] refused a call. Its tags are unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum TagReplicaError {
-    /// A node is missing from the list of members.
-    #[error("node {} is not among the members: give all replicas the same list", .0.0)]
-    NotMember(NodeId),
-    /// The list of members is too long.
-    #[error("a group has at most {} members", TagReplica::MOST_MEMBERS)]
-    TooManyMembers,
-    /// The name of an object or a tag is too long.
-    #[error("the name of an object and a tag may each have at most {LONGEST_TEXT} bytes")]
-    TooLong,
-    /// The file belongs to another member.
-    #[error("this is the file of node {}: pass this node's own file, or none", .0.0)]
-    OtherNode(NodeId),
-    /// The file cannot be read.
-    #[error("{0}; without the file, the replica gets all tags that its peers have")]
-    Log(#[from] ChangeLogError),
-    /// A message cannot be decoded.
-    #[error("the bytes are not a message of a replica: {0}")]
-    Message(#[from] EncodingError),
-    /// The host has reported a write that is not in flight.
-    #[error("write {0} is not in flight: report the `io` of the last write, once")]
-    UnknownWrite(u64),
-    /// Two replicas have the same events and different tags.
-    #[error("node {} has the same version but other tags: restart one of the two without its file", .0.0)]
-    Diverged(NodeId),
-    /// The replica refused an edit or a message.
-    #[error(transparent)]
-    Replica(#[from] ReplicaError),
+impl TagChange {
+    /// Describes a tag that was added, or removed.
+    pub fn new(object: String, tag: String, is_present: bool) -> Self {
+        Self {
+            object,
+            tag,
+            is_present,
+        }
+    }
 }
 
 impl TagReplica {
@@ -94,52 +87,59 @@ impl TagReplica {
 
     /// Starts from the member's file, which may be empty or a backup. Pass new random bytes on every start.
     ///
-    /// `config` provides the timing and the limit of tombstones.
+    /// A file without the name of a group gets that of `member`. `config` provides the timing and the limit of tombstones.
     ///
     /// # Errors
     ///
-    /// Fails if `members` lacks `node`, or if the file is damaged or that of another member.
+    /// Fails if `member` is invalid, or if the file is damaged, or that of another member or group.
     pub fn open(
-        node: NodeId,
-        members: &[NodeId],
+        member: TagMember<'_>,
         config: ReplicaConfig,
         file: &[u8],
         now: Micros,
         random: [u8; 8],
     ) -> Result<Self, TagReplicaError> {
-        if members.len() > Self::MOST_MEMBERS {
-            return Err(TagReplicaError::TooManyMembers);
-        }
-        if !members.contains(&node) {
-            return Err(TagReplicaError::NotMember(node));
-        }
-        let (log, store) = Log::open(ReplicaId::first(node), file)?;
+        let group = Group::named(member.group)?;
+        let (log, store) = Log::open(ReplicaId::first(member.node), member.group, file)?;
         let registry = Registry::new().prefix("", KeyKind::Set);
         let config = ReplicaConfig {
             registry: registry.expect("the registry was empty"),
-            contacts: members.iter().copied().map(ReplicaId::first).collect(),
-            fanout: members.len(),
             seed: u64::from_le_bytes(random),
             ..config
         };
-        Ok(Self {
-            replica: Replica::restart(config, store, now, random),
+        let mut replica = Replica::restart(config, store, now, random);
+        replica.writes = Writes::Grouped;
+        replica.pushed.version = Some(VersionVector::new());
+        let mut opened = Self {
+            replica,
+            group,
             log,
+            last_clock_alarm: None,
             effects: TagEffects::default(),
-        })
+        };
+        opened.set_members(member.members)?;
+        if opened.log.is_adopted {
+            // Until a write has named the file, any group could open it. This change alters nothing else.
+            opened.step(now, |replica| {
+                replica.persist(Change::Horizon(replica.store.horizon().clone()));
+                Ok(())
+            })?;
+        }
+        Ok(opened)
     }
 
-    /// Adds a tag to an object. Adding it again protects it from concurrent removals.
+    /// Adds a tag to an object, and returns whether it is new. Adding it again protects it from concurrent removals.
     ///
     /// # Errors
     ///
     /// Fails if a text is too long, or if the object's name starts with a zero byte.
-    pub fn add(&mut self, now: Micros, object: String, tag: String) -> Result<(), TagReplicaError> {
-        if object.len().max(tag.len()) > LONGEST_TEXT {
-            return Err(TagReplicaError::TooLong);
-        }
-        let element = tag.into_bytes();
-        self.edit(now, object, Operation::Add { element }).map(drop)
+    pub fn add(
+        &mut self,
+        now: Micros,
+        object: String,
+        tag: String,
+    ) -> Result<bool, TagReplicaError> {
+        self.edit(now, TagChange::new(object, tag, true), None)
     }
 
     /// Removes a tag from an object, and returns whether the object had it.
@@ -153,8 +153,51 @@ impl TagReplica {
         object: String,
         tag: String,
     ) -> Result<bool, TagReplicaError> {
-        let element = tag.into_bytes();
-        self.edit(now, object, Operation::Remove { element })
+        self.edit(now, TagChange::new(object, tag, false), None)
+    }
+
+    /// Adds or removes a tag, and returns whether that changed the object's tags. A repeated `call` does nothing, even
+    /// after a restart.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`add`](Self::add) and [`remove`](Self::remove).
+    pub fn edit(
+        &mut self,
+        now: Micros,
+        change: TagChange,
+        call: Option<Call>,
+    ) -> Result<bool, TagReplicaError> {
+        // These checks come first, so that an invalid call also fails when it is repeated.
+        if change.is_present && change.object.len().max(change.tag.len()) > LONGEST_TEXT {
+            return Err(TagReplicaError::TooLong);
+        }
+        if change.object.starts_with('\0') {
+            return Err(TagReplicaError::Reserved);
+        }
+        if call.is_some_and(|call| self.log.calls.is_repeated(call)) {
+            return Ok(false);
+        }
+        let (key, element) = (change.object.into_bytes(), change.tag.into_bytes());
+        let operation = if change.is_present {
+            Operation::Add { element }
+        } else {
+            Operation::Remove { element }
+        };
+        let was_present = self.step(now, |replica| {
+            replica.mutate(now, &Mutation::Apply { key, operation })?;
+            let event = replica.effects.event.as_ref();
+            Ok(event.is_some_and(|event| !event.removes.is_empty()))
+        })?;
+        if let Some(call) = call {
+            self.log.calls.record(call);
+        }
+        Ok(was_present != change.is_present)
+    }
+
+    /// Forgets the calls of all other callers, which must never repeat one.
+    pub fn keep_callers(&mut self, callers: &[u64]) {
+        self.log.calls.keep(callers);
     }
 
     /// Returns the tags of an object, in the order of their bytes.
@@ -186,7 +229,7 @@ impl TagReplica {
     ///
     /// # Errors
     ///
-    /// Fails if the sender is no member, or the message is invalid.
+    /// Fails if the sender is no member of this group, or the message is invalid.
     pub fn receive(
         &mut self,
         now: Micros,
@@ -198,7 +241,7 @@ impl TagReplica {
         if !self.replica.config.contacts.contains(&sender) {
             return Err(TagReplicaError::NotMember(from));
         }
-        let message = SyncMessage::decode(message)?;
+        let message = self.group.decode(from, message)?;
         self.step(now, |replica| replica.receive(now, sender, message))
     }
 
@@ -214,7 +257,7 @@ impl TagReplica {
 
     /// Returns the work that has collected since the last call.
     pub fn take_effects(&mut self) -> TagEffects {
-        self.effects.write = self.log.next_write(&self.replica);
+        self.effects.write = self.log.next_write(&mut self.replica);
         mem::take(&mut self.effects)
     }
 
@@ -232,20 +275,6 @@ impl TagReplica {
         self.replica.last_io
     }
 
-    fn edit(
-        &mut self,
-        now: Micros,
-        object: String,
-        operation: Operation,
-    ) -> Result<bool, TagReplicaError> {
-        let key = object.into_bytes();
-        let mutation = Mutation::Apply { key, operation };
-        self.step(now, |replica| {
-            replica.mutate(now, &mutation)?;
-            Ok(replica.effects.event.is_some())
-        })
-    }
-
     /// Runs `act` as one step of the replica, and collects its effects, even if it fails.
     fn step<T>(
         &mut self,
@@ -254,12 +283,13 @@ impl TagReplica {
     ) -> Result<T, TagReplicaError> {
         let (result, outcome) = self.replica.run_step(now, act);
         self.log.add(outcome.changes);
+        if let Some(alarm) = outcome.alarm {
+            self.raise(now, alarm);
+        }
         let effects = &mut self.effects;
-        effects.alarm = outcome.alarm.or(effects.alarm.take());
         for envelope in outcome.messages {
-            effects
-                .send
-                .push((envelope.to.node, envelope.message.encode()));
+            let bytes = self.group.encode(&envelope.message);
+            effects.send.push((envelope.to.node, bytes));
         }
         for report in &outcome.merged {
             let removed = report.removed.iter().map(|path| change_at(path, false));
@@ -270,6 +300,18 @@ impl TagReplica {
             Some(peer) => Err(TagReplicaError::Diverged(peer.node)),
             None => Ok(result?),
         }
+    }
+
+    fn raise(&mut self, now: Micros, alarm: Alarm) {
+        if matches!(alarm, Alarm::ClockSkew { .. }) {
+            // The wrong clock may be this one, and be set back.
+            let is_recent = |last: Micros| last.0.abs_diff(now.0) < ALARM_PAUSE.0;
+            if self.last_clock_alarm.is_some_and(is_recent) {
+                return;
+            }
+            self.last_clock_alarm = Some(now);
+        }
+        self.effects.alarm = Some(alarm);
     }
 }
 

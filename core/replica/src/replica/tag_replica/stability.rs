@@ -1,9 +1,9 @@
-//! Which tombstones every member has, and pruning them.
+//! Which edits and tombstones every member has, and pruning those tombstones.
 
 use alloc::vec::Vec;
 
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{PruneOptions, PruneTrigger, VersionVector};
+use quorate_crdt::{PruneOptions, PruneTrigger, ReplicaId, VersionVector};
 
 use super::TagReplica;
 use crate::replica::Replica;
@@ -18,7 +18,7 @@ pub struct Stability {
     pub tombstones: usize,
     /// How many of them every member has stored.
     pub stable: usize,
-    /// The members that have not reported all of them as stored.
+    /// The members that have not reported all of them as stored, or have reported nothing since this one started.
     pub waiting_for: Vec<NodeId>,
     /// The size of the tags and their metadata in memory.
     pub bytes: usize,
@@ -33,18 +33,15 @@ impl TagReplica {
             needed.raise(tombstone.dot.replica, tombstone.dot.counter);
             stable += usize::from(frontier.contains(tombstone.dot));
         }
-        let nothing = VersionVector::new();
-        let waiting_for = replica
-            .config
-            .contacts
-            .iter()
-            .filter(|member| {
-                !replica
-                    .acks
-                    .row(**member)
-                    .unwrap_or(&nothing)
-                    .covers(&needed)
-            })
+        let has_all = |member| {
+            replica
+                .acks
+                .row(member)
+                .is_some_and(|row| row.covers(&needed))
+        };
+        let members = replica.config.contacts.iter().copied();
+        let waiting_for = members
+            .filter(|&member| !has_all(member))
             .map(|member| member.node);
         Stability {
             tombstones: store.journal_len(),
@@ -52,6 +49,37 @@ impl TagReplica {
             waiting_for: waiting_for.collect(),
             bytes: store.size().total(),
         }
+    }
+
+    /// Returns the number of edits since this member started, for [`lacking`](Self::lacking).
+    pub fn edit_count(&self) -> u64 {
+        self.replica.store().authored()
+    }
+
+    /// Returns the other members that have not reported this one's edits as stored: those of its earlier starts, and
+    /// the first `edit_count` of this one.
+    ///
+    /// The edits of former members count too, because their authors no longer pass them on.
+    pub fn lacking(&self, edit_count: u64) -> Vec<NodeId> {
+        let (replica, store) = (&self.replica, self.replica.store());
+        let members = replica.config.contacts.iter().map(|member| member.node);
+        let peers: Vec<_> = members.filter(|&node| node != replica.id().node).collect();
+        let mut needed = VersionVector::new();
+        for (author, counter) in store.context().iter() {
+            if author == store.author() {
+                needed.raise(author, counter.min(edit_count));
+            } else if !peers.contains(&author.node) {
+                needed.raise(author, counter);
+            }
+        }
+        // A link has the latest report. Unlike the row for pruning, it goes back if the peer has lost its file.
+        let has_all = |node| {
+            let mut links = replica.flow.links.iter();
+            let link = links.find(|(peer, _)| *peer == ReplicaId::first(node));
+            let report = link.and_then(|(_, link)| link.acked());
+            report.map_or(needed.is_empty(), |report| report.covers(&needed))
+        };
+        peers.into_iter().filter(|&node| !has_all(node)).collect()
     }
 }
 

@@ -10,14 +10,19 @@ impl From<TagReplicaError> for QuorateError {
             TagReplicaError::Replica(ReplicaError::Apply(error)) => return error.into(),
             TagReplicaError::NotMember(_)
             | TagReplicaError::TooManyMembers
+            | TagReplicaError::GroupName
             | TagReplicaError::TooLong
+            | TagReplicaError::Reserved
+            | TagReplicaError::FileOfOtherGroup(_)
             | TagReplicaError::OtherNode(_)
             | TagReplicaError::UnknownWrite(_)
             | TagReplicaError::Replica(ReplicaError::Keyspace(_)) => Code::BadArgument,
             TagReplicaError::Diverged(_) => Code::ReplicaReused,
-            TagReplicaError::Log(_) | TagReplicaError::Message(_) | TagReplicaError::Replica(_) => {
-                Code::BadBytes
-            }
+            TagReplicaError::Log(_)
+            | TagReplicaError::Message(_)
+            | TagReplicaError::OtherGroup(_)
+            | TagReplicaError::Unnamed(_)
+            | TagReplicaError::Replica(_) => Code::BadBytes,
         };
         QuorateError::new(code, error.to_string())
     }

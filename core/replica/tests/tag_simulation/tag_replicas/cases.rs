@@ -1,0 +1,264 @@
+//! Single situations: members that are away or lose their files, groups, repeated calls and mistakes.
+
+use quorate_base::{Micros, NodeId};
+use quorate_replica::{
+    Call, ChangeLog, ReplicaConfig, SyncMessage, TagChange, TagMember, TagReplica, TagReplicaError,
+};
+
+use super::formats::{named, unnamed};
+use super::world::{START, World};
+
+#[test]
+fn a_late_message_does_not_put_a_removed_tag_into_the_file() {
+    let mut world = World::new(1, 3, 100);
+    world.settle(3, None);
+    let (object, tag) = ("object".to_owned(), "private".to_owned());
+    let added = world.members[0]
+        .replica
+        .add(world.now, object.clone(), tag.clone());
+    added.unwrap();
+    world.members[0].note((object.clone(), tag.clone()), true);
+    world.settle(3, Some(NodeId(2)));
+    // The second member sends its state with a new tag, before it has heard of the removal.
+    world.add(1, "other".into());
+    world.collect(1);
+    world.finish_write(1);
+    world.network.clear();
+    let state = ChangeLog::read(&unnamed(&world.members[1].file))
+        .unwrap()
+        .store;
+    let late = named(&SyncMessage::Full(state.full_state()));
+    world.remove(0, (object, tag.clone()));
+    world.settle(5, Some(NodeId(1)));
+    world.deliver((NodeId(1), NodeId(2), late));
+    world.finish_write(2);
+    assert_eq!(world.members[2].mirror.len(), 1);
+    assert!(!String::from_utf8_lossy(&world.members[2].file).contains(&tag));
+}
+
+#[test]
+fn a_member_that_is_away_holds_back_pruning_until_it_returns() {
+    let mut world = World::new(1, 3, 10_000);
+    let tag = world.add(0, "photo".into());
+    world.settle(2, None);
+    world.remove(1, tag);
+    world.settle(3_600, Some(NodeId(2)));
+    let stability = world.members[0].replica.stability();
+    assert_eq!((stability.tombstones, stability.stable), (1, 0));
+    assert_eq!(stability.waiting_for, [NodeId(2)]);
+
+    let mut was_stable = false;
+    for _ in 0..500 {
+        world.advance(None);
+        let mut all = world.members.iter().map(|it| it.replica.stability());
+        was_stable |= all.any(|it| it.stable == 1 && it.waiting_for.is_empty());
+    }
+    assert!(was_stable);
+    world.assert_converged();
+}
+
+#[test]
+fn a_member_without_its_file_or_with_an_old_one_gets_everything_back() {
+    for keeps_backup in [false, true] {
+        let mut world = World::new(2, 3, 10_000);
+        let tag = world.add(2, "photo".into());
+        world.settle(2, None);
+        let backup = keeps_backup.then(|| world.members[2].file.clone());
+        world.remove(0, tag);
+        world.add(2, "photo".into());
+        world.settle(5, None);
+        world.members[2] = world.open(2, backup.unwrap_or_default()).unwrap();
+        world.add(2, "video".into());
+        world.settle(10, None);
+        world.assert_converged();
+        assert_eq!(world.members[2].mirror.len(), 2);
+    }
+}
+
+#[test]
+fn a_round_of_idle_members_is_small_and_a_file_stays_near_the_size_of_its_state() {
+    let mut world = World::new(3, 5, 10_000);
+    for object in 0..10_000 {
+        let replica = &mut world.members[0].replica;
+        replica
+            .add(START, object.to_string(), "red".into())
+            .unwrap();
+    }
+    world.settle(5, None);
+    world.bytes_sent = 0;
+    world.settle(10, None);
+    assert!(world.bytes_sent / 50 < 1_000, "{} bytes", world.bytes_sent);
+
+    let mut world = World::new(4, 1, 10_000);
+    for _ in 0..500 {
+        let tag = world.add(0, "photo".into());
+        world.settle(1, None);
+        world.remove(0, tag);
+        world.settle(1, None);
+        world.crash(0);
+    }
+    assert!(world.members[0].file.len() < 100_000);
+}
+
+#[test]
+fn mistakes_of_the_host_are_refused() {
+    let mut world = World::new(5, 2, 10_000);
+    world.add(0, "photo".into());
+    world.collect(0);
+    world.add(0, "photo".into());
+    let replica = &mut world.members[0].replica;
+    let unstored = replica.last_io();
+    let early = replica.persisted(START, unstored);
+    assert_eq!(early, Err(TagReplicaError::UnknownWrite(unstored)));
+    let stranger = replica.receive(START, NodeId(7), &[]);
+    assert_eq!(stranger, Err(TagReplicaError::NotMember(NodeId(7))));
+    let without_itself = replica.set_members(&[NodeId(1)]);
+    assert_eq!(without_itself, Err(TagReplicaError::NotMember(NodeId(0))));
+
+    world.settle(1, None);
+    let file = world.members[0].file.clone();
+    let other = world.open(1, file.clone()).err();
+    assert_eq!(other, Some(TagReplicaError::OtherNode(NodeId(0))));
+    let truncated = world.open(0, file[..20].to_vec()).err();
+    assert!(matches!(truncated, Some(TagReplicaError::Log(_))));
+}
+
+#[test]
+fn a_file_of_0_8_0_adopts_the_group_before_any_edit() {
+    let open_as = |group, file: &[u8]| {
+        let (node, members) = (NodeId(0), &[NodeId(0)][..]);
+        let member = TagMember {
+            group,
+            node,
+            members,
+        };
+        TagReplica::open(member, ReplicaConfig::default(), file, START, [1; 8]).err()
+    };
+    let mut world = World::new(6, 2, 10_000);
+    world.members[0] = world
+        .open(0, include_bytes!("unnamed.tags").into())
+        .unwrap();
+    assert_eq!(open_as("videos", &world.members[0].file), None);
+    world.collect(0);
+    world.finish_write(0);
+    let refusal = TagReplicaError::FileOfOtherGroup("photos".into());
+    assert_eq!(open_as("videos", &world.members[0].file), Some(refusal));
+    assert_eq!(open_as("", &[]), Some(TagReplicaError::GroupName));
+
+    let message = include_bytes!("unnamed.message");
+    let received = world.members[1].replica.receive(START, NodeId(0), message);
+    assert_eq!(received, Err(TagReplicaError::Unnamed(NodeId(0))));
+    world.crash(0);
+    world.settle(5, None);
+    world.assert_converged();
+    let replica = &world.members[1].replica;
+    assert_eq!([replica.of("photo"), replica.of("video")], [["red"], ["é"]]);
+}
+
+#[test]
+fn a_restarted_member_waits_for_every_peer_until_it_is_heard() {
+    let mut world = World::new(7, 3, 10_000);
+    let lists = |world: &World| {
+        let replica = &world.members[0].replica;
+        let lacking = replica.lacking(replica.edit_count());
+        [replica.stability().waiting_for, lacking]
+    };
+    world.add(0, "mail".into());
+    world.settle(1, Some(NodeId(0)));
+    world.crash(0);
+    assert_eq!(lists(&world), [[NodeId(1), NodeId(2)]; 2]);
+    world.settle(2, Some(NodeId(2)));
+    assert_eq!(lists(&world), [[NodeId(2)]; 2]);
+    world.settle(2, None);
+    assert_eq!(lists(&world), [[]; 2]);
+
+    world.add(0, "mail".into());
+    assert_eq!(world.members[0].replica.lacking(0), []);
+    world.settle(2, None);
+    // The peer loses its file. Only its first messages arrive, so it gets nothing back.
+    world.members[2] = world.open(2, Vec::new()).unwrap();
+    world.network.clear();
+    let (epoch, durable) = Default::default();
+    let empty = named(&SyncMessage::Ack { epoch, durable });
+    world.deliver((NodeId(2), NodeId(0), empty));
+    assert_eq!(lists(&world)[1], [NodeId(2)]);
+}
+
+#[test]
+fn the_edits_of_a_former_member_count_as_those_of_its_heir() {
+    let mut world = World::new(8, 3, 10_000);
+    world.add(0, "mail".into());
+    world.settle(2, Some(NodeId(2)));
+    let heir = &mut world.members[1].replica;
+    assert_eq!(heir.lacking(0), []);
+    heir.set_members(&[NodeId(1), NodeId(2)]).unwrap();
+    assert_eq!(heir.lacking(0), [NodeId(2)]);
+}
+
+#[test]
+fn a_repeated_call_keeps_its_refusal_and_only_kept_callers_are_remembered() {
+    let replica = &mut World::new(9, 1, 10_000).members.remove(0).replica;
+    let add = |replica: &mut TagReplica, caller, number, object: &str| {
+        let change = TagChange::new(object.into(), "red".into(), true);
+        replica.edit(START, change, Some(Call { caller, number }))
+    };
+    for _ in 0..2 {
+        assert_eq!(add(replica, 1, 1, "\0"), Err(TagReplicaError::Reserved));
+        add(replica, 1, 2, "photo").unwrap();
+    }
+    assert_eq!(add(replica, 2, 1, "video"), Ok(true));
+    for object in ["photo", "video"] {
+        assert_eq!(replica.remove(START, object.into(), "red".into()), Ok(true));
+    }
+    replica.keep_callers(&[1, 3]);
+    assert_eq!(add(replica, 1, 2, "photo"), Ok(false));
+    assert_eq!(add(replica, 2, 1, "video"), Ok(true));
+}
+
+#[test]
+fn a_wrong_clock_is_reported_once_a_minute() {
+    let mut world = World::new(10, 2, 10_000);
+    for _ in 0..150 {
+        // A write is dated by the time that its call is given.
+        let right = world.now;
+        world.now = right + Micros::from_secs(7_200);
+        world.add(0, "photo".into());
+        world.now = right;
+        world.settle(1, None);
+    }
+    let pauses = world.alarms.windows(2).map(|pair| pair[1] - pair[0]);
+    let seconds: Vec<_> = pauses.map(|pause| pause.0 / 1_000_000).collect();
+    assert_eq!(seconds, [60, 60]);
+}
+
+#[test]
+fn restarts_do_not_enlarge_a_delta_even_for_a_peer_that_is_down() {
+    let mut world = World::new(11, 3, 10_000);
+    let delta_sizes = |world: &mut World| {
+        world.network.clear();
+        world.add(0, "page".into());
+        world.collect(0);
+        world.finish_write(0);
+        let sizes = world.network.iter().map(|(.., bytes)| bytes.len());
+        sizes.collect::<Vec<_>>()
+    };
+    let first = delta_sizes(&mut world);
+    world.settle(1, Some(NodeId(2)));
+    for restart in 0..200 {
+        world.crash(restart % 2);
+        world.add(restart % 2, "page".into());
+        for _ in 0..3 {
+            world.advance(Some(NodeId(2)));
+        }
+    }
+    world.settle(2, Some(NodeId(2)));
+    world.crash(0);
+    assert!(delta_sizes(&mut world)[0] > first[0] + 1_000);
+    for _ in 0..3 {
+        let sizes = delta_sizes(&mut world);
+        assert_eq!(sizes.len(), 2);
+        assert!(sizes.iter().all(|&size| size < first[0] + 50), "{sizes:?}");
+    }
+    world.settle(10, None);
+    world.assert_converged();
+}

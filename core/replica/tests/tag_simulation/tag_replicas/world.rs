@@ -1,0 +1,310 @@
+//! A group of replicas with their files and their network, and the oracle.
+//!
+//! Every tag is added once, so the oracle needs no rule for conflicts: an addition that was stored lasts, unless
+//! someone has removed the tag, and a removal that was stored is final.
+
+use std::collections::BTreeSet;
+use std::mem;
+
+use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::PruneOptions;
+use quorate_replica::{
+    Call, ReplicaConfig, TagChange, TagMember, TagReplica, TagReplicaError, TagWrite,
+};
+
+use super::formats::{HASH_BYTES, first_record};
+use crate::removed_names::{check_message, check_state};
+
+pub(super) const GROUP: &str = "photos";
+pub(super) const START: Micros = Micros::from_secs(1_800_000_000);
+pub(super) const STEP: Micros = Micros::from_millis(20);
+
+pub(super) type Tag = (String, String);
+
+/// An edit, with the number of the write that stores it.
+struct Edit {
+    io: u64,
+    tag: Tag,
+    adds: bool,
+}
+
+pub(super) struct Member {
+    pub(super) replica: TagReplica,
+    /// The members according to this one.
+    pub(super) list: Vec<NodeId>,
+    /// The additions that a caller repeats after a crash, oldest first.
+    calls: Vec<(Call, Tag)>,
+    pub(super) file: Vec<u8>,
+    write: Option<TagWrite>,
+    unstored: Vec<Edit>,
+    /// The tags according to this member's edits and the reported changes.
+    pub(super) mirror: BTreeSet<Tag>,
+    /// The tags that it has added or removed, in any of its starts, and has stored.
+    stored: Vec<Edit>,
+}
+
+pub(super) struct World {
+    pub(super) random: Random,
+    pub(super) now: Micros,
+    config: ReplicaConfig,
+    pub(super) ids: Vec<NodeId>,
+    pub(super) members: Vec<Member>,
+    pub(super) network: Vec<(NodeId, NodeId, Vec<u8>)>,
+    pub(super) bytes_sent: usize,
+    pub(super) alarms: Vec<Micros>,
+    added: u64,
+    stored_additions: BTreeSet<Tag>,
+    stored_removals: BTreeSet<Tag>,
+    attempted_removals: BTreeSet<Tag>,
+}
+
+impl World {
+    pub(super) fn new(seed: u64, members: u64, max_tombstones: usize) -> Self {
+        let prune = PruneOptions {
+            max_tombstones,
+            ..PruneOptions::default()
+        };
+        let mut world = Self {
+            random: Random::new(seed),
+            now: START,
+            config: ReplicaConfig {
+                prune,
+                ..ReplicaConfig::default()
+            },
+            ids: (0..members).map(NodeId).collect(),
+            members: Vec::new(),
+            network: Vec::new(),
+            bytes_sent: 0,
+            alarms: Vec::new(),
+            added: 0,
+            stored_additions: BTreeSet::new(),
+            stored_removals: BTreeSet::new(),
+            attempted_removals: BTreeSet::new(),
+        };
+        for at in 0..world.ids.len() {
+            let member = world.open(at, Vec::new()).unwrap();
+            world.members.push(member);
+        }
+        world
+    }
+
+    pub(super) fn open(&mut self, at: usize, file: Vec<u8>) -> Result<Member, TagReplicaError> {
+        let (config, random) = (self.config.clone(), self.random.next_u64().to_le_bytes());
+        let member = TagMember {
+            group: GROUP,
+            node: self.ids[at],
+            members: &self.ids,
+        };
+        let replica = TagReplica::open(member, config, &file, self.now, random)?;
+        Ok(Member {
+            mirror: tags_of(&replica),
+            replica,
+            list: self.ids.clone(),
+            calls: Vec::new(),
+            file,
+            stored: Vec::new(),
+            write: None,
+            unstored: Vec::new(),
+        })
+    }
+
+    pub(super) fn add(&mut self, at: usize, object: String) -> Tag {
+        self.add_as(at, object, None)
+    }
+
+    /// Adds a tag. A `caller` never hears that it is durable, and repeats it after every crash.
+    pub(super) fn add_as(&mut self, at: usize, object: String, caller: Option<u64>) -> Tag {
+        self.added += 1;
+        let number = self.added;
+        let call = caller.map(|caller| Call { caller, number });
+        // Long tags fill the file, so that it is replaced.
+        let tag = (object, format!("{:0500}", self.added));
+        let member = &mut self.members[at];
+        assert!(member.replica.edit(self.now, addition(&tag), call).unwrap());
+        member.calls.extend(call.map(|call| (call, tag.clone())));
+        member.note(tag.clone(), true);
+        tag
+    }
+
+    pub(super) fn remove(&mut self, at: usize, tag: Tag) {
+        let member = &mut self.members[at];
+        let removed = member
+            .replica
+            .remove(self.now, tag.0.clone(), tag.1.clone());
+        assert!(removed.unwrap());
+        member.note(tag.clone(), false);
+        self.attempted_removals.insert(tag);
+    }
+
+    pub(super) fn collect(&mut self, at: usize) {
+        let member = &mut self.members[at];
+        let effects = member.replica.take_effects();
+        self.alarms.extend(effects.alarm.map(|_| self.now));
+        if let Some(write) = effects.write {
+            if write.replaces {
+                check_state(&first_record(&write.bytes).0);
+            }
+            assert!(member.write.replace(write).is_none(), "two writes overlap");
+        }
+        for change in effects.changed {
+            member.flip((change.object, change.tag), change.is_present);
+        }
+        for (to, bytes) in effects.send {
+            check_message(&bytes[HASH_BYTES..]);
+            self.bytes_sent += bytes.len();
+            self.network.push((self.ids[at], to, bytes));
+        }
+    }
+
+    pub(super) fn finish_write(&mut self, at: usize) {
+        let member = &mut self.members[at];
+        let Some(write) = member.write.take() else {
+            return;
+        };
+        if write.replaces {
+            member.file.clear();
+        }
+        member.file.extend(write.bytes);
+        member.replica.persisted(self.now, write.io).unwrap();
+        for edit in member.unstored.extract_if(.., |edit| edit.io <= write.io) {
+            if edit.adds {
+                self.stored_additions.insert(edit.tag.clone());
+            } else {
+                self.stored_removals.insert(edit.tag.clone());
+            }
+            member.stored.push(edit);
+        }
+        self.collect(at);
+    }
+
+    pub(super) fn crash(&mut self, at: usize) {
+        let mut file = mem::take(&mut self.members[at].file);
+        if let Some(write) = self.members[at].write.take().filter(|it| !it.replaces) {
+            file.extend(&write.bytes[..=self.random.index(write.bytes.len())]);
+        }
+        let mut member = self.open(at, file).unwrap();
+        member.stored = mem::take(&mut self.members[at].stored);
+        for (call, tag) in mem::take(&mut self.members[at].calls) {
+            if member
+                .replica
+                .edit(self.now, addition(&tag), Some(call))
+                .unwrap()
+            {
+                assert!(!self.stored_additions.contains(&tag), "a call ran twice");
+                member.note(tag.clone(), true);
+            }
+            let has_run = member.mirror.contains(&tag) || self.attempted_removals.contains(&tag);
+            assert!(has_run, "a call was skipped, although its edit was lost");
+            member.calls.push((call, tag));
+        }
+        self.members[at] = member;
+    }
+
+    pub(super) fn deliver(&mut self, (from, to, bytes): (NodeId, NodeId, Vec<u8>)) {
+        let Some(at) = self.ids.iter().position(|id| *id == to) else {
+            return;
+        };
+        let received = self.members[at].replica.receive(self.now, from, &bytes);
+        if self.members[at].list.contains(&from) {
+            received.unwrap();
+        } else {
+            assert_eq!(received, Err(TagReplicaError::NotMember(from)));
+        }
+        self.collect(at);
+    }
+
+    pub(super) fn tick(&mut self, at: usize) {
+        if self.members[at].replica.next_deadline() <= self.now {
+            self.members[at].replica.tick(self.now);
+            self.collect(at);
+        }
+    }
+
+    /// Runs without faults. Messages to and from the member `away` are lost.
+    pub(super) fn settle(&mut self, seconds: u64, away: Option<NodeId>) {
+        let end = self.now + Micros::from_secs(seconds);
+        while self.now < end {
+            self.advance(away);
+        }
+    }
+
+    pub(super) fn advance(&mut self, away: Option<NodeId>) {
+        self.now = self.now + STEP;
+        for at in 0..self.ids.len() {
+            self.tick(at);
+            self.finish_write(at);
+        }
+        for message in mem::take(&mut self.network) {
+            if away != Some(message.0) && away != Some(message.1) {
+                self.deliver(message);
+            }
+        }
+    }
+
+    /// Checks the file of each peer that, according to this member, has its edits.
+    pub(super) fn assert_peers_have_edits(&mut self, at: usize) {
+        let replica = &self.members[at].replica;
+        let lacking = replica.lacking(replica.edit_count());
+        for peer in 0..self.ids.len() {
+            let id = self.ids[peer];
+            if peer == at || lacking.contains(&id) || !self.members[at].list.contains(&id) {
+                continue;
+            }
+            let tags = self
+                .open(peer, self.members[peer].file.clone())
+                .unwrap()
+                .mirror;
+            let member = &self.members[at];
+            for Edit { tag, adds, .. } in member.stored.iter().chain(&member.unstored) {
+                let is_undone = *adds && self.attempted_removals.contains(tag);
+                assert!(
+                    is_undone || tags.contains(tag) == *adds,
+                    "{id} lacks an edit"
+                );
+            }
+        }
+    }
+
+    pub(super) fn assert_converged(&self) {
+        let tags = tags_of(&self.members[0].replica);
+        assert_eq!(self.alarms, []);
+        let lasting = &self.stored_additions - &self.attempted_removals;
+        assert!(lasting.is_subset(&tags), "a stored tag is lost");
+        assert!(tags.is_disjoint(&self.stored_removals), "a tag is back");
+        for member in &self.members {
+            assert!(tags_of(&member.replica) == tags, "the members differ");
+            assert!(member.mirror == tags, "a change was not reported");
+            assert_eq!(member.replica.stability().tombstones, 0);
+        }
+    }
+}
+
+impl Member {
+    pub(super) fn note(&mut self, tag: Tag, adds: bool) {
+        self.flip(tag.clone(), adds);
+        let io = self.replica.last_io();
+        self.unstored.push(Edit { io, tag, adds });
+    }
+
+    fn flip(&mut self, tag: Tag, is_present: bool) {
+        let has_changed = if is_present {
+            self.mirror.insert(tag)
+        } else {
+            self.mirror.remove(&tag)
+        };
+        assert!(has_changed, "the change was reported twice");
+    }
+}
+
+pub(super) fn tags_of(replica: &TagReplica) -> BTreeSet<Tag> {
+    let mut tags = BTreeSet::new();
+    for object in replica.objects("") {
+        let own = replica.of(&object).into_iter();
+        tags.extend(own.map(|tag| (object.clone(), tag)));
+    }
+    tags
+}
+
+fn addition((object, tag): &Tag) -> TagChange {
+    TagChange::new(object.clone(), tag.clone(), true)
+}

@@ -1,0 +1,51 @@
+//! The calls that only the package's own hosts make. No entry point exports them.
+
+use quorate_replica::{Call, TagChange};
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
+use quorate_wasm::record::exact;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use crate::{TagReplica, object_and_tag};
+
+/// Adds or removes a tag, unless the replica has had this call before. Returns whether the tags changed.
+#[wasm_bindgen(js_name = editOnce)]
+pub fn edit_once(
+    replica: &mut TagReplica,
+    caller: &JsValue,
+    number: &JsValue,
+    object: &JsValue,
+    tag: &JsValue,
+    is_present: bool,
+) -> Result<bool, QuorateError> {
+    let call = Call {
+        caller: argument::whole(caller, "caller")?,
+        number: argument::whole(number, "number")?,
+    };
+    let (object, tag) = object_and_tag(object, tag)?;
+    let (now, change) = (replica.now(), TagChange::new(object, tag, is_present));
+    Ok(replica.inner.edit(now, change, Some(call))?)
+}
+
+/// Forgets the calls of all other callers.
+#[wasm_bindgen(js_name = keepCallers)]
+pub fn keep_callers(replica: &mut TagReplica, callers: &js_sys::Array) -> Result<(), QuorateError> {
+    let callers = callers.iter().map(|it| argument::whole(&it, "caller"));
+    let callers = callers.collect::<Result<Vec<_>, _>>()?;
+    replica.inner.keep_callers(&callers);
+    Ok(())
+}
+
+/// Returns the number of edits since the replica started.
+#[wasm_bindgen(js_name = editCount)]
+pub fn edit_count(replica: &TagReplica) -> Result<f64, QuorateError> {
+    exact(replica.inner.edit_count())
+}
+
+/// Returns whether all members have stored the replica's edits, up to this result of `editCount`.
+#[wasm_bindgen(js_name = isReplicated)]
+pub fn is_replicated(replica: &TagReplica, count: &JsValue) -> Result<bool, QuorateError> {
+    let count = argument::whole(count, "count")?;
+    Ok(replica.inner.lacking(count).is_empty())
+}
