@@ -10,6 +10,7 @@ export const MOST_BYTES = 8 << 20;
  * @property {number} id The ID of the member.
  * @property {string} disk The random ID of its storage, by which its peers notice that it has lost its files.
  * @property {string} [founders] A hash of the first voters, by which they notice that they were given different lists.
+ * @property {string} [service] What a host other than Raft's runs, with the name of its group. Pass it on unchanged.
  */
 /**
  * A connection to a peer. It delivers frames in order, and loses none until it closes.
@@ -35,7 +36,7 @@ export const MOST_BYTES = 8 << 20;
 /**
  * The network of one member. The host trusts every peer that it connects.
  *
- * @typedef {object} RaftTransport
+ * @typedef {object} HostTransport
  * @property {(own: Identity, accept: (peer: Identity, link: Link) => Receiver) => Promise<void> | void} open Starts
  *   to connect to the peers, and calls `accept` for each new link.
  * @property {() => Promise<void> | void} close Closes all links. The host calls it when it stops.

@@ -4,7 +4,7 @@
 // `[id, number]` to bytes. An append adds one chunk, and a rename copies none.
 
 import { QuorateError } from "../../error.js";
-import { refuse } from "../host/options.js";
+import { refuse } from "../checks.js";
 import { concatenate } from "./bytes.js";
 import { hasLocks, takeLock } from "./locks.js";
 
@@ -12,7 +12,7 @@ const VERSION = 1;
 const PREFIX = "quorate-storage:";
 const STORES = ["files", "chunks"];
 
-/** @typedef {import("../host/storage.js").StorageOperation} StorageOperation */
+/** @typedef {import("../storage.js").StorageOperation} StorageOperation */
 /** @typedef {{ id: number, chunks: number }} File */
 
 /** Durable files in IndexedDB, for one tab or worker at a time. */

@@ -1,6 +1,6 @@
 // One link over `postMessage`, once both ends have agreed on its token.
 
-/** @typedef {import("../host/links.js").Receiver} Receiver */
+/** @typedef {import("../links.js").Receiver} Receiver */
 /**
  * @typedef {{ kind: "hello" | "offer" | "accept" | "close", lock?: string }
  *   | { kind: "ping" | "pong" }

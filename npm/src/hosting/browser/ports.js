@@ -10,17 +10,16 @@
 // A member holds a Web Lock while it runs, and names it in `offer` and `accept`. Its peers wait for that lock, and so
 // learn at once that its tab or worker has ended.
 
-import { refuse } from "../host/options.js";
+import { refuse } from "../checks.js";
 import { hasLocks, takeLock, watchLock } from "./locks.js";
 import { PortLink } from "./port-link.js";
 import { lockSeat, takeSeat } from "./seats.js";
 
-const PROTOCOL = "quorate-raft/1";
 /** The time until a closed link is opened again, in milliseconds. A refused peer must not keep both ends busy. */
 const PAUSE = 200;
 
-/** @typedef {import("../host/links.js").Identity} Identity */
-/** @typedef {import("../host/links.js").Receiver} Receiver */
+/** @typedef {import("../links.js").Identity} Identity */
+/** @typedef {import("../links.js").Receiver} Receiver */
 /** @typedef {import("./port-link.js").Body} Body */
 /**
  * A `MessagePort`, a `BroadcastChannel`, a `Worker`, or anything with their methods. It must keep messages in order.
@@ -53,7 +52,7 @@ const PAUSE = 200;
 /** Connects a member to those at the other ends of some ports. It ignores your own messages on the same ports. */
 export class PortTransport {
   #group;
-  #protocol;
+  #protocol = "";
   /** Each port with the functions that detach it. @type {Map<Port, (() => void)[]>} */
   #ports = new Map();
   /** @type {Owner | undefined} */
@@ -73,8 +72,6 @@ export class PortTransport {
     refuse(unknown, `the options of a PortTransport have no field \`${unknown}\`; expected group`);
     refuse(typeof group !== "string", "the `group` of a PortTransport must be a string");
     this.#group = group;
-    // The name is part of the protocol, so that unnamed members of Quorate 0.8.0 also ignore a named group.
-    this.#protocol = group === "" ? PROTOCOL : `${PROTOCOL} ${group}`;
     for (const port of ports) this.add(/** @type {Port} */ (port));
   }
 
@@ -94,11 +91,13 @@ export class PortTransport {
     for (const link of this.#links.values()) if (link.port === port) link.end();
   }
 
-  /** The host calls this. @type {import("../host/links.js").RaftTransport["open"]} */
+  /** The host calls this. @type {import("../links.js").HostTransport["open"]} */
   open = async (own, accept) => {
     refuse(this.#host, "this PortTransport belongs to another host: create one for each");
     /** @type {Owner} */
     const host = (this.#host = { own, accept, releases: [] });
+    // The name is part of the protocol, so that unnamed members of Quorate 0.8.0 also ignore a named group.
+    this.#protocol = `quorate-${own.service ?? "raft/1"}${this.#group && ` ${this.#group}`}`;
     try {
       for (const [port, detachers] of this.#ports) detachers.push(takeSeat(port, this.#group, own));
       for (const port of this.#ports.keys()) host.releases.push(await lockSeat(port, this.#group, own));

@@ -6,7 +6,7 @@
 import { QuorateError } from "../../error.js";
 import { hasLocks, takeLock } from "./locks.js";
 
-/** @typedef {import("../host/links.js").Identity} Identity */
+/** @typedef {import("../links.js").Identity} Identity */
 /** @typedef {{ channel: object | string, group: string, own: Identity }} Seat */
 
 /** The members that run in this page or worker. @type {Set<Seat>} */
@@ -21,7 +21,7 @@ const seats = new Set();
 export function takeSeat(port, group, own) {
   const seat = { channel: channelName(port) ?? port, group, own };
   for (const other of seats) {
-    if (other.channel !== seat.channel || other.group !== group) continue;
+    if (other.channel !== seat.channel || other.group !== group || other.own.service !== own.service) continue;
     if (other.own.id === own.id) throw taken(own);
     if (own.founders && other.own.founders && own.founders !== other.own.founders) {
       throw refused(`member ${other.own.id} on this channel has other founders: give all founders the same members`);
@@ -41,7 +41,8 @@ export async function lockSeat(port, group, own) {
   const [channel, nothing] = [channelName(port), () => {}];
   if (channel === undefined || !hasLocks()) return nothing;
   // Without locks, the peers refuse the second host by its disk.
-  const release = await takeLock(`quorate-member:${JSON.stringify([channel, group, own.id])}`).catch(() => nothing);
+  const name = `quorate-${own.service ?? "member"}:${JSON.stringify([channel, group, own.id])}`;
+  const release = await takeLock(name).catch(() => nothing);
   if (!release) throw taken(own);
   return release;
 }
@@ -52,8 +53,9 @@ function channelName(port) {
 }
 
 /** @param {Identity} own */
-function taken({ id }) {
-  return refused(`another host runs as member ${id} on this channel: close that one first`);
+function taken({ id, service }) {
+  const what = `another host runs as member ${id} on this channel: close that one first`;
+  return service ? new QuorateError("bad-argument", what) : refused(what);
 }
 
 /** @param {string} what */

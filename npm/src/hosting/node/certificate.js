@@ -5,7 +5,7 @@ import { isIP } from "node:net";
 import { Duplex } from "node:stream";
 import { checkServerIdentity, connect, createServer } from "node:tls";
 
-import { refuse } from "../host/options.js";
+import { refuse } from "../checks.js";
 import { ANY_HOST } from "./options.js";
 
 const HOUR = 3_600_000;

@@ -11,8 +11,8 @@ const CODE_BYTES = 16;
 
 /**
  * @typedef {import("node:crypto").KeyObject} Key
- * @typedef {import("../host/links.js").Identity} Identity
- * @typedef {import("../host/links.js").Receiver} Receiver
+ * @typedef {import("../links.js").Identity} Identity
+ * @typedef {import("../links.js").Receiver} Receiver
  * @typedef {object} LinkEvents
  * @property {(peer: Identity) => Receiver | undefined} open The peer has authenticated. Without a receiver, its frames
  *   are dropped.
@@ -82,10 +82,10 @@ export class Link {
   /** @param {string} handshake */
   #receiveHandshake(handshake) {
     if (this.peer) throw new Error("the peer sent a second handshake");
-    const { version, id, disk, founders } = JSON.parse(handshake);
+    const { version, id, disk, founders, service } = JSON.parse(handshake);
     if (version !== VERSION) throw new Error(`the peer uses protocol version ${version}, not ${VERSION}`);
     if (!Number.isSafeInteger(id) || typeof disk !== "string") throw new Error("the peer's handshake is invalid");
-    this.peer = { id, disk, founders };
+    this.peer = { id, disk, founders, service };
     const both = this.#isDialer ? [this.#handshake, handshake] : [handshake, this.#handshake];
     const text = JSON.stringify(both);
     this.#peerKeys = this.#secrets.map((secret) => createSecretKey(createHmac("sha256", secret).update(text).digest()));

@@ -11,9 +11,6 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 
 import { Directory } from "../../disk/directory.js";
-import { REPLACE } from "../host/storage.js";
-
-export const ROSTER = "node.json";
 
 /** The default mode of a file: only this user can read it. */
 export const PRIVATE = 0o600;
@@ -22,12 +19,14 @@ const closeDescriptor = promisify(close);
 const syncData = promisify(fdatasync);
 const syncAll = promisify(fsync);
 
-/** @typedef {import("../host/storage.js").StorageOperation} Operation */
+/** @typedef {import("../storage.js").StorageOperation} Operation */
 
 export class Storage {
   #directory;
   /** The descriptors of the files that are appended to, by name. @type {Map<string, number>} */
   #appending = new Map();
+  /** What the operator does if a file was deleted while it was written. */
+  remedy = "restart this node";
 
   /** @param {Directory} directory @param {number} [mode] */
   constructor(directory, mode) {
@@ -50,11 +49,13 @@ export class Storage {
     return join(this.#directory.path, file);
   }
 
-  /** @returns {Promise<import("../../quorate_host.js").Contents>} */
-  async read() {
-    const directory = this.#directory;
-    const [journal, roster] = [await directory.readJournal(), await directory.read(ROSTER)];
-    return { names: await readdir(directory.path), journal, roster };
+  names() {
+    return readdir(this.#directory.path);
+  }
+
+  /** Returns a whole file, if it exists. @param {string} file @returns {Promise<Uint8Array | undefined>} */
+  read(file) {
+    return this.#directory.read(file);
   }
 
   /** Performs operations in order, and stops at the first failure. @param {Operation[]} operations */
@@ -98,7 +99,7 @@ export class Storage {
     await syncData(descriptor);
     // A deleted file accepts writes until it is closed, and then they are lost.
     if (fstatSync(descriptor).nlink === 0) {
-      throw Object.assign(new Error(`${this.path(file)} was deleted: ${REPLACE}`), { code: "ENOENT" });
+      throw Object.assign(new Error(`${this.path(file)} was deleted: ${this.remedy}`), { code: "ENOENT" });
     }
   }
 

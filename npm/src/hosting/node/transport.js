@@ -6,7 +6,7 @@ import { createServer as createSecureServer } from "node:https";
 import { isIPv6 } from "node:net";
 import { WebSocket, WebSocketServer } from "ws";
 
-import { MOST_BYTES } from "../host/links.js";
+import { MOST_BYTES } from "../links.js";
 import { Certificate } from "./certificate.js";
 import { Link } from "./link.js";
 import { ANY_HOST, isPeerUrl } from "./options.js";
@@ -22,9 +22,9 @@ const LONGEST_PAUSE = 5_000;
 const DOWN = ["ECONNREFUSED", "ECONNRESET"];
 
 /**
- * @typedef {import("../host/links.js").Identity} Identity
+ * @typedef {import("../links.js").Identity} Identity
  * @typedef {object} Owner
- * @property {(peer: Identity, link: Link) => import("../host/links.js").Receiver | undefined} accept
+ * @property {(peer: Identity, link: Link) => import("../links.js").Receiver | undefined} accept
  * @property {(peer: number) => boolean} isConnected
  * @property {(url: string) => void} advertise
  */
@@ -56,7 +56,7 @@ export class Transport {
     this.#options = options;
     this.#owner = owner;
     /** @type {import("node:http").RequestListener} */
-    const refuse = (_, response) => void response.writeHead(426).end("This is a Raft node. Connect by WebSocket.\n");
+    const refuse = (_, response) => void response.writeHead(426).end("This is a Quorate node. Connect by WebSocket.\n");
     this.#server = options.tls ? createSecureServer(options.tls, refuse) : createPlainServer(refuse);
     this.#server.on("connection", (stream) => {
       this.#accepted.add(stream);
@@ -70,7 +70,7 @@ export class Transport {
     sockets.on("error", ({ message }) => {
       if (this.#server.listening) options.warn(`the WebSocket server reported an error: ${message}`);
     });
-    const limit = Math.max(SILENT_PROBES, (2 * options.electionTimeout) / 1000 / PROBE_INTERVAL);
+    const limit = Math.max(SILENT_PROBES, (2 * (options.electionTimeout ?? 0)) / 1000 / PROBE_INTERVAL);
     this.#probes = setInterval(() => this.#links.forEach((link) => link.probe(limit)), PROBE_INTERVAL);
   }
 
@@ -101,6 +101,12 @@ export class Transport {
     if (isPeerUrl(url, this.#options)) this.#learned.set(peer, url);
     else this.#learned.delete(peer);
     if (this.#server.listening) this.#startDialing(peer);
+  }
+
+  /** Replaces the configured addresses. Open connections stay. @param {Record<number, string>} peers */
+  setPeers(peers) {
+    this.#options.peers = peers;
+    for (const peer of Object.keys(peers)) this.#startDialing(Number(peer));
   }
 
   /** @param {string} host */

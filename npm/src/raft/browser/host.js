@@ -1,27 +1,23 @@
 // A member of a group, on a storage and a transport that the program passes in.
 
+import { inUse, isWhole, refuse, requireParts } from "../../hosting/checks.js";
 import { Host } from "../../quorate_host.js";
 import { Driver } from "../host/driver.js";
+import { JOURNAL, readContents } from "../host/files.js";
 import { Member } from "../host/member.js";
 import { module } from "../host/module.js";
-import { isWhole, refuse, settings, withDefaults } from "../host/options.js";
+import { settings, withDefaults } from "../host/options.js";
 import { WholeSnapshots } from "./whole-snapshots.js";
 
-const [JOURNAL, ROSTER] = ["journal", "node.json"];
 /** The files that a crash can leave unfinished. */
 const UNFINISHED = /^new-(incoming-)?\d+$/;
 /** How errors name the class and its options. */
 const NAMES = { className: "RaftHost", storageOption: "storage", membersOption: "members" };
 const REQUIRED = ["id", "machine", "storage", "transport"];
 const DEFAULTS = { members: undefined, warn: (/** @type {string} */ text) => console.warn(text) };
-const HINTS = { storage: "did you await it?", transport: "pass a port to `new PortTransport`" };
-const METHODS = { storage: ["names", "read", "run", "close"], transport: ["open", "close"] };
-
-/** The storages and transports of the hosts that run. @type {WeakSet<object>} */
-const inUse = new WeakSet();
 
 /** @typedef {import("../../types.js").Micros} Micros */
-/** @typedef {import("../host/storage.js").RaftStorage} RaftStorage */
+/** @typedef {import("../../hosting/storage.js").HostStorage} RaftStorage */
 /**
  * @template Command, Result
  * @template [Machine=import("../host/commands.js").StateMachine<Command, Result>]
@@ -31,7 +27,7 @@ const inUse = new WeakSet();
  * @property {Machine} machine The state machine, in its
  *   initial state.
  * @property {RaftStorage} storage The files of this member. The host closes it when it stops, or fails to start.
- * @property {import("../host/links.js").RaftTransport} transport The network. The host closes it too.
+ * @property {import("../../hosting/links.js").HostTransport} transport The network. The host closes it too.
  * @property {boolean} [join] Lets `open` start on a storage that holds no member. The member then waits to be added to
  *   a group by `changeMembers`. Set it only for the first start.
  * @property {number} [version] The version of your application, 0 by default. The group commits it once all members
@@ -109,11 +105,7 @@ function checked(options, founds) {
   const all = withDefaults(options, REQUIRED, DEFAULTS);
   const streams = "snapshotStream" in all.machine;
   refuse(streams, "options.machine must have `state`, or `snapshot` and `restore`: only RaftNode streams snapshots");
-  for (const option of /** @type {const} */ (["storage", "transport"])) {
-    const missing = METHODS[option].find((method) => typeof Object(all[option])[method] !== "function");
-    refuse(missing, `options.${option} must have a method \`${missing}\`; ${HINTS[option]}`);
-  }
-  refuse(inUse.has(all.transport), "options.transport belongs to another host: create one for each");
+  requireParts(all);
   if (!founds) return all;
   refuse(all.join, "RaftHost.create founds a new group: to join an existing one, call RaftHost.open");
   const { members } = all;
@@ -154,10 +146,9 @@ async function start(options, founds) {
 /** @param {ReturnType<typeof checked>} options @param {boolean} founds */
 async function load(options, founds) {
   const { storage, members = [] } = options;
-  const names = await storage.names();
-  const contents = { names, journal: await storage.read(JOURNAL), roster: await storage.read(ROSTER) };
+  const contents = await readContents(storage);
   const host = new Host({ ...settings(options), ...NAMES, founders: founds ? members : [] }, contents);
-  const unfinished = names.filter((name) => UNFINISHED.test(name));
+  const unfinished = contents.names.filter((name) => UNFINISHED.test(name));
   if (unfinished.length > 0) await storage.run(unfinished.map((file) => ({ do: "remove", file })));
   return host;
 }

@@ -4,8 +4,8 @@ import { module } from "../host/module.js";
 
 export * from "../../error.js";
 export { RaftHost } from "./host.js";
-export { IndexedDbStorage } from "./indexeddb.js";
-export { PortTransport } from "./ports.js";
+export { IndexedDbStorage } from "../../hosting/browser/indexeddb.js";
+export { PortTransport } from "../../hosting/browser/ports.js";
 
 /**
  * @template Command, Result
@@ -21,14 +21,14 @@ export { PortTransport } from "./ports.js";
  * @typedef {import("../host/commands.js").ManagedStateMachine<Command, Result>} ManagedStateMachine
  */
 /** @typedef {import("../host/commands.js").ApplyContext} ApplyContext */
-/** @typedef {import("../host/storage.js").RaftStorage} RaftStorage */
-/** @typedef {import("../host/storage.js").StorageOperation} StorageOperation */
-/** @typedef {import("../host/links.js").RaftTransport} RaftTransport */
-/** @typedef {import("../host/links.js").Link} Link */
-/** @typedef {import("../host/links.js").Identity} Identity */
-/** @typedef {import("../host/links.js").Receiver} Receiver */
-/** @typedef {import("./ports.js").Port} Port */
-/** @typedef {import("./ports.js").PortTransportOptions} PortTransportOptions */
+/** @typedef {import("../../hosting/storage.js").HostStorage} RaftStorage */
+/** @typedef {import("../../hosting/storage.js").StorageOperation} StorageOperation */
+/** @typedef {import("../../hosting/links.js").HostTransport} RaftTransport */
+/** @typedef {import("../../hosting/links.js").Link} Link */
+/** @typedef {import("../../hosting/links.js").Identity} Identity */
+/** @typedef {import("../../hosting/links.js").Receiver} Receiver */
+/** @typedef {import("../../hosting/browser/ports.js").Port} Port */
+/** @typedef {import("../../hosting/browser/ports.js").PortTransportOptions} PortTransportOptions */
 
 /**
  * Loads the WebAssembly module of `quorate/raft/browser`. Await it before you start a `RaftHost`.

@@ -19,9 +19,9 @@ import { Work } from "./work.js";
  * What differs between Node and a browser.
  *
  * @typedef {object} Platform
- * @property {Pick<import("./storage.js").RaftStorage, "run" | "close">} storage
+ * @property {Pick<import("../../hosting/storage.js").HostStorage, "run" | "close">} storage
  * @property {import("./snapshots.js").SnapshotStore} snapshots
- * @property {(own: import("./links.js").Identity, peers: Peers) => Network} connect
+ * @property {(own: import("../../hosting/links.js").Identity, peers: Peers) => Network} connect
  */
 /**
  * @typedef {object} Network
@@ -113,7 +113,7 @@ export class Driver {
     return this.#stopping.signal.aborted;
   }
 
-  /** @param {number} job @param {import("./storage.js").StorageOperation[]} operations */
+  /** @param {number} job @param {import("../../hosting/storage.js").StorageOperation[]} operations */
   async #store(job, operations) {
     this.#jobs += 1;
     try {

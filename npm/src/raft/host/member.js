@@ -1,8 +1,9 @@
 // The calls of a running node, which are the same on every platform.
 
+import { refuse } from "../../hosting/checks.js";
+import { MOST_BYTES } from "../../hosting/links.js";
 import { stringifyCommand } from "./commands.js";
-import { MOST_BYTES } from "./links.js";
-import { refuse, requireVersion } from "./options.js";
+import { requireVersion } from "./options.js";
 
 /** The longest command, in UTF-16 code units. Each takes up to three bytes, and an append with it must fit a frame. */
 const COMMAND_LENGTH = MOST_BYTES / 4;

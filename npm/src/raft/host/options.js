@@ -1,6 +1,6 @@
 // The options that a node has on every platform.
 
-import { QuorateError } from "../../error.js";
+import { isWhole, refuse, requireKnown } from "../../hosting/checks.js";
 import { requireMachine } from "./commands.js";
 
 /**
@@ -30,10 +30,7 @@ const SHORTEST_TIMEOUT = 10_000;
  * @param {Defaults} defaults The platform's own.
  */
 export function withDefaults(options, required, defaults) {
-  refuse(typeof options !== "object" || options === null, "options must be an object");
-  const known = [...required, ...Object.keys({ ...DEFAULTS, ...defaults })];
-  const unknown = Object.keys(options).find((key) => !known.includes(key));
-  refuse(unknown, `options has no field \`${unknown}\`; expected one of ${known.join(", ")}`);
+  requireKnown(options, [...required, ...Object.keys({ ...DEFAULTS, ...defaults })]);
   const all = /** @type {Filled<Given, typeof DEFAULTS & Defaults>} */ ({ ...DEFAULTS, ...defaults, ...options });
   const shared = /** @type {Options} */ (/** @type {unknown} */ (all));
   requireVersion(shared.version, "options.version");
@@ -70,14 +67,4 @@ export function settings({ id, join, electionTimeout, snapshotBytes, divergence,
 /** @param {number} version @param {string} name */
 export function requireVersion(version, name) {
   refuse(!isWhole(version) || version >= 2 ** 32, `${name} must be a whole number below 2^32, not ${version}`);
-}
-
-/** @param {unknown} number */
-export function isWhole(number) {
-  return Number.isSafeInteger(number) && Number(number) >= 0;
-}
-
-/** @param {unknown} isWrong @param {string} message */
-export function refuse(isWrong, message) {
-  if (isWrong) throw new QuorateError("bad-argument", message);
 }

@@ -7,7 +7,7 @@ import { PIECE, SNAPSHOT, Transfer } from "./transfer.js";
 const MOST_QUEUED = 32 << 20;
 
 /**
- * @typedef {import("./links.js").Link} Link
+ * @typedef {import("../../hosting/links.js").Link} Link
  * @typedef {{ peer: number, link: Link, transfer: Transfer, isCongested: boolean }} Connection
  * @typedef {object} Parts
  * @property {import("../../quorate_host.js").Host} host
@@ -42,8 +42,8 @@ export class Peers {
   }
 
   /**
-   * @param {import("./links.js").Identity} identity @param {Link} link
-   * @returns {import("./links.js").Receiver}
+   * @param {import("../../hosting/links.js").Identity} identity @param {Link} link
+   * @returns {import("../../hosting/links.js").Receiver}
    */
   accept({ id: peer, disk, founders }, link) {
     const isValid = peer >= 0 && /^[0-9a-f]{16}$/.test(disk) && /^[0-9a-f]{1,16}$/.test(founders ?? "0");

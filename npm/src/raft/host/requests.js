@@ -1,8 +1,8 @@
 // The promises of the requests that the host is working on.
 
 import { QuorateError } from "../../error.js";
+import { refuse } from "../../hosting/checks.js";
 import { text } from "./machine.js";
-import { refuse } from "./options.js";
 
 /**
  * @typedef {import("../../error.js").LaterErrorCode} Code

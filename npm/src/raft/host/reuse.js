@@ -3,8 +3,8 @@
 //
 // Memory outlasts a node only within one process, so nothing of this is stored.
 
+import { refuse } from "../../hosting/checks.js";
 import { hex, sha256Now } from "./hash.js";
-import { refuse } from "./options.js";
 import { isManaged, noteInitial, snapshotWhole } from "./state.js";
 import { changeablePartsOf } from "./storable.js";
 

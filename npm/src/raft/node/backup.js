@@ -6,10 +6,11 @@ import { join, resolve } from "node:path";
 import { JOURNAL } from "../../disk/directory.js";
 import { lock } from "../../disk/lock.js";
 import { QuorateError } from "../../error.js";
-import { refuse } from "../host/options.js";
+import { refuse } from "../../hosting/checks.js";
+import { Storage } from "../../hosting/node/storage.js";
+import { ROSTER } from "../host/files.js";
 import { snapshotName } from "../host/snapshots.js";
 import { SnapshotFiles, readSnapshot } from "./snapshot-files.js";
-import { ROSTER, Storage } from "./storage.js";
 
 /** The name of a backup's journal. */
 export const BACKUP = "backup";
@@ -96,7 +97,7 @@ export async function copySnapshot(from, target, index, files) {
   await target.run(commit(snapshotName(index)));
 }
 
-/** @param {string} to @returns {import("./storage.js").Operation[]} */
+/** @param {string} to @returns {import("../../hosting/node/storage.js").Operation[]} */
 function commit(to) {
   return [{ do: "sync", file: TEMPORARY }, { do: "rename", file: TEMPORARY, to }, { do: "syncDirectory" }];
 }

@@ -4,11 +4,11 @@ import { Readable } from "node:stream";
 import { inspect } from "node:util";
 
 import { QuorateError } from "../../error.js";
+import { refuse } from "../../hosting/checks.js";
 import { Module } from "../../module.js";
 import { readPackaged } from "../../packaged.js";
 import load, { checkSeed } from "../../quorate_check.js";
 import { execute, requireChunk, requireMachine, stringifyCommand } from "../host/commands.js";
-import { refuse } from "../host/options.js";
 import { isManaged, noteInitial, requireNothingUnsaved, restoreWhole, snapshotWhole } from "../host/state.js";
 
 /**

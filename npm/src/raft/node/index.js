@@ -1,8 +1,8 @@
 // `quorate/raft/node`: a member of a group as a Node program.
 
 import { QuorateError } from "../../error.js";
+import { refuse } from "../../hosting/checks.js";
 import { Member } from "../host/member.js";
-import { refuse } from "../host/options.js";
 import { init } from "../index-node.js";
 import { writeBackup } from "./backup.js";
 import { loadHost } from "./module.js";

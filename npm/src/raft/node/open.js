@@ -1,16 +1,18 @@
 // Starts the driver on a directory and on WebSockets.
 
+import { refuse } from "../../hosting/checks.js";
+import { Certificate } from "../../hosting/node/certificate.js";
+import { Storage } from "../../hosting/node/storage.js";
+import { Transport } from "../../hosting/node/transport.js";
 import { Host } from "../../quorate_host.js";
 import { Driver } from "../host/driver.js";
-import { refuse, settings } from "../host/options.js";
+import { REPLACE, readContents } from "../host/files.js";
+import { settings } from "../host/options.js";
 import { BACKUP, copySnapshot, lockSource, readSource, requireUnused } from "./backup.js";
-import { Certificate } from "./certificate.js";
 import { SnapshotFiles } from "./snapshot-files.js";
-import { Storage } from "./storage.js";
-import { Transport } from "./transport.js";
 
 /** @typedef {import("./options.js").Options} Options */
-/** @typedef {import("./transport.js").Owner} Owner */
+/** @typedef {import("../../hosting/node/transport.js").Owner} Owner */
 /** @typedef {ReturnType<typeof import("./options.js").checkedSource>} Source */
 /** @typedef {{ driver: Driver, storage: Storage, transport: Transport }} Parts */
 
@@ -28,6 +30,7 @@ export async function openNode(options, { founds = false, source } = {}) {
   const certificate = new Certificate(options);
   if (options.tls) await certificate.set(options.tls);
   const storage = await Storage.open(options.dir, options.fileMode);
+  storage.remedy = REPLACE;
   let parts;
   try {
     const host = await (source ? restoreHost(options, storage, source) : openHost(options, storage, founds));
@@ -83,7 +86,7 @@ function comparingFoundersAtFirst(host, peers) {
 
 /** @param {Options} options @param {Storage} storage @param {boolean} founds */
 async function openHost(options, storage, founds) {
-  const contents = await storage.read();
+  const contents = await readContents(storage);
   const isBackup = !contents.journal && contents.names.includes(BACKUP);
   refuse(isBackup, `${options.dir} holds a backup: pass it to RaftNode.restore`);
   const founders = founds ? [options.id, ...Object.keys(options.peers).map(Number)] : [];

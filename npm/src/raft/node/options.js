@@ -1,6 +1,8 @@
 // What a node is told when it starts.
 
-import { isWhole, refuse, withDefaults } from "../host/options.js";
+import { isWhole, refuse } from "../../hosting/checks.js";
+import { DEFAULTS, checkProcess } from "../../hosting/node/options.js";
+import { withDefaults } from "../host/options.js";
 
 /**
  * @template Command, Result
@@ -58,21 +60,7 @@ import { isWhole, refuse, withDefaults } from "../host/options.js";
  * @property {boolean} [resetTime] Sets the group's time to this node's clock, even if that is earlier.
  */
 
-/** The values of `host` with which a node listens on all interfaces. */
-export const ANY_HOST = ["0.0.0.0", "::", "", undefined];
-
-const DEFAULTS = {
-  host: "127.0.0.1",
-  port: 7000,
-  tls: undefined,
-  advertise: undefined,
-  acceptSecrets: undefined,
-  fileMode: undefined,
-  /** @param {string} text */
-  warn: (text) => process.emitWarning(text, "QuorateWarning"),
-};
 const REQUIRED = ["id", "peers", "dir", "secret", "machine"];
-const SHORTEST_SECRET = 16;
 
 /**
  * The options with defaults for what is left out, or an error that says what is wrong.
@@ -82,23 +70,7 @@ const SHORTEST_SECRET = 16;
  */
 export function checked(options) {
   const all = withDefaults(options, REQUIRED, DEFAULTS);
-  const { id, peers, dir, secret } = all;
-  refuse(typeof dir !== "string" || dir === "", "options.dir must name a directory");
-  refuse(!isSecret(secret), "options.secret must have at least 16 characters");
-  const isList = typeof peers !== "object" || peers === null || Array.isArray(peers);
-  refuse(isList, 'options.peers must be an object such as { 2: "ws://b:7000" }');
-  const schemes = all.tls ? "wss://" : "ws:// or wss://";
-  for (const [peer, url] of Object.entries(peers)) {
-    refuse(!isWhole(Number(peer)) || Number(peer) === id, `options.peers: \`${peer}\` is not the ID of another node`);
-    refuse(!isPeerUrl(url, all), `options.peers[${peer}] must begin with ${schemes}, not ${url}`);
-  }
-  const { advertise, acceptSecrets = [], fileMode = 0o600 } = all;
-  refuse(advertise && !isPeerUrl(advertise, all), `options.advertise must be a URL that begins with ${schemes}`);
-  refuse(!Array.isArray(acceptSecrets), "options.acceptSecrets must be an array");
-  refuse(!acceptSecrets.every(isSecret), "each of options.acceptSecrets must have at least 16 characters");
-  const isMode = isWhole(fileMode) && fileMode >= 0o600 && fileMode <= 0o777;
-  refuse(!isMode, "options.fileMode must let the owner read and write, as 0o640 does");
-  refuse(!isWhole(all.port), `options.port must be a whole number, not ${all.port}`);
+  checkProcess(all);
   return all;
 }
 
@@ -109,14 +81,4 @@ export function checkedSource(directory, { upTo, resetTime = false, ...unknown }
   refuse(upTo !== undefined && !isWhole(upTo), `upTo must be a log index, not ${upTo}`);
   refuse(typeof resetTime !== "boolean", "resetTime must be true or false");
   return { directory, upTo, resetTime };
-}
-
-/** A node with TLS never dials without it. @param {string} url @param {{ tls?: unknown }} options */
-export function isPeerUrl(url, { tls }) {
-  return (tls ? /^wss:\/\/[^#]*$/ : /^wss?:\/\/[^#]*$/).test(url) && URL.canParse(url);
-}
-
-/** @param {unknown} secret */
-function isSecret(secret) {
-  return typeof secret === "string" && secret.length >= SHORTEST_SECRET;
 }

@@ -6,8 +6,8 @@ import { open, rm } from "node:fs/promises";
 import { Readable } from "node:stream";
 
 import { QuorateError } from "../../error.js";
-import { REPLACE } from "../host/storage.js";
-import { PRIVATE } from "./storage.js";
+import { PRIVATE } from "../../hosting/node/storage.js";
+import { REPLACE } from "../host/files.js";
 
 const HASH_BYTES = 32;
 const READ_BYTES = 1 << 20;
@@ -18,7 +18,7 @@ export class SnapshotFiles {
   #reserve;
 
   /**
-   * @param {import("./storage.js").Storage} storage
+   * @param {import("../../hosting/node/storage.js").Storage} storage
    * @param {() => number} reserve Returns the free bytes that a journal on the same volume needs.
    */
   constructor(storage, reserve) {
