@@ -2,38 +2,26 @@
 
 import { Controller, init as initAutoscale } from "quorate/autoscale";
 import { IndexedDbStorage, PortTransport, RaftHost, init as initRaft } from "quorate/raft/browser";
-import { TagReplica, init as initReplica } from "quorate/replica";
+import { TagHost } from "quorate/replica/browser";
 
 /** The first message from the page. @type {number} */
 const id = await new Promise((resolve) => addEventListener("message", ({ data }) => resolve(data), { once: true }));
 const members = [1, 2, 3, 4, 5];
 const channel = new BroadcastChannel("cluster");
-await Promise.all([initReplica(), initRaft(), initAutoscale()]);
+await Promise.all([initRaft(), initAutoscale()]);
 
 // Tags. Every member accepts edits, with or without a leader.
-const files = await IndexedDbStorage.open(`tags-${id}`);
-const tags = new TagReplica({ node: id, members, saved: await files.read("tags") });
-
-/** @param {import("quorate/replica").TagInput} input */
-function step(input) {
-  const { send, persist, alarm } = tags.step(input);
-  if (alarm) console.warn(alarm);
-  for (const { to, bytes } of send) channel.postMessage({ from: id, to, bytes });
-  if (!persist) return;
-  const stored = files.run([{ do: persist.replaces ? "write" : "append", file: "tags", bytes: persist.bytes }]);
-  stored.then(() => step({ do: "persisted", io: persist.io }), reportError);
-}
-
-channel.addEventListener("message", ({ data }) => {
-  if (data.to === id) step({ do: "receive", from: data.from, bytes: data.bytes });
+const tags = await TagHost.open({
+  group: "jobs",
+  id,
+  members,
+  storage: await IndexedDbStorage.open(`tags-${id}`),
+  transport: new PortTransport(channel),
 });
-setInterval(() => step({ do: "tick" }), 50);
+tags.closed.catch(reportError);
 
 self.onmessage = async ({ data: { job, isRunning } }) => {
-  if (isRunning) tags.add(job, "running");
-  else tags.remove(job, "running");
-  step({ do: "tick" });
-  await tags.whenDurable();
+  await (isRunning ? tags.add(job, "running") : tags.remove(job, "running"));
   postMessage({ saved: { job, isRunning } });
 };
 

@@ -8,7 +8,8 @@ import { Module } from "../module.js";
 export const module = new Module(load);
 
 /**
- * Tags on objects, replicated between a fixed list of members. You provide networking, storage and a timer.
+ * Tags on objects, replicated between the members of a group. You provide networking, storage and a timer.
+ * `quorate/replica/browser` and `quorate/replica/node` have hosts that provide them.
  *
  * Every member accepts edits, also while the others are away. It prunes a tombstone once all members have stored it.
  *
@@ -16,7 +17,7 @@ export const module = new Module(load);
  * import { init, TagReplica } from "quorate/replica";
  *
  * await init();
- * const tags = new TagReplica({ node: 1, members: [1, 2] });
+ * const tags = new TagReplica({ group: "photos", node: 1, members: [1, 2] });
  * tags.add("photo-7", "red");
  * console.log(tags.of("photo-7").join()); // red
  *

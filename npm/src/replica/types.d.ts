@@ -3,6 +3,8 @@
 import type { Bytes, Micros } from "../types.js";
 
 export interface TagReplicaOptions {
+  /** The name of the group. Members with different names do not sync. A file without a name adopts it. */
+  group: string;
   /** The ID of this member, a whole number. */
   node: number;
   /** The IDs of all members, including this one. Give every member the same list. */
@@ -56,7 +58,7 @@ export interface Stability {
   tombstones: number;
   /** How many of them every member has stored. The replica prunes those within about five sync rounds. */
   stable: number;
-  /** The members that have not reported all tombstones as stored. */
+  /** The members that have not reported all tombstones as stored, or have not been heard since this one started. */
   waitingFor: number[];
   /** The size of the tags and their metadata in memory. */
   bytes: number;

@@ -104,7 +104,7 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
             _ if context.selection == Selection::Quick => &[],
             Some("tags") => &[Tool::Proxies, Tool::Postgres],
             Some("documents") => &[Tool::Postgres],
-            Some("editors" | "kanban" | "raft-browser") => &[Tool::Browser],
+            Some("editors" | "kanban" | "raft-browser" | "replica") => &[Tool::Browser],
             _ => &[],
         };
         if let Some(reason) = context.tools.first_missing(needed) {

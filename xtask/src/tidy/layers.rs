@@ -7,7 +7,7 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 18] = [
+const LAYERS: [(&str, &str); 19] = [
     (
         "cli/src",
         "decide inspect prometheus scale seeds fuzz mutants",
@@ -31,8 +31,9 @@ const LAYERS: [(&str, &str); 18] = [
     ("web/engine/src", "protocol builder measure run"),
     (
         "npm/src",
-        "tags crdt replica autoscale manifests advise legacy doc editors disk sync react server raft",
+        "tags crdt disk hosting replica autoscale manifests advise legacy doc editors sync react server raft",
     ),
+    ("npm/src/replica", "host tabs browser process"),
     ("npm/src/raft", "host node browser"),
     ("advisor/core/src", "comparison sweep study report"),
     (

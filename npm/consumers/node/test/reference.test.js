@@ -35,6 +35,8 @@ const PAGES = {
   "./react": ["editors"],
   "./raft": ["raft"],
   "./replica": ["replica"],
+  "./replica/browser": ["replica"],
+  "./replica/node": ["replica"],
   "./raft/browser": ["raft"],
   "./raft/node": ["raft"],
   "./autoscale": ["autoscaling", "controller"],

@@ -21,7 +21,7 @@ class Group {
 
   start(node) {
     const own = this.nodes.get(node);
-    return (own.tags = new TagReplica({ node, members: this.members, saved: own.file }, this.now));
+    return (own.tags = new TagReplica({ group: "photos", node, members: this.members, saved: own.file }, this.now));
   }
 
   run(rounds) {
@@ -79,10 +79,24 @@ test("with 10,000 idle objects, all five members together send under 1 kB in a r
   assert.ok(group.bytesSent > 0 && group.bytesSent / 50 < 1_000, `${group.bytesSent / 50} bytes`);
 });
 
+test("restarts do not add to the memory that an import takes", () => {
+  const group = new Group([1]);
+  for (let restart = 0; restart < 300; restart++) {
+    group.nodes.get(1).tags.free();
+    group.start(1).add("page", "visited");
+    group.run(1);
+  }
+  // This counts the memory of the module.
+  const before = process.memoryUsage().external;
+  for (let tag = 0; tag < 20_000; tag++) group.nodes.get(1).tags.add(`photo-${tag}`, "red");
+  const grown = process.memoryUsage().external - before;
+  assert.ok(grown < 20_000 * 1_000, `${grown} bytes`);
+});
+
 test("an edit is neither durable nor sent before its own write is reported", async () => {
   // The time stands still, because a sync round would send a message too.
   const now = 1e15;
-  const tags = new TagReplica({ node: 1, members: [1, 2], syncInterval: 60e6 }, now);
+  const tags = new TagReplica({ group: "photos", node: 1, members: [1, 2], syncInterval: 60e6 }, now);
   const step = (input) => tags.step(input, now);
   const durable = [];
   tags.add("a", "first");
@@ -104,13 +118,17 @@ test("an edit is neither durable nor sent before its own write is reported", asy
 });
 
 test("a mistake throws an error that names it, and changes nothing", () => {
-  const options = { node: 1, members: [1, 2] };
+  const options = { group: "photos", node: 1, members: [1, 2] };
   const tags = new TagReplica(options);
+  const [foreign] = new TagReplica({ ...options, group: "videos", node: 2 }, 0).step({ do: "tick" }, 1e6).send;
   const mistakes = [
-    [() => new TagReplica({ node: 3, members: [1, 2] }), "bad-argument", /node 3 is not among/],
-    [() => new TagReplica({ node: 1, members: [1, 1] }), "bad-argument", /1 twice/],
+    [() => new TagReplica({ ...options, node: 3 }), "bad-argument", /node 3 is not among/],
+    [() => new TagReplica({ ...options, members: [1, 1] }), "bad-argument", /1 twice/],
     [() => new TagReplica({ node: 1 }), "bad-argument", /options.members/],
-    [() => new TagReplica({ node: 1, members: [...Array(5_000).keys()] }), "bad-argument", /at most 1000/],
+    [() => new TagReplica({ node: 1, members: [1] }), "bad-argument", /options.group is required/],
+    [() => new TagReplica({ ...options, group: "" }), "bad-argument", /1 to 256 bytes/],
+    [() => tags.setMembers([2]), "bad-argument", /node 1 is not among/],
+    [() => new TagReplica({ ...options, members: [...Array(5_000).keys()] }), "bad-argument", /at most 1000/],
     [() => new TagReplica({ ...options, syncInterval: 200 }), "bad-argument", /microseconds/],
     [() => new TagReplica({ ...options, saved: Buffer.from("not a log") }), "bad-bytes", /without the file/],
     [() => tags.add("a", 7), "bad-argument", /tag/],
@@ -119,6 +137,7 @@ test("a mistake throws an error that names it, and changes nothing", () => {
     [() => tags.step({ do: "prune" }), "bad-argument", /tick, receive or persisted/],
     [() => tags.step({ do: "receive", from: 2, bytes: Uint8Array.of(1) }), "bad-bytes", /not a message/],
     [() => tags.step({ do: "receive", from: 9, bytes: Uint8Array.of(1) }), "bad-argument", /node 9/],
+    [() => tags.step({ do: "receive", from: 2, bytes: foreign.bytes }), "bad-bytes", /another group/],
   ];
   for (const [mistake, code, message] of mistakes) assert.throws(mistake, { code, message });
   assert.deepEqual([tags.objects(), tags.lastIo], [[], 0]);

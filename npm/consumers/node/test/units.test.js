@@ -11,7 +11,7 @@ import { TagReplica, init as initReplica } from "quorate/replica";
 await Promise.all([init(), initAutoscale(), initCrdt(), initReplica()]);
 
 const NOW = 1_800_000_000_000;
-const group = { node: 1, members: [1] };
+const group = { group: "photos", node: 1, members: [1] };
 
 function refuses(call, given) {
   assert.throws(call, { code: "bad-argument", message: new RegExp(`microseconds.* ${given}000$`) }, `${call}`);

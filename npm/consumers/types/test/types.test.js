@@ -17,7 +17,7 @@ const entries = Object.keys(exports).filter(
 );
 
 /** Those whose types name Node's own. */
-const forNode = ["./server", "./directory", "./raft/node"];
+const forNode = ["./server", "./directory", "./raft/node", "./replica/node"];
 
 const importing = (entries) =>
   entries
@@ -103,6 +103,26 @@ for (const compiler of latestAnd("typescript-5.9")) {
     assert.equal(await complaints(compiler, program + forPages, options), "");
   });
 }
+
+test("the hosts of tags have strict types", async () => {
+  const hosts = `
+    import { IndexedDbStorage, PortTransport, TagHost, TagTabs, type TagChange } from "quorate/replica/browser";
+    import { TagProcess } from "quorate/replica/node";
+    const tabs = await TagTabs.open("mail");
+    tabs.subscribe((changes) => changes?.map(({ isPresent }: TagChange) => isPresent));
+    // @ts-expect-error: after another tab has taken over, there is no list of changes.
+    tabs.subscribe((changes) => changes.length);
+    const [storage, transport] = [await IndexedDbStorage.open("a"), new PortTransport(new BroadcastChannel("all"))];
+    const host = await TagHost.open({ group: "mail", id: 1, members: [1], storage, transport });
+    // @ts-expect-error: a group needs a name.
+    await TagHost.open({ id: 1, members: [1], storage, transport });
+    const member = await TagProcess.open({ group: "mail", id: 1, peers: { 2: "ws://b" }, dir: "a", secret: "" });
+    export const tags: string[][] = [await tabs.of("a"), host.of("a"), member.objects()];
+    export const edits: Promise<void>[] = [tabs.add("a", "b"), host.remove("a", "b"), member.whenReplicated()];
+    export const ids: number[] = [member.port, ...host.lacking(), ...member.stability().waitingFor];
+  `;
+  assert.equal(await complaints("typescript", hosts, { types: ["node"], lib: ["es2022", "dom"] }), "");
+});
 
 test("each kind of state machine gives a node its types", async () => {
   const machines = `

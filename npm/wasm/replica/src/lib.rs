@@ -1,7 +1,7 @@
 //! The module of the entry point `quorate/replica`: [`quorate_replica::TagReplica`] with its values converted.
 
 mod effects;
-mod hosts;
+pub mod hosts;
 mod options;
 
 use quorate_base::{Micros, NodeId};

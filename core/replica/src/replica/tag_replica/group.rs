@@ -1,4 +1,4 @@
-//! Who belongs to a group: its name in every message, and its list of members.
+//! The identity of a group: its name in every message, and its list of members.
 
 use alloc::vec::Vec;
 

@@ -1,7 +1,7 @@
 //! A replica whose keys are sets of tags, with its log and its pruning. The npm package binds it as `TagReplica`.
 //!
-//! A message is a [`SyncMessage`](super::SyncMessage), and the file is a [`ChangeLog`](super::ChangeLog). Both also name
-//! the group.
+//! A message is a [`SyncMessage`](super::SyncMessage), and the file is a [`ChangeLog`](super::ChangeLog). Both also
+//! name the group.
 
 mod calls;
 mod error;
@@ -87,7 +87,8 @@ impl TagReplica {
 
     /// Starts from the member's file, which may be empty or a backup. Pass new random bytes on every start.
     ///
-    /// A file without the name of a group gets that of `member`. `config` provides the timing and the limit of tombstones.
+    /// A file without the name of a group gets that of `member`. `config` provides the timing and the limit of
+    /// tombstones.
     ///
     /// # Errors
     ///

@@ -1,5 +1,5 @@
-//! `TagReplica` under crashes, torn writes, changes of members, and a network that loses, repeats and reorders messages.
-//! Another group shares that network.
+//! `TagReplica` under crashes, torn writes, changes of members, and a network that loses, repeats and reorders
+//! messages. Another group shares that network.
 
 mod cases;
 mod formats;

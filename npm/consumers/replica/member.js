@@ -1,0 +1,11 @@
+// A member as a process of its own. The test that started it calls its methods, and ends it by going away.
+
+import { TagProcess } from "quorate/replica/node";
+
+const tags = await TagProcess.open(JSON.parse(process.argv[2]));
+
+process.on("message", async ({ number, method, parameters }) => {
+  process.send({ number, value: await tags[method](...parameters) });
+});
+process.on("disconnect", () => process.exit());
+process.send({ number: 0, value: tags.port });

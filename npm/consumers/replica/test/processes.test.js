@@ -1,0 +1,104 @@
+// `TagProcess`: its directory, its connections and its changes of members.
+
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { readFile, rm, stat, writeFile } from "node:fs/promises";
+import { dirname, join, relative } from "node:path";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import { TagProcess } from "quorate/replica/node";
+
+import { LIMIT, SECRET, directory, until } from "../support.js";
+
+/** Returns a function that opens a member, whose `warnings` are collected. */
+async function opener(t) {
+  const [{ path, remove }, members] = [await directory(), []];
+  t.after(() => Promise.all(members.map((member) => member.close())).finally(remove));
+  return async (id, options) => {
+    const [dir, warnings] = [join(path, `${id}`), []];
+    const all = { group: "mail", id, peers: {}, port: 0, dir, secret: SECRET, warn: (text) => warnings.push(text) };
+    const member = await TagProcess.open({ ...all, ...options });
+    members.push(member);
+    return Object.assign(member, { dir, warnings, url: `ws://127.0.0.1:${member.port}` });
+  };
+}
+
+test("a member joins, gets a message larger than a frame, and takes over from one that leaves", LIMIT, async (t) => {
+  const open = await opener(t);
+  const one = await open(1);
+  for (let tag = 0; tag < 160; tag++) one.add("large", randomBytes(30_000).toString("hex"));
+  await one.whenReplicated();
+  const two = await open(2, { peers: { 1: one.url } });
+  one.setPeers({ 1: one.url, 2: two.url });
+  assert.deepEqual(one.lacking(), [2]);
+  await one.whenReplicated();
+  assert.deepEqual([one.lacking(), two.of("large").length], [[], 160]);
+
+  await one.close();
+  await two.remove("large", two.of("large")[0]);
+  assert.deepEqual([two.lacking(), two.stability().waitingFor], [[1], [1]]);
+  const replicated = two.whenReplicated();
+  two.setPeers({});
+  await replicated;
+  await until(t, () => two.stability().tombstones === 0);
+});
+
+test("a member listens on the port of its own entry in the list", LIMIT, async (t) => {
+  const open = await opener(t);
+  const first = await open(1);
+  const { url } = first;
+  await first.close();
+  assert.equal((await open(1, { port: undefined, peers: { 1: url } })).url, url);
+});
+
+test("a peer with another secret or group is refused, with a warning", LIMIT, async (t) => {
+  const open = await opener(t);
+  const one = await open(1, { peers: { 2: "ws://127.0.0.1:0", 3: "ws://127.0.0.1:0" } });
+  await one.add("mail", "private");
+  const peers = { 1: one.url };
+  const strangers = [await open(2, { peers, secret: `${SECRET}!` }), await open(3, { peers, group: "guests" })];
+  const hasWarned = (pattern) => [one, ...strangers].some(({ warnings }) => pattern.test(warnings.join()));
+  await until(t, () => hasWarned(/same secret/) && hasWarned(/another group/));
+  assert.deepEqual([one.lacking(), ...strangers.map((it) => it.objects())], [[2, 3], [], []]);
+});
+
+test("a start refuses a directory that is in use, foreign or damaged, and leaves it as it is", LIMIT, async (t) => {
+  const open = await opener(t);
+  const one = await open(1);
+  const file = join(one.dir, "tags");
+  await one.add("mail", "urgent");
+  await assert.rejects(open(1), { code: "directory-in-use" });
+  await assert.rejects(open(2, { port: one.port }), /options.port/);
+  await one.close();
+  if (process.platform !== "win32") assert.equal((await stat(file)).mode & 0o777, 0o600);
+  await assert.rejects(open(1, { group: "guests" }), { code: "bad-argument", message: /group `mail`/ });
+  await assert.rejects(open(2, { dir: one.dir }), { code: "bad-argument", message: /file of node 1/ });
+  await assert.rejects(open(1, { members: [1] }), { code: "bad-argument", message: /no field `members`/ });
+  await assert.rejects(open(1, { peers: [] }), { code: "bad-argument", message: /options.peers/ });
+  const whole = await readFile(file);
+  await writeFile(file, whole.map((byte, at) => (at === 20 ? byte ^ 1 : byte)));
+  await assert.rejects(open(1), { code: "bad-bytes" });
+  await writeFile(file, whole);
+  assert.deepEqual((await open(1)).of("mail"), ["urgent"]);
+  assert.deepEqual((await open(2)).objects(), []);
+});
+
+test("an edit fails once the file is deleted", LIMIT, async (t) => {
+  const one = await (await opener(t))(1);
+  for (const tag of ["written", "appended"]) await one.add("mail", tag);
+  await rm(join(one.dir, "tags"));
+  await assert.rejects(one.add("mail", "lost"), { code: "storage-failed", message: /was deleted/ });
+});
+
+test("the entry point imports nothing of Raft or of documents", async () => {
+  const entry = fileURLToPath(import.meta.resolve("quorate/replica/node"));
+  const files = new Set([entry]);
+  for (const file of files) {
+    const imports = (await readFile(file, "utf8")).matchAll(/(?:from|import)\s*"(\.[^"]+)"/g);
+    for (const [, path] of imports) files.add(join(dirname(file), path));
+  }
+  const tops = new Set([...files].map((file) => relative(join(entry, "../../.."), file).split(/[\\/.]/)[0]));
+  const expected = ["disk", "error", "freed", "hosting", "module", "packaged", "quorate_replica", "replica"];
+  assert.deepEqual([...tops].sort(), expected);
+});

@@ -1,0 +1,94 @@
+// A member of a group, on a storage and a transport that the program passes in.
+
+import { inUse, isWhole, refuse, requireKnown, requireParts } from "../../hosting/checks.js";
+import { Driver } from "../host/driver.js";
+import { Member, TUNING } from "../host/member.js";
+import { init } from "../index.js";
+
+const KNOWN = ["group", "id", "members", "storage", "transport", "warn", ...TUNING];
+
+/** @typedef {import("../../hosting/storage.js").HostStorage} HostStorage */
+/**
+ * @typedef {object} TagHostOptions
+ * @property {string} group The name of the group. Members with different names do not sync.
+ * @property {number} id The ID of this member, a whole number.
+ * @property {readonly number[]} members The IDs of all members, including this one.
+ * @property {HostStorage} storage The file of this member. The host closes it when it stops, or fails to start.
+ * @property {import("../../hosting/links.js").HostTransport} transport The network. The host closes it too.
+ * @property {(text: string) => void} [warn] Receives messages for the operator. `console.warn` by default.
+ * @property {import("../../types.js").Micros} [syncInterval] As for `TagReplica`.
+ * @property {number} [maxTombstones] As for `TagReplica`.
+ */
+
+/** A member of a group that replicates tags, for workers. For the tabs of a browser, use `TagTabs`. */
+export class TagHost extends Member {
+  #driver;
+
+  /**
+   * Starts a member from its storage, which may be empty. It does not wait for the other members.
+   *
+   * @param {TagHostOptions} options
+   * @returns {Promise<TagHost>}
+   */
+  static async open(options) {
+    const { storage, transport } = options ?? {};
+    // Every other refusal closes the storage, which here would stop the other host.
+    refuse(inUse.has(storage), "options.storage belongs to another host: open one for each");
+    try {
+      check(options);
+    } catch (error) {
+      await storage?.close?.();
+      throw error;
+    }
+    const claimed = claim(storage, transport);
+    await init().catch((error) => claimed.close().then(() => Promise.reject(error)));
+    const driver = await Driver.open({ ...options, warn: options.warn ?? console.warn }, claimed, (links) => ({
+      open: () => transport.open(links.own, (peer, link) => links.accept(peer, link)),
+      close: () => transport.close(),
+    }));
+    return new TagHost(driver);
+  }
+
+  /** @private @param {Driver} driver */
+  constructor(driver) {
+    refuse(!(driver instanceof Driver), "start a host with `await TagHost.open(options)`");
+    super(driver);
+    this.#driver = driver;
+  }
+
+  /**
+   * Replaces the list of members. Call it on every member, and pass the new list to every later `open`.
+   *
+   * @param {readonly number[]} members The IDs of all members, including this one.
+   */
+  setMembers(members) {
+    this.#driver.replica.setMembers(members);
+  }
+}
+
+/** @param {TagHostOptions} options */
+function check(options) {
+  requireKnown(options, KNOWN);
+  requireParts(options);
+  refuse(!isWhole(options.id), `options.id must be a whole number, not ${options.id}`);
+  refuse(options.warn && typeof options.warn !== "function", "options.warn must be a function");
+}
+
+/**
+ * Keeps other hosts from a storage and a transport, until the returned storage is closed.
+ *
+ * @param {HostStorage} storage @param {object} transport
+ * @returns {HostStorage}
+ */
+function claim(storage, transport) {
+  for (const part of [storage, transport]) inUse.add(part);
+  return {
+    names: () => storage.names(),
+    read: (file) => storage.read(file),
+    run: (operations) => storage.run(operations),
+    async close() {
+      for (const part of [storage, transport]) inUse.delete(part);
+      await storage.close();
+    },
+  };
+}

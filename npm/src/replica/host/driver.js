@@ -1,0 +1,249 @@
+// Drives a `TagReplica`, which makes all decisions: performs its effects, and runs its timer.
+
+import { QuorateError } from "../../error.js";
+import { editCount, isReplicated } from "../../quorate_replica.js";
+import { TagReplica } from "../replica.js";
+import { readFile, writeFile } from "./file.js";
+import { Links } from "./links.js";
+import { Listeners } from "./listeners.js";
+
+/** The longest time between two ticks, in milliseconds. A tick notices that the clock was set back. */
+const LONGEST_WAIT = 1_000;
+/** The least time between two warnings about one peer, in milliseconds. */
+const WARNING_PAUSE = 60_000;
+
+/**
+ * @typedef {import("../types.js").TagChange} TagChange
+ * @typedef {import("../../hosting/storage.js").HostStorage} HostStorage
+ * @typedef {{ open(): Promise<void> | void, close(): Promise<void> | void }} Network
+ * @typedef {object} DriverOptions
+ * @property {string} group
+ * @property {number} id
+ * @property {readonly number[]} members
+ * @property {number | undefined} [syncInterval]
+ * @property {number | undefined} [maxTombstones]
+ * @property {(text: string) => void} warn
+ */
+
+export class Driver {
+  #replica;
+  #storage;
+  #links;
+  #warn;
+  /** @type {Network | undefined} */
+  #network;
+  /** @type {Listeners<TagChange[]>} */
+  listeners = new Listeners();
+  /** The changes that the listeners have not heard of. @type {TagChange[]} */
+  #changes = [];
+  /** The end of the write in flight. @type {Promise<void> | undefined} */
+  #writing;
+  /** The number of the last write that was requested. */
+  #lastIo = 0;
+  /**
+   * The callers of `whenDurable`, by the write that they wait for.
+   *
+   * @type {{ inFlight?: PromiseWithResolvers<void>, next?: PromiseWithResolvers<void> }}
+   */
+  #waiting = {};
+  /** The callers of `whenReplicated`, oldest first. @type {({ count: number } & PromiseWithResolvers<void>)[]} */
+  #replicating = [];
+  /** When each peer last caused a warning. @type {Map<number, number>} */
+  #warned = new Map();
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+  #dueAt = Infinity;
+  #isScheduled = false;
+  /** Why it takes no more calls and messages. @type {unknown} */
+  #refusal;
+  #isStopped = false;
+  /** @type {PromiseWithResolvers<void>} */
+  #stopped = Promise.withResolvers();
+
+  /**
+   * Starts from the file in `storage`. The driver closes the storage when it stops, or fails to start.
+   *
+   * @param {DriverOptions} options @param {HostStorage} storage @param {(links: Links) => Network} [connect]
+   */
+  static async open(options, storage, connect) {
+    let driver;
+    try {
+      driver = new Driver(options, storage, await readFile(storage));
+      driver.#network = connect?.(driver.#links);
+      await driver.#network?.open();
+      driver.#step({ do: "tick" });
+      await driver.whenDurable();
+      return driver;
+    } catch (error) {
+      await (driver ? driver.close() : storage.close());
+      throw error;
+    }
+  }
+
+  /** @private @param {DriverOptions} options @param {HostStorage} storage @param {Uint8Array | undefined} saved */
+  constructor({ group, id, members, syncInterval, maxTombstones, warn }, storage, saved) {
+    this.#replica = new TagReplica({ group, node: id, members, saved, syncInterval, maxTombstones });
+    this.#storage = storage;
+    this.#links = new Links(id, group, (from, bytes) => this.#refusal || this.#step({ do: "receive", from, bytes }));
+    this.#warn = warn;
+    // A failure is also passed to `warn`, and to every later call.
+    this.#stopped.promise.catch(() => {});
+  }
+
+  /** The replica. It throws once the driver is closing. */
+  get replica() {
+    if (this.#refusal) throw this.#refusal;
+    return this.#replica;
+  }
+
+  /** Resolves when it has closed, or rejects with its failure. @returns {Promise<void>} */
+  async stopped() {
+    await this.#stopped.promise;
+  }
+
+  /** Makes an edit, and resolves when it is durable. @param {TagChange} change @returns {Promise<void>} */
+  edit(change) {
+    try {
+      const { object, tag, isPresent } = change;
+      const hasChanged = isPresent ? this.replica.add(object, tag) : this.replica.remove(object, tag);
+      if (hasChanged && !this.listeners.isEmpty) this.#changes.push(change);
+      return this.whenDurable();
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** The edits of one write share a promise, so that an import does not make a million. @returns {Promise<void>} */
+  whenDurable() {
+    if (this.#refusal) return Promise.reject(this.#refusal);
+    if (this.#replica.lastIo > this.#lastIo) {
+      this.#schedule();
+      return (this.#waiting.next ??= Promise.withResolvers()).promise;
+    }
+    return this.#writing ? (this.#waiting.inFlight ??= Promise.withResolvers()).promise : Promise.resolve();
+  }
+
+  /** @returns {Promise<void>} */
+  async whenReplicated() {
+    const count = editCount(this.replica);
+    /** @type {PromiseWithResolvers<void>} */
+    const replicated = Promise.withResolvers();
+    this.#replicating.push({ count, ...replicated });
+    this.#schedule();
+    await Promise.all([this.whenDurable(), replicated.promise]);
+  }
+
+  /** Stores the edits so far, and stops. @returns {Promise<void>} */
+  async close() {
+    if (!this.#refusal) {
+      const stored = this.whenDurable();
+      this.#refusal = new QuorateError("closed", "this host is closed: open a new one");
+      await stored.catch(() => {});
+      void this.#stop();
+    }
+    await this.#stopped.promise.catch(() => {});
+  }
+
+  /** Requests a step after the running code, so that its edits share one write. */
+  #schedule() {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    queueMicrotask(() => {
+      this.#step({ do: "tick" });
+      this.#isScheduled = false;
+      if (this.#changes.length > 0) this.listeners.call(this.#changes.splice(0));
+    });
+  }
+
+  /** @param {import("../types.js").TagInput} input */
+  #step(input) {
+    if (this.#isStopped) return;
+    try {
+      const effects = this.#effectsOf(input);
+      if (effects) this.#perform(effects);
+      this.#setTimer();
+    } catch (error) {
+      // The effects that were skipped cannot be recovered.
+      void this.#stop(error);
+    }
+  }
+
+  /** Returns nothing for a message that the replica refuses. @param {import("../types.js").TagInput} input */
+  #effectsOf(input) {
+    try {
+      return this.#replica.step(input);
+    } catch (error) {
+      if (input.do !== "receive" || !(error instanceof QuorateError)) throw error;
+      const now = performance.now();
+      if (now - (this.#warned.get(input.from) ?? -Infinity) < WARNING_PAUSE) return undefined;
+      this.#warned.set(input.from, now);
+      this.#warn(`ignored a message from node ${input.from}: ${error.message}`);
+      return undefined;
+    }
+  }
+
+  /** @param {import("../types.js").TagEffects} effects */
+  #perform({ send, persist, changed, alarm }) {
+    if (persist) {
+      this.#lastIo = persist.io;
+      this.#waiting = { inFlight: this.#waiting.next };
+      this.#writing = this.#store(persist);
+    }
+    for (const { to, bytes } of send) this.#links.send(to, bytes);
+    if (changed.length > 0 && !this.listeners.isEmpty) {
+      for (const change of changed) this.#changes.push(change);
+      this.#schedule();
+    }
+    while (this.#replicating[0] && isReplicated(this.#replica, this.#replicating[0].count)) {
+      this.#replicating.shift()?.resolve();
+    }
+    if (alarm) this.#warn(alarm);
+  }
+
+  /** @param {import("../types.js").TagWrite} write */
+  async #store(write) {
+    try {
+      await writeFile(this.#storage, write);
+    } catch (error) {
+      return void this.#stop(error);
+    }
+    this.#writing = undefined;
+    this.#waiting.inFlight?.resolve();
+    this.#waiting.inFlight = undefined;
+    this.#step({ do: "persisted", io: write.io });
+  }
+
+  #setTimer() {
+    const dueAt = this.#replica.nextDeadline / 1000;
+    if (dueAt === this.#dueAt) return;
+    this.#dueAt = dueAt;
+    clearTimeout(this.#timer);
+    const wake = () => {
+      this.#dueAt = Infinity;
+      this.#step({ do: "tick" });
+    };
+    this.#timer = setTimeout(wake, Math.min(Math.max(dueAt - Date.now(), 0) + 1, LONGEST_WAIT));
+  }
+
+  /** @param {unknown} [failure] */
+  async #stop(failure) {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#refusal = failure ?? this.#refusal;
+    clearTimeout(this.#timer);
+    const waiting = [this.#waiting.inFlight, this.#waiting.next, ...this.#replicating.splice(0)];
+    for (const caller of waiting) caller?.reject(this.#refusal);
+    // The storage stays locked until no write of this host can land in it.
+    const network = (async () => this.#network?.close())();
+    await Promise.allSettled([network, this.#writing]);
+    try {
+      await this.#storage.close();
+      this.#replica.free();
+    } catch (error) {
+      failure ??= error;
+    }
+    if (!failure) return this.#stopped.resolve();
+    this.#stopped.reject(failure);
+    this.#warn(failure instanceof Error ? failure.message : `${failure}`);
+  }
+}
