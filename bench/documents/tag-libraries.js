@@ -29,7 +29,7 @@ export const tagLibraries = {
       }
     };
     return {
-      create: (node) => new TagReplica({ node, members: [1, 2] }, now),
+      create: (node) => new TagReplica({ group: "tags", node, members: [1, 2] }, now),
       add: (tags, object, tag) => tags.add(object, tag),
       of: (tags, object) => tags.of(object),
       store(tags) {
@@ -37,7 +37,7 @@ export const tagLibraries = {
         tags.step({ do: "persisted", io: persist.io }, now);
         return persist.bytes;
       },
-      load: (saved) => new TagReplica({ node: 1, members: [1, 2], saved }, now),
+      load: (saved) => new TagReplica({ group: "tags", node: 1, members: [1, 2], saved }, now),
       sync(from, to) {
         while (to.stability().bytes < from.stability().bytes) {
           now += 200_000;

@@ -86,11 +86,11 @@ test("restarts do not add to the memory that an import takes", () => {
     group.start(1).add("page", "visited");
     group.run(1);
   }
-  // This counts the memory of the module.
-  const before = process.memoryUsage().external;
+  const before = process.memoryUsage.rss();
   for (let tag = 0; tag < 20_000; tag++) group.nodes.get(1).tags.add(`photo-${tag}`, "red");
-  const grown = process.memoryUsage().external - before;
-  assert.ok(grown < 20_000 * 1_000, `${grown} bytes`);
+  const grown = process.memoryUsage.rss() - before;
+  // A copy of the version vector would take 7 kB for each tag.
+  assert.ok(grown < 20_000 * 2_500, `${grown} bytes`);
 });
 
 test("an edit is neither durable nor sent before its own write is reported", async () => {
