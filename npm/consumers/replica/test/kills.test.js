@@ -53,7 +53,7 @@ class Group {
   /** Starts a member that knows no address, so that it has only the tags of its own directory. */
   async start(id) {
     const peers = Object.fromEntries(IDS.map((peer) => [peer, UNKNOWN]));
-    const started = new Process({ group: "mail", id, peers, port: 0, dir: join(this.path, `${id}`), secret: SECRET });
+    const started = new Process({ group: "kill", id, peers, port: 0, dir: join(this.path, `${id}`), secret: SECRET });
     this.processes.set(id, started);
     this.peers[id] = `ws://127.0.0.1:${await started.port}`;
     return started;

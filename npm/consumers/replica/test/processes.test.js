@@ -5,11 +5,13 @@ import { randomBytes } from "node:crypto";
 import { readFile, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 
 import { TagProcess } from "quorate/replica/node";
 
 import { LIMIT, SECRET, directory, until } from "../support.js";
+
+const CERTIFICATE = pathToFileURL(join(process.env.QUORATE_ROOT, "npm/consumers/raft/certificate.js"));
 
 /** Returns a function that opens a member, whose `warnings` are collected. */
 async function opener(t) {
@@ -50,6 +52,19 @@ test("a member listens on the port of its own entry in the list", LIMIT, async (
   const { url } = first;
   await first.close();
   assert.equal((await open(1, { port: undefined, peers: { 1: url } })).url, url);
+});
+
+test("members sync over TLS, and never dial without it", LIMIT, async (t) => {
+  const { cert, key } = await import(CERTIFICATE);
+  const [open, tls] = [await opener(t), { cert, key, ca: cert }];
+  const [one, two] = [await open(1, { tls }), await open(2, { tls })];
+  await one.setTls(tls);
+  assert.throws(() => two.setPeers({ 1: one.url }), /must begin with wss:/);
+  const peers = { 1: `wss://127.0.0.1:${one.port}`, 2: `wss://127.0.0.1:${two.port}` };
+  for (const member of [one, two]) member.setPeers(peers);
+  one.add("mail", "urgent");
+  await one.whenReplicated();
+  assert.deepEqual(two.of("mail"), ["urgent"]);
 });
 
 test("a peer with another secret or group is refused, with a warning", LIMIT, async (t) => {
