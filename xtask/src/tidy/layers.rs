@@ -31,8 +31,9 @@ const LAYERS: [(&str, &str); 19] = [
     ("web/engine/src", "protocol builder measure run"),
     (
         "npm/src",
-        "tags crdt replica autoscale manifests advise legacy doc editors disk sync react server raft",
+        "tags crdt disk hosting replica autoscale manifests advise legacy doc editors sync react server raft",
     ),
+    ("npm/src/replica", "host tabs browser process"),
     ("npm/src/raft", "host node browser"),
     ("advisor/core/src", "comparison sweep study report"),
     (
