@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use quorate_autoscale::Bounds;
-use quorate_engine::link;
+use quorate_engine::shared::link;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

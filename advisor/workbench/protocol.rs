@@ -6,7 +6,7 @@ use quorate_advisor::MetricMapping;
 use quorate_advisor::comparison::{OracleRow, ScoreRow};
 use quorate_advisor::study::{Basis, Inputs, Outcome};
 use quorate_base::Micros;
-use quorate_engine::format::sentence;
+use quorate_engine::shared::format::sentence;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;

@@ -2,7 +2,7 @@
 
 pub use quorate_advisor::report::figures::{cost, decimal, hours, minutes};
 use quorate_base::Micros;
-use quorate_engine::format::thousands;
+use quorate_engine::shared::format::thousands;
 
 /// The change from `old` to `new`, such as `−12.5%`.
 pub fn change(new: f64, old: f64) -> String {

@@ -1,5 +1,5 @@
 //! The worker's entry point: the run that the page shows.
 
 fn main() {
-    quorate_engine::run::worker::start();
+    quorate_engine::worker::start();
 }

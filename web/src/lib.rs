@@ -21,9 +21,8 @@ mod lab;
 mod measure;
 pub mod shared;
 
-use quorate_engine::{
-    failure, format, notice, partition, protocol, speed, story, subject, tab, tombstone,
-};
+use quorate_engine::lab::{notice, partition, protocol, story, tombstone};
+use quorate_engine::shared::{failure, format, speed, subject, tab};
 use shared::connection::Connection;
 
 /// Starts the page that loaded this module, once its engine is ready.

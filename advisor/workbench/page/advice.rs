@@ -3,7 +3,7 @@
 use js_sys::{Array, Uint8Array};
 use leptos::prelude::*;
 use quorate_advisor::study::Outcome;
-use quorate_engine::format::thousands;
+use quorate_engine::shared::format::thousands;
 use quorate_web::shared::download;
 use quorate_web::shared::icon::IconName;
 use web_sys::Blob;

@@ -18,7 +18,7 @@ mod tuning;
 mod verdict;
 
 use leptos::prelude::*;
-use quorate_engine::failure;
+use quorate_engine::shared::failure;
 use quorate_web::shared::icon::IconName;
 use quorate_web::shared::masthead::{self, masthead};
 use quorate_web::shared::url;

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use quorate_advisor::report::value_marks;
-use quorate_engine::format::thousands;
+use quorate_engine::shared::format::thousands;
 
 use super::controls::{live, mark, policy_name, row, table};
 use super::state::State;

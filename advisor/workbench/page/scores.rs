@@ -1,7 +1,7 @@
 //! The table of scores.
 
 use leptos::prelude::*;
-use quorate_engine::format::thousands;
+use quorate_engine::shared::format::thousands;
 
 use super::controls::{live, policy_name, row, table};
 use super::state::State;

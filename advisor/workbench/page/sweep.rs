@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use quorate_advisor::sweep::pareto_front;
-use quorate_engine::format::thousands;
+use quorate_engine::shared::format::thousands;
 
 use super::controls::{live, row, select, selection_menu, table, text_button};
 use super::state::{State, send};

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorate_advisor::decimal;
 use quorate_advisor::report::duration_text;
 use quorate_base::Micros;
-use quorate_engine::format::thousands;
+use quorate_engine::shared::format::thousands;
 use quorate_traces::{LoadUnit, Trace};
 
 use super::recording::Recording;

@@ -5,7 +5,7 @@ use std::io::Read;
 use std::rc::Rc;
 
 use quorate_advisor::study::{Manifest, Subject};
-use quorate_engine::run::file::{GivenFile, decode};
+use quorate_engine::shared::file::{GivenFile, decode};
 use quorate_manifests::hpa::NodeSize;
 use quorate_manifests::{CloudError, Found, Pod};
 use quorate_traces::{Encoding, decoded};

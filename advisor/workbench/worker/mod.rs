@@ -28,7 +28,7 @@ use std::rc::Rc;
 use gloo_timers::future::TimeoutFuture;
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Date};
-use quorate_engine::failure;
+use quorate_engine::shared::failure;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};

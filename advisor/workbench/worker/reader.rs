@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorate_engine::format::sentence;
+use quorate_engine::shared::format::sentence;
 use quorate_traces::{BadRows, Choice, Meaning, OpenError, TraceError};
 use web_sys::File;
 

@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use quorate_advisor::report::duration_text;
-use quorate_engine::format::{sentence, thousands};
-use quorate_engine::run::file::text_file;
+use quorate_engine::shared::file::text_file;
+use quorate_engine::shared::format::{sentence, thousands};
 use quorate_traces::{BadRows, Choice, Choices, LoadUnit, Meaning, OpenError, Opened, Trace};
 use web_sys::File;
 

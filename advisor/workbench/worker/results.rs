@@ -7,7 +7,7 @@ use std::rc::Rc;
 use quorate_advisor::comparison::{Contender, Timeline};
 use quorate_advisor::study::{Findings, Topic};
 use quorate_base::Micros;
-use quorate_engine::format::sentence;
+use quorate_engine::shared::format::sentence;
 
 use super::recording::Recording;
 use super::setup::Setup;

@@ -7,7 +7,7 @@ use std::io::{self, Read};
 use js_sys::futures::JsFuture;
 use js_sys::{Array, Promise};
 use quorate_base::codec::hash_with_seed;
-use quorate_engine::run::file::GivenFile;
+use quorate_engine::shared::file::GivenFile;
 use wasm_bindgen::prelude::*;
 use web_sys::File;
 

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorate_advisor::comparison::{Contender, Timeline};
 use quorate_advisor::study::{self, Findings, Tuning, WarningKind};
 use quorate_autoscale::Policy;
-use quorate_engine::format::sentence;
+use quorate_engine::shared::format::sentence;
 use quorate_manifests::edit;
 
 use super::results::{Results, Run};

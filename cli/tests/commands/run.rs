@@ -38,7 +38,7 @@ fn a_run_is_summed_up_and_repeats_itself() {
 fn the_peak_of_the_fleet_counts_however_short_it_is() {
     let tour = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../web/engine/src/run/dashboard/tour.json"
+        "/../web/engine/src/dashboard/tour.json"
     );
     let summary = json(&["run", tour, "--until", "120s", "--json"]);
     assert_eq!([&summary["highest_fleet"], &summary["fleet"]], [8, 5]);

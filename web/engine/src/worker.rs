@@ -6,13 +6,13 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, File, MessageEvent};
 
-use super::Engine;
-use super::dashboard::Dashboard;
-use super::file::text_file;
-use crate::failure;
-use crate::measure::{Session, runner};
-use crate::notice::Notice;
-use crate::protocol::{Message, Reply, dashboard, measure};
+use crate::dashboard::{self, Dashboard};
+use crate::lab::Engine;
+use crate::lab::notice::Notice;
+use crate::lab::protocol::{Message, Reply};
+use crate::measure::{self, Session, runner};
+use crate::shared::failure;
+use crate::shared::file::text_file;
 
 /// The worker's first message. The page sends no request until it has received it.
 const READY: &str = "ready";
@@ -28,9 +28,9 @@ pub fn start() {
         let _ = scope().post_message(&report);
     });
     let answer = match scope().name().as_str() {
-        dashboard::WORKER => serve_dashboard(),
-        measure::WORKER => serve_measure(),
-        measure::RUNNER => serve_runner(),
+        dashboard::protocol::WORKER => serve_dashboard(),
+        measure::protocol::WORKER => serve_measure(),
+        measure::protocol::RUNNER => serve_runner(),
         _ => serve_laboratory(),
     };
     scope().set_onmessage(Some(answer.as_ref().unchecked_ref()));

@@ -1,11 +1,11 @@
 //! The text above and below the cluster: the sentence with the tour's buttons, and the event log.
 
 use leptos::prelude::*;
+use quorate_engine::dashboard::protocol::{Progress, Sentence};
 use quorate_sim::EventRow;
 
 use super::parts::{fruit, on_single_click, redrawn, text};
 use super::session::Session;
-use crate::protocol::dashboard::{Progress, Sentence};
 use crate::shared::icon::{Icon, IconName};
 
 /// Draws the sentence that describes the latest event, and the buttons that control the tour.

@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 
 use leptos::prelude::*;
 use quorate_base::Micros;
+use quorate_engine::dashboard::protocol::{CHART_SPAN, Sample, Scaling};
 
 use super::parts::text;
 use super::session::Session;
 use crate::format;
-use crate::protocol::dashboard::{CHART_SPAN, Sample, Scaling};
 use crate::shared::canvas::real;
 
 /// The top of the scale in requests per second: a little more than the largest fleet serves.

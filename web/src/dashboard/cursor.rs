@@ -5,10 +5,9 @@
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 use quorate_base::NodeId;
+use quorate_engine::dashboard::protocol::{Element, Node};
 use wasm_bindgen::JsCast as _;
 use web_sys::{FocusOptions, HtmlElement};
-
-use crate::protocol::dashboard::{Element, Node};
 
 /// A button that the cursor can be on.
 #[derive(Clone, Copy, PartialEq, Eq)]

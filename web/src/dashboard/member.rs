@@ -2,12 +2,12 @@
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
+use quorate_engine::dashboard::protocol::{Condition, Control, Element, Item, Node, Rank, View};
 
 use super::cursor::Stop;
 use super::parts::{icon, on_single_click, redrawn, text};
 use super::session::Session;
 use crate::format;
-use crate::protocol::dashboard::{Condition, Control, Element, Item, Node, Rank, View};
 
 /// The CPU usage at which the gauge turns red, in thousandths.
 const HOT_CPU_PERMILLE: u32 = 800;

@@ -16,10 +16,10 @@ mod tiles;
 use std::cell::Cell;
 
 use leptos::prelude::*;
+use quorate_engine::dashboard::protocol::{Frame, Purpose};
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 
-use crate::protocol::dashboard::{Frame, Purpose};
 use crate::shared::connection::Connection;
 use crate::subject::Subject;
 use session::Session;

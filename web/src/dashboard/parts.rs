@@ -2,9 +2,9 @@
 
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
+use quorate_engine::dashboard::protocol::{Element, Item, Purpose, View};
 
 use super::session::Session;
-use crate::protocol::dashboard::{Element, Item, Purpose, View};
 
 /// Returns a memoized text. It notifies only when its value changes, so the browser does not repeat its layout.
 pub(super) fn text(read: impl Fn() -> String + Send + Sync + 'static) -> Memo<String> {

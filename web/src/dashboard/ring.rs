@@ -4,11 +4,11 @@ use std::f64::consts::TAU;
 
 use leptos::prelude::*;
 use quorate_base::{Micros, NodeId};
+use quorate_engine::dashboard::protocol::{Cargo, Flight, View};
 
 use super::member;
 use super::parts::{dynamic, icon, text};
 use super::session::Session;
-use crate::protocol::dashboard::{Cargo, Flight, View};
 use crate::shared::canvas::{Point, real};
 
 /// How long the nodes take to make room for another one, or to close a gap.

@@ -3,15 +3,15 @@
 use js_sys::Array;
 use leptos::prelude::*;
 use quorate_base::Micros;
+use quorate_engine::dashboard::protocol::{
+    Address, Control, Flight, Frame, PAUSED, Progress, Request, View,
+};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, MediaQueryList};
 
 use super::address;
 use super::cursor::Cursor;
-use crate::protocol::dashboard::{
-    Address, Control, Flight, Frame, PAUSED, Progress, Request, View,
-};
 use crate::shared::connection::Connection;
 
 /// The most that one animation frame advances the run. After a longer gap, as when the tab was hidden, the run

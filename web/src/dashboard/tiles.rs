@@ -2,11 +2,11 @@
 
 use leptos::prelude::*;
 use quorate_base::NodeId;
+use quorate_engine::dashboard::protocol::{Element, Item, Purpose, Version, View};
 
 use super::chart;
 use super::parts::{buttons, fruit, icon, redrawn, text};
 use super::session::Session;
-use crate::protocol::dashboard::{Element, Item, Purpose, Version, View};
 use crate::shared::icon::{Icon, IconName};
 use crate::shared::moment::Moment;
 use crate::speed::Speed;

@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use quorate_engine::measure::protocol::{AXIS_END, Pick, Request, Row};
 use quorate_engine::measure::swarm::{self, Area, Placed};
 use web_sys::{KeyboardEvent, MouseEvent};
 
 use super::focus;
 use super::state::MeasureState;
-use crate::protocol::measure::{AXIS_END, Pick, Request, Row};
 use crate::shared::canvas::root_font_size;
 use crate::shared::width;
 

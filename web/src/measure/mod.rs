@@ -14,10 +14,10 @@ mod table;
 use std::cell::Cell;
 
 use leptos::prelude::*;
+use quorate_engine::measure::protocol::{Edit, Reply, Request};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
-use crate::protocol::measure::{Edit, Reply, Request};
 use crate::shared::connection::Connection;
 use crate::shared::masthead::{Page, masthead};
 use crate::subject::Subject;

@@ -1,13 +1,13 @@
 //! The column beside the chart: what is compared, on which cluster, and the ways to take the result along.
 
 use leptos::prelude::*;
+use quorate_engine::measure::protocol::{Edit, Export, MenuKind, Request};
 use quorate_sim::Scenario;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
 
 use super::state::MeasureState;
 use super::{alert, focus};
-use crate::protocol::measure::{Edit, Export, MenuKind, Request};
 
 const FILE_INPUT: &str = "scenario-file";
 const NEW_VALUE: &str = "new-value";

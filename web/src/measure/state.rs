@@ -1,12 +1,12 @@
 //! Holds the engine's latest view, and carries out the rest of its replies: jobs, the address, and exports.
 
 use leptos::prelude::*;
+use quorate_engine::measure::protocol::{Edit, Export, Reply, Request, Row, View};
 use quorate_sim::wire::to_bytes;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::protocol::measure::{Edit, Export, Reply, Request, Row, View};
 use crate::shared::connection::Connection;
 use crate::shared::{download, preferences, url};
 

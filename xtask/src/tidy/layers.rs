@@ -6,8 +6,9 @@ use super::Problem;
 use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
-/// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 18] = [
+/// there is no cycle. A single file is listed where a cycle could pass through it. Folders that `|` joins are one
+/// layer, and must not import each other.
+const LAYERS: [(&str, &str); 19] = [
     (
         "cli/src",
         "decide inspect prometheus scale seeds fuzz mutants",
@@ -28,7 +29,11 @@ const LAYERS: [(&str, &str); 18] = [
         "core/raft/src",
         "membership progress leader encoding sessions",
     ),
-    ("web/engine/src", "protocol builder measure run"),
+    ("web/engine/src", "shared dashboard|lab|measure worker.rs"),
+    (
+        "web/engine/src/lab",
+        "protocol builder views scenarios driver status bugs|course|comparisons|files.rs|gestures.rs|queue.rs engine visits",
+    ),
     (
         "npm/src",
         "tags crdt replica autoscale manifests advise legacy doc editors disk sync react server raft",
@@ -55,8 +60,10 @@ pub(super) fn folders_import_downwards(tree: &Tree) -> Vec<Problem> {
 }
 
 fn check(tree: &Tree, directory: &str, layers: &str) -> Vec<Problem> {
-    let layers: Vec<&str> = layers.split(' ').map(module_name).collect();
-    let rank = |name: &str| layers.iter().position(|layer| *layer == name);
+    let rank = |name: &str| {
+        let has_name = |layer: &str| layer.split('|').any(|entry| module_name(entry) == name);
+        layers.split(' ').position(has_name)
+    };
     let mut problems: Vec<Problem> = tree
         .directories(directory)
         .into_iter()
@@ -78,9 +85,9 @@ fn check(tree: &Tree, directory: &str, layers: &str) -> Vec<Problem> {
         let own = module_name(inside.split('/').next().unwrap_or_default());
         for (line, name) in imports(file, directory, inside) {
             let other = origins.get(name.as_str()).copied().unwrap_or(&name);
-            if rank(own).is_some() && rank(other) > rank(own) {
+            if rank(own).is_some() && other != own && rank(other) >= rank(own) {
                 let what = format!(
-                    "`{own}` imports `{other}`, which is a higher layer; move what they share down"
+                    "`{own}` imports `{other}`, which is not a lower layer; move what they share down"
                 );
                 problems.push(Problem::new(&file.path, line, what));
             }
@@ -181,6 +188,20 @@ mod tests {
     fn comments_tests_and_names_of_the_same_folder_do_not_count() {
         let text = "// crate::high\nuse super::Top;\nmod tests {\nuse crate::high; }";
         assert_eq!(lines_with_problems("a/src/low/b.rs", text), [0; 0]);
+    }
+
+    #[test]
+    fn folders_of_one_layer_do_not_import_each_other() {
+        let tree = Tree::of(&[
+            (
+                "a/src/left/mod.rs",
+                "use crate::left::Own;\nuse crate::right::B;",
+            ),
+            ("a/src/right/mod.rs", "\n\nuse crate::left::A;"),
+        ]);
+        let problems = check(&tree, "a/src", "left|right");
+        let lines: Vec<_> = problems.iter().map(|problem| problem.line).collect();
+        assert_eq!(lines, [2, 3]);
     }
 
     #[test]

@@ -5,8 +5,8 @@ use quorate_sim::Action;
 
 use super::facts::Facts;
 use super::node::Node;
-use crate::protocol::dashboard::{Button, Control, Element, Item, Purpose, View};
-use crate::run::gestures::isolating;
+use super::protocol::{Button, Control, Element, Item, Purpose, View};
+use crate::shared::offline::isolating;
 
 /// The two rates between which the load button switches, in requests per second. The tour uses the same rates.
 pub(super) const LOW_LOAD: u32 = 140;

@@ -6,7 +6,7 @@ use quorate_sim::ProcessState;
 
 use super::facts::{Conflict, Facts, Leader};
 use super::node::Node;
-use crate::protocol::dashboard::Element;
+use super::protocol::Element;
 
 /// An event that the narrator can describe in a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,10 +7,10 @@ use quorate_sim::watch::Cluster;
 use quorate_sim::{DecisionView, Focus, Lab, LoadPoint, NodeView, ScalingDecision, Snapshot};
 
 use super::node::Node;
+use super::protocol::Element;
+use super::tally::{self, Tally};
 use super::tombstones::{self, Tombstone};
-use crate::protocol::dashboard::Element;
-use crate::run::ballots::{self, Tally};
-use crate::run::replicas;
+use crate::shared::offline;
 
 /// The cluster at one moment.
 #[derive(Clone, Debug)]
@@ -78,7 +78,7 @@ pub(super) struct Conflict {
 impl Facts {
     pub(super) fn read(lab: &Lab) -> Self {
         let snapshot = lab.snapshot(&Focus::default());
-        let cut_off = replicas::offline(lab, &snapshot);
+        let cut_off = offline::nodes(lab, &snapshot);
         let read_node = |view: &NodeView| Node::read(lab, view, cut_off.contains(&view.id));
         let nodes: Vec<_> = snapshot.nodes.iter().map(read_node).collect();
         let leader = leader(&snapshot);
@@ -90,13 +90,13 @@ impl Facts {
         let silent = nodes.iter().filter(is_silent).map(|node| node.id).collect();
         let activity = lab.world().set_activity();
         let mut ballots: Vec<_> = match leader {
-            Some(Leader { term, .. }) => ballots::won_in(lab, term).into_iter().collect(),
-            None => ballots::open(lab).collect(),
+            Some(Leader { term, .. }) => tally::won_in(lab, term).into_iter().collect(),
+            None => tally::open(lab).collect(),
         };
         ballots.retain(|ballot| leader.is_some() || !cut_off.contains(&ballot.candidate));
         ballots.sort_unstable_by_key(|ballot| ballot.candidate);
         let yields = (ballots.iter())
-            .map(|ballot| (ballots::yielded_to(lab, ballot.candidate), ballot.candidate))
+            .map(|ballot| (tally::yielded_to(lab, ballot.candidate), ballot.candidate))
             .find(|(nodes, _)| !nodes.is_empty());
         let mut scaling = snapshot.scaling;
         let mut past = lab.world().past_actions().iter();
@@ -131,7 +131,7 @@ impl Facts {
             silent,
             ballots,
             yields,
-            split_term: ballots::split_term(lab),
+            split_term: tally::split_term(lab),
             demand: per_second(rate_milli),
             latest_check: scaling.decisions.pop(),
             order: order.cloned(),

@@ -16,12 +16,14 @@ mod facts;
 mod log;
 mod narrator;
 mod node;
+pub mod protocol;
 mod restoration;
 mod ring;
 mod run;
 mod saved;
 mod scaling;
 mod sentences;
+mod tally;
 mod tiles;
 mod tombstones;
 mod traffic;
@@ -29,7 +31,7 @@ mod traffic;
 use quorate_base::Micros;
 use quorate_sim::Scenario;
 
-use crate::protocol::dashboard::{Address, Frame, Progress, Request, Sentence, View};
+use protocol::{Address, Frame, Progress, Request, Sentence, View};
 use restoration::Restoration;
 use run::{OPENING, Run};
 use saved::{MAX_STEPS, Saved};
@@ -164,7 +166,10 @@ impl Dashboard {
         }
         if run.has_ended() {
             let limit = match run.step_count() {
-                MAX_STEPS => format!("{} actions", crate::format::thousands(MAX_STEPS as u64)),
+                MAX_STEPS => format!(
+                    "{} actions",
+                    crate::shared::format::thousands(MAX_STEPS as u64)
+                ),
                 _ => "one hour".into(),
             };
             return Some(sentences::ended(&limit));

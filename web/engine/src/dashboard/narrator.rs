@@ -6,8 +6,8 @@ use quorate_base::Micros;
 
 use super::events::{self, Event};
 use super::facts::{Conflict, Facts};
+use super::protocol::Sentence;
 use super::sentences;
-use crate::protocol::dashboard::Sentence;
 
 /// The least time for which a sentence stays, unless the visitor acts or it stops being true.
 const READING_TIME: Micros = Micros::from_secs(2);

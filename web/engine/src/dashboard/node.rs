@@ -7,7 +7,7 @@ use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{Lab, NodeView, ProcessState};
 
-use crate::protocol::dashboard::Element;
+use super::protocol::Element;
 
 /// One node at one moment.
 #[derive(Clone, Debug)]

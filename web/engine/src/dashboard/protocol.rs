@@ -3,7 +3,7 @@
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{EventRow, wire_enum, wire_struct};
 
-use crate::subject::Subject;
+use crate::shared::subject::Subject;
 
 /// The name with which `index.html` starts the worker.
 pub const WORKER: &str = "dashboard";

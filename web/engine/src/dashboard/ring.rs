@@ -4,8 +4,8 @@ use quorate_base::NodeId;
 use quorate_raft::Role;
 
 use super::facts::{Facts, Leader};
+use super::protocol::{Condition, Element, Item, Node, Rank};
 use super::{controls, node};
-use crate::protocol::dashboard::{Condition, Element, Item, Node, Rank};
 
 pub(super) fn nodes(facts: &Facts) -> Vec<Node> {
     let describe = |node: &node::Node| Node {

@@ -8,12 +8,12 @@ use quorate_sim::{Action, Lab, Scenario};
 use super::facts::Facts;
 use super::log::Log;
 use super::narrator::Narrator;
+use super::protocol::{Address, Control, Flight, Progress, Purpose, View};
 use super::saved::{self, MAX_STEPS, Step};
 use super::scaling::Checks;
 use super::traffic::Traffic;
 use super::{controls, ring, tiles};
-use crate::protocol::dashboard::{Address, Control, Flight, Progress, Purpose, View};
-use crate::run::ballots;
+use crate::shared::ballots;
 
 /// The tour opens here, so that the chart has a past.
 pub(super) const OPENING: Micros = Micros::from_secs(30);

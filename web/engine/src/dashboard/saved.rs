@@ -7,7 +7,7 @@ use std::fmt::{self, Write as _};
 use quorate_base::{Micros, NodeId};
 
 use super::controls::{HIGH_LOAD, LOW_LOAD};
-use crate::protocol::dashboard::{Control, Element, PAUSED};
+use super::protocol::{Control, Element, PAUSED};
 
 const PREFIX: &str = "c1.";
 const TIME: &str = "&t=";

@@ -7,8 +7,8 @@ use quorate_sim::watch::Cluster;
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, LoadPoint};
 
 use super::facts::{Facts, Leader, per_second};
-use crate::format::{count, thousands};
-use crate::protocol::dashboard::{CHART_SPAN, Sample, Scaling};
+use super::protocol::{CHART_SPAN, Sample, Scaling};
+use crate::shared::format::{count, thousands};
 
 /// The least time for which an order stays in the tile.
 const ORDER_STAYS: Micros = Micros::from_secs(10);

@@ -7,10 +7,9 @@ use quorate_sim::{DecisionOutcome, ProcessState};
 use super::events::Event;
 use super::facts::{Conflict, Facts, Leader};
 use super::node::Node;
-use crate::format::{count, percent};
-use crate::protocol::dashboard::{Element, Sentence};
-use crate::subject::Subject;
-use crate::tombstone::names;
+use super::protocol::{Element, Sentence};
+use crate::shared::format::{count, names, percent};
+use crate::shared::subject::Subject;
 
 /// The sentence for when no event is worth naming.
 pub(super) fn overview(facts: &Facts) -> Sentence {

@@ -2,11 +2,10 @@
 
 use super::facts::{Facts, Leader};
 use super::node::Node;
+use super::protocol::{Elections, Merges, Tombstones, Version};
+use super::tally::Tally;
 use super::tombstones::Tombstone;
-use crate::format::{count, thousands};
-use crate::protocol::dashboard::{Elections, Merges, Tombstones, Version};
-use crate::run::ballots::Tally;
-use crate::tombstone::names;
+use crate::shared::format::{count, names, thousands};
 
 /// The number of versions that the Merges tile has room for.
 const MAX_VERSIONS: usize = 3;

@@ -8,7 +8,7 @@ use quorate_sim::sets::removals;
 use quorate_sim::watch::{Cluster, Payload};
 
 use super::node::Node;
-use crate::protocol::dashboard::Element;
+use super::protocol::Element;
 
 /// A tombstone that a running, admitted replica holds.
 #[derive(Clone, Debug)]

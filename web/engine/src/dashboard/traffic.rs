@@ -6,8 +6,8 @@ use quorate_replica::{Replica, SyncMessage};
 use quorate_sim::Lab;
 use quorate_sim::watch::{Cluster, InFlight, Payload};
 
+use super::protocol::{Cargo, Element, Flight, Item};
 use super::tombstones::has_seen;
-use crate::protocol::dashboard::{Cargo, Element, Flight, Item};
 
 /// The messages in flight that are drawn. A message is chosen when it is sent, so that none appears halfway.
 #[derive(Clone, Debug, Default)]

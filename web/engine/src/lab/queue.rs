@@ -3,33 +3,61 @@
 //! A seek takes several turns, during which the run is at a moment that the visitor did not choose. A replay with new
 //! settings also replaces the run at its end, with anything that was done to it in the meantime.
 
-use super::Engine;
-use crate::protocol::{Direction, Request, RunSource};
+use crate::lab::protocol::{Direction, Request, RunSource};
 
-impl Engine {
-    /// Carries out a request, or postpones it until the seek has ended.
-    pub(super) fn accept(&mut self, request: Request, clock: &dyn Fn() -> f64) {
-        if !self.must_wait(&request) {
-            return self.carry_out(request, clock);
+/// The requests that wait for the end of a seek, oldest first.
+#[derive(Debug, Default)]
+pub(super) struct Queue(Vec<Request>);
+
+/// The seeks that have not ended yet.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Seeks {
+    /// The shown run is heading for another moment.
+    pub(super) of_run: bool,
+    /// The run is replayed with other settings.
+    pub(super) of_replay: bool,
+    /// The other branch of a link is being simulated.
+    pub(super) of_branch: bool,
+}
+
+impl Queue {
+    /// Returns the request if it can be carried out now. Otherwise it waits in the queue.
+    pub(super) fn admit(&mut self, request: Request, seeks: Seeks) -> Option<Request> {
+        if !self.must_wait(&request, seeks) {
+            return Some(request);
         }
         // One drag of a slider passes many values, and only the last one needs a replay.
-        if let (Request::Tune { .. }, Some(Request::Tune { .. })) =
-            (&request, self.postponed.last())
-        {
-            self.postponed.pop();
+        if let (Request::Tune { .. }, Some(Request::Tune { .. })) = (&request, self.0.last()) {
+            self.0.pop();
         }
-        self.postponed.push(request);
+        self.0.push(request);
+        None
     }
 
-    /// Carries out the postponed requests in order, as far as no seek is in their way.
-    pub(super) fn resume_postponed(&mut self, clock: &dyn Fn() -> f64) {
-        for request in std::mem::take(&mut self.postponed) {
-            self.accept(request, clock);
-        }
+    /// Empties the queue, and returns its requests in order.
+    pub(super) fn take(&mut self) -> Vec<Request> {
+        std::mem::take(&mut self.0)
     }
 
-    fn must_wait(&self, request: &Request) -> bool {
-        let is_behind_others = !self.postponed.is_empty();
+    pub(super) fn clear(&mut self) {
+        self.0.clear();
+    }
+
+    /// Has this ballot shown once the current seek has ended.
+    pub(super) fn postpone_ballot(&mut self, number: u64) {
+        self.0.push(Request::ShowBallot(number));
+    }
+
+    /// The number of the first ballot that waits to be shown.
+    pub(super) fn ballot(&self) -> Option<u64> {
+        self.0.iter().find_map(|request| match request {
+            Request::ShowBallot(number) => Some(*number),
+            _ => None,
+        })
+    }
+
+    fn must_wait(&self, request: &Request, seeks: Seeks) -> bool {
+        let is_behind_others = !self.0.is_empty();
         match request {
             // These only choose what is shown, or replace the run together with its postponed requests.
             Request::Turn { .. }
@@ -50,7 +78,7 @@ impl Engine {
                 | RunSource::Bug(_),
             ) => false,
             // New settings apply at the end of a seek, but cancel the replay of earlier ones.
-            Request::Tune { .. } => is_behind_others || self.driver.lab().seeking().is_some(),
+            Request::Tune { .. } => is_behind_others || seeks.of_run,
             // These start from the moment that the seek is heading for.
             Request::Gesture(_)
             | Request::Step(Direction::Forward)
@@ -58,7 +86,9 @@ impl Engine {
             | Request::GoToMerge(_)
             | Request::ShowBallot(_)
             | Request::SwapBranches
-            | Request::CompareBranches => is_behind_others || self.seeking().is_some(),
+            | Request::CompareBranches => {
+                is_behind_others || seeks.of_run || seeks.of_replay || seeks.of_branch
+            }
             // These may redirect a seek, which can be long. Only a replay would undo them.
             Request::Open(_)
             | Request::Continue
@@ -73,7 +103,7 @@ impl Engine {
             | Request::SetDecision(_)
             | Request::Build(_)
             | Request::Write(_)
-            | Request::RemoveBug => is_behind_others || self.tuner.is_busy(),
+            | Request::RemoveBug => is_behind_others || seeks.of_replay,
         }
     }
 }
@@ -82,11 +112,11 @@ impl Engine {
 mod tests {
     use quorate_base::Micros;
 
-    use crate::protocol::scaling::{Setting, Tuning};
-    use crate::protocol::stage::Gesture;
-    use crate::protocol::{Direction, Request, RunSource};
-    use crate::run::visits::Visit;
-    use crate::subject::Subject;
+    use crate::lab::protocol::scaling::{Setting, Tuning};
+    use crate::lab::protocol::stage::Gesture;
+    use crate::lab::protocol::{Direction, Request, RunSource};
+    use crate::lab::visits::Visit;
+    use crate::shared::subject::Subject;
 
     fn cooldown(seconds: u64) -> Request {
         Request::Tune {

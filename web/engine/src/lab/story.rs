@@ -9,7 +9,7 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::observer::Invariant;
 use quorate_sim::{History, InvariantView, Mark, MarkKind};
 
-use crate::subject::Subject;
+use crate::shared::subject::Subject;
 
 /// The maximum number of steps that are listed before a violation.
 const MAX_VIOLATION_STEPS: usize = 5;

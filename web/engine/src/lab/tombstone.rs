@@ -6,8 +6,8 @@ use quorate_base::NodeId;
 use quorate_crdt::Dot;
 use quorate_sim::{ProcessState, SetsView, Snapshot};
 
-use crate::format;
-use crate::protocol::tombstones::{Life, Reason};
+use crate::lab::protocol::tombstones::{Life, Reason};
+use crate::shared::format::{self, names};
 
 /// How far a tombstone has spread. `Display` formats it for the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -96,17 +96,6 @@ impl fmt::Display for Status {
             [] => f.write_str("confirmation"),
             nodes => f.write_str(&names(nodes)),
         }
-    }
-}
-
-/// A short list of nodes: `n3`, `n2 and n3`, `n2 and 7 others`.
-pub fn names(nodes: &[NodeId]) -> String {
-    match nodes {
-        [] => String::from("no node"),
-        [only] => only.to_string(),
-        [first, second] => format!("{first} and {second}"),
-        [first, second, third] => format!("{first}, {second} and {third}"),
-        [first, others @ ..] => format!("{first} and {} others", others.len()),
     }
 }
 

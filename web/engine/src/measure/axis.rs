@@ -2,7 +2,7 @@
 
 use quorate_sim::measure::{Measure, Row, Unit, highest_percentile};
 
-use crate::protocol::measure::{AXIS_END, Tick};
+use super::protocol::{AXIS_END, Tick};
 
 const MAX_STEPS: u32 = 8;
 /// The axis reaches at most this far past the highest percentile, so that one outlier cannot squeeze the other runs.

@@ -6,9 +6,9 @@ use quorate_sim::measure::{Knob, Subject};
 use super::comparison::{Comparison, Layout, MAX_VALUES, OwnCluster, first_values, is_plain};
 use super::menus::Choice;
 use super::plan::{self, Plan};
-use crate::format;
-use crate::protocol::measure::Edit;
-use crate::subject::Subject as PageSubject;
+use super::protocol::Edit;
+use crate::shared::format;
+use crate::shared::subject::Subject as PageSubject;
 
 pub(super) struct Edited {
     pub plan: Plan,

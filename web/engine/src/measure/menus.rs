@@ -6,8 +6,8 @@ use quorate_sim::measure::Knob;
 use super::comparison::{
     Comparison, FAILURE, Failure, LOSS, LOSS_PERCENTS, Layout, NODE_COUNTS, RUN_COUNTS, VOTERS,
 };
-use crate::format;
-use crate::protocol::measure::{Menu, MenuKind};
+use super::protocol::{Menu, MenuKind};
+use crate::shared::format;
 
 #[derive(Debug)]
 pub(super) struct Dropdown {

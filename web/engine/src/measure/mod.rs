@@ -13,6 +13,7 @@ mod edits;
 mod link;
 mod menus;
 mod plan;
+pub mod protocol;
 pub mod runner;
 mod schedule;
 pub mod swarm;
@@ -23,9 +24,9 @@ mod view;
 
 use quorate_sim::measure::{self, Subject};
 
-use crate::protocol::measure::{Download, Edit, Export, Pick, Reply, Request, View};
 use comparison::{Comparison, Selection};
 use plan::Plan;
+use protocol::{Download, Edit, Export, Pick, Reply, Request, View};
 use schedule::Schedule;
 
 /// The file that the copied command reads, if the cluster is the visitor's own.

@@ -6,7 +6,7 @@
 use quorate_sim::measure::{self, Run};
 use quorate_sim::{wire_enum, wire_struct};
 
-use crate::subject::Subject;
+use crate::shared::subject::Subject;
 
 /// The name of the worker that holds the comparison.
 pub const WORKER: &str = "measure";

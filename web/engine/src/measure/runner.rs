@@ -3,7 +3,7 @@
 use quorate_sim::measure::{self, Run};
 use quorate_sim::{Scenario, ScenarioError};
 
-use crate::protocol::measure::{Batch, Job, Request};
+use super::protocol::{Batch, Job, Request};
 
 /// After this time a runner starts no further seed, so that the dots of slow runs appear one by one.
 const BUDGET_MS: f64 = 150.0;

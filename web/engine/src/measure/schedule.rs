@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use quorate_sim::measure::{Row, Run, Subject};
 
 use super::plan::{Plan, PlannedRow};
-use crate::protocol::measure::{Assignment, Batch, Job};
+use super::protocol::{Assignment, Batch, Job};
 
 const SEEDS_PER_JOB: usize = 10;
 /// The results of this many rows are kept, so that Back and a changed value repeat no other run.

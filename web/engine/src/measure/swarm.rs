@@ -1,6 +1,6 @@
 //! Places the dots of a row: runs with nearly equal results stack in a column around the row's middle.
 
-use crate::protocol::measure::{AXIS_END, Dot};
+use super::protocol::{AXIS_END, Dot};
 
 /// The distance between two columns, in pixels.
 const COLUMN_WIDTH: f64 = 5.0;

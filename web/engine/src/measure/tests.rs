@@ -5,8 +5,8 @@ use quorate_sim::measure::{Change, Run, Subject, run};
 use quorate_sim::seeds::Finding;
 use quorate_sim::{Lab, MarkKind, Scenario};
 
+use super::protocol::{Batch, Edit, Export, Job, MenuKind, Pick, Reply, Request, View};
 use super::{Session, runner};
-use crate::protocol::measure::{Batch, Edit, Export, Job, MenuKind, Pick, Reply, Request, View};
 
 const TWO_TIMEOUTS: &str =
     "elections&compare=/raft/election_timeout&values=270ms,400ms&runs=100&view=chart";

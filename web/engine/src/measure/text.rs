@@ -3,7 +3,7 @@
 use quorate_sim::measure::{Row, Run, Subject, best_row};
 
 use super::comparison::{Comparison, FAILURE, Failure, LOSS, VOTERS};
-use crate::format::{self, sentence};
+use crate::shared::format::{self, sentence};
 
 /// What all runs of a comparison show.
 #[derive(Debug)]

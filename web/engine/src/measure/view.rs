@@ -8,10 +8,10 @@ use quorate_sim::measure::{self, Measure, Run, Subject};
 use super::axis::Axis;
 use super::comparison::{Comparison, MAX_VALUES, Selection};
 use super::plan::Plan;
+use super::protocol::{Dot, Row, Selected, Titles, View};
 use super::text::{self, Answer};
-use crate::format;
-use crate::protocol::measure::{Dot, Row, Selected, Titles, View};
-use crate::speed::Speed;
+use crate::shared::format;
+use crate::shared::speed::Speed;
 
 /// The wall-clock time in which the laboratory should play a measured period.
 const WATCHING_TIME: Micros = Micros::from_secs(15);
@@ -41,7 +41,7 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
         format::thousands(total)
     );
     View {
-        subject: crate::subject::Subject::ALL[subject as usize],
+        subject: crate::shared::subject::Subject::ALL[subject as usize],
         questions: Subject::ALL
             .map(|subject| subject.question().to_owned())
             .into(),

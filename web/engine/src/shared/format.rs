@@ -1,7 +1,7 @@
 //! Formats numbers, times and sizes consistently across the page.
 
-use quorate_base::Micros;
 use quorate_base::number::Grouped;
+use quorate_base::{Micros, NodeId};
 
 /// Formats `8412` as `8,412`.
 pub fn thousands(number: u64) -> String {
@@ -157,6 +157,17 @@ pub fn seen(author: &dyn std::fmt::Display, edits: u64) -> String {
     match edits {
         1 => format!("{author}·1"),
         _ => format!("{author}·1–{edits}"),
+    }
+}
+
+/// A short list of nodes: `n3`, `n2 and n3`, `n2 and 7 others`.
+pub fn names(nodes: &[NodeId]) -> String {
+    match nodes {
+        [] => String::from("no node"),
+        [only] => only.to_string(),
+        [first, second] => format!("{first} and {second}"),
+        [first, second, third] => format!("{first}, {second} and {third}"),
+        [first, others @ ..] => format!("{first} and {} others", others.len()),
     }
 }
 

@@ -4,7 +4,7 @@
 
 use quorate_traces::Trace;
 
-use crate::link;
+use super::link;
 
 /// The maximum length of the encoded trace. Mail and chat programs truncate longer links.
 const MAX_CHARS: usize = 7_000;
@@ -25,7 +25,7 @@ pub fn write(trace: &Trace) -> Option<String> {
 }
 
 /// Decodes the output of [`write()`]. Returns `None` if the text is truncated or damaged.
-pub(super) fn read(name: &str, text: &str) -> Option<Trace> {
+pub(crate) fn read(name: &str, text: &str) -> Option<Trace> {
     let bytes = link::decode(text, MAX_BYTES)?;
     Trace::decode(name, &bytes).ok()
 }

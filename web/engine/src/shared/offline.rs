@@ -1,13 +1,21 @@
-//! Decides which nodes the page shows as offline.
+//! Decides which nodes the page shows as offline, and takes nodes offline.
 
 use std::collections::BTreeMap;
 
 use quorate_base::NodeId;
-use quorate_sim::Action;
 use quorate_sim::watch::Cluster;
+use quorate_sim::{Action, Lab, Snapshot};
+
+/// Returns the nodes of the snapshot that are cut off from the main part of the network.
+pub(crate) fn nodes(lab: &Lab, snapshot: &Snapshot) -> Vec<NodeId> {
+    among(
+        Cluster(lab.world()),
+        snapshot.nodes.iter().map(|node| node.id),
+    )
+}
 
 /// Returns the `nodes` that are cut off from the hub, which is the node with the fewest cut links.
-pub(super) fn among(cluster: Cluster<'_>, nodes: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
+pub(crate) fn among(cluster: Cluster<'_>, nodes: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
     let links = cluster.faulty_links();
     if links.is_empty() {
         return Vec::new();
@@ -31,4 +39,19 @@ pub(super) fn among(cluster: Cluster<'_>, nodes: impl Iterator<Item = NodeId>) -
         .into_iter()
         .min_by_key(|(node, cut)| (cut.len(), has_left(node)));
     hub.map_or_default(|(_, cut_off_from_hub)| cut_off_from_hub)
+}
+
+/// Returns the action that isolates each `offline` node, and connects all other `nodes` to each other.
+pub(crate) fn isolating(nodes: impl Iterator<Item = NodeId>, mut offline: Vec<NodeId>) -> Action {
+    if offline.is_empty() {
+        return Action::Heal;
+    }
+    offline.sort_unstable();
+    let online: Vec<_> = nodes.filter(|node| !offline.contains(node)).collect();
+    let groups = [online]
+        .into_iter()
+        .chain(offline.into_iter().map(|node| vec![node]));
+    Action::Partition {
+        groups: groups.filter(|group| !group.is_empty()).collect(),
+    }
 }

@@ -2,7 +2,7 @@
 
 use quorate_sim::{MarkKind, wire_enum};
 
-use crate::tab::Tab;
+use super::tab::Tab;
 
 /// The topic that the page currently shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! What the dashboard says when a visitor takes over.
 
 use quorate_base::{Micros, NodeId};
-use quorate_engine::protocol::dashboard::{Condition, Control, Element, Purpose, Request, View};
+use quorate_engine::dashboard::protocol::{Condition, Control, Element, Purpose, Request, View};
 use quorate_sim::Scenario;
 
 use crate::oracle;

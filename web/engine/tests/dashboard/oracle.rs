@@ -3,7 +3,7 @@
 //! It shares no code with the dashboard. It reads the texts as a visitor does, and takes the truth from snapshots.
 
 use quorate_base::{Micros, NodeId};
-use quorate_engine::protocol::dashboard::{Address, Condition, Rank, View};
+use quorate_engine::dashboard::protocol::{Address, Condition, Rank, View};
 use quorate_raft::Role;
 use quorate_sim::{Focus, Lab, NodeView, ProcessState, Scenario, Snapshot};
 

@@ -4,7 +4,7 @@
 //! in microseconds. The tour runs from 30 s to 120 s.
 
 use quorate_base::{Micros, NodeId, Random};
-use quorate_engine::protocol::dashboard::{Condition, Control, PAUSED, Progress, Request, View};
+use quorate_engine::dashboard::protocol::{Condition, Control, PAUSED, Progress, Request, View};
 use quorate_testing::sweep;
 
 use crate::visit::Visit;

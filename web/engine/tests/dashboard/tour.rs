@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use quorate_base::{Micros, NodeId};
-use quorate_engine::protocol::dashboard::{Cargo, Request, View};
-use quorate_engine::run::dashboard::Dashboard;
-use quorate_engine::subject::Subject;
+use quorate_engine::dashboard::Dashboard;
+use quorate_engine::dashboard::protocol::{Cargo, Request, View};
+use quorate_engine::shared::subject::Subject;
 use quorate_testing::sweep;
 
 use crate::oracle;

@@ -1,10 +1,10 @@
 //! A visit to the dashboard, which keeps what the page would show.
 
 use quorate_base::{Micros, NodeId};
-use quorate_engine::protocol::dashboard::{
+use quorate_engine::dashboard::Dashboard;
+use quorate_engine::dashboard::protocol::{
     Address, Control, Flight, Node, Progress, Purpose, Request, Sentence, View,
 };
-use quorate_engine::run::dashboard::Dashboard;
 
 pub(crate) const STEP: Micros = Micros::from_millis(100);
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use quorate_base::{Micros, Random};
-use quorate_engine::protocol::dashboard::{Control, Purpose, Request, View};
+use quorate_engine::dashboard::protocol::{Control, Purpose, Request, View};
 use quorate_testing::{is_full, sweep};
 
 use crate::oracle;

@@ -8,8 +8,8 @@ use quorate_sim::{Mutant, Scenario};
 use self::Source::{CalmGenerator, Generator, Script};
 use super::harm::Harm;
 use super::scripts::{fleet, raft, sets};
-use crate::protocol::bugs::Bug;
-use crate::subject::Subject::{self, Elections, Merges, Scaling, Tombstones};
+use crate::lab::protocol::bugs::Bug;
+use crate::shared::subject::Subject::{self, Elections, Merges, Scaling, Tombstones};
 
 /// A line for each card: its bug, its seed, and the node and the millisecond at which the broken rule acts.
 const SEEDS: &str = include_str!("seeds.txt");
@@ -288,7 +288,7 @@ impl Card {
 }
 
 /// Every bug of the mutation suite, in the order in which the page lists them.
-pub(in crate::run) fn bugs() -> Vec<Bug> {
+pub(crate) fn bugs() -> Vec<Bug> {
     let all = cases();
     let describe = |card: &Card| {
         let case = card.case(&all);
@@ -311,9 +311,9 @@ mod tests {
 
     use quorate_sim::Lab;
 
-    use super::super::{Trial, cause};
     use super::*;
-    use crate::protocol::bugs::{Cause, Comparison};
+    use crate::lab::bugs::{Trial, cause};
+    use crate::lab::protocol::bugs::{Cause, Comparison};
 
     /// The comparison at the time of the harm, if the bug does visible harm and the run without it stays correct.
     fn shown_harm(card: &Card, seed: u64) -> Option<Comparison> {
@@ -355,7 +355,7 @@ mod tests {
         let advice = "`cargo xtask record` searches for seeds, and records the causes";
         assert!(harmless.is_empty(), "{harmless:?} show no harm; {advice}");
         if is_recording {
-            let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/run/bugs/seeds.txt");
+            let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/lab/bugs/seeds.txt");
             std::fs::write(path, lines.join("\n") + "\n").unwrap();
         } else {
             assert_eq!(lines, SEEDS.lines().collect::<Vec<_>>(), "{advice}");

@@ -8,7 +8,7 @@ use quorate_base::Micros;
 use quorate_sim::{Action, Lab, Mutant, Notice, NoticeKind, Recording, Scenario, World};
 
 use super::explanations::Explanation;
-use crate::protocol::bugs::Cause;
+use crate::lab::protocol::bugs::Cause;
 
 /// How to recognize the step at which a broken rule acted. Each string is a substring of a witness, which is the
 /// message with which an invariant reports its violation.
@@ -199,10 +199,10 @@ fn first_difference([with, without]: [&Lab; 2]) -> Option<Sighting> {
 pub(super) mod tests {
     use quorate_base::NodeId;
 
-    use super::super::Trial;
-    use super::super::cards::Card;
     use super::*;
-    use crate::protocol::bugs::Comparison;
+    use crate::lab::bugs::Trial;
+    use crate::lab::bugs::cards::Card;
+    use crate::lab::protocol::bugs::Comparison;
 
     fn cause_in(scenario: Scenario) -> Cause {
         let mut trial = Trial::new(&scenario, Mutant::NONE).expect("the run of a card");

@@ -10,7 +10,7 @@ use quorate_sim::{
     Action, DecisionView, Focus, Lab, Operation, Performed, ProcessState, Progress, Reply, Snapshot,
 };
 
-use crate::format;
+use crate::shared::format;
 
 /// A run is examined about this many times.
 const SAMPLES: u64 = 400;

@@ -14,75 +14,28 @@ mod scripts;
 mod table;
 mod trial;
 
-use quorate_base::Micros;
-use quorate_sim::Mutant;
+use quorate_sim::{Mutant, Scenario};
+
+use cards::Card;
 
 pub(super) use cards::bugs;
 pub(super) use trial::Trial;
 
-use super::Engine;
-use super::driver::Mode;
-use crate::speed::Speed;
-use crate::tab::Tab;
-use cards::Card;
-
-/// A card plays for at most this much wall time before it reaches the harm.
-const PLAYS_FOR: Micros = Micros::from_secs(9);
-
-impl Engine {
-    /// Replays the current scenario without its bug.
-    pub(super) fn remove_bug(&mut self) {
-        if self.open_variation(self.driver.lab().scenario().clone(), Mutant::NONE) {
-            self.play_to_harm();
-        }
-    }
-
-    /// Opens the card of the bug with this name.
-    pub(super) fn inject_bug(&mut self, name: &str) {
-        if let Some(card) = Card::of_bug(name)
-            && self.open(card.scenario(card.seed()), card.mutant())
-        {
-            self.play_to_harm();
-        }
-    }
-
-    /// Plays the run that has just been opened. The run of a card starts shortly before its harm.
-    fn play_to_harm(&mut self) {
-        self.refresh_trial();
-        if let Some((from, to)) = self.trial.as_ref().and_then(Trial::run_up) {
-            self.driver.set_speed(Speed::to_show(to - from, PLAYS_FOR));
-            self.driver.seek(from);
-            self.unsent.tab = Some(Tab::Bugs);
-        }
-        self.driver.set_mode(Mode::Running);
-    }
-
-    /// Starts the trial again if the scenario has changed, and has the run pause at the harm.
-    pub(super) fn refresh_trial(&mut self) {
-        let scenario = self.driver.lab().scenario();
-        if self
-            .trial
-            .as_ref()
-            .is_some_and(|trial| trial.is_of(scenario))
-        {
-            return;
-        }
-        self.trial = Trial::new(scenario, self.mutant);
-        if let Some(trial) = &self.trial {
-            self.driver.breakpoints.time = trial.harm_at();
-            self.driver.breakpoints.skips_violations = trial.skips_violations();
-        }
-    }
+/// The scenario and the bug of the card with this name.
+pub(super) fn run_of(name: &str) -> Option<(Scenario, Mutant)> {
+    let card = Card::of_bug(name)?;
+    Some((card.scenario(card.seed()), card.mutant()))
 }
 
 #[cfg(test)]
 mod tests {
-    use quorate_base::NodeId;
+    use quorate_base::{Micros, NodeId};
     use quorate_sim::Action;
 
-    use super::*;
-    use crate::protocol::bugs::Comparison;
-    use crate::protocol::{Cadence, Link, Reply, Request, RunSource};
+    use crate::lab::Engine;
+    use crate::lab::protocol::bugs::Comparison;
+    use crate::lab::protocol::{Cadence, Link, Reply, Request, RunSource};
+    use crate::shared::speed::Speed;
 
     const CASSANDRA: &str = "forgetting_raises_floor";
 
@@ -147,7 +100,7 @@ mod tests {
         let first = settle(&mut engine, Request::Open(RunSource::Bug(CASSANDRA.into())));
         settle(&mut engine, Request::Seek(Micros::from_millis(2_500)));
         let restart = Action::Restart { node: NodeId(3) };
-        let changed = settle(&mut engine, crate::run::visits::act(restart));
+        let changed = settle(&mut engine, crate::lab::visits::act(restart));
         assert_eq!((changed.harm_at, changed.cause), (None, None));
         assert_eq!(settle(&mut engine, Request::Undo).harm_at, first.harm_at);
     }

@@ -11,8 +11,8 @@ use quorate_sim::{Lab, NodeView, Operation, ProcessState, Reply, Snapshot};
 use super::cards::Card;
 use super::harm::{self, Harm};
 use super::scripts::KEY;
-use crate::protocol::bugs::Row;
-use crate::subject::Subject;
+use crate::lab::protocol::bugs::Row;
+use crate::shared::subject::Subject;
 
 /// In a cluster with more nodes than this, nodes in the same state share a row.
 const MOST_NODE_ROWS: usize = 5;

@@ -13,18 +13,21 @@ use quorate_sim::{Focus, Lab, Mutant, Scenario};
 use super::cards::Card;
 use super::harm::{Finding, Harm};
 use super::{cause, table};
-use crate::protocol::bugs::{Cause, Comparison};
-use crate::run::driver::COPIES;
-use crate::story::{self, Step};
-use crate::subject::Subject;
+use crate::lab::driver::{COPIES, Driver};
+use crate::lab::protocol::bugs::{Cause, Comparison};
+use crate::lab::story::{self, Step};
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
 
 /// If the user makes a card's run longer or larger than these limits, it gets no trial, which would take too long.
 const LONGEST: Micros = Micros::from_secs(900);
 const MOST_NODES: u32 = 16;
+/// A card plays for at most this much wall time before it reaches the harm.
+const PLAYS_FOR: Micros = Micros::from_secs(9);
 
 /// The twin of the shown run, and the harm that the bug does.
 #[derive(Debug)]
-pub(in crate::run) struct Trial {
+pub(crate) struct Trial {
     card: &'static Card,
     /// The same scenario without the bug, or with it if the shown run has none.
     twin: Lab,
@@ -70,6 +73,29 @@ impl Trial {
         })
     }
 
+    /// Starts the trial again if the driver's scenario has changed, and has the run pause at the harm.
+    pub(crate) fn refresh(trial: &mut Option<Self>, driver: &mut Driver) {
+        let scenario = driver.lab().scenario();
+        if trial.as_ref().is_some_and(|trial| trial.is_of(scenario)) {
+            return;
+        }
+        *trial = Self::new(scenario, driver.mutant);
+        if let Some(trial) = trial {
+            driver.breakpoints.time = trial.harm_at();
+            driver.breakpoints.skips_violations = trial.skips_violations();
+        }
+    }
+
+    /// Takes the run to shortly before its harm. Returns false if it has none.
+    pub(crate) fn cue(&self, driver: &mut Driver) -> bool {
+        let Some((from, to)) = self.run_up() else {
+            return false;
+        };
+        driver.set_speed(Speed::to_show(to - from, PLAYS_FOR));
+        driver.seek(from);
+        true
+    }
+
     /// Whether the trial was made for this scenario.
     pub(super) fn is_of(&self, scenario: &Scenario) -> bool {
         self.twin.scenario() == scenario
@@ -97,7 +123,7 @@ impl Trial {
 
     /// Brings the twin to the time of the shown run, and compares the two. At the moment of the cause and of
     /// the harm, their sentences replace the caption.
-    pub(in crate::run) fn compare(&mut self, shown: &Lab, caption: &mut String) -> Comparison {
+    pub(crate) fn compare(&mut self, shown: &Lab, caption: &mut String) -> Comparison {
         let now = shown.now();
         self.twin.seek(now);
         self.twin.continue_seek(u64::MAX);

@@ -4,7 +4,7 @@ use quorate_autoscale::{Bounds, Policy, Strategy};
 use quorate_sim::Scenario;
 use quorate_traces::LoadSpec;
 
-use crate::protocol::LoadKind;
+use crate::lab::protocol::LoadKind;
 
 /// A scenario, and the settings that a [`Scenario`] cannot hold until they are consistent.
 #[derive(Clone, Debug)]

@@ -13,8 +13,8 @@ mod unit;
 use quorate_base::Micros;
 use quorate_sim::{Scenario, ScenarioError};
 
-use crate::format;
-use crate::protocol::builder::{Field, Form};
+use crate::lab::protocol::builder::{Field, Form};
+use crate::shared::format;
 use draft::Draft;
 use settings::{
     BASE_LOAD, CLIENT_TIMEOUT, ELECTION_TIMEOUT, HEARTBEAT, LOAD_PATTERN, MAX_LATENCY, MAX_NODES,

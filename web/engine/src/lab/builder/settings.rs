@@ -6,7 +6,7 @@ use quorate_traces::LoadSpec;
 
 use super::draft::Draft;
 use super::unit::{COUNT, MS, PERCENT, RATE, SECONDS, Unit, WHOLE_RATE};
-use crate::protocol::LoadKind;
+use crate::lab::protocol::LoadKind;
 
 // The labels of the settings that depend on each other.
 pub(super) const VOTERS: &str = "Voters";

@@ -5,23 +5,22 @@
 use quorate_base::Micros;
 use quorate_sim::{Difference, Divergence, Lab, LeaderTerm, NextEvent, Progress, Scenario};
 
-use super::Engine;
-use super::driver::{self, COPIES};
-use crate::format;
-use crate::notice::Notice;
-use crate::protocol::OtherBranch;
-use crate::protocol::link::Branch;
+use crate::lab::driver::{self, Driver};
+use crate::lab::notice::Notice;
+use crate::lab::protocol::OtherBranch;
+use crate::lab::protocol::link::Branch;
+use crate::shared::format;
 
 /// The branch that is not shown.
 #[derive(Debug)]
-pub(super) struct Other {
+pub(crate) struct Other {
     lab: Lab,
     /// The branch as a link has it.
-    pub(super) link: Branch,
+    pub(crate) link: Branch,
 }
 
 impl Other {
-    fn new(lab: Lab, from: Micros) -> Self {
+    pub(crate) fn new(lab: Lab, from: Micros) -> Self {
         let link = Branch {
             from,
             to: lab.history().end(),
@@ -31,12 +30,12 @@ impl Other {
     }
 
     /// How far a branch from a link has been simulated, in thousandths, until that is finished.
-    pub(super) fn progress(&self) -> Option<u32> {
+    pub(crate) fn progress(&self) -> Option<u32> {
         self.lab.seeking()
     }
 
     /// Summarizes the branch for the page.
-    pub(super) fn outline(&self) -> OtherBranch {
+    pub(crate) fn outline(&self) -> OtherBranch {
         let history = self.lab.history();
         let is_later = |leader: &&LeaderTerm| leader.to.is_none_or(|to| to > self.link.from);
         OtherBranch {
@@ -45,83 +44,41 @@ impl Other {
             leaders: history.leaders().iter().filter(is_later).cloned().collect(),
         }
     }
-}
 
-impl Engine {
-    /// Keeps `lab` as the other branch, because an action at the time `from` has replaced it.
-    pub(super) fn keep_future(&mut self, lab: Lab, from: Micros) {
-        let oldest = self.other.replace(Other::new(lab, from));
-        self.unsent.starts_entry = oldest.is_some();
-        let detail = match oldest {
-            None => "Click “Other branch” to return to the earlier one.",
-            Some(_) => {
-                "“Other branch” is now the one that you just left. The browser's Back button has the older one."
-            }
-        };
-        self.notify(Notice::info("You started a new branch.", detail));
-    }
-
-    /// Warns that a run with other settings is about to replace both branches, if there are two.
-    pub(super) fn warn_of_closing_other(&mut self) {
-        if self.other.is_some() {
-            let detail =
-                "It had the earlier settings. The browser's Back button returns to both branches.";
-            self.notify(Notice::info("The other branch was closed.", detail));
-        }
-    }
-
-    /// Starts to simulate the other branch of a link. Returns false if it is damaged.
-    pub(super) fn restore_other(&mut self, link: &Branch) -> bool {
-        let trace = self.shown_trace.as_ref();
-        let open = |scenario| Lab::with_mutant(scenario, trace, COPIES, self.mutant).ok();
-        let Some(lab) = Scenario::from_fragment(&link.scenario).ok().and_then(open) else {
-            return false;
-        };
-        let (mut lab, link) = (driver::watched(lab), link.clone());
+    /// Starts to simulate the other branch of a link, beside the driver's run. `None` if it is damaged.
+    pub(crate) fn restore(link: &Branch, driver: &Driver) -> Option<Self> {
+        let scenario = Scenario::from_fragment(&link.scenario).ok()?;
+        let mut lab = driver::watched(driver.variant(scenario)?);
         lab.seek(link.to);
-        self.other = Some(Other { lab, link });
-        true
+        let link = link.clone();
+        Some(Self { lab, link })
     }
 
-    /// Continues to simulate the other branch while `in_time` returns true.
-    pub(super) fn continue_other(&mut self, in_time: &dyn Fn() -> bool) {
-        if let Some(other) = &mut self.other {
-            self.unsent.of_run |= driver::catch_up(&mut other.lab, in_time);
-        }
+    /// Continues to simulate the branch while `in_time` returns true. Returns whether it is complete.
+    pub(crate) fn catch_up(&mut self, in_time: &dyn Fn() -> bool) -> bool {
+        driver::catch_up(&mut self.lab, in_time)
     }
 
-    /// Shows the other branch at the same moment.
-    pub(super) fn swap_futures(&mut self) {
-        let Some(Other { mut lab, link }) = self.other.take() else {
-            return;
-        };
-        let now = self.driver.lab().now();
-        self.driver.exchange(&mut lab);
-        self.other = Some(Other::new(lab, link.from));
-        // The run from before a change of the settings had the actions of the branch that was shown then.
-        self.tuner = super::Tuner::default();
-        self.driver.seek(now);
-        // The branches have different histories, so the page needs the whole history again.
-        self.history_cursor = quorate_sim::HistoryCursor::default();
-        self.unsent.of_run = true;
+    /// Has the driver show this branch at the same moment, and returns the branch that it showed before.
+    pub(crate) fn swap(mut self, driver: &mut Driver) -> Self {
+        let now = driver.lab().now();
+        driver.exchange(&mut self.lab);
+        driver.seek(now);
+        Self::new(self.lab, self.link.from)
     }
 
-    /// Shows a notice that says where the branches diverge, and how their nodes differ. They are compared at the
+    /// A notice that says where the branches diverge, and how their nodes differ. They are compared at the
     /// current time, or at the end of the other branch if that is earlier.
-    pub(super) fn compare_futures(&mut self) {
-        let Some(other) = &self.other else {
-            return;
-        };
-        let shown = self.driver.lab();
-        let at = shown.now().min(other.lab.history().end());
-        let end = other.lab.end();
-        let [mut here, mut there] = [shown, &other.lab].map(|lab| copy_at(lab, at));
+    pub(crate) fn compare(&self, shown: &Lab) -> Notice {
+        let at = shown.now().min(self.lab.history().end());
+        let end = self.lab.end();
+        let [mut here, mut there] = [shown, &self.lab].map(|lab| copy_at(lab, at));
         let differences = here.compare(&there).differences;
         // Process one more event, because the branches may diverge at the very next one.
         here.step_forward();
         there.step_forward();
         let Some(Divergence { event, sides }) = here.compare(&there).divergence else {
-            return self.notify(Notice::info("The two branches are identical so far.", ""));
+            return Notice::info("The two branches are identical so far.", "");
         };
         let [here, there] = sides.map(|side| describe_event(side.as_ref(), end));
         let state = if differences.is_empty() {
@@ -135,10 +92,10 @@ impl Engine {
             format::thousands(event)
         );
         let detail = format!("This branch: {here}. Other branch: {there}. At {at} {state}");
-        self.notify(Notice {
+        Notice {
             table: table(&differences),
             ..Notice::told(title, detail)
-        });
+        }
     }
 }
 
@@ -188,7 +145,8 @@ mod tests {
     use quorate_sim::Action;
 
     use super::*;
-    use crate::protocol::Request;
+    use crate::lab::Engine;
+    use crate::lab::protocol::Request;
 
     fn go_to(engine: &mut Engine, at: Micros) {
         let mut lab = engine.driver.lab().fork();
@@ -203,7 +161,7 @@ mod tests {
         go_to(&mut engine, Micros::from_secs(9));
         go_to(&mut engine, Micros::from_secs(2));
         engine.answer(
-            crate::run::visits::act(Action::Crash { node: NodeId(2) }),
+            crate::lab::visits::act(Action::Crash { node: NodeId(2) }),
             &|| 0.0,
         );
         // Beyond the end of the other branch, that end counts.

@@ -3,21 +3,19 @@
 //! Their scores depend only on the run, so a link reproduces them, and selecting a policy shows the fleet that its
 //! score describes.
 
-use quorate_autoscale::quorate::{Quorate, QuorateSettings};
-use quorate_autoscale::{Policy, Strategy, StrategyRecord};
+use quorate_autoscale::{Policy, StrategyRecord};
 use quorate_base::Micros;
-use quorate_sim::{DecisionView, FleetSample, Lab, Recording, Scenario, Totals, World, load_at};
+use quorate_sim::{
+    DecisionView, FleetSample, Lab, Mutant, Recording, Scenario, Totals, World, load_at,
+};
 use quorate_traces::LoadCurve;
 
-use super::Engine;
-use super::driver::Mode;
-use super::tuning::tuning_of;
-use super::waits::{cooldown_until, next_check, value_at, wait_at};
-use crate::notice::Notice;
-use crate::protocol::Cadence;
-use crate::protocol::stage::{FleetNote, POLICIES, Score};
-use crate::speed::Speed;
-use crate::subject::Subject;
+use crate::lab::driver::{Driver, Mode};
+use crate::lab::protocol::Cadence;
+use crate::lab::protocol::stage::{FleetNote, POLICIES, Score};
+use crate::lab::scenarios::policies::{default_of, tuning_of};
+use crate::lab::views::waits::{cooldown_until, next_check, value_at, wait_at};
+use crate::shared::speed::Speed;
 
 /// The chart widens in steps of this many seconds, and has this many samples.
 const CHART_SECONDS: u64 = 240;
@@ -28,18 +26,18 @@ const MAX_AWAITED_LAG: Micros = Micros::from_secs(10);
 
 /// The rivals: one simulation of the run for each policy that is not selected.
 #[derive(Debug, Default)]
-pub(super) struct Rivals {
+pub(crate) struct Rivals {
     all: Vec<Rival>,
     /// Whether the run has changed since they were made.
-    pub(super) are_outdated: bool,
+    pub(crate) are_outdated: bool,
 }
 
 /// The run under one other policy.
 #[derive(Debug)]
 struct Rival {
     world: World,
-    /// The name of the run's injected bug.
-    bug: Option<String>,
+    /// The run's injected bug.
+    mutant: Mutant,
     /// The totals at each whole second from zero, so that a rewind needs no simulation.
     totals: Vec<Totals>,
 }
@@ -67,26 +65,6 @@ impl Rival {
     }
 }
 
-/// The default policy of this kind, within the scenario's limits. `quorate` is told the scenario's start-up time.
-pub(super) fn default_of(kind: &str, scenario: &Scenario) -> Option<Policy> {
-    let mut strategy = Strategy::of_kind(kind)?;
-    if let Strategy::Quorate(quorate) = &mut strategy {
-        let settings = QuorateSettings {
-            start_up: scenario.service.startup,
-            ..*quorate.settings()
-        };
-        *quorate = Quorate::new(settings).ok()?;
-    }
-    Policy::new(strategy, scenario.autoscale.guards().clone()).ok()
-}
-
-/// Whether the scenario is compared with this policy even if the visitor has never selected it.
-pub(super) fn is_standard(policy: &Policy, scenario: &Scenario) -> bool {
-    let kind = policy.strategy().kind();
-    POLICIES.iter().any(|(listed, ..)| *listed == kind)
-        && default_of(kind, scenario).as_ref() == Some(policy)
-}
-
 /// The lower and the upper edge of the band at each of these evaluations, if their strategy has a band.
 fn band(evaluations: &[DecisionView]) -> Vec<(Micros, (u32, u32))> {
     let edges = |view: &DecisionView| match &view.decision.chain.strategy {
@@ -102,69 +80,42 @@ fn kind_of(world: &World) -> &'static str {
     world.scenario().autoscale.strategy().kind()
 }
 
-impl Engine {
-    /// The policy of this kind as it was last selected, or else the default one.
-    fn policy_of(&self, kind: &str) -> Option<Policy> {
-        let mut earlier = self.driver.earlier_policies.iter();
-        let own = earlier
-            .find(|policy| policy.strategy().kind() == kind)
-            .cloned();
-        own.or_else(|| default_of(kind, self.driver.lab().scenario()))
-    }
+/// The policy of this kind as it was last selected, or else the default one.
+pub(crate) fn policy_of(driver: &Driver, kind: &str) -> Option<Policy> {
+    let mut earlier = driver.earlier_policies.iter();
+    let own = earlier
+        .find(|policy| policy.strategy().kind() == kind)
+        .cloned();
+    own.or_else(|| default_of(kind, driver.lab().scenario()))
+}
 
-    /// Replays the run up to now under the policy of this kind.
-    pub(super) fn enter_policy(&mut self, kind: &str) {
-        let lab = self.driver.lab();
-        if kind_of(lab.world()) == kind {
-            return;
-        }
-        let Some(autoscale) = self.policy_of(kind) else {
-            let detail = "It does not fit the limits of this fleet.";
-            return self.notify(Notice::error("The policy was not changed.", detail));
-        };
-        let (now, is_exploring) = (self.driver.destination(), self.driver.is_exploring);
-        let mut earlier = self.driver.earlier_policies.clone();
-        earlier.retain(|policy| policy.strategy().kind() != kind);
-        earlier.push(lab.scenario().autoscale.clone());
-        let hold = self.driver.hold;
-        self.reopen(|scenario| Scenario {
-            autoscale,
-            ..scenario.clone()
-        });
-        self.driver.seek(now);
-        self.driver.is_exploring = is_exploring;
-        self.driver.hold = hold;
-        self.driver.earlier_policies = earlier;
-    }
-
+impl Rivals {
     /// Whether the run skips this turn so that the rivals can catch up. It never waits at the two highest speeds.
-    pub(super) fn waits_for_rivals(&self) -> bool {
-        let lab = self.driver.lab();
+    pub(crate) fn are_awaited(&self, driver: &Driver) -> bool {
+        let lab = driver.lab();
         let is_close_behind = |rival: &Rival| {
             (rival.next_second()..rival.next_second() + MAX_AWAITED_LAG).contains(&lab.now())
         };
-        self.subject == Subject::Scaling
-            && self.driver.mode() == Mode::Running
-            && self.driver.speed() < Speed::FASTEST.slower()
+        driver.mode() == Mode::Running
+            && driver.speed() < Speed::FASTEST.slower()
             && lab.seeking().is_none()
-            && self.rivals.all.iter().any(is_close_behind)
+            && self.all.iter().any(is_close_behind)
     }
 
     /// Simulates the other policies up to now, for what remains of the turn.
-    pub(super) fn advance_rivals(&mut self, cadence: Cadence, spent_ms: &dyn Fn() -> f64) {
-        self.update_rivals();
-        let budget_ms =
-            cadence.budget_ms(self.driver.mode() != Mode::Running) + MIN_RIVAL_BUDGET_MS;
-        let now = self.driver.lab().now();
-        while let Some(slowest) = self
-            .rivals
-            .all
-            .iter_mut()
-            .min_by_key(|rival| rival.totals.len())
+    pub(crate) fn advance(
+        &mut self,
+        driver: &mut Driver,
+        cadence: Cadence,
+        spent_ms: &dyn Fn() -> f64,
+    ) {
+        let budget_ms = cadence.budget_ms(driver.mode() != Mode::Running) + MIN_RIVAL_BUDGET_MS;
+        let now = driver.lab().now();
+        while let Some(slowest) = self.all.iter_mut().min_by_key(|rival| rival.totals.len())
             && slowest.next_second() <= now
         {
             slowest.advance_one_second();
-            self.driver.request_frame();
+            driver.request_frame();
             // Check the budget only after a step. The run waits for the rivals, so they must progress even on a slow
             // machine.
             if spent_ms() >= budget_ms {
@@ -174,32 +125,32 @@ impl Engine {
     }
 
     /// Applies the visitor's changes to the rivals. A rival whose past has changed starts again from zero.
-    fn update_rivals(&mut self) {
-        let are_outdated = std::mem::take(&mut self.rivals.are_outdated);
-        if !are_outdated && !self.unsent.of_run {
+    pub(crate) fn update(&mut self, driver: &Driver, has_run_changed: bool) {
+        let are_outdated = std::mem::take(&mut self.are_outdated);
+        if !are_outdated && !has_run_changed {
             return;
         }
-        let lab = self.driver.lab();
-        let mut old_rivals = std::mem::take(&mut self.rivals.all);
+        let lab = driver.lab();
+        let mut old_rivals = std::mem::take(&mut self.all);
         let rival_for = |kind: &str| {
-            let autoscale = self.policy_of(kind)?;
+            let autoscale = policy_of(driver, kind)?;
             let scenario = Scenario {
                 autoscale,
                 ..lab.scenario().clone()
             };
             let is_usable =
-                |rival: &Rival| rival.bug == self.run.broken && rival.is_prefix_of(&scenario);
+                |rival: &Rival| rival.mutant == driver.mutant && rival.is_prefix_of(&scenario);
             let mut rival = match old_rivals.iter().position(is_usable) {
                 Some(index) => old_rivals.swap_remove(index),
                 None => Rival {
                     world: World::with_mutant(
                         scenario,
-                        self.shown_trace.as_ref(),
+                        driver.trace.as_ref(),
                         Recording::Off,
-                        self.mutant,
+                        driver.mutant,
                     )
                     .ok()?,
-                    bug: self.run.broken.clone(),
+                    mutant: driver.mutant,
                     totals: vec![Totals::default()],
                 },
             };
@@ -208,30 +159,34 @@ impl Engine {
             Some(rival)
         };
         let mut kinds = POLICIES.map(|(kind, ..)| kind).to_vec();
-        for policy in &self.driver.earlier_policies {
+        for policy in &driver.earlier_policies {
             let kind = policy.strategy().kind();
             if !kinds.contains(&kind) {
                 kinds.push(kind);
             }
         }
         kinds.retain(|kind| *kind != kind_of(lab.world()));
-        self.rivals.all = kinds.into_iter().filter_map(rival_for).collect();
+        self.all = kinds.into_iter().filter_map(rival_for).collect();
     }
 
-    /// Builds the chart data and the scores for the subject Scaling.
-    pub(super) fn fleet_note(&mut self, evaluations: &[DecisionView]) -> FleetNote {
-        self.update_rivals();
-        let lab = self.driver.lab();
+    /// Builds the chart data and the scores for the subject Scaling. `next_pause` is that of the story, if any.
+    pub(crate) fn fleet_note(
+        &self,
+        driver: &Driver,
+        evaluations: &[DecisionView],
+        next_pause: Option<Micros>,
+    ) -> FleetNote {
+        let lab = driver.lab();
         let now = lab.now().as_secs();
         let stride = stride(now);
         let mut scores = vec![own_score(lab)];
-        for rival in &self.rivals.all {
+        for rival in &self.all {
             let until = usize::try_from(now)
                 .unwrap_or(usize::MAX)
                 .min(rival.totals.len() - 1);
             scores.push(score(&rival.world, rival.totals[until], until as u64, now));
         }
-        let curve = LoadCurve::build(&lab.scenario().load, self.shown_trace.clone());
+        let curve = LoadCurve::build(&lab.scenario().load, driver.trace.clone());
         let rate_at = |at| {
             load_at(
                 &lab.scenario().actions,
@@ -241,7 +196,7 @@ impl Engine {
         };
         let wait_reason_at = |at| wait_at(lab, at, ready_at(lab.world(), at), rate_at(at));
         // During a story, the chart reaches one start-up time past the next pause, rounded up to a minute.
-        let story_span = self.next_pause().map(|at| {
+        let story_span = next_pause.map(|at| {
             (at + lab.scenario().service.startup)
                 .as_secs()
                 .next_multiple_of(60)
@@ -262,13 +217,13 @@ impl Engine {
             band: band(evaluations),
             scores,
             tuning: tuning_of(lab.scenario()),
-            before: self.tuner.before(lab),
+            before: None,
         }
     }
 }
 
 /// The score of a run's own policy.
-pub(super) fn own_score(lab: &Lab) -> Score {
+pub(crate) fn own_score(lab: &Lab) -> Score {
     let (world, now) = (lab.world(), lab.now().as_secs());
     Score {
         waiting: sample_every(now, stride(now), &|at| fleet_at(world, at).waiting),

@@ -1,145 +1,38 @@
-//! Runs the guided course, which has an introductory chapter for each subject, followed by further chapters.
-//!
-//! This file opens chapters, finds the reader's place and describes it to the page. `pacing` advances the steps.
+//! Finds the reader's place in the guided course, and describes it to the page. `pacing` advances the steps.
 //!
 //! The reader's place is not stored. It follows from the run's actions and its clock, so it is still right after a
 //! rewind, an undo or a reload, and a step counts whichever control was used for it.
 
-mod chapter;
-mod elections;
-mod merges;
-mod migrations;
 mod pacing;
-mod scaling;
-pub(super) mod script;
 #[cfg(test)]
 mod tests;
-mod tombstones;
-mod turns;
 
 use quorate_base::Micros;
 use quorate_sim::{Mutant, Scenario};
 
-use super::Engine;
-use super::driver::Hold;
-use super::tuning::tuning_of;
-use crate::protocol::scaling::Tuning;
-use crate::protocol::stories::{Listing, Phase, StoryView};
-use crate::speed::Speed;
-use crate::subject::Subject;
-use chapter::{Chapter, Place};
-use turns::{Solution, Turn};
+use crate::lab::driver::{Driver, Hold};
+use crate::lab::protocol::stories::{Phase, StoryView};
+use crate::lab::scenarios::chapters::chapter::{Chapter, Place};
+use crate::lab::scenarios::chapters::turns::Turn;
+use crate::lab::scenarios::chapters::{chapter_of, chapters, listing};
+use crate::shared::subject::Subject;
 
-pub(super) use pacing::Pacing;
+pub(super) use pacing::{Due, Pacing, skip_to_step_of};
 
-const fn chapters(subject: Subject) -> &'static [Chapter] {
-    match subject {
-        Subject::Merges => &merges::CHAPTERS,
-        Subject::Tombstones => &tombstones::CHAPTERS,
-        Subject::Elections => &elections::CHAPTERS,
-        Subject::Scaling => &scaling::CHAPTERS,
-    }
+/// A run, read as a chapter of the subject that the page shows.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Course<'a> {
+    driver: &'a Driver,
+    subject: Subject,
 }
 
-/// All chapters, in the order of the course.
-fn all() -> impl Iterator<Item = (Subject, &'static Chapter)> {
-    let introductions = Subject::ALL.map(|subject| (subject, &chapters(subject)[0]));
-    let further = |subject| {
-        chapters(subject)[1..]
-            .iter()
-            .map(move |chapter| (subject, chapter))
-    };
-    introductions
-        .into_iter()
-        .chain(Subject::ALL.into_iter().flat_map(further))
-}
-
-const fn listing((subject, chapter): (Subject, &Chapter)) -> Listing {
-    Listing {
-        slug: chapter.slug,
-        title: chapter.title,
-        subject,
-    }
-}
-
-/// The table of contents.
-pub(super) fn listings() -> Vec<Listing> {
-    all().map(listing).collect()
-}
-
-/// The chapter that a run began as.
-pub(super) fn chapter_of(scenario: &Scenario) -> Option<&'static Chapter> {
-    let slug = migrations::slug(&scenario.name);
-    let has_name = |chapter: &&Chapter| {
-        chapter.slug == slug || chapter.turn.is_some_and(|turn| turn.name == slug)
-    };
-    all().map(|(_, chapter)| chapter).find(has_name)
-}
-
-/// The subject of the chapter that a run began as.
-pub(super) fn subject_of(scenario: &Scenario) -> Option<Subject> {
-    let slug = chapter_of(scenario)?.slug;
-    all().find_map(|(subject, chapter)| (chapter.slug == slug).then_some(subject))
-}
-
-impl Engine {
-    /// Opens the first chapter of a subject.
-    pub(super) fn introduce(&mut self, subject: Subject) {
-        self.enter_chapter(chapters(subject)[0].slug, 0);
-    }
-
-    /// Opens a chapter, paused after `done` of its steps. The visitor's turn counts as the last step.
-    pub(super) fn enter_chapter(&mut self, slug: &str, done: usize) {
-        let Some((subject, chapter)) = all().find(|(_, chapter)| chapter.slug == slug) else {
-            return;
-        };
-        let (run, speed_stop, done) = match chapter.turn {
-            Some(turn) if done > chapter.steps.len() => {
-                (turn.run(chapter), turn.speed_stop, turn.after)
-            }
-            _ => {
-                let done = done.min(chapter.steps.len());
-                (chapter.run(done), chapter.speed_stop, done)
-            }
-        };
-        if self.open(run, Mutant::NONE) {
-            self.driver.set_speed(Speed::at(speed_stop));
-            self.driver.seek(chapter.time(done));
-            self.subject = subject;
-            self.unsent.subject = Some(subject);
-        }
-    }
-
-    /// Starts the visitor's turn again, and plays a solution.
-    pub(super) fn show_solution(&mut self) {
-        let Some((chapter, turn)) = self.turn_in_progress() else {
-            return;
-        };
-        let (mut run, start) = (self.start_of(chapter, turn), chapter.time(turn.after));
-        match turn.solution {
-            Solution::Tune(setting) => {
-                let tuning = Tuning {
-                    setting: Some(setting),
-                    ..tuning_of(&run)
-                };
-                self.tune(tuning, false);
-            }
-            Solution::Play(tasks) => {
-                let mut at = start;
-                for (millis, task) in tasks {
-                    at = start + Micros::from_millis(*millis);
-                    task.schedule(at, &mut run);
-                }
-                if self.open(run, Mutant::NONE) {
-                    self.driver.seek(start);
-                    self.driver.run_until(at);
-                }
-            }
-        }
+impl<'a> Course<'a> {
+    pub(super) const fn of(driver: &'a Driver, subject: Subject) -> Self {
+        Self { driver, subject }
     }
 
     /// The run with which a turn begins, with the current seed.
-    fn start_of(&self, chapter: &Chapter, turn: &Turn) -> Scenario {
+    pub(super) fn start_of(&self, chapter: &Chapter, turn: &Turn) -> Scenario {
         Scenario {
             seed: self.driver.lab().scenario().seed,
             ..turn.run(chapter)
@@ -147,18 +40,18 @@ impl Engine {
     }
 
     /// The chapter and its "Your turn" exercise, while the visitor is working on it.
-    fn turn_in_progress(&self) -> Option<(&'static Chapter, &'static Turn)> {
+    pub(super) fn turn_in_progress(&self) -> Option<(&'static Chapter, &'static Turn)> {
         let chapter = self.place_during(&[Phase::Turn])?.chapter;
         Some((chapter, chapter.turn?))
     }
 
     /// The reader's place. `None` unless the run began as a chapter of the current subject, and has no injected bug.
-    fn place(&self) -> Option<Place> {
+    pub(super) fn place(&self) -> Option<Place> {
         let lab = self.driver.lab();
         let slug = chapter_of(lab.scenario())?.slug;
         let chapter = chapters(self.subject)
             .iter()
-            .find(|chapter| chapter.slug == slug && self.mutant == Mutant::NONE)?;
+            .find(|chapter| chapter.slug == slug && self.driver.mutant == Mutant::NONE)?;
         let mut place = match chapter.turn {
             Some(turn) if turn.name == lab.scenario().name => Place {
                 chapter,
@@ -174,7 +67,7 @@ impl Engine {
     }
 
     /// The reader's place, if the story is in one of these phases.
-    fn place_during(&self, phases: &[Phase]) -> Option<Place> {
+    pub(super) fn place_during(&self, phases: &[Phase]) -> Option<Place> {
         self.place().filter(|place| phases.contains(&place.phase))
     }
 
@@ -189,7 +82,7 @@ impl Engine {
         }
     }
 
-    pub(super) fn story_phase(&self) -> Phase {
+    pub(super) fn phase(&self) -> Phase {
         self.place().map_or(Phase::Aside, |place| place.phase)
     }
 
@@ -206,26 +99,8 @@ impl Engine {
             .any(|name| name == part)
     }
 
-    /// Removes the actions of later steps after a rewind. Otherwise those steps would start without pausing first.
-    pub(super) fn forget_later_steps(&mut self) {
-        if let Some(Place { chapter, done, .. }) =
-            self.place_during(&[Phase::Waiting, Phase::Playing])
-            && self.driver.visited_until() > chapter.time(done + 1)
-        {
-            let (lab, now) = (self.driver.lab(), self.driver.destination());
-            // The story can repeat its own steps, but not what the visitor did after them.
-            let last_phase = chapter.place(lab, self.driver.visited_until()).phase;
-            let visitor_run = (last_phase == Phase::Aside).then(|| lab.fork());
-            self.enter_chapter(chapter.slug, done + 1);
-            self.driver.seek(now);
-            if let Some(lab) = visitor_run {
-                self.keep_future(lab, now);
-            }
-        }
-    }
-
     /// Describes the reader's place, and replaces the headline where the story has its own.
-    pub(super) fn describe_story(&self, headline: &mut String) -> Option<StoryView> {
+    pub(super) fn describe(&self, headline: &mut String) -> Option<StoryView> {
         let Place {
             chapter,
             done,

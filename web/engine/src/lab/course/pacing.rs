@@ -3,11 +3,12 @@
 use quorate_base::Micros;
 use quorate_sim::Action;
 
-use super::chapter::Place;
-use crate::protocol::stories::Phase;
-use crate::run::Engine;
-use crate::run::driver::Mode;
-use crate::speed::Speed;
+use super::Course;
+use crate::lab::driver::{Driver, Mode};
+use crate::lab::protocol::stories::Phase;
+use crate::lab::scenarios::chapters::chapter::Place;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
 
 /// The reading time for each character of a pause's text when the story plays by itself, in milliseconds.
 const READING_MS: f64 = 30.0;
@@ -20,7 +21,7 @@ const LONGEST_STEP: Micros = Micros::from_secs(8);
 
 /// What a running story does at its next pause.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(in crate::run) enum Pacing {
+pub(crate) enum Pacing {
     /// It waits for the reader.
     #[default]
     Stepwise,
@@ -28,58 +29,66 @@ pub(in crate::run) enum Pacing {
     Continuous { not_before_ms: f64 },
 }
 
-impl Engine {
+/// What a running story needs in this turn.
+#[derive(Debug)]
+pub(crate) enum Due {
+    /// Simulated time stands still, because the reader is still reading.
+    Reading,
+    /// Simulated time advances.
+    Time,
+    /// A step begins with this action. Time advances if the run accepts it.
+    Action(Action),
+}
+
+impl Pacing {
     /// Starts the next step of a running story, and sets a breakpoint at the pause that ends it.
-    ///
-    /// Returns whether simulated time may advance now.
-    pub(in crate::run) fn advance_story(&mut self, wall_ms: f64) -> bool {
+    pub(crate) fn advance(self, driver: &mut Driver, subject: Subject, wall_ms: f64) -> Due {
         let Some(Place {
             chapter,
             done: finished_steps,
             phase,
-        }) = self.place()
+        }) = Course::of(driver, subject).place()
         else {
-            return true;
+            return Due::Time;
         };
-        let is_running =
-            self.driver.mode() == Mode::Running && self.driver.lab().seeking().is_none();
+        let is_running = driver.mode() == Mode::Running && driver.lab().seeking().is_none();
         let is_following_steps = is_running && matches!(phase, Phase::Waiting | Phase::Playing);
-        self.driver.breakpoints.time = is_following_steps.then(|| chapter.time(finished_steps + 1));
-        if is_running && self.driver.lab().now() < chapter.time(0) {
+        driver.breakpoints.time = is_following_steps.then(|| chapter.time(finished_steps + 1));
+        if is_running && driver.lab().now() < chapter.time(0) {
             // The reader has rewound to before the opening.
-            self.driver.breakpoints.time = Some(chapter.time(0));
+            driver.breakpoints.time = Some(chapter.time(0));
         }
         let is_step_due = is_running && phase == Phase::Waiting;
         if !is_step_due {
-            return true;
+            return Due::Time;
         }
         let is_reading =
-            matches!(self.pacing, Pacing::Continuous { not_before_ms } if wall_ms < not_before_ms);
+            matches!(self, Self::Continuous { not_before_ms } if wall_ms < not_before_ms);
         if is_reading {
-            return false;
+            return Due::Reading;
         }
         // A long step is sped up, unless the reader has slowed the run down.
-        if self.driver.speed() >= Speed::at(chapter.speed_stop) {
+        if driver.speed() >= Speed::at(chapter.speed_stop) {
             let length = chapter.time(finished_steps + 1) - chapter.time(finished_steps);
             let needed = Speed::to_show(length, LONGEST_STEP);
-            self.driver.set_speed(self.driver.speed().max(needed));
+            driver.set_speed(driver.speed().max(needed));
         }
         match chapter.steps[finished_steps].task.action() {
-            Some(action) => self.apply(&action),
+            Some(action) => Due::Action(action),
             // The step only lets time pass.
-            None => true,
+            None => Due::Time,
         }
     }
 
     /// Lets a story that was started with Play continue, once there has been time to read its pause.
-    pub(in crate::run) fn pass_pause(&mut self, wall_ms: f64) {
+    pub(crate) fn pass_pause(&mut self, driver: &mut Driver, subject: Subject, wall_ms: f64) {
         if let Some(Place {
             chapter,
             done: finished_steps,
             ..
-        }) = self.place_during(&[Phase::Waiting, Phase::Playing])
-            && self.driver.lab().now() == chapter.time(finished_steps)
-            && let Pacing::Continuous { not_before_ms } = &mut self.pacing
+        }) = Course::of(driver, subject).place_during(&[Phase::Waiting, Phase::Playing])
+            && driver.lab().now() == chapter.time(finished_steps)
+            && let Self::Continuous { not_before_ms } = self
         {
             let pause = chapter.pause(finished_steps);
             let thinking_ms = if finished_steps == chapter.asked_after {
@@ -90,22 +99,22 @@ impl Engine {
             let characters =
                 u32::try_from(pause.headline.len() + pause.text.len()).unwrap_or(u32::MAX);
             *not_before_ms = wall_ms + thinking_ms + READING_MS * f64::from(characters);
-            self.driver.set_mode(Mode::Running);
+            driver.set_mode(Mode::Running);
         }
     }
+}
 
-    /// Skips the rest of the current step if it is nearly over and `action` is the action of the next step.
-    pub(in crate::run) fn skip_to_step_of(&mut self, action: &Action) {
-        if let Some(Place {
-            chapter,
-            done: finished_steps,
-            ..
-        }) = self.place_during(&[Phase::Playing])
-            && let Some(next_step) = chapter.steps.get(finished_steps + 1)
-            && next_step.task.action().as_ref() == Some(action)
-            && chapter.time(finished_steps + 1) <= self.driver.lab().now() + HEAD_START
-        {
-            self.driver.skip_to(chapter.time(finished_steps + 1));
-        }
+/// Skips the rest of the current step if it is nearly over and `action` is the action of the next step.
+pub(crate) fn skip_to_step_of(driver: &mut Driver, subject: Subject, action: &Action) {
+    if let Some(Place {
+        chapter,
+        done: finished_steps,
+        ..
+    }) = Course::of(driver, subject).place_during(&[Phase::Playing])
+        && let Some(next_step) = chapter.steps.get(finished_steps + 1)
+        && next_step.task.action().as_ref() == Some(action)
+        && chapter.time(finished_steps + 1) <= driver.lab().now() + HEAD_START
+    {
+        driver.skip_to(chapter.time(finished_steps + 1));
     }
 }

@@ -5,20 +5,20 @@ use quorate_sim::{Lab, MarkKind, Progress};
 
 /// The conditions that pause a playing run. A seek ignores them.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Breakpoints {
+pub(crate) struct Breakpoints {
     /// The run pauses right after each event that leaves a mark of one of these kinds.
-    pub(super) marks: Vec<MarkKind>,
+    pub(crate) marks: Vec<MarkKind>,
     /// The run pauses when it reaches this time.
-    pub(super) time: Option<Micros>,
+    pub(crate) time: Option<Micros>,
     /// Whether the run continues after an invariant violation.
-    pub(super) skips_violations: bool,
+    pub(crate) skips_violations: bool,
     /// The run pauses once, right after the next merge of this kind.
-    pub(super) merge: Option<MergeBreakpoint>,
+    pub(crate) merge: Option<MergeBreakpoint>,
 }
 
 /// The merge at which a run pauses once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum MergeBreakpoint {
+pub(crate) enum MergeBreakpoint {
     /// Any merge that concerns the set.
     Any,
     /// A merge that decides between an add and a concurrent removal.
@@ -27,7 +27,7 @@ pub(super) enum MergeBreakpoint {
 
 impl Breakpoints {
     /// Does what [`Lab::advance`] does, but returns `None` if it stops at a breakpoint.
-    pub(super) fn advance(&self, lab: &mut Lab, until: Micros, events: u64) -> Option<Progress> {
+    pub(crate) fn advance(&self, lab: &mut Lab, until: Micros, events: u64) -> Option<Progress> {
         let pause_at = self.time.filter(|time| lab.now() < *time && *time <= until);
         let until = pause_at.unwrap_or(until);
         let progress = if self.marks.is_empty() && self.merge.is_none() {

@@ -9,18 +9,25 @@
 //!
 //! The wall clock is passed in as a function, so the driver is tested natively, without a browser.
 
+mod breakpoints;
+mod script;
+mod slow_motion;
+
+use std::sync::Arc;
+
 use quorate_autoscale::Policy;
 use quorate_base::Micros;
-use quorate_sim::{Action, ActionError, Focus, Lab, Progress, Snapshot};
+use quorate_sim::{Action, ActionError, Focus, Lab, Mutant, Progress, Scenario, Snapshot};
+use quorate_traces::Trace;
 
-use super::ballots::Recorder;
-use super::breakpoints::Breakpoints;
-use super::script::Script;
-use super::slow_motion;
-use super::tombstones::Tracker;
-use crate::protocol::{Cadence, Direction};
-use crate::speed::Speed;
-use crate::subject::Subject;
+use crate::lab::protocol::{Cadence, Direction};
+use crate::lab::views::tombstones::Tracker;
+use crate::shared::ballots::Recorder;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
+use breakpoints::Breakpoints;
+pub(super) use breakpoints::MergeBreakpoint;
+pub(super) use script::Script;
 
 /// The memory budget for the checkpoints that rewinding uses, in bytes. It is small, because a browser has many tabs.
 pub(super) const COPIES: usize = 24 << 20;
@@ -32,6 +39,10 @@ const EVENTS_PER_CHUNK: u64 = 64;
 #[derive(Debug)]
 pub(super) struct Driver {
     lab: Lab,
+    /// The bug that is injected into the nodes, or [`Mutant::NONE`].
+    pub(super) mutant: Mutant,
+    /// The trace that drives the run.
+    pub(super) trace: Option<Arc<Trace>>,
     mode: Mode,
     speed: Speed,
     focus: Focus,
@@ -155,6 +166,8 @@ impl Driver {
         Self {
             script: Script::named_by(lab.scenario()),
             lab: watched(lab),
+            mutant: Mutant::NONE,
+            trace: None,
             mode: Mode::Paused,
             speed,
             focus,
@@ -176,6 +189,11 @@ impl Driver {
     /// The run.
     pub(super) const fn lab(&self) -> &Lab {
         &self.lab
+    }
+
+    /// A new run of `scenario` with this run's trace and injected bug, if the scenario is valid.
+    pub(super) fn variant(&self, scenario: Scenario) -> Option<Lab> {
+        Lab::with_mutant(scenario, self.trace.as_ref(), COPIES, self.mutant).ok()
     }
 
     /// Returns the playback mode.

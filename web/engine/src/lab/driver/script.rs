@@ -4,20 +4,20 @@
 
 use quorate_sim::{Scenario, TimedAction, presets};
 
-use super::stories;
+use crate::lab::scenarios::chapters;
 
 /// The scripted actions of a run, sorted by time.
 #[derive(Clone, Debug)]
-pub(super) struct Script(Vec<TimedAction>);
+pub(crate) struct Script(Vec<TimedAction>);
 
 impl Script {
     /// The script of the chapter or the preset whose name the scenario has, or else all of its actions.
-    pub(super) fn named_by(scenario: &Scenario) -> Self {
+    pub(crate) fn named_by(scenario: &Scenario) -> Self {
         let of_preset = || {
             let mut all = presets::all().into_iter().map(|preset| preset.scenario);
             all.find(|preset| preset.name == scenario.name)
         };
-        let original = stories::chapter_of(scenario).map(|chapter| (chapter.script)());
+        let original = chapters::chapter_of(scenario).map(|chapter| (chapter.script)());
         Self::without(
             original.or_else(of_preset).as_ref().unwrap_or(scenario),
             &[],
@@ -25,13 +25,13 @@ impl Script {
     }
 
     /// The actions of the scenario, except those at these positions.
-    pub(super) fn without(scenario: &Scenario, own: &[usize]) -> Self {
+    pub(crate) fn without(scenario: &Scenario, own: &[usize]) -> Self {
         let actions = scenario.actions.iter().enumerate();
         let scripted = actions.filter(|(index, _)| !own.contains(index));
         Self(scripted.map(|(_, timed)| timed.clone()).collect())
     }
 
-    pub(super) fn contains(&self, timed: &TimedAction) -> bool {
+    pub(crate) fn contains(&self, timed: &TimedAction) -> bool {
         let from = self.0.partition_point(|scripted| scripted.at < timed.at);
         let mut simultaneous = self.0[from..]
             .iter()
@@ -40,7 +40,7 @@ impl Script {
     }
 
     /// The positions of the scenario's actions that the visitor has added.
-    pub(super) fn own_actions(&self, scenario: &Scenario) -> Vec<usize> {
+    pub(crate) fn own_actions(&self, scenario: &Scenario) -> Vec<usize> {
         let positions = 0..scenario.actions.len();
         positions
             .filter(|index| !self.contains(&scenario.actions[*index]))

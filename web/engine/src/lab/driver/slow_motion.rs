@@ -3,9 +3,9 @@
 use quorate_base::Micros;
 use quorate_sim::{Action, Lab};
 
-use super::ballots;
-use crate::speed::Speed;
-use crate::subject::Subject;
+use crate::lab::views::ballots;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
 
 /// How long the slowest message takes on the wall clock.
 const WALL_TIME_PER_MESSAGE: Micros = Micros::from_millis(1_100);
@@ -17,7 +17,7 @@ const FAST_FORWARD: Micros = Micros::from_secs(10);
 const MAX_NEARBY_ACTIONS: usize = 10;
 
 /// Whether slow motion is allowed at present. The run slows down only while [`is_due`] holds too.
-pub(super) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
+pub(crate) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
     let scenario = lab.scenario();
     // Timers and loads send no messages.
     let actions = || {
@@ -51,7 +51,7 @@ pub(super) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
 
 /// Whether there is something to watch: a delta in flight for the set subjects, and otherwise an election or a write in
 /// progress.
-pub(super) fn is_due(lab: &Lab, subject: Subject) -> bool {
+pub(crate) fn is_due(lab: &Lab, subject: Subject) -> bool {
     if subject.shows_sets() {
         return lab.world().has_delta_in_flight();
     }
@@ -66,7 +66,7 @@ pub(super) fn is_due(lab: &Lab, subject: Subject) -> bool {
 }
 
 /// The simulated time that passes in slow motion during `wall`.
-pub(super) fn simulated(lab: &Lab, wall: Micros) -> Micros {
+pub(crate) fn simulated(lab: &Lab, wall: Micros) -> Micros {
     let scenario = lab.scenario();
     // Use the latency of a link that was just slowed. Otherwise a message on it would take half a minute to watch.
     let slow_links = scenario

@@ -6,20 +6,18 @@
 use quorate_base::Micros;
 use quorate_sim::{Mutant, Scenario};
 
-use super::driver::{Hold, Mode};
-use super::{Engine, policies, script};
-use crate::notice::Notice;
-use crate::protocol::link::{Bookmark, View};
-use crate::protocol::{Link, Request};
+use super::Engine;
+use crate::lab::comparisons::branches::Other;
+use crate::lab::driver::{Hold, Mode, Script};
+use crate::lab::notice::Notice;
+use crate::lab::protocol::Link;
+use crate::lab::protocol::link::{Bookmark, View};
+use crate::lab::scenarios::policies;
 
 impl Engine {
     /// The bookmark of this moment. During a seek, it is that of the seek's destination.
-    pub(super) fn bookmark(&self) -> Bookmark {
+    pub(in crate::lab) fn bookmark(&self) -> Bookmark {
         let (driver, at) = (&self.driver, self.driver.destination());
-        let postponed_ballot = self.postponed.iter().find_map(|request| match request {
-            Request::ShowBallot(number) => Some(*number),
-            _ => None,
-        });
         Bookmark {
             at: (at > Micros::ZERO || driver.mode() == Mode::Paused).then_some(at),
             decision: self.decision,
@@ -27,7 +25,7 @@ impl Engine {
                 events_left: self.events_left(),
                 is_exploring: driver.is_exploring,
                 has_acted_while_paused: driver.hold == Hold::Waiting,
-                ballot: postponed_ballot.or(driver.chosen_ballot()),
+                ballot: self.postponed.ballot().or(driver.chosen_ballot()),
                 before: self.tuner.compared_settings(driver),
                 ..self.run_view.clone()
             },
@@ -38,7 +36,7 @@ impl Engine {
     pub(super) fn encode_run_view(&self) -> View {
         let scenario = self.driver.lab().scenario();
         let own = self.driver.script.own_actions(scenario);
-        let is_implied = own == script::Script::named_by(scenario).own_actions(scenario);
+        let is_implied = own == Script::named_by(scenario).own_actions(scenario);
         let earlier = self.driver.earlier_policies.iter();
         let encode = |policy: &quorate_autoscale::Policy| {
             let carrier = Scenario {
@@ -80,7 +78,7 @@ impl Engine {
         self.decision = *decision;
         self.driver.is_exploring = view.is_exploring;
         if let Some(own) = &view.own_actions {
-            self.driver.script = script::Script::without(self.driver.lab().scenario(), own);
+            self.driver.script = Script::without(self.driver.lab().scenario(), own);
         }
         let carriers = view
             .policies
@@ -93,7 +91,8 @@ impl Engine {
         let mut is_whole = policies.len() == view.policies.len();
         self.driver.earlier_policies = policies;
         if let Some(branch) = &view.other {
-            is_whole &= self.restore_other(branch);
+            self.other = Other::restore(branch, &self.driver);
+            is_whole &= self.other.is_some();
         }
         if let Some(at) = *at {
             self.driver.seek(at);
@@ -101,9 +100,11 @@ impl Engine {
             if view.has_acted_while_paused {
                 self.driver.hold = Hold::Waiting;
             }
-            self.postponed.extend(view.ballot.map(Request::ShowBallot));
+            if let Some(number) = view.ballot {
+                self.postponed.postpone_ballot(number);
+            }
             if let Some(before) = view.before {
-                is_whole &= self.restore_baseline(before);
+                is_whole &= self.tuner.restore_baseline(&self.driver, before);
             }
         } else {
             self.driver.set_mode(Mode::Running);
@@ -118,7 +119,7 @@ impl Engine {
     /// Sends the scenario to the page as a file, which also has these parameters of its link.
     pub(super) fn write_file(&mut self, parameters: &str) {
         self.unsent.text = Some(self.driver.lab().scenario().to_json_at(parameters));
-        if self.mutant != Mutant::NONE {
+        if self.driver.mutant != Mutant::NONE {
             self.notify(Notice::told(
                 "The file names the injected bug.",
                 "The laboratory injects it again when you load the file. Other programs run the scenario without it.",

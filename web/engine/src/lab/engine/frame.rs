@@ -5,13 +5,14 @@ use std::sync::Arc;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{DecisionView, FlightKind, NodeView, ProcessState, Snapshot, Verdict};
 
-use super::driver::Hold;
-use super::{
-    Engine, ballots, decisions, lanes, logs, merges, replicas, status, tombstones, tuning,
-};
-use crate::protocol::Picture;
-use crate::protocol::stage::StageNotes;
-use crate::subject::Subject;
+use super::Engine;
+use crate::lab::comparisons::tuning;
+use crate::lab::driver::Hold;
+use crate::lab::protocol::Picture;
+use crate::lab::protocol::stage::StageNotes;
+use crate::lab::status;
+use crate::lab::views::{ballots, decisions, lanes, logs, merges, replicas, tombstones};
+use crate::shared::subject::Subject;
 
 /// The messages that are hidden under the subject Elections. On a slow network, they would bury those of Raft.
 const NON_RAFT_FLIGHTS: [FlightKind; 3] = [
@@ -22,7 +23,7 @@ const NON_RAFT_FLIGHTS: [FlightKind; 3] = [
 
 impl Engine {
     /// Builds the frame for the current moment.
-    pub(super) fn picture(&mut self) -> Picture {
+    pub(in crate::lab) fn picture(&mut self) -> Picture {
         let mut snapshot = self.snapshot_for_display();
         let evaluations = std::mem::take(&mut snapshot.scaling.decisions);
         let stage = self.stage_notes(&snapshot, &evaluations);
@@ -73,7 +74,7 @@ impl Engine {
         if let Some(text) = tuning::headline(&stage.fleet) {
             snapshot.status = text;
         }
-        let story = self.describe_story(&mut snapshot.status);
+        let story = self.course().describe(&mut snapshot.status);
         if self.driver.hold == Hold::Waiting {
             let headline = snapshot.status.lines().next().unwrap_or_default();
             snapshot.status =
@@ -137,14 +138,19 @@ impl Engine {
                 if let Some(tracker) = Cluster(lab.world()).watcher::<tombstones::Tracker>() {
                     notes.lanes = tracker.lanes.view(&self.cards.open, &snapshot.flights);
                 }
-                if self.pauses_at("ignored") {
+                if self.course().pauses_at("ignored") {
                     let ignored = lanes::last_ignored(lab, &notes.lanes);
                     notes.lanes.events.extend(ignored);
                 }
             }
             Subject::Elections => notes.log = logs::note(self.driver.lab(), &snapshot.log),
             Subject::Scaling => {
-                notes.fleet = self.fleet_note(evaluations);
+                self.rivals.update(&self.driver, self.unsent.of_run);
+                let next_pause = self.course().next_pause();
+                notes.fleet = self
+                    .rivals
+                    .fleet_note(&self.driver, evaluations, next_pause);
+                notes.fleet.before = self.tuner.before(self.driver.lab());
                 notes.log.order = evaluations
                     .iter()
                     .rev()

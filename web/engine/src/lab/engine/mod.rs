@@ -1,103 +1,62 @@
-//! The engine, which owns the current run and answers the page's requests one at a time.
+//! The engine, which hands each request of the page to the part that it concerns, and collects the reply.
 //!
-//! Only [`worker`] and [`mod@file`] use browser APIs, so everything else is tested natively. The methods of [`Engine`]
-//! are spread over the submodules by topic.
+//! The parts own their state, and do not know the engine. This folder has only the steps that involve several of them:
+//!
+//! - `opening`, `lessons` and `loading` open a run, and `switching` puts it in the place of the previous one.
+//! - `actions` changes the run.
+//! - `frame` and `bookmarks` describe it to the page and in a link.
 
-mod agreement;
-mod ballots;
+mod actions;
 mod bookmarks;
-mod breakpoints;
-#[cfg(feature = "mutants")]
-mod bugs;
-mod building;
-mod cards;
-mod classic;
-pub mod dashboard;
-mod decisions;
-mod description;
-mod driver;
-pub mod file;
-pub mod first_look;
 mod frame;
-mod futures;
-mod gestures;
-mod lanes;
-pub mod linked_load;
-mod load;
-mod logs;
-mod merges;
-mod migrations;
-mod offline;
+mod lessons;
+mod loading;
 mod opening;
-mod parking;
-mod policies;
-mod queue;
-mod replicas;
-mod script;
-mod sizes;
-mod slow_motion;
-mod status;
-mod stories;
-mod tombstones;
-mod tuning;
-mod waits;
-pub mod worker;
+mod switching;
 
-#[cfg(test)]
-mod visits;
-
-use std::sync::Arc;
-
-use futures::Other;
 use quorate_base::Micros;
-use quorate_sim::{Action, Focus, HistoryCursor, Lab, Mutant, Verdict, presets};
-use quorate_traces::Trace;
+use quorate_sim::{Focus, HistoryCursor, Lab, Verdict, presets};
 
-use crate::notice::{Notice, Offer};
-use crate::protocol::builder::Form;
-use crate::protocol::link::View;
-use crate::protocol::stories::Phase;
-use crate::protocol::{Cadence, Direction, Reply, Request, Run, RunSource};
-use crate::speed::Speed;
-use crate::subject::Subject;
-use crate::tab::Tab;
-use cards::Cards;
-use driver::{COPIES, Driver, Mode, Stop};
-use opening::{AmbiguousFile, PendingRun};
-use parking::Parked;
-use policies::Rivals;
-use stories::Pacing;
-use tuning::Tuner;
+#[cfg(feature = "mutants")]
+use crate::lab::bugs::Trial;
+use crate::lab::comparisons::branches::Other;
+use crate::lab::comparisons::rivals::Rivals;
+use crate::lab::comparisons::tuning::Tuner;
+use crate::lab::course::{Due, Pacing};
+use crate::lab::driver::{COPIES, Driver, Mode, Stop};
+use crate::lab::files::Files;
+use crate::lab::gestures;
+use crate::lab::notice::{Notice, Offer};
+use crate::lab::protocol::builder::Form;
+use crate::lab::protocol::link::View;
+use crate::lab::protocol::{Cadence, Direction, Reply, Request, Run, RunSource};
+use crate::lab::queue::{Queue, Seeks};
+use crate::lab::views::cards::Cards;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
+use crate::shared::tab::Tab;
+use switching::Parked;
 
 /// The current run, and the state that the page's requests have built up around it.
 #[derive(Debug)]
 pub struct Engine {
-    driver: Driver,
+    pub(super) driver: Driver,
     /// The subject that the page shows. A frame has the details of this subject only.
-    subject: Subject,
+    pub(super) subject: Subject,
     /// How much of the history has been sent to the page.
     history_cursor: HistoryCursor,
     /// The time of the selected scaling decision. `None` selects the latest.
     decision: Option<Micros>,
     /// The description of the current run.
-    run: Run,
+    pub(super) run: Run,
     /// The result of [`Self::encode_run_view`] for that run.
     run_view: View,
-    /// The most recently loaded trace. A scenario that needs a trace is opened with it.
-    trace: Option<Arc<Trace>>,
-    /// The trace that drives the current run.
-    shown_trace: Option<Arc<Trace>>,
-    /// A run that cannot open until the user provides its trace.
-    pending: Option<PendingRun>,
-    /// A file that can be read in several ways, while the user chooses one.
-    ambiguous_file: Option<AmbiguousFile>,
-    /// The bug that is injected into the nodes, or [`Mutant::NONE`].
-    mutant: Mutant,
+    files: Files,
     /// The same run with or without its bug, if it is from the list of bugs.
     #[cfg(feature = "mutants")]
-    trial: Option<bugs::Trial>,
+    trial: Option<Trial>,
     /// The other branch, if an action in the past has created one.
-    other: Option<Other>,
+    pub(super) other: Option<Other>,
     /// The run that each subject last had.
     parked: [Option<Parked>; Subject::ALL.len()],
     /// This run under the other scaling policies.
@@ -105,8 +64,7 @@ pub struct Engine {
     tuner: Tuner,
     cards: Cards,
     pacing: Pacing,
-    /// The requests that wait for the end of a seek, oldest first.
-    postponed: Vec<Request>,
+    postponed: Queue,
     /// The contents of the next reply, apart from the frame.
     unsent: Unsent,
 }
@@ -145,11 +103,7 @@ impl Default for Engine {
                 ..Run::default()
             },
             run_view: View::default(),
-            trace: None,
-            shown_trace: None,
-            pending: None,
-            ambiguous_file: None,
-            mutant: Mutant::NONE,
+            files: Files::default(),
             #[cfg(feature = "mutants")]
             trial: None,
             other: None,
@@ -158,7 +112,7 @@ impl Default for Engine {
             tuner: Tuner::default(),
             cards: Cards::default(),
             pacing: Pacing::default(),
-            postponed: Vec::new(),
+            postponed: Queue::default(),
             unsent: Unsent::default(),
         };
         engine.describe();
@@ -170,8 +124,22 @@ impl Engine {
     /// Handles a request, and returns what has changed. `clock` reads the wall clock in milliseconds.
     pub fn answer(&mut self, request: Request, clock: &dyn Fn() -> f64) -> Reply {
         self.accept(request, clock);
-        self.resume_postponed(clock);
+        for request in self.postponed.take() {
+            self.accept(request, clock);
+        }
         self.reply()
+    }
+
+    /// Carries out a request, or postpones it until the seeks in its way have ended.
+    fn accept(&mut self, request: Request, clock: &dyn Fn() -> f64) {
+        let seeks = Seeks {
+            of_run: self.driver.lab().seeking().is_some(),
+            of_replay: self.tuner.is_busy(),
+            of_branch: self.other.as_ref().and_then(Other::progress).is_some(),
+        };
+        if let Some(request) = self.postponed.admit(request, seeks) {
+            self.carry_out(request, clock);
+        }
     }
 
     fn carry_out(&mut self, request: Request, clock: &dyn Fn() -> f64) {
@@ -230,7 +198,7 @@ impl Engine {
                 self.driver.request_frame();
             }
             Request::PauseOn(kinds) => self.driver.breakpoints.marks = kinds,
-            Request::GoToMerge(direction) => self.go_to_merge(direction),
+            Request::GoToMerge(direction) => gestures::go_to_merge(&mut self.driver, direction),
             Request::HoldCards(nodes) => {
                 self.cards.held = nodes;
                 self.driver.request_frame();
@@ -252,7 +220,7 @@ impl Engine {
 
     /// Spends one turn's time budget: first on a replay with new settings or on the run, then on the other scaling
     /// policies.
-    fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
+    pub(super) fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
         self.driver.set_slow_motion_subject(self.subject);
         let started_ms = clock();
         let in_time = || clock() - started_ms < cadence.budget_ms(true);
@@ -260,17 +228,36 @@ impl Engine {
         let has_arrived = self.driver.lab().seeking().is_none();
         if has_arrived && self.tuner.is_busy() {
             self.continue_tuning(&in_time);
-        } else if has_arrived && self.other.as_ref().and_then(Other::progress).is_some() {
-            self.continue_other(&in_time);
+        } else if has_arrived
+            && let Some(other) = &mut self.other
+            && other.progress().is_some()
+        {
+            self.unsent.of_run |= other.catch_up(&in_time);
         } else if !self.waits_for_rivals() && self.advance_story(wall_ms) {
             let stop = self.driver.turn(cadence, wall_ms, clock);
             self.report(stop);
             if stop == Some(Stop::Breakpoint) {
-                self.pass_pause(wall_ms);
+                self.pacing
+                    .pass_pause(&mut self.driver, self.subject, wall_ms);
             }
         }
         if self.subject == Subject::Scaling && self.tuner.is_idle() {
-            self.advance_rivals(cadence, &|| clock() - started_ms);
+            self.rivals.update(&self.driver, self.unsent.of_run);
+            self.rivals
+                .advance(&mut self.driver, cadence, &|| clock() - started_ms);
+        }
+    }
+
+    fn waits_for_rivals(&self) -> bool {
+        self.subject == Subject::Scaling && self.rivals.are_awaited(&self.driver)
+    }
+
+    /// Starts the next step of a running story. Returns whether simulated time may advance now.
+    fn advance_story(&mut self, wall_ms: f64) -> bool {
+        match self.pacing.advance(&mut self.driver, self.subject, wall_ms) {
+            Due::Reading => false,
+            Due::Time => true,
+            Due::Action(action) => self.apply(&action),
         }
     }
 
@@ -285,7 +272,7 @@ impl Engine {
     }
 
     /// How far a seek has come, in thousandths. New settings and a link's other branch are simulated by seeks too.
-    fn seeking(&self) -> Option<u32> {
+    pub(super) fn seeking(&self) -> Option<u32> {
         let other = self.other.as_ref().and_then(Other::progress);
         self.driver
             .lab()
@@ -295,7 +282,7 @@ impl Engine {
     }
 
     /// Builds a reply from everything that has changed since the previous one.
-    fn reply(&mut self) -> Reply {
+    pub(crate) fn reply(&mut self) -> Reply {
         let unsent = std::mem::take(&mut self.unsent);
         if unsent.of_run {
             self.refresh_run();
@@ -319,61 +306,9 @@ impl Engine {
         }
     }
 
-    /// Applies a visitor's action now, and returns whether it was accepted. If the action is the story's next step, the
-    /// story advances to it. A story that was guiding the run then pauses.
-    fn act(&mut self, action: &Action) -> bool {
-        let was_guided = !matches!(self.story_phase(), Phase::Turn | Phase::Aside);
-        self.skip_to_step_of(action);
-        let is_done = self.apply(action);
-        if is_done && was_guided {
-            self.pacing = Pacing::Stepwise;
-            self.driver.set_mode(Mode::Paused);
-        }
-        is_done
-    }
-
-    /// Applies an action, and starts a new branch if the run is in its past. A refused action is reported, has no
-    /// effect, and returns false.
-    fn apply(&mut self, action: &Action) -> bool {
-        let lab = self.driver.lab();
-        let replaced = (lab.now() < self.driver.visited_until()).then(|| lab.fork());
-        if let Err(error) = self.driver.act(action.clone()) {
-            self.notify(Notice::error(
-                format!("Action refused: {action}."),
-                error.to_string(),
-            ));
-            return false;
-        }
-        self.unsent.of_run = true;
-        self.tuner = Tuner::default();
-        if let Some(future) = replaced {
-            let from = future.now();
-            self.keep_future(future, from);
-        }
-        true
-    }
-
-    /// Undoes or redoes the visitor's last action, or shows a notice if there is none.
-    fn undo_or_redo(&mut self, direction: Direction) {
-        if direction == Direction::Back && self.undo_tuning() {
-            return;
-        }
-        if self.driver.undo_or_redo(direction) {
-            // A story that kept running would take the step again.
-            if self.story_phase() == Phase::Waiting {
-                self.driver.set_mode(Mode::Paused);
-            }
-            self.unsent.of_run = true;
-            return;
-        }
-        let (title, detail) = match direction {
-            Direction::Back => (
-                "There is nothing to undo.",
-                "You can undo only your own actions.",
-            ),
-            Direction::Forward => ("There is nothing to redo.", "Undo an action first."),
-        };
-        self.unsent.notice = Some(Notice::error(title, detail));
+    /// Sends a notice with the next reply, replacing any unsent one.
+    pub(crate) fn notify(&mut self, notice: Notice) {
+        self.unsent.notice = Some(notice);
     }
 
     /// Shows a notice that explains why the run stopped by itself.
@@ -407,29 +342,5 @@ impl Engine {
             },
         };
         self.unsent.notice = Some(notice);
-    }
-
-    /// Updates the parts of the run's description that the visitor's actions change, such as its link.
-    fn refresh_run(&mut self) {
-        let lab = self.driver.lab();
-        self.run.address = lab.scenario().to_fragment();
-        let trace = self.trace.as_deref().filter(|_| self.run.trace.is_some());
-        self.run.linked_load = trace.and_then(linked_load::write);
-        self.run.other = self.other.as_ref().map(Other::outline);
-        self.run.undo = lab.undoable().map(ToString::to_string);
-        self.run.redo = lab.redoable().map(ToString::to_string);
-        if self.tuner.can_undo() {
-            self.run.undo = Some("change the settings".into());
-        }
-        self.run.chapters = stories::listings();
-        self.run.is_kept = self.is_worth_keeping();
-        self.run.is_edited = !self.driver.script.own_actions(lab.scenario()).is_empty();
-        self.run_view = self.encode_run_view();
-        self.rivals.are_outdated = true;
-        #[cfg(feature = "mutants")]
-        {
-            self.run.bugs = bugs::bugs();
-            self.refresh_trial();
-        }
     }
 }

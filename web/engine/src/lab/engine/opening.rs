@@ -1,6 +1,6 @@
-//! Opens runs from presets, links and files.
+//! Opens runs from presets and links, and variations of the current run.
 //!
-//! Links and files may be invalid. The page must never respond with a blank screen, or silently show a different run.
+//! A link may be invalid. The page must never respond with a blank screen, or silently show a different run.
 //! So every entry point either opens the requested run, or keeps the previous run and shows a notice with the error.
 
 use std::sync::Arc;
@@ -8,47 +8,24 @@ use std::sync::Arc;
 use quorate_base::Micros;
 use quorate_sim::presets::{self, Preset};
 use quorate_sim::{Lab, Mutant, Opened, Scenario, ScenarioError};
-use quorate_traces::{
-    Answer, Choice, Choices, LoadError, OpenError, Question, TextFile, Trace, TraceSpec,
-};
+use quorate_traces::LoadError;
 
-use super::breakpoints::MergeBreakpoint;
-use super::driver::{COPIES, Driver, Mode};
-use super::first_look::{Opening, subject_of};
-use super::script::Script;
-use super::{Engine, linked_load, load, migrations};
-use crate::format;
-use crate::notice::{Notice, Offer};
-use crate::protocol::{Link, LoadKind, RunSource, TracePlay};
-use crate::speed::Speed;
-use crate::subject::Subject;
-use crate::tab::Tab;
-
-/// A larger file is not parsed as a scenario.
-const MAX_SCENARIO_BYTES: u64 = 4 << 20;
-
-/// The wall-clock time in which a newly loaded trace should play to its end.
-const TRACE_PLAYBACK_TIME: Micros = Micros::from_secs(75);
+use super::Engine;
+use crate::lab::builder::{self, Built};
+use crate::lab::comparisons::rivals;
+use crate::lab::driver::{COPIES, MergeBreakpoint, Mode};
+use crate::lab::notice::Notice;
+use crate::lab::protocol::builder::{Intent, Submission};
+use crate::lab::protocol::tombstones::Experiment;
+use crate::lab::protocol::{Link, LoadKind, RunSource, TracePlay};
+use crate::lab::scenarios::first_look::Opening;
+use crate::lab::scenarios::{experiments, load, migrations, sizes};
+use crate::shared::linked_load;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
 
 /// The warning about a scenario that has an earlier version.
-const MAY_DIFFER: &str = "The scenario keeps its settings and actions, but the run may differ from the one that was shared.";
-
-/// A run that waits for its trace.
-#[derive(Clone, Debug)]
-pub(super) struct PendingRun {
-    scenario: Scenario,
-    /// The link that it came from, if any.
-    link: Option<Link>,
-}
-
-/// A trace file that can be read in several ways, with the user's choices so far and the open question.
-#[derive(Debug)]
-pub(super) struct AmbiguousFile {
-    name: String,
-    file: TextFile<'static>,
-    choices: Choices,
-    question: Question,
-}
+pub(super) const MAY_DIFFER: &str = "The scenario keeps its settings and actions, but the run may differ from the one that was shared.";
 
 impl Engine {
     /// Opens the run from `source`, or shows a notice that explains why it cannot.
@@ -62,7 +39,10 @@ impl Engine {
             }
             RunSource::Subject(subject) => self.enter_subject(subject, None),
             RunSource::Resume((subject, link)) => self.enter_subject(subject, Some(&link)),
-            RunSource::Nodes(count) => self.enter_cluster(count),
+            RunSource::Nodes(count) => {
+                let scenario = sizes::cluster(self.subject, count);
+                self.enter_at(scenario, &sizes::opening(self.subject));
+            }
             RunSource::Policy(kind) => self.enter_policy(&kind),
             RunSource::Chapter((slug, done)) => self.enter_chapter(slug, done),
             #[cfg(feature = "mutants")]
@@ -85,7 +65,7 @@ impl Engine {
             }
             RunSource::Load(LoadKind::Constant | LoadKind::Trace) => {}
             RunSource::Trace(TracePlay { from, speed }) => {
-                if let Some(trace) = self.trace.clone() {
+                if let Some(trace) = self.files.trace.clone() {
                     let name = self.run.name.clone();
                     self.change_load(&name, |scenario| {
                         load::traced(scenario, &trace, from, speed)
@@ -119,7 +99,7 @@ impl Engine {
     /// Opens the run of a link. It starts to play, unless the link names a time to pause at.
     pub(super) fn enter_link(&mut self, link: &Link) {
         // An error replaces the notice that asks for an earlier run's trace, so that run must stop waiting too.
-        self.pending = None;
+        self.files.pending = None;
         match read_link(link) {
             Ok(opened) => self.open_linked(opened, link),
             Err(error) => {
@@ -130,18 +110,18 @@ impl Engine {
     }
 
     /// Opens a scenario with the bug, at the moment and in the view of a link.
-    fn open_linked(&mut self, opened: Opened, link: &Link) {
+    pub(super) fn open_linked(&mut self, opened: Opened, link: &Link) {
         let Opened {
             scenario,
             is_migrated,
             ..
         } = opened;
-        let previous_trace = self.trace.clone();
+        let previous_trace = self.files.trace.clone();
         // If the embedded trace is damaged, it is ignored, and the run asks for the file instead.
         if let (Some(wanted), Some(text)) = (load::wanted_trace(&scenario), &link.load)
             && let Some(trace) = linked_load::read(&wanted.name, text)
         {
-            self.trace = Some(Arc::new(trace));
+            self.files.trace = Some(Arc::new(trace));
         }
         if self.open(scenario, mutant_of(link)) {
             if is_migrated {
@@ -152,15 +132,15 @@ impl Engine {
             }
             return self.restore(link);
         }
-        self.trace = previous_trace;
-        if let Some(pending) = &mut self.pending {
+        self.files.trace = previous_trace;
+        if let Some(pending) = &mut self.files.pending {
             pending.link = Some(link.clone());
             self.warn_of_migration(is_migrated);
         }
     }
 
     /// Adds the warning about an earlier version to the notice that asks for a scenario's trace.
-    fn warn_of_migration(&mut self, is_migrated: bool) {
+    pub(super) fn warn_of_migration(&mut self, is_migrated: bool) {
         if let Some(notice) = self.unsent.notice.as_mut().filter(|_| is_migrated) {
             notice.detail = format!(
                 "{} It is from an earlier release. {MAY_DIFFER}",
@@ -169,10 +149,71 @@ impl Engine {
         }
     }
 
+    /// Opens an experiment of the Tombstones panel.
+    fn enter_experiment(&mut self, experiment: Experiment) {
+        match experiment {
+            Experiment::Churn => {
+                let prune = self.driver.lab().scenario().sets.prune.clone();
+                let (scenario, opening) = experiments::churn(prune);
+                self.enter_at(scenario, &opening);
+            }
+            Experiment::Settings(settings) => {
+                let now = self.driver.destination();
+                self.reopen(|scenario| experiments::with_pruning(scenario, &settings));
+                self.driver.seek(now);
+            }
+        }
+    }
+
+    /// Replays the run up to now under the policy of this kind.
+    pub(super) fn enter_policy(&mut self, kind: &str) {
+        let lab = self.driver.lab();
+        if lab.scenario().autoscale.strategy().kind() == kind {
+            return;
+        }
+        let Some(autoscale) = rivals::policy_of(&self.driver, kind) else {
+            let detail = "It does not fit the limits of this fleet.";
+            return self.notify(Notice::error("The policy was not changed.", detail));
+        };
+        let (now, is_exploring) = (self.driver.destination(), self.driver.is_exploring);
+        let mut earlier = self.driver.earlier_policies.clone();
+        earlier.retain(|policy| policy.strategy().kind() != kind);
+        earlier.push(lab.scenario().autoscale.clone());
+        let hold = self.driver.hold;
+        self.reopen(|scenario| Scenario {
+            autoscale,
+            ..scenario.clone()
+        });
+        self.driver.seek(now);
+        self.driver.is_exploring = is_exploring;
+        self.driver.hold = hold;
+        self.driver.earlier_policies = earlier;
+    }
+
+    /// Applies the entries to the current scenario, and carries out the intent if they are valid.
+    pub(super) fn submit_form(&mut self, submission: &Submission) {
+        let Built { mut form, scenario } =
+            builder::build(self.driver.lab().scenario(), &submission.entries);
+        form.intent = submission.intent;
+        if self.driver.mutant != Mutant::NONE {
+            let note = format!(
+                "The nodes keep the injected bug {}.",
+                self.driver.mutant.name()
+            );
+            form.notes.push(note);
+        }
+        if let (Some(scenario), Intent::Run) = (scenario, submission.intent) {
+            self.reopen(|_| scenario);
+            self.driver.set_speed(Speed::REAL_TIME);
+            self.driver.set_mode(Mode::Running);
+        }
+        self.unsent.form = Some(form);
+    }
+
     /// Opens a changed copy of the current scenario at its beginning. It plays if the current run was playing.
     pub(super) fn reopen(&mut self, change: impl FnOnce(&Scenario) -> Scenario) {
         let (mode, scenario) = (self.driver.mode(), change(self.driver.lab().scenario()));
-        if self.open_variation(scenario, self.mutant) {
+        if self.open_variation(scenario, self.driver.mutant) {
             self.driver.set_mode(mode);
         }
     }
@@ -197,174 +238,15 @@ impl Engine {
         scenario
             .actions
             .retain(|timed| !timed.action.changes_load());
-        if self.open_variation(scenario, self.mutant) {
+        if self.open_variation(scenario, self.driver.mutant) {
             self.driver.set_mode(Mode::Running);
         }
-    }
-
-    /// Opens a file as a scenario or as a trace. An invalid file changes nothing. `progress` receives the number of
-    /// bytes read so far.
-    pub(super) fn open_file(
-        &mut self,
-        name: &str,
-        mut file: TextFile<'static>,
-        progress: &mut dyn FnMut(u64),
-    ) {
-        let text = scenario_text(&mut file);
-        match text.as_deref().map(Opened::parse) {
-            Some(Ok(opened)) => self.open_scenario_file(name, opened),
-            // JSON with a seed was meant as a scenario. Any other JSON may be a trace from a monitoring system.
-            Some(Err(error)) if text.is_some_and(|text| text.contains("\"seed\"")) => {
-                self.refuse_file(name, error.to_string());
-            }
-            _ => self.open_trace(name, file, Choices::default(), progress),
-        }
-    }
-
-    /// Opens the scenario of a file: as the laboratory saved it, or else from its beginning.
-    fn open_scenario_file(&mut self, name: &str, mut opened: Opened) {
-        self.pending = None;
-        if let Some(parameters) = opened.laboratory.take() {
-            self.open_linked(opened, &Link::parse(&parameters));
-            self.unsent.saved_parameters = Some(parameters);
-            self.unsent.starts_entry = true;
-            return;
-        }
-        let (subject, script) = (
-            subject_of(&opened.scenario),
-            Script::without(&opened.scenario, &[]),
-        );
-        if !self.open(opened.scenario, Mutant::NONE) {
-            return self.warn_of_migration(opened.is_migrated);
-        }
-        self.driver.script = script;
-        self.driver.set_speed(Speed::REAL_TIME);
-        self.driver.set_mode(Mode::Running);
-        self.unsent.subject = Some(subject);
-        if opened.is_migrated {
-            let title = format!("{name} is from an earlier release.");
-            self.notify(Notice::told(title, MAY_DIFFER));
-        }
-    }
-
-    /// Reads the ambiguous file again, with the user's answer to the open question.
-    pub(super) fn answer_file_question(&mut self, number: usize) {
-        let Some(ambiguous) = self.ambiguous_file.take() else {
-            return;
-        };
-        match ambiguous.question.answers.get(number) {
-            Some(answer) => {
-                let choices = ambiguous.choices.with(answer.choice.clone());
-                self.open_trace(&ambiguous.name, ambiguous.file, choices, &mut |_| {});
-            }
-            None => self.ambiguous_file = Some(ambiguous),
-        }
-    }
-
-    /// Reads a file as a trace and replays it. If the file is ambiguous, this asks the user how to read it.
-    fn open_trace(
-        &mut self,
-        name: &str,
-        mut file: TextFile<'static>,
-        choices: Choices,
-        progress: &mut dyn FnMut(u64),
-    ) {
-        let mut opened = Trace::open(name, &mut file, &choices, progress);
-        // A link may have been made from the first of several columns. If that column has the hash that the pending
-        // scenario wants, there is no need to ask.
-        if matches!(opened, Err(OpenError::Unclear(_)))
-            && let Some(wanted) = self
-                .pending
-                .as_ref()
-                .and_then(|pending| load::wanted_trace(&pending.scenario))
-            && let Ok(first) = Trace::open(name, &mut file, &Choices::lenient(), progress)
-            && first.trace.hash() == wanted.hash
-        {
-            opened = Ok(first);
-        }
-        let result = match opened {
-            Ok(opened) => {
-                let notes = opened.notes.iter().map(|note| format!(" Note: {note}."));
-                let summary = opened.form.to_string() + "." + &notes.collect::<String>();
-                self.replay_trace(name, opened.trace, &summary)
-            }
-            Err(OpenError::Unclear(question)) => {
-                let title = format!("{name} can be read in more than one way.");
-                let mut notice = Notice::wanted(title, question.what.clone(), Offer::ChooseFile);
-                let answers = question.answers.iter().enumerate();
-                notice.offers = answers
-                    .map(|(number, answer)| Offer::Answer((number, button_label(answer))))
-                    .collect();
-                self.ambiguous_file = Some(AmbiguousFile {
-                    name: name.to_owned(),
-                    file,
-                    choices,
-                    question,
-                });
-                self.notify(notice);
-                return;
-            }
-            Err(error) => Err(error.to_string()),
-        };
-        self.ambiguous_file = None;
-        if let Err(reason) = result {
-            self.refuse_file(name, reason);
-        }
-    }
-
-    /// Replays a trace in the pending scenario, or else in the current one. `summary` says how the file was read.
-    fn replay_trace(&mut self, name: &str, trace: Trace, summary: &str) -> Result<(), String> {
-        let trace = Arc::new(trace);
-        let script = self.pending.is_none().then(|| self.driver.script.clone());
-        let PendingRun { scenario, link } = self.pending.clone().unwrap_or_else(|| {
-            let mut scenario = load::traced(
-                self.driver.lab().scenario(),
-                &trace,
-                None,
-                load::TRACE_SPEED,
-            );
-            // The visitor's own load would hide the file's.
-            scenario
-                .actions
-                .retain(|timed| !timed.action.changes_load());
-            PendingRun {
-                scenario,
-                link: None,
-            }
-        });
-        let mutant = link.as_ref().map_or(self.mutant, mutant_of);
-        let lab = Lab::with_mutant(scenario, Some(&trace), COPIES, mutant)
-            .map_err(|error| error.to_string())?;
-        let capacity = lab.scenario().service.capacity_per_node;
-        self.trace = Some(trace);
-        self.show(lab, mutant);
-        if let Some(script) = script {
-            self.driver.script = script;
-        }
-        if let Some(link) = link {
-            self.restore(&link);
-        } else {
-            self.driver
-                .set_speed(Speed::to_show(self.run.end, TRACE_PLAYBACK_TIME));
-            self.driver.set_mode(Mode::Running);
-            self.unsent.tab = Some(Tab::Scaling);
-        }
-        let detail = format!(
-            "{summary} The run has restarted. Each node serves {} {} per second.",
-            format::thousands(u64::from(capacity)),
-            if capacity == 1 { "request" } else { "requests" },
-        );
-        self.notify(Notice::info(
-            format!("Replaying the traffic in {name}."),
-            detail,
-        ));
-        Ok(())
     }
 
     /// Opens a scenario, paused, with the injected bug `mutant`. On failure, it shows a notice and returns false.
-    pub(super) fn open(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
+    pub(in crate::lab) fn open(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
         let wanted = load::wanted_trace(&scenario);
-        let trace = self.trace.as_ref().filter(|_| wanted.is_some());
+        let trace = self.files.trace.as_ref().filter(|_| wanted.is_some());
         match Lab::with_mutant(scenario.clone(), trace, COPIES, mutant) {
             Ok(lab) => {
                 self.show(lab, mutant);
@@ -372,46 +254,16 @@ impl Engine {
             }
             Err(ScenarioError::Load(
                 LoadError::TraceMissing(wanted) | LoadError::OtherTrace { wanted, .. },
-            )) => self.ask_for_trace(&wanted, scenario),
+            )) => {
+                let notice = self.files.wait_for(&wanted, scenario);
+                self.notify(notice);
+                self.unsent.wanted = Some(wanted.name.clone());
+            }
             Err(error) => {
                 self.notify(Notice::error("This run cannot start.", error.to_string()));
             }
         }
         false
-    }
-
-    fn ask_for_trace(&mut self, wanted: &TraceSpec, scenario: Scenario) {
-        self.pending = Some(PendingRun {
-            scenario,
-            link: None,
-        });
-        self.unsent.wanted = Some(wanted.name.clone());
-        let title = format!("This run needs {}.", wanted.name);
-        let detail = format!(
-            "It replays the traffic in that file (rows: {}, hash: {}). Drop the file on the page or choose it. \
-             Until then, the page shows a different run.",
-            format::thousands(wanted.rows),
-            wanted.hash,
-        );
-        self.notify(Notice::wanted(title, detail, Offer::ChooseFile));
-    }
-
-    /// Makes `lab` the current run.
-    pub(super) fn show(&mut self, lab: Lab, mutant: Mutant) {
-        let driver = Driver::new(lab, self.driver.speed(), self.driver.focus().clone());
-        self.postponed.clear();
-        self.replace_driver(driver, mutant);
-        self.describe();
-    }
-
-    fn refuse_file(&mut self, name: &str, reason: String) {
-        let notice = Notice::error(format!("{name} was not loaded."), reason);
-        self.notify(notice.offering(Offer::ChooseFile));
-    }
-
-    /// Sends a notice with the next reply, replacing any unsent one.
-    pub(super) fn notify(&mut self, notice: Notice) {
-        self.unsent.notice = Some(notice);
     }
 }
 
@@ -426,36 +278,20 @@ fn read_link(link: &Link) -> Result<Opened, String> {
 }
 
 /// Returns the bug that a link injects, or [`Mutant::NONE`].
-fn mutant_of(link: &Link) -> Mutant {
+pub(super) fn mutant_of(link: &Link) -> Mutant {
     let mutant = link.bug.as_deref().and_then(Mutant::find);
     mutant.unwrap_or_default()
-}
-
-/// Returns a label for an answer that is short enough for a button.
-fn button_label(answer: &Answer) -> String {
-    match &answer.choice {
-        Choice::Column(name) => name.clone(),
-        Choice::Sum => "Sum of all columns".to_owned(),
-        _ => answer.means.clone(),
-    }
-}
-
-/// Returns the file's text if it could be a scenario: it is not too large, and starts like a JSON object.
-fn scenario_text(file: &mut TextFile<'_>) -> Option<String> {
-    if file.length() > MAX_SCENARIO_BYTES {
-        return None;
-    }
-    let text = file.read_to_string().ok()?;
-    text.trim_start().starts_with('{').then_some(text)
 }
 
 #[cfg(test)]
 mod tests {
     use std::io::Cursor;
 
+    use quorate_traces::TextFile;
+
     use super::*;
-    use crate::protocol::link::Bookmark;
-    use crate::protocol::{Reply, Request};
+    use crate::lab::protocol::link::Bookmark;
+    use crate::lab::protocol::{Reply, Request};
 
     fn ask(engine: &mut Engine, source: RunSource) -> Reply {
         engine.answer(Request::Open(source), &|| 0.0)
@@ -467,7 +303,7 @@ mod tests {
             .map(|hour| format!("2025-06-05 {hour}:00:00,600"))
             .collect();
         let bytes = Cursor::new(format!("period,count\n{}\n", rows.join("\n")));
-        let file = TextFile::new(bytes, crate::run::file::decode).unwrap();
+        let file = TextFile::new(bytes, crate::shared::file::decode).unwrap();
         engine.open_file("shop.csv", file, &mut |_| {});
     }
 
@@ -491,7 +327,7 @@ mod tests {
             .unwrap();
         let reply = ask(&mut engine, link("v1.nonsense".into(), None));
         assert!(reply.run.is_none() && reply.notice.is_some());
-        assert_eq!(engine.mutant, Mutant::NONE);
+        assert_eq!(engine.driver.mutant, Mutant::NONE);
         let seeded = ask(&mut engine, RunSource::Seed(before.seed)).run.unwrap();
         assert_eq!((seeded.address, seeded.broken), (before.address, None));
     }
@@ -519,7 +355,7 @@ mod tests {
         ask(&mut elsewhere, link(address.clone(), None));
         ask(&mut elsewhere, link(broken.to_fragment(), at));
         give(&mut elsewhere);
-        assert!(elsewhere.reply().running && elsewhere.mutant == Mutant::NONE);
+        assert!(elsewhere.reply().running && elsewhere.driver.mutant == Mutant::NONE);
 
         let mut elsewhere = Engine::default();
         ask(&mut elsewhere, link(address, at));

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use quorate_base::{Micros, NodeId};
-use quorate_sim::{History, LaneRole, wire_enum, wire_struct};
+use quorate_sim::{History, LaneRole, wire_struct};
 
 use super::logs::{Arrow, Meter};
+use crate::shared::ballots::Answer;
 
 /// One candidate's request for votes or pre-votes, with every voter's answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,31 +36,6 @@ pub struct VoteRow {
     pub answer: Answer,
     /// Why, as a sentence.
     pub reason: String,
-}
-
-/// What a candidate has received from a voter.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Answer {
-    /// A vote.
-    Yes,
-    /// A refusal.
-    No,
-    /// Nothing yet, but a reply may come.
-    Waiting,
-    /// Nothing, and no reply will come.
-    NoReply,
-}
-
-impl Answer {
-    /// Its name on the page.
-    pub const fn label(self) -> &'static str {
-        match self {
-            Self::Yes => "Yes",
-            Self::No => "No",
-            Self::Waiting => "Waiting",
-            Self::NoReply => "No reply",
-        }
-    }
 }
 
 /// A term that has candidates and no leader.
@@ -120,10 +96,4 @@ wire_struct!(VoteRow {
     node,
     answer,
     reason,
-});
-wire_enum!(Answer {
-    0 Yes,
-    1 No,
-    2 Waiting,
-    3 NoReply,
 });

@@ -3,8 +3,8 @@
 use quorate_base::Micros;
 use quorate_sim::wire_struct;
 
-use crate::story::Step;
-use crate::subject::Subject;
+use crate::lab::story::Step;
+use crate::shared::subject::Subject;
 
 /// A bug that can be injected into every node.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use quorate_base::Micros;
 use quorate_sim::wire_struct;
 
 use super::scaling::{Setting, Tuning};
-use crate::speed::Speed;
+use crate::shared::speed::Speed;
 
 /// The parts of a link that the engine needs to open its run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -7,11 +7,9 @@
 pub mod ballots;
 pub mod bugs;
 pub mod builder;
-pub mod dashboard;
 pub mod lanes;
 pub mod link;
 pub mod logs;
-pub mod measure;
 pub mod merges;
 pub mod scaling;
 pub mod stage;
@@ -23,10 +21,10 @@ use std::sync::Arc;
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{Focus, LeaderTerm, MarkKind, Snapshot, Update, wire_enum, wire_struct};
 
-use crate::notice::Notice;
-use crate::speed::Speed;
-use crate::subject::Subject;
-use crate::tab::Tab;
+use crate::lab::notice::Notice;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
+use crate::shared::tab::Tab;
 
 pub use link::Link;
 pub use scaling::{DecisionMark, DecisionText};

@@ -3,7 +3,7 @@
 use quorate_base::Micros;
 use quorate_sim::{wire_enum, wire_struct};
 
-use crate::subject::Subject;
+use crate::shared::subject::Subject;
 
 /// A chapter's entry in the table of contents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

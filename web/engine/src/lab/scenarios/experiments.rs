@@ -1,43 +1,29 @@
-//! Opens the experiments of the Tombstones panel: a run with many removals, or the current run with other pruning
+//! Builds the experiments of the Tombstones panel: a run with many removals, or the current run with other pruning
 //! settings.
 
 use quorate_base::Micros;
 use quorate_sim::{PruneSpec, Scenario, presets};
 
-use crate::protocol::tombstones::Experiment;
-use crate::run::Engine;
-use crate::run::first_look::Opening;
-use crate::speed::Speed;
-use crate::subject::Subject;
+use super::first_look::Opening;
+use crate::lab::protocol::tombstones::Settings;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
 
 /// The longest time that the user should have to watch an experiment.
 const MAX_WATCH_TIME: Micros = Micros::from_secs(16);
 
-impl Engine {
-    /// Opens an experiment.
-    pub(in crate::run) fn enter_experiment(&mut self, experiment: Experiment) {
-        let lab = self.driver.lab();
-        let (now, prune) = (self.driver.destination(), lab.scenario().sets.prune.clone());
-        let (scenario, opening) = match experiment {
-            Experiment::Churn => churn(prune),
-            Experiment::Settings(settings) => {
-                self.reopen(|scenario| {
-                    let mut scenario = scenario.clone();
-                    let prune = &mut scenario.sets.prune;
-                    prune.interval = settings.interval;
-                    prune.stability_threshold = settings.age_limit;
-                    prune.max_tombstones = settings.max_tombstones;
-                    scenario
-                });
-                return self.driver.seek(now);
-            }
-        };
-        self.enter_at(scenario, &opening);
-    }
+/// The scenario with these pruning settings.
+pub(crate) fn with_pruning(scenario: &Scenario, settings: &Settings) -> Scenario {
+    let mut scenario = scenario.clone();
+    let prune = &mut scenario.sets.prune;
+    prune.interval = settings.interval;
+    prune.stability_threshold = settings.age_limit;
+    prune.max_tombstones = settings.max_tombstones;
+    scenario
 }
 
 /// A minute of random writes to a thousand elements, followed by 20 idle seconds, with the given pruning settings.
-fn churn(prune: PruneSpec) -> (Scenario, Opening) {
+pub(crate) fn churn(prune: PruneSpec) -> (Scenario, Opening) {
     let preset = presets::find("tombstones").expect("the preset is built in");
     let mut scenario = preset.scenario;
     scenario.sets.prune = prune;

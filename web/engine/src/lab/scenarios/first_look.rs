@@ -5,24 +5,24 @@ use quorate_base::Micros;
 use quorate_sim::{Action, Scenario, Target, presets};
 use quorate_traces::LoadSpec;
 
-use super::stories;
-use crate::speed::Speed;
-use crate::subject::Subject;
+use super::chapters;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
 
 /// The speed, the subject and the time at which a run opens.
 #[derive(Debug)]
-pub struct Opening {
+pub(crate) struct Opening {
     /// The initial speed.
-    pub speed: Speed,
+    pub(crate) speed: Speed,
     /// The subject that the page switches to.
-    pub subject: Subject,
+    pub(crate) subject: Subject,
     /// The simulated time at which the run is first shown.
-    pub at: Micros,
+    pub(crate) at: Micros,
 }
 
 impl Opening {
     /// Returns the opening of the preset with this slug.
-    pub(super) fn of(slug: &str) -> Self {
+    pub(crate) fn of(slug: &str) -> Self {
         let (speed_stop, subject, at_ms) = match slug {
             "leader-cut-off" => (1, Subject::Elections, 5_800),
             "refused-vote" => (1, Subject::Elections, 1_400),
@@ -44,7 +44,7 @@ impl Opening {
 }
 
 /// The subject whose stage shows what happens in a scenario.
-pub(super) fn subject_of(scenario: &Scenario) -> Subject {
+pub(crate) fn subject_of(scenario: &Scenario) -> Subject {
     let has = |is_wanted: fn(&Action<Target>) -> bool| {
         scenario
             .actions
@@ -52,7 +52,7 @@ pub(super) fn subject_of(scenario: &Scenario) -> Subject {
             .any(|timed| is_wanted(&timed.action))
     };
     let mut presets = presets::all().into_iter();
-    if let Some(subject) = stories::subject_of(scenario) {
+    if let Some(subject) = chapters::subject_of(scenario) {
         subject
     } else if let Some(preset) = presets.find(|preset| preset.scenario.name == scenario.name) {
         Opening::of(preset.slug).subject

@@ -9,10 +9,10 @@ use quorate_base::Micros;
 use quorate_sim::{Scenario, ScenarioError};
 use quorate_traces::{LoadSpec, Trace, TraceSpec};
 
-use crate::protocol::{Fleet, LoadKind};
+use crate::lab::protocol::{Fleet, LoadKind};
 
 /// The default speed-up of a trace. At this speed, a day is replayed in 24 minutes.
-pub(super) const TRACE_SPEED: u32 = 60;
+pub(crate) const TRACE_SPEED: u32 = 60;
 
 /// Node capacity is fitted to the first day that is replayed, because the load of a long trace varies from week to
 /// week.
@@ -22,7 +22,7 @@ const FITTING_WINDOW: Micros = Micros::from_secs(86_400);
 const DEFAULT_WORKERS: u32 = 9;
 
 /// Returns the scenario's load pattern.
-pub(super) const fn kind(scenario: &Scenario) -> LoadKind {
+pub(crate) const fn kind(scenario: &Scenario) -> LoadKind {
     match scenario.load {
         LoadSpec::Constant { .. } => LoadKind::Constant,
         LoadSpec::Diurnal { .. } => LoadKind::Diurnal,
@@ -33,7 +33,7 @@ pub(super) const fn kind(scenario: &Scenario) -> LoadKind {
 
 /// Returns the scenario with a daily load cycle over [`rate_range`]. The run has four cycles, unless that would make
 /// one shorter than a minute.
-pub(super) fn diurnal(scenario: &Scenario) -> Scenario {
+pub(crate) fn diurnal(scenario: &Scenario) -> Scenario {
     let scenario = with_room_to_scale(scenario);
     let (low, high) = rate_range(&scenario);
     let period_s = (scenario.until.as_secs() / 4).max(60);
@@ -48,7 +48,7 @@ pub(super) fn diurnal(scenario: &Scenario) -> Scenario {
 }
 
 /// Returns the scenario with a flash crowd over [`rate_range`].
-pub(super) fn flash_crowd(scenario: &Scenario) -> Scenario {
+pub(crate) fn flash_crowd(scenario: &Scenario) -> Scenario {
     let scenario = with_room_to_scale(scenario);
     let (base, peak) = rate_range(&scenario);
     let crowd = LoadSpec::FlashCrowd {
@@ -68,7 +68,7 @@ pub(super) fn flash_crowd(scenario: &Scenario) -> Scenario {
 
 /// Returns the scenario with `trace` as its load, replayed `speed` times faster than recorded. The replay goes from the
 /// date `from`, or the first row, to the end. A date outside the trace is refused when the run is opened.
-pub(super) fn traced(
+pub(crate) fn traced(
     scenario: &Scenario,
     trace: &Trace,
     from: Option<String>,
@@ -90,7 +90,7 @@ pub(super) fn traced(
 }
 
 /// Returns the node capacity and the size limits of the scenario's fleet.
-pub(super) fn fleet(scenario: &Scenario) -> Fleet {
+pub(crate) fn fleet(scenario: &Scenario) -> Fleet {
     let (least, most) = scenario.fleet_bounds();
     Fleet {
         capacity: scenario.service.capacity_per_node,
@@ -100,7 +100,7 @@ pub(super) fn fleet(scenario: &Scenario) -> Fleet {
 }
 
 /// The same scenario with another fleet, or the reason why that fleet is not possible.
-pub(super) fn sized(scenario: &Scenario, fleet: Fleet) -> Result<Scenario, String> {
+pub(crate) fn sized(scenario: &Scenario, fleet: Fleet) -> Result<Scenario, String> {
     let (Fleet { least, most, .. }, voters) = (fleet, scenario.voters);
     if fleet.capacity == 0 {
         return Err("A node must serve at least 1 request per second.".into());
@@ -132,7 +132,7 @@ pub(super) fn sized(scenario: &Scenario, fleet: Fleet) -> Result<Scenario, Strin
 }
 
 /// Returns the trace that the scenario needs, if it has one.
-pub(super) const fn wanted_trace(scenario: &Scenario) -> Option<&TraceSpec> {
+pub(crate) const fn wanted_trace(scenario: &Scenario) -> Option<&TraceSpec> {
     match &scenario.load {
         LoadSpec::Trace(spec) => Some(spec),
         _ => None,

@@ -6,7 +6,7 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Scenario, TimedAction};
 
 /// Adds the actions of a `&do=` to its link's scenario. Returns `None` if any part is damaged.
-pub(super) fn with_actions(mut scenario: Scenario, text: &str) -> Option<Scenario> {
+pub(crate) fn with_actions(mut scenario: Scenario, text: &str) -> Option<Scenario> {
     for part in text.split(',') {
         let timed = read(part)?;
         // A write at a node that the fleet lacks had no effect, but would make the scenario invalid.

@@ -2,36 +2,35 @@
 
 use quorate_autoscale::Policy;
 use quorate_base::{Micros, NodeId};
-use quorate_sim::{Action, Mutant, Scenario, TimedAction};
+use quorate_sim::{Action, Scenario, TimedAction};
 use quorate_traces::LoadSpec;
 
-use super::Engine;
-use super::driver::Mode;
-use super::stories::script::{self, MILK, N1};
-use crate::speed::Speed;
-use crate::subject::Subject;
+use super::chapters::script::{self, MILK, N1};
+use super::first_look::Opening;
+use crate::shared::speed::Speed;
+use crate::shared::subject::Subject;
 
 /// The maximum number of voters. Raft gains nothing from more, and every write would wait for more of them.
 const MAX_VOTERS: u32 = 9;
 /// The time at which these runs open. By then, the nodes that do not vote have joined.
 const OPENING: Micros = Micros::from_secs(8);
 
-impl Engine {
-    /// Opens and plays a cluster of this many nodes for the current subject.
-    pub(super) fn enter_cluster(&mut self, nodes: u32) {
-        if self.open(cluster(self.subject, nodes), Mutant::NONE) {
-            self.driver.set_speed(Speed::at(match self.subject {
-                Subject::Merges | Subject::Tombstones => 4,
-                Subject::Elections => 2,
-                Subject::Scaling => 7,
-            }));
-            self.driver.seek(OPENING);
-            self.driver.set_mode(Mode::Running);
-        }
+/// When and how fast a cluster for this subject opens.
+pub(crate) fn opening(subject: Subject) -> Opening {
+    let speed = Speed::at(match subject {
+        Subject::Merges | Subject::Tombstones => 4,
+        Subject::Elections => 2,
+        Subject::Scaling => 7,
+    });
+    Opening {
+        speed,
+        subject,
+        at: OPENING,
     }
 }
 
-fn cluster(subject: Subject, nodes: u32) -> Scenario {
+/// A cluster of this many nodes that shows the subject.
+pub(crate) fn cluster(subject: Subject, nodes: u32) -> Scenario {
     let mut scenario = match subject {
         Subject::Merges => fixed_fleet(script::eggs_and_milk(), nodes, &[script::add(N1, "tea")]),
         Subject::Tombstones => {

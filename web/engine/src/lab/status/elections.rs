@@ -4,8 +4,8 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Lab, Mark, MarkKind, OutageCause, ProcessState, Snapshot};
 
 use super::{describe_fault, fault_since, logs, nodes_are};
-use crate::format;
-use crate::run::ballots;
+use crate::lab::views::ballots;
+use crate::shared::format;
 
 /// The headline for this moment. `chosen` is the number of the ballot that the user asked for.
 pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> String {
@@ -123,7 +123,7 @@ mod tests {
 
     fn lab_at(millis: u64) -> Lab {
         let mut lab = Lab::new(presets::find("five-nodes").unwrap().scenario, None).unwrap();
-        lab.watch_elections(|| Box::<ballots::Recorder>::default());
+        lab.watch_elections(|| Box::<crate::shared::ballots::Recorder>::default());
         lab.advance(Micros::from_millis(millis), u64::MAX);
         lab
     }

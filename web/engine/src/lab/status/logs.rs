@@ -4,7 +4,7 @@ use quorate_base::NodeId;
 use quorate_sim::Snapshot;
 use quorate_sim::writes::{Write, letter};
 
-use crate::tombstone::names;
+use crate::shared::format::names;
 
 /// Whether the write is neither committed nor lost.
 pub(super) fn is_pending(write: &Write) -> bool {
@@ -101,9 +101,9 @@ fn reaches_majority(snapshot: &Snapshot, leader: NodeId, needed: usize) -> bool 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::RunSource;
-    use crate::run::visits::Visit;
-    use crate::subject::Subject;
+    use crate::lab::protocol::RunSource;
+    use crate::lab::visits::Visit;
+    use crate::shared::subject::Subject;
 
     #[test]
     fn a_write_that_the_new_leader_lacks_is_going_to_be_overwritten() {

@@ -12,8 +12,8 @@ mod tests;
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, Lab, Mark, MarkKind, Snapshot, Verdict};
 
-use super::driver::{Driver, Mode};
-use crate::subject::Subject;
+use crate::lab::driver::{Driver, Mode};
+use crate::shared::subject::Subject;
 
 pub(super) use scaling::Autoscaler;
 
@@ -56,7 +56,7 @@ fn without_tombstones(lab: &Lab) -> String {
         Some(mark) => describe_fault(lab, mark),
         None => "There are no tombstones yet".into(),
     };
-    crate::format::sentence(&latest) + ".\nRemove an element to create a tombstone."
+    crate::shared::format::sentence(&latest) + ".\nRemove an element to create a tombstone."
 }
 
 /// Whether the switch "Pause at each decision" has stopped the run.

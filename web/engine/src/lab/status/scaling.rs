@@ -8,22 +8,22 @@ use quorate_base::Micros;
 use quorate_sim::{Action, DecisionView, Lab, MarkKind, ProcessState, ScalingView, Snapshot};
 
 use super::{describe_fault, elections, past_marks};
-use crate::format::{self, count};
-use crate::protocol::scaling::{DecisionMark, DecisionText, Status};
-use crate::protocol::stage::policy_name;
-use crate::run::{decisions, waits};
+use crate::lab::protocol::scaling::{DecisionMark, DecisionText, Status};
+use crate::lab::protocol::stage::policy_name;
+use crate::lab::views::{decisions, waits};
+use crate::shared::format::{self, count};
 
 /// How long a fault or a failed decision remains the headline.
 const READING_TIME: Micros = Micros::from_secs(20);
 
 /// The autoscaler at this moment.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::run) struct Autoscaler<'a> {
+pub(crate) struct Autoscaler<'a> {
     /// The latest decision to resize the fleet.
-    pub(in crate::run) decision: Option<&'a DecisionText>,
+    pub(crate) decision: Option<&'a DecisionText>,
     /// The latest evaluation, whether or not it changed the size.
-    pub(in crate::run) evaluation: Option<&'a DecisionView>,
-    pub(in crate::run) cooldown_until: Option<Micros>,
+    pub(crate) evaluation: Option<&'a DecisionView>,
+    pub(crate) cooldown_until: Option<Micros>,
 }
 
 /// The headline for this moment: a fault, or else a resize in progress, or else the current load.

@@ -4,10 +4,10 @@ use quorate_sim::sets::{Edit, Merge, Outcome, Rule};
 use quorate_sim::{Lab, Snapshot};
 
 use super::{describe_fault, fault_since};
-use crate::format;
-use crate::run::agreement::Agreement;
-use crate::run::merges;
-use crate::subject::Subject;
+use crate::lab::views::agreement::Agreement;
+use crate::lab::views::merges;
+use crate::shared::format;
+use crate::shared::subject::Subject;
 
 /// The headline of a run that is paused at a merge. `None` if no merge happened at this instant.
 pub(super) fn paused_at_merge(lab: &Lab, subject: Subject) -> Option<String> {

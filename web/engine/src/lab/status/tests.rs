@@ -7,9 +7,9 @@ use quorate_sim::sets::Rule;
 use quorate_sim::{Action, Mutant, ReplicaView, Scenario, TimedAction, presets};
 
 use super::*;
-use crate::protocol::{Cadence, Direction, Picture, Request};
-use crate::run::Engine;
-use crate::tombstone::Status;
+use crate::lab::Engine;
+use crate::lab::protocol::{Cadence, Direction, Picture, Request};
+use crate::lab::tombstone::Status;
 
 /// Sends a request, and advances the engine until the run pauses. Returns the last frame.
 fn settle(engine: &mut Engine, request: Request) -> Picture {
@@ -88,7 +88,7 @@ fn the_headline_of_a_merge_agrees_with_the_set_of_its_node() {
         while engine.driver.lab().now() < Micros::from_secs(9) {
             let next = Request::GoToMerge(Direction::Forward);
             let picture = settle(&mut engine, next);
-            let merge = crate::run::merges::current(engine.driver.lab()).unwrap();
+            let merge = crate::lab::views::merges::current(engine.driver.lab()).unwrap();
             let (what, why) = lines(&picture);
             let (element, verdict) = what.trim_start_matches('“').split_once("” ").unwrap();
             let mut elements = replica(&picture.snapshot, merge.node)

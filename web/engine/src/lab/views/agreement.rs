@@ -6,8 +6,8 @@ use quorate_base::NodeId;
 use quorate_crdt::Dot;
 use quorate_sim::{Lab, ProcessState, ReplicaView, Snapshot};
 
-use crate::protocol::stage::ReplicaNote;
-use crate::{format, tombstone};
+use crate::lab::protocol::stage::ReplicaNote;
+use crate::shared::format;
 
 /// The number of groups that get a colour of their own. All other replicas form one last group.
 const MAX_COLOURED_GROUPS: usize = 3;
@@ -16,7 +16,7 @@ const MAX_NAMED_ELEMENTS: usize = 3;
 
 /// The running replicas, grouped by the set that they hold, largest group first.
 #[derive(Debug)]
-pub(super) struct Agreement {
+pub(crate) struct Agreement {
     groups: Vec<Vec<NodeId>>,
     is_any_down: bool,
     /// Whether all have seen the same edits. Otherwise equal elements can still change in a merge.
@@ -25,7 +25,7 @@ pub(super) struct Agreement {
 
 impl Agreement {
     /// Groups the replicas by their live dots. A dot identifies one add, so equal dots imply equal elements.
-    pub(super) fn of(snapshot: &Snapshot) -> Self {
+    pub(crate) fn of(snapshot: &Snapshot) -> Self {
         let mut by_dots: BTreeMap<Vec<&[Dot]>, Vec<NodeId>> = BTreeMap::new();
         for replica in &snapshot.sets.replicas {
             let dots = replica.elements.iter().map(|element| &element.dots[..]);
@@ -46,12 +46,12 @@ impl Agreement {
     }
 
     /// Whether there are several replicas, and all hold the same set.
-    pub(super) fn is_converged(&self) -> bool {
+    pub(crate) fn is_converged(&self) -> bool {
         self.is_synced && matches!(&self.groups[..], [all] if all.len() > 1)
     }
 
     /// Returns a text such as `All 3 replicas agree`, if they have converged and none is down.
-    pub(super) fn announcement(&self) -> Option<String> {
+    pub(crate) fn announcement(&self) -> Option<String> {
         if self.is_any_down || !self.is_converged() {
             return None;
         }
@@ -63,7 +63,7 @@ impl Agreement {
     }
 
     /// Describes which replicas agree, in one sentence without a full stop.
-    pub(super) fn describe(&self, lab: &Lab) -> String {
+    pub(crate) fn describe(&self, lab: &Lab) -> String {
         let count: usize = self.groups.iter().map(Vec::len).sum();
         let running = if self.is_any_down { "running " } else { "" };
         let all = match count {
@@ -84,7 +84,7 @@ impl Agreement {
             (groups, _) => {
                 let (largest, others) = (&groups[0], groups[1..].concat());
                 let agree = match largest.len() {
-                    2 => tombstone::names(largest),
+                    2 => format::names(largest),
                     many => format!("{many} replicas"),
                 };
                 let verb = if others.len() == 1 {
@@ -92,23 +92,23 @@ impl Agreement {
                 } else {
                     "differ"
                 };
-                format!("{agree} agree; {} {verb}", tombstone::names(&others))
+                format!("{agree} agree; {} {verb}", format::names(&others))
             }
         }
     }
 }
 
 /// Running replicas that hold the same elements and the same number of tombstones.
-pub(super) struct Holding {
-    pub(super) nodes: Vec<NodeId>,
+pub(crate) struct Holding {
+    pub(crate) nodes: Vec<NodeId>,
     /// A text such as `2 hold eggs, milk`.
-    pub(super) description: String,
+    pub(crate) description: String,
 }
 
 /// Groups the running replicas by their elements and their number of tombstones.
 ///
 /// The group that has seen the most edits comes first, so an edit keeps its colour while it spreads.
-pub(super) fn holdings(snapshot: &Snapshot, replica_notes: &[ReplicaNote]) -> Vec<Holding> {
+pub(crate) fn holdings(snapshot: &Snapshot, replica_notes: &[ReplicaNote]) -> Vec<Holding> {
     let replicas = &snapshot.sets.replicas;
     let note_of: BTreeMap<_, _> = replica_notes.iter().map(|note| (note.node, note)).collect();
     let tombstone_count = |replica: &ReplicaView| note_of[&replica.node].tombstone_count;

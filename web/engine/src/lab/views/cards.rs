@@ -4,7 +4,7 @@ use quorate_base::NodeId;
 use quorate_sim::{Lab, Snapshot};
 
 use super::merges;
-use crate::protocol::stage::ReplicaNote;
+use crate::lab::protocol::stage::ReplicaNote;
 
 /// In a cluster of up to this many nodes, every node has a card.
 const SMALL_CLUSTER: usize = 5;
@@ -13,17 +13,17 @@ const LARGE_CLUSTER_CARDS: usize = 3;
 
 /// The selection of nodes whose replica is shown as a card.
 #[derive(Debug, Default)]
-pub(super) struct Cards {
+pub(crate) struct Cards {
     /// The nodes that the visitor has selected, points at or types in.
-    pub(super) held: Vec<NodeId>,
+    pub(crate) held: Vec<NodeId>,
     /// The nodes that have a card, in display order.
-    pub(super) open: Vec<NodeId>,
+    pub(crate) open: Vec<NodeId>,
 }
 
 impl Cards {
     /// Updates the open cards. A large cluster shows, in order of priority: the held nodes, the node that the others
     /// wait for, the author of the latest edit, both ends of the latest merge, and the cards that are already open.
-    pub(super) fn follow(&mut self, lab: &Lab, snapshot: &Snapshot, replica_notes: &[ReplicaNote]) {
+    pub(crate) fn follow(&mut self, lab: &Lab, snapshot: &Snapshot, replica_notes: &[ReplicaNote]) {
         let nodes: Vec<_> = replica_notes.iter().map(|note| note.node).collect();
         if nodes.len() <= SMALL_CLUSTER {
             self.open = nodes;

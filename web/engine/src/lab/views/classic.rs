@@ -12,18 +12,18 @@ use quorate_crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions};
 use quorate_crdt::{Compaction, Dot, ReplicaId, Store};
 use quorate_sim::watch::{Change, Cluster};
 
-use crate::protocol::merges::Knowledge;
-use crate::protocol::tombstones::Cost;
+use crate::lab::protocol::merges::Knowledge;
+use crate::lab::protocol::tombstones::Cost;
 
 /// Element names for each node.
-pub(super) type Elements = Vec<(NodeId, Vec<String>)>;
+pub(crate) type Elements = Vec<(NodeId, Vec<String>)>;
 
 /// The classic set never prunes an element that is removed again and again. Beyond this size it is dropped.
 const MAX_BYTES: u64 = 4 << 20;
 
 /// The classic replicas of all nodes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Classic {
+pub(crate) struct Classic {
     sides: Vec<Side>,
     /// The sides just before the latest repair that joined some of them.
     before_join: Vec<Side>,
@@ -43,7 +43,7 @@ struct Side {
 
 impl Classic {
     /// Repeats a write or a pruning of one of our replicas.
-    pub(super) fn mirror(&mut self, change: &Change<'_>) {
+    pub(crate) fn mirror(&mut self, change: &Change<'_>) {
         if self.is_dropped {
             return;
         }
@@ -94,7 +94,7 @@ impl Classic {
     }
 
     /// Splits and joins the sets as the network has split and joined.
-    pub(super) fn regroup(&mut self, cluster: Cluster<'_>) {
+    pub(crate) fn regroup(&mut self, cluster: Cluster<'_>) {
         if self.is_dropped {
             return;
         }
@@ -132,7 +132,7 @@ impl Classic {
     }
 
     /// Returns the sets of `node` and `other` just before the latest repair, followed by their join.
-    pub(super) fn last_join(&self, node: NodeId, other: NodeId) -> Option<[TombstoneOrSet; 3]> {
+    pub(crate) fn last_join(&self, node: NodeId, other: NodeId) -> Option<[TombstoneOrSet; 3]> {
         let set_of = |node| {
             let side = self
                 .before_join
@@ -147,7 +147,7 @@ impl Classic {
     }
 
     /// The cost on the running node where it is highest, or `None` once the set has been dropped.
-    pub(super) fn cost(&self, cluster: Cluster<'_>) -> Option<Cost> {
+    pub(crate) fn cost(&self, cluster: Cluster<'_>) -> Option<Cost> {
         if self.is_dropped {
             return None;
         }
@@ -164,7 +164,7 @@ impl Classic {
     }
 
     /// Stops following the run if the set has reached a size that would slow it down.
-    pub(super) fn drop_if_too_large(&mut self, cost: Option<Cost>) {
+    pub(crate) fn drop_if_too_large(&mut self, cost: Option<Cost>) {
         if cost.is_some_and(|cost| cost.bytes > MAX_BYTES) {
             self.sides.clear();
             self.before_join.clear();
@@ -173,7 +173,7 @@ impl Classic {
     }
 
     /// Estimates the memory that a clone takes, in bytes.
-    pub(super) fn footprint(&self) -> usize {
+    pub(crate) fn footprint(&self) -> usize {
         let all = self.sides.iter().chain(&self.before_join);
         let sizes = all.map(|side| side.set.size().total());
         3 * sizes.sum::<usize>()
@@ -181,7 +181,7 @@ impl Classic {
 
     /// Returns the elements of each node, and then the resurrected ones: those that the classic set holds although our
     /// replica on that running node has removed them.
-    pub(super) fn elements(&self, cluster: Cluster<'_>) -> (Elements, Elements) {
+    pub(crate) fn elements(&self, cluster: Cluster<'_>) -> (Elements, Elements) {
         let contents: Vec<_> = self.sides.iter().map(Side::contents).collect();
         let (mut all, mut resurrected) = (Vec::new(), Vec::new());
         for node in cluster.0.scenario().node_ids() {
@@ -209,7 +209,7 @@ impl Classic {
     }
 
     /// The elements for which each node has a tombstone.
-    pub(super) fn tombstones(&self) -> Elements {
+    pub(crate) fn tombstones(&self) -> Elements {
         let mut all = Vec::new();
         for side in &self.sides {
             let has_tombstone = |element: &&String| side.set.remove_tags(element).next().is_some();
@@ -245,7 +245,7 @@ impl Side {
 }
 
 /// What a classic set knows of one add.
-pub(super) fn knowledge(set: &TombstoneOrSet, element: &str, add: Dot) -> Knowledge {
+pub(crate) fn knowledge(set: &TombstoneOrSet, element: &str, add: Dot) -> Knowledge {
     if live_dots(set, element).any(|dot| dot == add) {
         Knowledge::Held
     } else if set.remove_tags(element).any(|tag| dot_of(tag) == Some(add)) {

@@ -6,13 +6,13 @@ use quorate_sim::writes::{Write, letter};
 use quorate_sim::{Action, CellView, Lab, LogView, Safety};
 
 use super::ballots;
-use crate::protocol::logs::{LogNote, Meter, Verdict};
+use crate::lab::protocol::logs::{LogNote, Meter, Verdict};
 
 /// How many writes have a meter.
 const METERS: usize = 2;
 
 /// Builds the annotations for the current state of the logs.
-pub(super) fn note(lab: &Lab, log: &LogView) -> LogNote {
+pub(crate) fn note(lab: &Lab, log: &LogView) -> LogNote {
     let (scenario, writes) = (lab.scenario(), lab.world().writes());
     let mut actions = scenario.actions.iter();
     let is_scripted = actions.any(|timed| matches!(timed.action, Action::Put { .. }));

@@ -5,20 +5,19 @@
 
 use std::cmp::Reverse;
 
-use quorate_base::NodeId;
 use quorate_crdt::Tombstone;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{Lab, NodeView, ProcessState, Snapshot};
 
 use super::agreement::{Agreement, holdings};
-use super::offline;
-use crate::protocol::stage::{MAX_CHIPS, ReplicaNote, StageNotes};
+use crate::lab::protocol::stage::{MAX_CHIPS, ReplicaNote, StageNotes};
+use crate::shared::offline;
 
 /// The notes of the subjects Merges and Tombstones.
-pub(super) fn notes(lab: &Lab, snapshot: &Snapshot) -> StageNotes {
+pub(crate) fn notes(lab: &Lab, snapshot: &Snapshot) -> StageNotes {
     let agreement = Agreement::of(snapshot);
-    let offline = offline(lab, snapshot);
+    let offline = offline::nodes(lab, snapshot);
     let mut replicas: Vec<_> = snapshot
         .nodes
         .iter()
@@ -63,12 +62,4 @@ fn replica_note(lab: &Lab, snapshot: &Snapshot, node: &NodeView, is_offline: boo
         tombstone_count: tombstones.len(),
         stored,
     }
-}
-
-/// Returns the nodes of the snapshot that are cut off from the main part of the network.
-pub(super) fn offline(lab: &Lab, snapshot: &Snapshot) -> Vec<NodeId> {
-    offline::among(
-        Cluster(lab.world()),
-        snapshot.nodes.iter().map(|node| node.id),
-    )
 }

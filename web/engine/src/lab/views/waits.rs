@@ -4,9 +4,9 @@ use quorate_autoscale::StrategyRecord;
 use quorate_base::Micros;
 use quorate_sim::{DecisionOutcome, DecisionView, Lab};
 
-/// Returns why the fleet waits in the second that starts at `at`: a key of [`WAITS`](crate::protocol::stage::WAITS), or
+/// Returns why the fleet waits in the second that starts at `at`: a key of [`WAITS`](crate::lab::protocol::stage::WAITS), or
 /// an empty string if it does not wait or the reason is unknown.
-pub(super) fn wait_at(lab: &Lab, at: Micros, ready: u64, rate_milli: u64) -> &'static str {
+pub(crate) fn wait_at(lab: &Lab, at: Micros, ready: u64, rate_milli: u64) -> &'static str {
     let service = &lab.scenario().service;
     // Orders follow a check within milliseconds, so the middle of the second is typical of it.
     let at = at + Micros::from_millis(500);
@@ -74,7 +74,7 @@ fn wait_after_order(lab: &Lab, at: Micros) -> Option<&'static str> {
 }
 
 /// The first evaluation after the cooldown of a threshold policy, if that is still to come.
-pub(super) fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<Micros> {
+pub(crate) fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<Micros> {
     let latest = evaluations.last()?;
     let StrategyRecord::Threshold(record) = &latest.decision.chain.strategy else {
         return None;
@@ -93,13 +93,13 @@ pub(super) fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<
 }
 
 /// The time of the first evaluation from `at` on.
-pub(super) fn next_check(lab: &Lab, at: Micros) -> Micros {
+pub(crate) fn next_check(lab: &Lab, at: Micros) -> Micros {
     let interval = lab.scenario().autoscale.evaluation_interval();
     Micros(at.0.next_multiple_of(interval.max(Micros::from_secs(1)).0))
 }
 
 /// Returns the value in effect at the time `at`, from a list of changes that is sorted by time.
-pub(super) fn value_at<T: Copy>(changes: &[(Micros, T)], at: Micros) -> Option<T> {
+pub(crate) fn value_at<T: Copy>(changes: &[(Micros, T)], at: Micros) -> Option<T> {
     let past = &changes[..changes.partition_point(|(from, _)| *from <= at)];
     past.last().map(|(_, value)| *value)
 }

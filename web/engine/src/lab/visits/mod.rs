@@ -10,11 +10,11 @@ use quorate_base::{Micros, NodeId, Random};
 use quorate_sim::Action;
 use quorate_testing::scaled;
 
-use super::Engine;
-use crate::protocol::logs::Verdict;
-use crate::protocol::stage::{Gesture, POLICIES};
-use crate::protocol::{Cadence, Link, LoadKind, Picture, Reply, Request, RunSource};
-use crate::subject::Subject;
+use crate::lab::Engine;
+use crate::lab::protocol::logs::Verdict;
+use crate::lab::protocol::stage::{Gesture, POLICIES};
+use crate::lab::protocol::{Cadence, Link, LoadKind, Picture, Reply, Request, RunSource};
+use crate::shared::subject::Subject;
 
 const FRAME_MS: f64 = 20.0;
 
@@ -282,7 +282,7 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
     };
     visit.skip(1_000);
     assert!(write(&mut visit, 100).starts_with("Your write A is committed."));
-    let groups = crate::partition::around(&visit.engine.picture().snapshot, NodeId(2));
+    let groups = crate::lab::partition::around(&visit.engine.picture().snapshot, NodeId(2));
     visit.ask(act(Action::Partition { groups }));
     assert!(
         write(&mut visit, 50).starts_with("Your write B cannot commit.\nIt is on 1 of 5 nodes")

@@ -9,14 +9,13 @@ use quorate_testing::scaled;
 use quorate_traces::TextFile;
 
 use super::{Visit, act, add, online, remove};
-use crate::protocol::builder::{Intent, Submission};
-use crate::protocol::link;
-use crate::protocol::scaling::{Setting, Tuning};
-use crate::protocol::stage::{Gesture, POLICIES};
-use crate::protocol::{Direction, Link, Reply, Request, RunSource};
-use crate::run::driver::Mode;
-use crate::run::tuning::tuning_of;
-use crate::subject::Subject;
+use crate::lab::driver::Mode;
+use crate::lab::protocol::builder::{Intent, Submission};
+use crate::lab::protocol::scaling::{Setting, Tuning};
+use crate::lab::protocol::stage::{Gesture, POLICIES};
+use crate::lab::protocol::{Direction, Link, Reply, Request, RunSource, link};
+use crate::lab::scenarios::policies::tuning_of;
+use crate::shared::subject::Subject;
 
 impl Visit {
     /// The parameters of the link, as the page writes them.
@@ -48,7 +47,7 @@ impl Visit {
     }
 
     fn load(&mut self, text: String) -> Reply {
-        let file = TextFile::new(Cursor::new(text), crate::run::file::decode).unwrap();
+        let file = TextFile::new(Cursor::new(text), crate::shared::file::decode).unwrap();
         self.engine.open_file("scenario.json", file, &mut |_| {});
         self.engine.reply()
     }
@@ -329,7 +328,7 @@ fn a_scenario_file_opens_under_its_own_subject_also_with_a_byte_order_mark() {
         (None, Some(Subject::Elections))
     );
 
-    let add = crate::run::stories::script::add(NodeId(1), "tea");
+    let add = crate::lab::scenarios::chapters::script::add(NodeId(1), "tea");
     scenario
         .actions
         .push(quorate_sim::TimedAction::new(Micros(5), add));

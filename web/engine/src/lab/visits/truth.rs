@@ -4,11 +4,11 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::{Action, TimedAction};
 
 use super::{Visit, act, add, online, remove};
-use crate::protocol::logs::Verdict;
-use crate::protocol::stage::Gesture;
-use crate::protocol::stories::Goal;
-use crate::protocol::{Request, RunSource};
-use crate::subject::Subject;
+use crate::lab::protocol::logs::Verdict;
+use crate::lab::protocol::stage::Gesture;
+use crate::lab::protocol::stories::Goal;
+use crate::lab::protocol::{Request, RunSource};
+use crate::shared::subject::Subject;
 
 fn exploring(chapter: &'static str, done: usize) -> Visit {
     let mut visit = Visit::of(Subject::Merges);

@@ -10,12 +10,12 @@ use super::ballot::LogEnd;
 
 /// An append that changed the log of its receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Append {
-    pub(super) at: Micros,
-    pub(super) from: NodeId,
-    pub(super) to: NodeId,
+pub(crate) struct Append {
+    pub(crate) at: Micros,
+    pub(crate) from: NodeId,
+    pub(crate) to: NodeId,
     /// The end of the receiver's log after the append.
-    pub(super) log_end: LogEnd,
+    pub(crate) log_end: LogEnd,
 }
 
 /// An append with entries that a node is about to process.
@@ -27,14 +27,14 @@ struct Arriving {
 
 /// The latest append of each receiver, not counting appends that left its log unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Appends {
+pub(crate) struct Appends {
     by_receiver: BTreeMap<NodeId, Append>,
     /// The append that the next Raft step processes.
     arriving: Option<Arriving>,
 }
 
 impl Appends {
-    pub(super) fn observe(&mut self, now: Micros, event: &RaftEvent<'_>) {
+    pub(crate) fn observe(&mut self, now: Micros, event: &RaftEvent<'_>) {
         match event {
             RaftEvent::Receiving { raft, message, .. } => {
                 let has_entries =
@@ -62,7 +62,7 @@ impl Appends {
         }
     }
 
-    pub(super) fn all(&self) -> impl Iterator<Item = &Append> {
+    pub(crate) fn all(&self) -> impl Iterator<Item = &Append> {
         self.by_receiver.values()
     }
 }

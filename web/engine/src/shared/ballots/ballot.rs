@@ -6,32 +6,32 @@ use quorate_base::{Micros, NodeId};
 use quorate_raft::{Membership, Raft, Verdict, VoteDecision};
 use quorate_sim::watch::Obstacle;
 
-use crate::protocol::ballots::Answer;
+use super::Answer;
 
 /// One candidate's request for votes or pre-votes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Ballot {
+pub(crate) struct Ballot {
     /// Its sequence number among the ballots of the run.
-    pub(super) number: u64,
-    pub(super) candidate: NodeId,
+    pub(crate) number: u64,
+    pub(crate) candidate: NodeId,
     /// The term that the candidate wants to lead.
-    pub(super) term: u64,
-    pub(super) is_pre_vote: bool,
-    pub(super) trigger: Trigger,
+    pub(crate) term: u64,
+    pub(crate) is_pre_vote: bool,
+    pub(crate) trigger: Trigger,
     /// The end of the candidate's log.
-    pub(super) log: LogEnd,
+    pub(crate) log: LogEnd,
     /// The membership against which the candidate counts votes.
-    pub(super) membership: Membership,
+    pub(crate) membership: Membership,
     /// One for each voter, including the candidate if it is one.
-    pub(super) votes: Vec<Vote>,
-    pub(super) began: Micros,
+    pub(crate) votes: Vec<Vote>,
+    pub(crate) began: Micros,
     /// When and why the ballot ended. `None` while it is open.
-    pub(super) end: Option<(Micros, Ending)>,
+    pub(crate) end: Option<(Micros, Ending)>,
 }
 
 /// Why a node campaigns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Trigger {
+pub(crate) enum Trigger {
     Timeout,
     Request,
     Transfer,
@@ -41,7 +41,7 @@ pub(super) enum Trigger {
 
 /// Why a candidate stopped counting votes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Ending {
+pub(crate) enum Ending {
     Won,
     /// Too many voters refused.
     Refused,
@@ -59,46 +59,46 @@ pub(super) enum Ending {
 
 /// The last entry of a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct LogEnd {
-    pub(super) index: u64,
+pub(crate) struct LogEnd {
+    pub(crate) index: u64,
     /// Zero if the log is empty.
-    pub(super) term: u64,
+    pub(crate) term: u64,
 }
 
 /// One voter's part in a ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Vote {
-    pub(super) voter: NodeId,
-    pub(super) request: Delivery,
+pub(crate) struct Vote {
+    pub(crate) voter: NodeId,
+    pub(crate) request: Delivery,
     /// `None` until the request has reached the voter.
-    pub(super) choice: Option<Choice>,
-    pub(super) reply: Delivery,
+    pub(crate) choice: Option<Choice>,
+    pub(crate) reply: Delivery,
 }
 
 /// What a voter decided when the request reached it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Choice {
-    pub(super) decision: VoteDecision,
+pub(crate) struct Choice {
+    pub(crate) decision: VoteDecision,
     /// The end of the voter's log at that time.
-    pub(super) log: LogEnd,
+    pub(crate) log: LogEnd,
     /// The end of the candidate's log in the request. That is an earlier one if the reply was meant for an earlier
     /// ballot.
-    pub(super) requested_with: LogEnd,
+    pub(crate) requested_with: LogEnd,
     /// The term that its reply carries.
-    pub(super) reply_term: u64,
+    pub(crate) reply_term: u64,
 }
 
 /// The delivery of one request or reply. Retransmission and duplication can create several copies of it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Delivery {
-    pub(super) state: DeliveryState,
+pub(crate) struct Delivery {
+    pub(crate) state: DeliveryState,
     /// How many copies of the message may still be processed.
-    pub(super) copies: u32,
+    pub(crate) copies: u32,
 }
 
 /// How far a message has got.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum DeliveryState {
+pub(crate) enum DeliveryState {
     /// The sender holds the message back until its state is on disk.
     #[default]
     Unsent,
@@ -113,16 +113,16 @@ pub(super) enum DeliveryState {
 
 impl Ballot {
     /// The term that the requests carry. A pre-candidate has not entered the term that it wants to lead.
-    pub(super) fn request_term(&self) -> u64 {
+    pub(crate) fn request_term(&self) -> u64 {
         self.term - u64::from(self.is_pre_vote)
     }
 
-    pub(super) fn is_won(&self) -> bool {
+    pub(crate) fn is_won(&self) -> bool {
         matches!(self.end, Some((_, Ending::Won)))
     }
 
     /// The node that the candidate yielded to, if it did.
-    pub(super) fn rival(&self) -> Option<NodeId> {
+    pub(crate) fn rival(&self) -> Option<NodeId> {
         match self.end {
             Some((_, Ending::Yielded(rival))) => Some(rival),
             _ => None,
@@ -130,12 +130,12 @@ impl Ballot {
     }
 
     /// Whether the ballot is open and a reply may still arrive.
-    pub(super) fn is_pending(&self) -> bool {
+    pub(crate) fn is_pending(&self) -> bool {
         self.end.is_none() && self.count(Answer::Waiting) > 0
     }
 
     /// The number of voters with this answer.
-    pub(super) fn count(&self, answer: Answer) -> usize {
+    pub(crate) fn count(&self, answer: Answer) -> usize {
         self.votes
             .iter()
             .filter(|vote| vote.answer() == answer)
@@ -144,7 +144,7 @@ impl Ballot {
 }
 
 /// The elections of a term, without its pre-votes.
-pub(super) fn elections_of(all: &[Arc<Ballot>], term: u64) -> Vec<&Ballot> {
+pub(crate) fn elections_of(all: &[Arc<Ballot>], term: u64) -> Vec<&Ballot> {
     all.iter()
         .map(Arc::as_ref)
         .filter(|ballot| !ballot.is_pre_vote && ballot.term == term)
@@ -152,26 +152,26 @@ pub(super) fn elections_of(all: &[Arc<Ballot>], term: u64) -> Vec<&Ballot> {
 }
 
 impl LogEnd {
-    pub(super) fn of(raft: &Raft) -> Self {
+    pub(crate) fn of(raft: &Raft) -> Self {
         let index = raft.last_index();
         let term = raft.log().term_at(index).unwrap_or(0);
         Self { index, term }
     }
 
     /// The term and the index of the last entry, by which Raft compares logs.
-    pub(super) const fn position(&self) -> (u64, u64) {
+    pub(crate) const fn position(&self) -> (u64, u64) {
         (self.term, self.index)
     }
 }
 
 impl Vote {
     /// The verdict of the voter's reply, whether or not that has arrived.
-    pub(super) fn verdict(&self) -> Option<Verdict> {
+    pub(crate) fn verdict(&self) -> Option<Verdict> {
         self.choice?.decision.verdict()
     }
 
     /// The voter's answer from the candidate's point of view: a verdict counts only once its reply has arrived.
-    pub(super) fn answer(&self) -> Answer {
+    pub(crate) fn answer(&self) -> Answer {
         match self.verdict() {
             Some(Verdict::Granted) if self.reply.has_arrived() => Answer::Yes,
             Some(Verdict::Refused) if self.reply.has_arrived() => Answer::No,
@@ -183,7 +183,7 @@ impl Vote {
 }
 
 impl Delivery {
-    pub(super) const fn has_arrived(self) -> bool {
+    pub(crate) const fn has_arrived(self) -> bool {
         matches!(self.state, DeliveryState::Arrived | DeliveryState::Late)
     }
 
@@ -198,7 +198,7 @@ impl Delivery {
 
     /// Records the state of one copy. It becomes the state of the message, unless another copy has already arrived, or
     /// this copy is lost while another may still arrive.
-    pub(super) fn update(&mut self, state: DeliveryState) {
+    pub(crate) fn update(&mut self, state: DeliveryState) {
         let is_lost =
             matches!(state, DeliveryState::Blocked(obstacle) if obstacle != Obstacle::Paused);
         let awaits_other_copy = is_lost && self.copies > 0;

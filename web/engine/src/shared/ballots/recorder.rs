@@ -15,16 +15,16 @@ use super::ballot::{Ballot, Choice, Delivery, DeliveryState, Ending, LogEnd, Tri
 use super::ignored::{IgnoredRequests, rival_within_step};
 
 /// How many ballots are kept. Rewinding brings back older ones.
-pub(super) const KEPT: usize = 96;
+pub(crate) const KEPT: usize = 96;
 /// How many of them may be pre-votes that were not won: an isolated node holds one after another.
 const KEPT_PRE_VOTES: usize = 32;
 
 /// The recent ballots of a run. It is copied with every checkpoint.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(in crate::run) struct Recorder {
+pub(crate) struct Recorder {
     /// Oldest first.
-    pub(super) ballots: Vec<Arc<Ballot>>,
-    pub(super) appends: Appends,
+    pub(crate) ballots: Vec<Arc<Ballot>>,
+    pub(crate) appends: Appends,
     /// The state of each node after its last step, indexed by node ID.
     nodes: Vec<NodeState>,
     /// Whether the next step answers a vote request, which may restart a timer without starting a campaign.

@@ -6,13 +6,14 @@ mod meters;
 use leptos::html::Section;
 use leptos::prelude::*;
 use quorate_base::NodeId;
+use quorate_engine::shared::ballots::Answer;
 use quorate_sim::Focus;
 use quorate_sim::writes::letter;
 
 use crate::lab::arrows::move_focus;
 use crate::lab::state::{LabState, Selection};
 use crate::protocol::Request;
-use crate::protocol::ballots::{Answer, BallotView};
+use crate::protocol::ballots::BallotView;
 use crate::protocol::stage::Gesture;
 use crate::shared::canvas::{Glyph, GlyphKind};
 use crate::shared::width;

@@ -3,10 +3,10 @@
 use std::cell::Cell;
 
 use super::*;
-use crate::protocol::stage::{Gesture, POLICIES};
-use crate::protocol::{Cadence, Request, RunSource};
-use crate::run::visits::Visit;
-use crate::subject::Subject;
+use crate::lab::protocol::stage::{Gesture, POLICIES};
+use crate::lab::protocol::{Cadence, Request, RunSource};
+use crate::lab::visits::Visit;
+use crate::shared::subject::Subject;
 
 fn after_the_spike() -> Visit {
     let mut visit = Visit::of(Subject::Scaling);

@@ -7,7 +7,7 @@ use quorate_sim::{
     ReplicaView, Snapshot,
 };
 
-use crate::run::stories::script::{MILK, N1, N2, N3, N4, N5, add};
+use crate::lab::scenarios::chapters::script::{MILK, N1, N2, N3, N4, N5, add};
 
 /// A phrase of a chapter, and whether it is true now.
 pub(super) type Fact = (&'static str, bool);

@@ -10,15 +10,15 @@ use quorate_sim::writes::letter;
 use quorate_sim::{Action, FlightKind, Mutant, Safety, Scenario};
 use quorate_testing::sweep;
 
-use super::chapter::{Chapter, Place, Step};
-use super::script::{MILK, N1, N2, N3, add, remove};
-use super::{all, chapters};
-use crate::protocol::stage::Gesture;
-use crate::protocol::stories::Phase;
-use crate::protocol::{Cadence, Picture, Request, RunSource};
-use crate::run::driver::Mode;
-use crate::run::visits::{Visit, assert_fits};
-use crate::subject::Subject;
+use crate::lab::driver::Mode;
+use crate::lab::protocol::stage::Gesture;
+use crate::lab::protocol::stories::Phase;
+use crate::lab::protocol::{Cadence, Picture, Request, RunSource};
+use crate::lab::scenarios::chapters::chapter::{Chapter, Place, Step};
+use crate::lab::scenarios::chapters::script::{MILK, N1, N2, N3, add, remove};
+use crate::lab::scenarios::chapters::{all, chapters};
+use crate::lab::visits::{Visit, assert_fits};
+use crate::shared::subject::Subject;
 
 fn open(chapter: &Chapter, done: usize) -> Visit {
     let mut visit = Visit::of(Subject::Merges);
@@ -224,7 +224,7 @@ fn check_facts(chapter: &Chapter, offset: u64) {
         "{} shows its answer",
         chapter.slug
     );
-    visit.ask(Request::SetSpeed(crate::speed::Speed::FASTEST));
+    visit.ask(Request::SetSpeed(crate::shared::speed::Speed::FASTEST));
     // The answer of a longer chapter takes several steps.
     let last = if chapter.answered_after > chapter.asked_after + 1 {
         chapter.steps.len()
@@ -272,7 +272,7 @@ fn play_alone_tells_a_whole_story_and_leaves_time_to_read() {
         let mut frames = vec![0; chapter.steps.len()];
         visit.ask(Request::ToggleRunning);
         while visit.frame().running {
-            let Place { done, phase, .. } = visit.engine.place().unwrap();
+            let Place { done, phase, .. } = visit.engine.course().place().unwrap();
             frames[done] += u32::from(phase == Phase::Waiting);
         }
         assert_eq!(place(&mut visit), (chapter.steps.len(), Phase::Ended));
@@ -312,7 +312,7 @@ fn a_story_steps_aside_for_anything_else_and_returns_after_an_undo_or_from_a_lin
             let link = visit.link();
             let crash = Action::Crash { node: N2 };
             assert_ne!(task.action(), Some(crash.clone()));
-            visit.ask(crate::run::visits::act(crash));
+            visit.ask(crate::lab::visits::act(crash));
             visit.frame();
             assert_eq!(place(&mut visit), (done, Phase::Aside), "{}", chapter.slug);
             visit.watch(Request::Undo);
@@ -396,7 +396,7 @@ fn a_released_link_with_another_script_keeps_its_run_and_offers_its_chapter() {
 fn the_link_of_a_removed_chapter_replays_without_a_story() {
     for name in ["no-majority", "Too few voters"] {
         let mut visit = Visit::of(Subject::Elections);
-        let mut scenario = super::script::cluster(5, vec![(1_500, Action::Crash { node: N2 })]);
+        let mut scenario = crate::lab::scenarios::chapters::script::cluster(5, vec![(1_500, Action::Crash { node: N2 })]);
         scenario.name = name.into();
         assert!(visit.engine.open(scenario, Mutant::NONE));
         let picture = visit.skip(2_000);

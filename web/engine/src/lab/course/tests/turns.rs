@@ -5,14 +5,14 @@ use quorate_sim::Action;
 use quorate_testing::sweep;
 
 use super::{open_reseeded, place};
-use crate::protocol::scaling::{Setting, Tuning};
-use crate::protocol::stage::Gesture;
-use crate::protocol::stories::{Goal, Phase};
-use crate::protocol::{Request, RunSource};
-use crate::run::stories::chapters;
-use crate::run::stories::script::{MILK, N1, N2, N3, N4, N5, add, partition, remove};
-use crate::run::visits::{Visit, act, assert_fits};
-use crate::subject::Subject;
+use crate::lab::protocol::scaling::{Setting, Tuning};
+use crate::lab::protocol::stage::Gesture;
+use crate::lab::protocol::stories::{Goal, Phase};
+use crate::lab::protocol::{Request, RunSource};
+use crate::lab::scenarios::chapters::chapters;
+use crate::lab::scenarios::chapters::script::{MILK, N1, N2, N3, N4, N5, add, partition, remove};
+use crate::lab::visits::{Visit, act, assert_fits};
+use crate::shared::subject::Subject;
 
 const SEEDS: u64 = 40;
 

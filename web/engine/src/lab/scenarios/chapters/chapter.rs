@@ -5,7 +5,7 @@ use quorate_sim::{Action, Lab, Scenario, Target, TimedAction};
 
 use super::script::{N1, N2, N3, N4, N5, add, partition, remove};
 use super::turns::Turn;
-use crate::protocol::stories::Phase;
+use crate::lab::protocol::stories::Phase;
 
 /// How much later than its step an action may be. An action is scheduled at the first microsecond that is still free.
 const LEEWAY: Micros = Micros(500);
@@ -14,70 +14,70 @@ const LEEWAY: Micros = Micros(500);
 ///
 /// Each step has a fixed time. The tests check the text against the run at those times, with many seeds.
 #[derive(Debug)]
-pub(in crate::run) struct Chapter {
+pub(crate) struct Chapter {
     /// The name of its scenario. Links identify a chapter by it, so it must not change.
-    pub(super) slug: &'static str,
-    pub(in crate::run) title: &'static str,
+    pub(crate) slug: &'static str,
+    pub(crate) title: &'static str,
     /// The run without the reader's actions.
-    pub(in crate::run) script: fn() -> Scenario,
+    pub(crate) script: fn() -> Scenario,
     /// A position on the scale of speeds.
-    pub(super) speed_stop: usize,
+    pub(crate) speed_stop: usize,
     /// Whether the text holds whichever scaling policy is selected.
-    pub(super) compares_policies: bool,
+    pub(crate) compares_policies: bool,
     /// The pause before the first step.
-    pub(super) opening: Pause,
-    pub(super) steps: &'static [Step],
+    pub(crate) opening: Pause,
+    pub(crate) steps: &'static [Step],
     /// The number of steps before the pause whose headline is the question.
-    pub(super) asked_after: usize,
+    pub(crate) asked_after: usize,
     /// The number of steps after which the run shows the answer.
-    pub(super) answered_after: usize,
+    pub(crate) answered_after: usize,
     /// The answers that the reader can choose from.
-    pub(super) answers: &'static [&'static str],
+    pub(crate) answers: &'static [&'static str],
     /// The index of the correct answer.
-    pub(super) right: usize,
+    pub(crate) right: usize,
     /// The goal that follows the last step.
-    pub(super) turn: Option<&'static Turn>,
+    pub(crate) turn: Option<&'static Turn>,
 }
 
 /// One step of a chapter, which the reader starts with a button.
 #[derive(Debug)]
-pub(super) struct Step {
+pub(crate) struct Step {
     /// The label of the button.
-    pub(super) label: &'static str,
-    pub(super) task: Task,
+    pub(crate) label: &'static str,
+    pub(crate) task: Task,
     /// The pause that ends the step.
     pause: Pause,
 }
 
 impl Step {
-    pub(super) const fn new(label: &'static str, task: Task, pause: Pause) -> Self {
+    pub(crate) const fn new(label: &'static str, task: Task, pause: Pause) -> Self {
         Self { label, task, pause }
     }
 }
 
 /// The reader's progress through a chapter.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Place {
-    pub(super) chapter: &'static Chapter,
+pub(crate) struct Place {
+    pub(crate) chapter: &'static Chapter,
     /// The number of finished steps.
-    pub(super) done: usize,
-    pub(super) phase: Phase,
+    pub(crate) done: usize,
+    pub(crate) phase: Phase,
 }
 
 /// A moment at which the run waits for the reader.
 #[derive(Debug)]
-pub(super) struct Pause {
-    pub(super) at_ms: u64,
-    pub(super) headline: &'static str,
-    pub(super) text: &'static str,
+pub(crate) struct Pause {
+    pub(crate) at_ms: u64,
+    pub(crate) headline: &'static str,
+    pub(crate) text: &'static str,
     /// The names of the page's parts that the text talks about, separated by spaces. The page brings them into view,
     /// and outlines the first, which is the subject of the headline.
-    pub(super) focus: &'static str,
+    pub(crate) focus: &'static str,
 }
 
 /// What a step does before time moves on.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Task {
+pub(crate) enum Task {
     /// Does nothing, so the step only lets time pass.
     Watch,
     TakeN3Offline,
@@ -95,7 +95,7 @@ pub(super) enum Task {
 }
 
 impl Task {
-    pub(super) fn action(self) -> Option<Action> {
+    pub(crate) fn action(self) -> Option<Action> {
         Some(match self {
             Self::Watch => return None,
             Self::PruneAll => Action::PruneAll,
@@ -118,7 +118,7 @@ impl Task {
     }
 
     /// Adds the task to a run, as a reader would at a pause at this time.
-    pub(super) fn schedule(self, pause: Micros, scenario: &mut Scenario) {
+    pub(crate) fn schedule(self, pause: Micros, scenario: &mut Scenario) {
         // The events of the pause itself come first.
         let at = pause + Micros(1);
         if let Some(action) = self.action() {
@@ -130,19 +130,19 @@ impl Task {
 
 impl Chapter {
     /// The pause after this many steps.
-    pub(super) fn pause(&self, finished_steps: usize) -> &Pause {
+    pub(crate) fn pause(&self, finished_steps: usize) -> &Pause {
         self.steps[..finished_steps]
             .last()
             .map_or(&self.opening, |step| &step.pause)
     }
 
     /// The time of the pause after this many steps.
-    pub(super) fn time(&self, finished_steps: usize) -> Micros {
+    pub(crate) fn time(&self, finished_steps: usize) -> Micros {
         Micros::from_millis(self.pause(finished_steps).at_ms)
     }
 
     /// The run with the actions of the finished steps.
-    pub(super) fn run(&self, finished_steps: usize) -> Scenario {
+    pub(crate) fn run(&self, finished_steps: usize) -> Scenario {
         let mut run = Scenario {
             name: self.slug.into(),
             ..(self.script)()
@@ -154,7 +154,7 @@ impl Chapter {
     }
 
     /// Works out the reader's progress at the time `now`, by matching the visitor's actions against the steps.
-    pub(super) fn place(&'static self, lab: &Lab, now: Micros) -> Place {
+    pub(crate) fn place(&'static self, lab: &Lab, now: Micros) -> Place {
         let place = |finished_steps, phase| Place {
             chapter: self,
             done: finished_steps,
@@ -209,8 +209,10 @@ impl Chapter {
             .collect();
         script.seed = run.seed;
         if self.compares_policies {
-            script.autoscale =
-                crate::run::policies::default_of(run.autoscale.strategy().kind(), &script)?;
+            script.autoscale = crate::lab::scenarios::policies::default_of(
+                run.autoscale.strategy().kind(),
+                &script,
+            )?;
         }
         (run == script).then_some(added)
     }

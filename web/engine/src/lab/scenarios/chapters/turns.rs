@@ -11,35 +11,35 @@ use quorate_sim::{Action, Focus, Lab, Scenario, Snapshot};
 
 use super::chapter::{Chapter, Task};
 use super::script::{MILK, N1, N2, N3, N4};
-use crate::format;
-use crate::protocol::scaling::Setting;
-use crate::protocol::stories::Goal;
-use crate::run::tombstones::Tracker;
-use crate::run::{offline, tuning};
-use crate::tombstone::names;
+use crate::lab::protocol::scaling::Setting;
+use crate::lab::protocol::stories::Goal;
+use crate::lab::scenarios::policies;
+use crate::lab::views::tombstones::Tracker;
+use crate::shared::format::{self, names};
+use crate::shared::offline;
 
 /// An exercise in which the visitor controls the run and tries to meet a goal.
 #[derive(Debug)]
-pub(super) struct Turn {
+pub(crate) struct Turn {
     /// The name of its scenario, by which a link returns to the goal.
-    pub(super) name: &'static str,
+    pub(crate) name: &'static str,
     /// The number of the chapter's steps that its run begins with.
-    pub(super) after: usize,
+    pub(crate) after: usize,
     /// A position on the scale of speeds.
-    pub(super) speed_stop: usize,
+    pub(crate) speed_stop: usize,
     /// The headline that is shown until the visitor acts.
-    pub(super) headline: &'static str,
-    pub(super) text: &'static str,
+    pub(crate) headline: &'static str,
+    pub(crate) text: &'static str,
     /// The parts of the page that the goal needs.
-    pub(super) focus: &'static str,
+    pub(crate) focus: &'static str,
     /// Judges a run. The second argument is the time at which the turn began.
-    pub(super) judge: fn(&Lab, Micros) -> Goal,
-    pub(super) solution: Solution,
+    pub(crate) judge: fn(&Lab, Micros) -> Goal,
+    pub(crate) solution: Solution,
 }
 
 /// What "Show me" does.
 #[derive(Debug)]
-pub(super) enum Solution {
+pub(crate) enum Solution {
     /// Plays these tasks, and pauses at the last. Each has its time in milliseconds since the start of the turn.
     Play(&'static [(u64, Task)]),
     /// Moves the policy's slider to this setting.
@@ -48,14 +48,14 @@ pub(super) enum Solution {
 
 impl Turn {
     /// The run with which the turn begins.
-    pub(super) fn run(&self, chapter: &Chapter) -> Scenario {
+    pub(crate) fn run(&self, chapter: &Chapter) -> Scenario {
         let mut scenario = chapter.run(self.after);
         scenario.name = self.name.into();
         scenario
     }
 }
 
-pub(super) const MERGES: Turn = Turn {
+pub(crate) const MERGES: Turn = Turn {
     name: "merges-turn",
     after: 0,
     speed_stop: 4,
@@ -71,7 +71,7 @@ pub(super) const MERGES: Turn = Turn {
     ]),
 };
 
-pub(super) const TOMBSTONES: Turn = Turn {
+pub(crate) const TOMBSTONES: Turn = Turn {
     name: "tombstones-turn",
     after: 2,
     speed_stop: 4,
@@ -87,7 +87,7 @@ pub(super) const TOMBSTONES: Turn = Turn {
     ]),
 };
 
-pub(super) const ELECTIONS: Turn = Turn {
+pub(crate) const ELECTIONS: Turn = Turn {
     name: "elections-turn",
     after: 7,
     speed_stop: 0,
@@ -104,7 +104,7 @@ pub(super) const ELECTIONS: Turn = Turn {
     ]),
 };
 
-pub(super) const SCALING: Turn = Turn {
+pub(crate) const SCALING: Turn = Turn {
     name: "spike-turn",
     after: 5,
     speed_stop: 6,
@@ -257,7 +257,7 @@ fn overload_is_short(lab: &Lab, start: Micros) -> Goal {
     let orders = lab.world().orders().decisions();
     let second_order = orders.filter(|order| order.committed_at.is_some()).nth(1);
     let at = second_order.map_or(start, |order| order.view.at);
-    let startup = tuning::tuning_of(lab.scenario()).startup.as_secs();
+    let startup = policies::tuning_of(lab.scenario()).startup.as_secs();
     Goal::Met(format!(
         "{seconds} s. The second order comes at {}, and its nodes serve {startup} s later.",
         format::tick(at, Micros::from_secs(1), at)

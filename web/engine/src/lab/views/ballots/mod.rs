@@ -1,12 +1,7 @@
 //! Explains elections to the page. A ballot is the record of one election or pre-vote: who answered what, and why.
 //!
-//! The `recorder` runs inside the simulation and takes each reason from the kernel's own decision. This file chooses
-//! the ballot to show, and `text` describes it.
+//! This file chooses the recorded ballot to show, and `text` describes it.
 
-mod appends;
-mod ballot;
-mod ignored;
-mod recorder;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -17,103 +12,26 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::watch::Cluster;
 use quorate_sim::{Action, Lab};
 
-pub(super) use recorder::Recorder;
-
-use self::appends::Append;
-use self::ballot::{Ballot, DeliveryState, Trigger, Vote, elections_of};
-use crate::protocol::ballots::{Answer, BallotView, VoteRow};
-use crate::protocol::logs::{Arrow, Meter, Verdict};
+use crate::lab::protocol::ballots::{BallotView, VoteRow};
+use crate::lab::protocol::logs::{Arrow, Meter, Verdict};
+use crate::shared::ballots::appends::Append;
+use crate::shared::ballots::ballot::{Ballot, DeliveryState, Trigger, Vote, elections_of};
+use crate::shared::ballots::{Answer, Recorder, recorded};
 
 /// How long the answers stay on the stage after a ballot has ended.
 const ON_STAGE: Micros = Micros::from_millis(500);
 
 /// The outcome of a ballot, as the page's headline.
 #[derive(Debug)]
-pub(super) struct Headline {
+pub(crate) struct Headline {
     /// Two sentences, on a line each.
-    pub(super) text: String,
+    pub(crate) text: String,
     /// When the ballot ended, if it has.
-    pub(super) ended: Option<Micros>,
-}
-
-/// The vote count of one ballot.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Tally {
-    pub(super) candidate: NodeId,
-    pub(super) term: u64,
-    pub(super) is_pre_vote: bool,
-    /// The voters whose granted vote has reached the candidate.
-    pub(super) yes: Vec<NodeId>,
-}
-
-impl Tally {
-    fn of(ballot: &Ballot) -> Self {
-        let granted = ballot
-            .votes
-            .iter()
-            .filter(|vote| vote.answer() == Answer::Yes);
-        Self {
-            candidate: ballot.candidate,
-            term: ballot.term,
-            is_pre_vote: ballot.is_pre_vote,
-            yes: granted.map(|vote| vote.voter).collect(),
-        }
-    }
-}
-
-/// The election that was won in this term.
-pub(super) fn won_in(lab: &Lab, term: u64) -> Option<Tally> {
-    elections_of(recorded(lab), term)
-        .into_iter()
-        .find(|ballot| ballot.is_won())
-        .map(Tally::of)
-}
-
-/// The ballots whose candidates are still counting, oldest first.
-pub(super) fn open(lab: &Lab) -> impl Iterator<Item = Tally> {
-    recorded(lab)
-        .iter()
-        .filter(|ballot| ballot.end.is_none())
-        .map(Arc::as_ref)
-        .map(Tally::of)
-}
-
-/// The nodes that have yielded to `rival` since it last began a pre-vote, in ascending order.
-pub(super) fn yielded_to(lab: &Lab, rival: NodeId) -> Vec<NodeId> {
-    let all = recorded(lab);
-    let Some(rival_pre_vote) = all
-        .iter()
-        .rfind(|ballot| ballot.is_pre_vote && ballot.candidate == rival)
-    else {
-        return Vec::new();
-    };
-    let has_yielded = |ballot: &&Arc<Ballot>| {
-        ballot.rival() == Some(rival)
-            && ballot.end.is_some_and(|(at, _)| at >= rival_pre_vote.began)
-    };
-    let mut nodes: Vec<_> = all
-        .iter()
-        .filter(has_yielded)
-        .map(|ballot| ballot.candidate)
-        .collect();
-    nodes.sort_unstable();
-    nodes
-}
-
-/// The latest term with an election, if it had several candidates and none of them can win it any more.
-pub(super) fn split_term(lab: &Lab) -> Option<u64> {
-    let all = recorded(lab);
-    let elections = all.iter().filter(|ballot| !ballot.is_pre_vote);
-    let term = elections.map(|ballot| ballot.term).max()?;
-    let rivals = elections_of(all, term);
-    let is_undecided = rivals
-        .iter()
-        .all(|ballot| !ballot.is_won() && !ballot.is_pending());
-    (rivals.len() > 1 && is_undecided).then_some(term)
+    pub(crate) ended: Option<Micros>,
 }
 
 /// Describes the chosen ballot, or else the one that explains this moment.
-pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
+pub(crate) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
     let (all, ballot) = shown(lab, chosen)?;
     Some(Headline {
         text: text::headline(ballot, all),
@@ -122,7 +40,7 @@ pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
 }
 
 /// Whether the messages of the shown ballot are in flight, or it was won less than `hold` ago.
-pub(super) fn is_being_decided(lab: &Lab, hold: Micros) -> bool {
+pub(crate) fn is_being_decided(lab: &Lab, hold: Micros) -> bool {
     let is_in_flight =
         |vote: &Vote| [vote.request.state, vote.reply.state].contains(&DeliveryState::InFlight);
     shown(lab, None).is_some_and(|(_, ballot)| match ballot.end {
@@ -132,7 +50,7 @@ pub(super) fn is_being_decided(lab: &Lab, hold: Micros) -> bool {
 }
 
 /// The table and the arrows of the ballot that [`headline`] describes.
-pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
+pub(crate) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
     let (all, ballot) = shown(lab, chosen)?;
     let numbers = || all.iter().map(|ballot| ballot.number);
     // Beside a later write or action, the arrows would look like answers to that.
@@ -174,7 +92,7 @@ pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
 }
 
 /// Arrows for the leader's latest append that changed a log, and for those sent with it, while they are recent.
-pub(super) fn latest_appends(lab: &Lab) -> Vec<Arrow> {
+pub(crate) fn latest_appends(lab: &Lab) -> Vec<Arrow> {
     let recorder = Cluster(lab.world()).election_watcher::<Recorder>();
     let all = recorder
         .into_iter()
@@ -240,12 +158,6 @@ fn answer_arrows(ballot: &Ballot) -> impl Iterator<Item = Arrow> {
         label: vote.answer().label().into(),
         is_refusal: vote.answer() == Answer::No,
     })
-}
-
-/// The recent ballots, oldest first.
-fn recorded(lab: &Lab) -> &[Arc<Ballot>] {
-    let recorder = Cluster(lab.world()).election_watcher::<Recorder>();
-    recorder.map_or(&[], |recorder| &recorder.ballots)
 }
 
 /// All recorded ballots, and the one to show: the one with the number `chosen`, or else the featured one.

@@ -9,9 +9,11 @@ use quorate_raft::quorum::majority as majority_of;
 use quorate_sim::watch::Obstacle;
 use quorate_sim::writes::letter;
 
-use super::ballot::{Ballot, Choice, DeliveryState, Ending, LogEnd, Trigger, Vote, elections_of};
-use crate::format;
-use crate::protocol::ballots::Answer;
+use crate::shared::ballots::Answer;
+use crate::shared::ballots::ballot::{
+    Ballot, Choice, DeliveryState, Ending, LogEnd, Trigger, Vote, elections_of,
+};
+use crate::shared::format;
 
 /// The outcome of a ballot and its reason, on a line each. `all` are the ballots of the run.
 pub(super) fn headline(ballot: &Ballot, all: &[Arc<Ballot>]) -> String {

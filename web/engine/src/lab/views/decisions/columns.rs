@@ -13,9 +13,8 @@ use quorate_sim::{DecisionOutcome, ScalingDecision, Scenario};
 
 use super::nodes;
 use super::reading::Reading;
-use crate::format::{self, sentence};
-use crate::protocol::scaling::{Columns, Gauge};
-use crate::tombstone::names;
+use crate::lab::protocol::scaling::{Columns, Gauge};
+use crate::shared::format::{self, names, sentence};
 
 /// The columns of a decision. `change` is what became of it, if it resizes the fleet.
 pub(super) fn of(
@@ -304,10 +303,10 @@ fn seconds(span: Micros) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::stage::Gesture;
-    use crate::protocol::{Request, RunSource};
-    use crate::run::visits::Visit;
-    use crate::subject::Subject;
+    use crate::lab::protocol::stage::Gesture;
+    use crate::lab::protocol::{Request, RunSource};
+    use crate::lab::visits::Visit;
+    use crate::shared::subject::Subject;
 
     #[test]
     fn under_every_policy_a_limit_is_named_if_the_order_differs_from_what_was_wanted() {
@@ -336,7 +335,7 @@ mod tests {
                 );
                 refusals += u32::from(is_refused);
             }
-            let is_in_the_race = crate::protocol::stage::POLICIES
+            let is_in_the_race = crate::lab::protocol::stage::POLICIES
                 .iter()
                 .any(|it| it.0 == kind);
             assert!(refusals > 0 || !is_in_the_race, "{kind}");

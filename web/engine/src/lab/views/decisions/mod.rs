@@ -8,14 +8,14 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision};
 
 use self::reading::Reading;
-use crate::format;
-use crate::protocol::scaling::{DecisionMark, DecisionText, Status, StepText};
+use crate::lab::protocol::scaling::{DecisionMark, DecisionText, Status, StepText};
+use crate::shared::format;
 
 /// Returns the chart's marks and the description of one decision.
 ///
 /// There is a mark for each of the recent `evaluations` that changed nothing, and for each decision to resize the
 /// fleet. The described decision is the one made at the time `chosen`, or else the latest evaluation.
-pub(super) fn describe(
+pub(crate) fn describe(
     lab: &Lab,
     evaluations: &[DecisionView],
     chosen: Option<Micros>,
@@ -65,7 +65,7 @@ fn describe_one(lab: &Lab, view: &DecisionView, chosen: Option<Micros>) -> Decis
 /// The measurement behind a decision, such as `CPU was 91% at 1:30, above 80%.`
 ///
 /// The sentence names the time of the measurement, because the stage beside it shows the current values.
-pub(super) fn cause(view: &DecisionView, end: Micros) -> String {
+pub(crate) fn cause(view: &DecisionView, end: Micros) -> String {
     let at = format::tick(view.at, Micros::from_secs(1), end);
     let strategy = &view.decision.chain.strategy;
     let text = match strategy {

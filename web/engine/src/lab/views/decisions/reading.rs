@@ -6,7 +6,7 @@ use quorate_autoscale::Resource;
 use quorate_autoscale::hpa::{Course, HpaMetric, HpaRecord, Outcome, ResourceName, Usage};
 use quorate_autoscale::threshold::{ThresholdRecord, ThresholdRule, Verdict};
 
-use crate::format;
+use crate::shared::format;
 
 /// A measurement and the limit that it was compared with. Usages are in thousandths, and queues in requests.
 #[derive(Clone, Copy, Debug)]

@@ -13,8 +13,8 @@ use quorate_base::{Micros, NodeId};
 use quorate_sim::watch::{Change, Cluster};
 use quorate_sim::{FlightKind, FlightView, Lab};
 
-use super::offline;
-use crate::protocol::lanes::{Edit, Event, Kind, Lanes, Presence, Transfer};
+use crate::lab::protocol::lanes::{Edit, Event, Kind, Lanes, Presence, Transfer};
+use crate::shared::offline;
 
 /// The maximum number of events in the diagram. Each lane keeps this many, so that any selection of lanes is complete.
 const MOST_EVENTS: usize = 32;
@@ -23,7 +23,7 @@ const MOST_FLIGHTS: usize = 4;
 
 /// The recent events of every replica.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Recorder {
+pub(crate) struct Recorder {
     lanes: BTreeMap<NodeId, Lane>,
     /// The number of events so far, which orders events across lanes.
     recorded: u64,
@@ -44,7 +44,7 @@ struct Entry {
 
 impl Recorder {
     /// Records the edit, the merge and the pruning that one change of a replica contains.
-    pub(super) fn follow(&mut self, change: &Change<'_>, has_pruned: bool) {
+    pub(crate) fn follow(&mut self, change: &Change<'_>, has_pruned: bool) {
         let kinds = [
             edit(change),
             merge(change),
@@ -56,7 +56,7 @@ impl Recorder {
     }
 
     /// Records an event for each node that has gone down, gone offline or come back.
-    pub(super) fn inspect(&mut self, cluster: Cluster<'_>) {
+    pub(crate) fn inspect(&mut self, cluster: Cluster<'_>) {
         let mut presences: BTreeMap<_, _> = self
             .lanes
             .keys()
@@ -75,7 +75,7 @@ impl Recorder {
     }
 
     /// The latest events of these nodes, and those of the `flights` that carry updates between them.
-    pub(super) fn view(&self, nodes: &[NodeId], flights: &[FlightView]) -> Lanes {
+    pub(crate) fn view(&self, nodes: &[NodeId], flights: &[FlightView]) -> Lanes {
         let lanes = nodes.iter().filter_map(|node| self.lanes.get(node));
         let mut entries: Vec<_> = lanes.flat_map(|lane| &lane.entries).collect();
         entries.sort_unstable_by_key(|entry| entry.event.number);
@@ -115,7 +115,7 @@ impl Recorder {
     }
 
     /// Estimates the bytes of a copy.
-    pub(super) fn footprint(&self) -> usize {
+    pub(crate) fn footprint(&self) -> usize {
         self.lanes
             .values()
             .map(|lane| lane.entries.len() * size_of::<Entry>())
@@ -145,7 +145,7 @@ impl Recorder {
 }
 
 /// The latest delta that arrived after the last event in `lanes`. It caused no event, so its receiver ignored it.
-pub(super) fn last_ignored(lab: &Lab, lanes: &Lanes) -> Option<Event> {
+pub(crate) fn last_ignored(lab: &Lab, lanes: &Lanes) -> Option<Event> {
     let since = lanes.events.last()?.at + Micros(1);
     let last = lab
         .history()

@@ -6,11 +6,11 @@ use quorate_base::Random;
 use quorate_sim::Action;
 
 use super::*;
-use crate::protocol::stage::Gesture;
-use crate::protocol::{Request, RunSource};
-use crate::run::stories::script::{MILK, N1, N2, N3, add, remove};
-use crate::run::visits::Visit;
-use crate::subject::Subject;
+use crate::lab::protocol::stage::Gesture;
+use crate::lab::protocol::{Request, RunSource};
+use crate::lab::scenarios::chapters::script::{MILK, N1, N2, N3, add, remove};
+use crate::lab::visits::Visit;
+use crate::shared::subject::Subject;
 
 /// The elements whose adds lead to `node` by the time `until`, along lanes and arrows.
 fn reaching(events: &[Event], node: NodeId, until: Micros) -> BTreeSet<String> {
@@ -80,9 +80,9 @@ fn the_second_chapter_records_its_offline_period_prunings_and_full_state() {
 #[test]
 fn a_long_history_stays_bounded_and_remembers_who_is_away() {
     let mut visit = Visit::of(Subject::Merges);
-    visit.ask(crate::run::visits::act(Action::Crash { node: N3 }));
+    visit.ask(crate::lab::visits::act(Action::Crash { node: N3 }));
     for _ in 0..3 * MOST_EVENTS {
-        visit.ask(crate::run::visits::act(add(N1, MILK)));
+        visit.ask(crate::lab::visits::act(add(N1, MILK)));
     }
     let lanes = visit.skip(2_000).stage.lanes;
     assert_eq!(lanes.events.len(), MOST_EVENTS);

@@ -8,9 +8,9 @@ use quorate_crdt::Dot;
 use quorate_crdt::seed::TombstoneOrSet;
 use quorate_sim::sets::{Merge, Operand, Outcome, Rule};
 
-use crate::format;
-use crate::protocol::merges::{Cell, Knowledge, MergeTable, MergeView};
-use crate::run::classic;
+use crate::lab::protocol::merges::{Cell, Knowledge, MergeTable, MergeView};
+use crate::lab::views::classic;
+use crate::shared::format;
 
 /// A table is filled up to this many columns with adds on which both replicas agree.
 const FEWEST_COLUMNS: usize = 2;

@@ -1,13 +1,15 @@
 //! Tests the merge tables that the engine sends to the page.
 
 use quorate_base::{Micros, NodeId};
-use quorate_sim::{Action, FlightKind, Focus, Scenario, presets};
+use quorate_sim::{Action, FlightKind, Focus, MarkKind, Scenario, presets};
 
 use super::*;
-use crate::protocol::merges::{Cell, MergeTable};
-use crate::protocol::{Cadence, Picture, Request, RunSource};
-use crate::run::visits::Visit;
-use crate::subject::Subject;
+use crate::lab::Engine;
+use crate::lab::protocol::Direction;
+use crate::lab::protocol::merges::{Cell, MergeTable};
+use crate::lab::protocol::{Cadence, Picture, Request, RunSource};
+use crate::lab::visits::Visit;
+use crate::shared::subject::Subject;
 
 /// Sends a request, and advances the engine until the run pauses. Returns the last frame.
 fn settle(engine: &mut Engine, request: Request) -> Picture {

@@ -3,15 +3,15 @@
 use quorate_base::NodeId;
 use quorate_sim::{ReplicaView, Snapshot};
 
-use crate::format;
-use crate::protocol::tombstones::{Featured, Life, NodeRow, Reason, Report};
-use crate::tombstone::{self, Stage, Status, WHY_SAFE};
+use crate::lab::protocol::tombstones::{Featured, Life, NodeRow, Reason, Report};
+use crate::lab::tombstone::{Stage, Status, WHY_SAFE};
+use crate::shared::format;
 
 /// The most nodes that the card lists.
 const MOST_ROWS: usize = 5;
 
 /// The headline and the card of the oldest tombstone that waits for a node, or else of the newest one.
-pub(in crate::run) fn featured(report: &Report, snapshot: &Snapshot) -> Option<(String, Featured)> {
+pub(crate) fn featured(report: &Report, snapshot: &Snapshot) -> Option<(String, Featured)> {
     let mut all = report.lives.iter().map(|life| Tombstone {
         report,
         snapshot,
@@ -36,7 +36,7 @@ pub(in crate::run) fn featured(report: &Report, snapshot: &Snapshot) -> Option<(
         let in_quorate = if holders.is_empty() {
             "Quorate had already seen its add, so it stays deleted".into()
         } else {
-            format!("In Quorate's set, it is on {}", tombstone::names(&holders))
+            format!("In Quorate's set, it is on {}", format::names(&holders))
         };
         let headline = format!("“{element}” is back in the classic OR-Set.\n{in_quorate}.");
         return Some((headline, tombstone.card()));
@@ -103,7 +103,7 @@ impl Tombstone<'_> {
         let confirmed = "Every node has confirmed the removal";
         match self.life.pruned.map(|pruned| pruned.reason) {
             Some(_) if !self.life.holders.is_empty() => {
-                let why = format!("It is still on {}", tombstone::names(&self.life.holders));
+                let why = format!("It is still on {}", format::names(&self.life.holders));
                 ("is partly pruned", why)
             }
             Some(Reason::Stable) => ("was pruned", confirmed.into()),
@@ -147,7 +147,7 @@ impl Tombstone<'_> {
             1 => ("is", "has"),
             _ => ("are", "have"),
         };
-        let names = tombstone::names(nodes);
+        let names = format::names(nodes);
         if unaware.is_empty() {
             format!("It waits for every node to confirm it, and {names} {is} down")
         } else if is_cut_off {
@@ -166,7 +166,7 @@ impl Tombstone<'_> {
         let why = if self.is_waiting() {
             let answer = format!(
                 "The tombstone tells {} that {} was removed. Without it, catching up takes a copy of the whole set.",
-                tombstone::names(waiting),
+                format::names(waiting),
                 self.life.element
             );
             ("Why keep it?".into(), answer)

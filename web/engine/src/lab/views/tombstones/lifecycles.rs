@@ -6,7 +6,7 @@ use quorate_base::Micros;
 use quorate_crdt::{Dot, PruneReport, Store};
 use quorate_sim::watch::{Change, Cluster};
 
-use crate::protocol::tombstones::{Life, Pruned, Reason};
+use crate::lab::protocol::tombstones::{Life, Pruned, Reason};
 
 /// The maximum number of tombstones that are tracked at once.
 pub(super) const MOST_TRACKED: usize = 24;

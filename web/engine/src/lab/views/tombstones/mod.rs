@@ -3,7 +3,6 @@
 //! The [`Tracker`] is part of the simulated world, so checkpoints restore it with everything else. It does little work
 //! for each write. The report is built only while tombstones are the subject.
 
-mod experiments;
 mod featured;
 mod lifecycles;
 #[cfg(test)]
@@ -18,9 +17,9 @@ use quorate_sim::watch::{Change, Cluster, SetWatcher};
 
 use super::classic::{Classic, Elements};
 use super::lanes::Recorder;
-use crate::protocol::tombstones::{Cost, Report, Sample, Settings};
+use crate::lab::protocol::tombstones::{Cost, Report, Sample, Settings};
 
-pub(super) use featured::featured;
+pub(crate) use featured::featured;
 use lifecycles::Lifecycles;
 
 /// When there are this many samples, every other one is dropped.
@@ -28,14 +27,14 @@ const MOST_SAMPLES: usize = 240;
 
 /// Everything that is known about the tombstones of a run up to now.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Tracker {
+pub(crate) struct Tracker {
     /// The events of the History diagram.
-    pub(super) lanes: Recorder,
+    pub(crate) lanes: Recorder,
     lifecycles: Lifecycles,
     /// A classic OR-Set that receives the same edits, for comparison.
-    pub(super) classic: Classic,
+    pub(crate) classic: Classic,
     /// The first node that had to be sent a full state.
-    pub(super) needed_full_state: Option<NodeId>,
+    pub(crate) needed_full_state: Option<NodeId>,
     /// The total cost of all tombstones that were ever created.
     created: Cost,
     samples: Vec<Sample>,
@@ -123,7 +122,7 @@ impl Tracker {
 }
 
 /// The report of the current moment, and the elements of the classic set.
-pub(super) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
+pub(crate) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
     let cluster = Cluster(lab.world());
     let tracker: &Tracker = cluster.watcher()?;
     let prune = &lab.scenario().sets.prune;

@@ -4,14 +4,14 @@ use quorate_base::NodeId;
 use quorate_sim::{Action, wire};
 
 use super::*;
-use crate::protocol::stage::Gesture;
-use crate::protocol::tombstones::{Experiment, Reason};
-use crate::protocol::{Cadence, Picture, Request, RunSource};
-use crate::run::Engine;
-use crate::run::stories::script::{MILK, N1, N3, add, remove};
-use crate::run::visits::Visit;
-use crate::subject::Subject;
-use crate::tombstone::Status;
+use crate::lab::Engine;
+use crate::lab::protocol::stage::Gesture;
+use crate::lab::protocol::tombstones::{Experiment, Reason};
+use crate::lab::protocol::{Cadence, Picture, Request, RunSource};
+use crate::lab::scenarios::chapters::script::{MILK, N1, N3, add, remove};
+use crate::lab::tombstone::Status;
+use crate::lab::visits::Visit;
+use crate::shared::subject::Subject;
 
 fn ask(engine: &mut Engine, request: Request) {
     let mut reply = engine.answer(request, &|| 0.0);
@@ -103,17 +103,17 @@ fn a_crash_resurrects_like_a_partition_and_undo_takes_it_back() {
     let (node, element) = (NodeId(1), "eggs".into());
     ask(
         &mut engine,
-        crate::run::visits::act(Action::Crash { node: NodeId(2) }),
+        crate::lab::visits::act(Action::Crash { node: NodeId(2) }),
     );
     ask(
         &mut engine,
-        crate::run::visits::act(Action::Remove { node, element }),
+        crate::lab::visits::act(Action::Remove { node, element }),
     );
     visit(&mut engine, 50_000);
     let node = NodeId(2);
     ask(
         &mut engine,
-        crate::run::visits::act(Action::Restart { node }),
+        crate::lab::visits::act(Action::Restart { node }),
     );
     let (_, report) = visit(&mut engine, 60_000);
     assert_eq!(report.resurrected[0].1, ["eggs", "milk"]);
@@ -194,7 +194,7 @@ fn cards_groups_merges_and_the_chart_count_the_same_tombstones() {
     let count = lifecycles::MOST_TRACKED + 6;
     for _ in 0..count {
         for action in [remove(N1, MILK), add(N1, MILK), add(N1, MILK)] {
-            visit.ask(crate::run::visits::act(action));
+            visit.ask(crate::lab::visits::act(action));
         }
     }
     let picture = visit.skip(3_000);

@@ -7,7 +7,7 @@ use quorate_sim::watch::{ElectionWatcher, Obstacle, RaftEvent};
 use quorate_sim::{History, LaneRole, Scenario};
 
 use super::super::*;
-use crate::protocol::ballots::LeaderlessTerm;
+use crate::lab::protocol::ballots::LeaderlessTerm;
 
 /// A recorder, with a plain list of the vote messages.
 #[derive(Clone, Debug, Default)]

@@ -8,6 +8,7 @@ use quorate_raft::Membership;
 use quorate_sim::{Action, Scenario, Target, TimedAction, fuzz, presets};
 
 use super::*;
+use crate::shared::ballots::recorder;
 
 fn watched(scenario: Scenario) -> Lab {
     let mut lab = Lab::new(scenario, None).unwrap();
