@@ -124,6 +124,6 @@ function setValue(latest) {
 
 /** Opens the original note. The browser's Back button returns to the visitor's edits. */
 function startOver() {
-  window.quorateAddress.leave();
+  window.quorateAddress.push("");
   dispatchEvent(new Event("hashchange"));
 }

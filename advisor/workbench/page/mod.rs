@@ -1,6 +1,5 @@
 //! The workbench's page: the advice, its chart and its diff, and every other tool under "Advanced".
 
-mod address;
 mod advice;
 mod assumptions;
 mod chart;
@@ -19,9 +18,9 @@ mod verdict;
 
 use leptos::prelude::*;
 use quorate_engine::shared::failure;
+use quorate_web::shared::address;
 use quorate_web::shared::icon::IconName;
 use quorate_web::shared::masthead::{self, masthead};
-use quorate_web::shared::url;
 
 use controls::button;
 use state::State;
@@ -93,9 +92,8 @@ fn advanced(state: State) -> AnyView {
     });
     let has_result = Memo::new(move |_| state.scores.read().is_some());
     let share = move || {
-        address::write(state, url::Entry::Same);
         state.copy(
-            url::link(),
+            address::link(&state.fragment()),
             "Link copied. It contains your settings and policies, and only the names and hashes of your files.",
         );
     };

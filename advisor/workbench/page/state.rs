@@ -7,14 +7,13 @@ use std::collections::VecDeque;
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use quorate_web::shared::{download, url};
+use quorate_web::shared::{address, download, url};
 use wasm_bindgen::prelude::*;
 use web_sys::{File, MessageEvent, Worker};
 
-use super::address;
 use super::tuning::{self, Phase};
 use crate::intake::Dropped;
-use crate::link::{Saved, View};
+use crate::link::{self, Saved, View};
 use crate::protocol::{
     self, Chart, Export, Failure, Format, Job, Moment, Opening, Overview, Point, Problem, Range,
     Reading, Reply, Request, Scores, Sizes, Tuned,
@@ -100,7 +99,7 @@ impl State {
         let files: Vec<File> =
             HANDED_OVER.with(|files| files.iter().map(JsCast::unchecked_into).collect());
         // A user who drops files on another page cannot see the files that this page had.
-        address::follow(state, files.is_empty());
+        state.follow_address(files.is_empty());
         state.open(files.into_iter());
 
         let job = state.setting(|settings| Job {
@@ -232,6 +231,34 @@ impl State {
         });
     }
 
+    /// Restores the page's value, and keeps every later one. If `resumes`, a plain address continues the last visit.
+    fn follow_address(self, resumes: bool) {
+        self.open_link(&address::read(resumes));
+        address::follow(move |fragment| self.open_link(&fragment));
+        Effect::new(move |_| {
+            let saved = self.saved();
+            // An untouched page has a plain address.
+            let fragment = (saved != Saved::default()).then(|| link::write(&saved));
+            address::write(&fragment.unwrap_or_default(), address::Entry::Same);
+        });
+    }
+
+    fn open_link(self, fragment: &str) {
+        match link::read(fragment) {
+            Some(saved) => self.restore(saved),
+            None if fragment.is_empty() => self.restore(Saved::default()),
+            None => self.problems.write().push(Problem::new(
+                "This link cannot be opened.",
+                "It is incomplete, or from a newer version. Ask for the whole link. Its settings were not applied.",
+            )),
+        }
+    }
+
+    /// The page's value, as a link has it.
+    pub fn fragment(self) -> String {
+        link::write(&untrack(|| self.saved()))
+    }
+
     /// Makes a change that concerns the files. It gets its own entry in the browser's history, so Back undoes it.
     pub fn change_files(self, change: impl FnOnce(&mut Settings) -> Vec<Problem>) {
         let mut settings = self.settings.get_untracked();
@@ -240,13 +267,13 @@ impl State {
         if settings == *self.settings.read_untracked() {
             return;
         }
-        address::write(self, url::Entry::Same);
+        address::write(&self.fragment(), address::Entry::Same);
         if settings.recording != self.settings.read_untracked().recording {
             self.range.set(Range::default());
             self.tick.set(None);
         }
         self.settings.set(settings);
-        address::write(self, url::Entry::New);
+        address::write(&self.fragment(), address::Entry::New);
     }
 
     pub fn edit_policy(self, name: &str, change: impl FnOnce(&mut Entry)) {

@@ -111,6 +111,7 @@ test("a double click on Reconnect does not press what moves under the pointer", 
 test("a reload keeps an opened file and its edits, which never enter the address", async ({ page }) => {
   await openUntouched(page);
   await choose(page, await save(page, "trip"));
+  await expect(page.getByText("Opened trip")).toBeVisible();
   await device(page, "Phone").getByRole("button", { name: "Open text" }).click();
   await typeAt(page, "Phone", 0, "Secret. ");
   await expect(note(page, "Tablet")).toHaveValue(`Secret. ${NOTE}`);

@@ -54,7 +54,7 @@ function updateAddress() {
 
 function leave() {
   updateAddress();
-  window.quorateAddress.leave();
+  window.quorateAddress.push("");
 }
 
 function begin() {

@@ -13,13 +13,13 @@ use wasm_bindgen::closure::Closure;
 
 use crate::lab::state::LabState;
 use crate::protocol::Cadence;
-use crate::shared::url::Entry;
+use crate::shared::address::Entry;
 use crate::shared::work::now_ms;
 
 /// The interval at which a hidden tab advances the engine. Browsers may stretch it to a second.
 const BACKGROUND_INTERVAL_MS: u32 = 500;
 
-/// The interval at which the current time is written to the URL. Browsers reject URL changes that come too often.
+/// The interval at which the current time is written to the URL.
 const URL_INTERVAL_MS: u32 = 1_000;
 
 /// An animation frame callback that holds a reference to itself, so that it can request the next frame.
@@ -31,7 +31,7 @@ pub fn start(state: LabState) {
     run_in_background(state);
     // Keep the URL current, so that a reload returns to the same moment.
     Interval::new(URL_INTERVAL_MS, move || state.write_url(Entry::Same)).forget();
-    window_event_listener_untyped("pagehide", move |_| state.keep_for_reload());
+    window_event_listener_untyped("pagehide", move |_| state.write_url(Entry::Same));
 }
 
 fn run_frames(state: LabState) {

@@ -1,6 +1,5 @@
 //! The root component of the laboratory: starts its background tasks and lays out the page.
 
-use leptos::ev;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
@@ -21,6 +20,7 @@ use crate::lab::timeline::Timeline;
 use crate::lab::tip::Tip;
 use crate::lab::{animation, builder, keys};
 use crate::protocol::RunSource;
+use crate::shared::address;
 use crate::shared::masthead::{Page, masthead};
 use crate::shared::moment::{self, Moment};
 use crate::shared::url;
@@ -37,14 +37,9 @@ pub fn App() -> impl IntoView {
     let (_, moment) = requested_run();
     state.set_pending_moment(moment);
     // The fragment changes when the user presses Back or edits the URL.
-    window_event_listener(ev::hashchange, move |event| {
-        // Read the event's URL. The page rewrites the address bar every second, so it may show the current run again by
-        // now.
-        let address = event.new_url();
-        if let Some((_, fragment)) = address.split_once('#')
-            && !fragment.is_empty()
-        {
-            state.open_link(fragment);
+    address::follow(move |fragment| {
+        if !fragment.is_empty() {
+            state.open_link(&fragment);
         }
     });
     Effect::new(move |_| {
@@ -99,9 +94,9 @@ pub fn App() -> impl IntoView {
 
 /// Returns the run and the moment that the URL names.
 pub fn requested_run() -> (RunSource, Moment) {
-    match url::fragment() {
-        Some(fragment) => moment::resumed(&fragment),
-        None => (RunSource::Default, Moment::default()),
+    match address::read(false).as_str() {
+        "" => (RunSource::Default, Moment::default()),
+        fragment => moment::resumed(fragment),
     }
 }
 

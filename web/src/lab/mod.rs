@@ -81,7 +81,6 @@ pub(crate) fn start(engine: &Connection) {
         };
         Timeout::new(0, handle).forget();
     });
-    place::catch_up_address();
     let (source, _) = app::requested_run();
     engine.send(&Request::Open(source));
 }

@@ -6,9 +6,9 @@ use quorate_base::Micros;
 use crate::lab::state::LabState;
 use crate::protocol::Request;
 use crate::protocol::link::Bookmark;
+use crate::shared::address::{self, Entry};
 use crate::shared::moment::Moment;
 use crate::shared::preferences;
-use crate::shared::url::{self, Entry};
 use crate::subject::Subject;
 use crate::tab::Tab;
 
@@ -58,22 +58,12 @@ impl LabState {
     pub fn write_url(self, entry: Entry) {
         // A link that is still opening, or that waits for its trace, must stay in the address for a reload.
         if let Some(fragment) = self.fragment().filter(|_| !self.is_opening_link()) {
-            url::write(&fragment, entry);
+            address::write(&fragment, entry);
             preferences::keep_scenario(&self.run.read_untracked().address);
             if self.run.read_untracked().is_kept {
                 preferences::keep_run(self.subject.get_untracked(), &fragment);
             }
         }
-    }
-
-    /// Stores this moment when the page closes. A reload has chosen its address by then, which may be a second old.
-    pub fn keep_for_reload(self) {
-        if let (Some(shown), Some(latest), false) =
-            (url::fragment(), self.fragment(), self.is_opening_link())
-        {
-            preferences::keep_latest(&shown, &latest);
-        }
-        self.write_url(Entry::Same);
     }
 
     /// Returns the URL fragment that opens this moment, or `None` until the engine has encoded the run.
@@ -111,12 +101,5 @@ impl LabState {
             shows_race: subject == Subject::Scaling && self.shows_race.get_untracked(),
             shows_table: self.shows_table.get_untracked(),
         }
-    }
-}
-
-/// Replaces an address that lagged when the page closed with the moment that was shown then.
-pub fn catch_up_address() {
-    if let Some(latest) = url::fragment().and_then(|shown| preferences::take_latest(&shown)) {
-        url::write(&latest, Entry::Same);
     }
 }

@@ -6,9 +6,10 @@ use crate::lab::embed;
 use crate::lab::state::LabState;
 use crate::notice::Notice;
 use crate::protocol::Request;
+use crate::shared::address::{self, Entry};
 use crate::shared::icon::{Icon, IconName};
 use crate::shared::moment::LONGEST_CAPTION;
-use crate::shared::url::{self, Entry};
+use crate::shared::url;
 
 /// Whether the form for the caption and the embed code is open.
 #[derive(Clone, Copy, Debug)]
@@ -43,7 +44,7 @@ pub fn ShareButton() -> impl IntoView {
 fn copy_link(state: LabState) {
     state.write_url(Entry::Same);
     // The browser may have refused to change the address, so the link does not come from there.
-    let link = format!("{}#{}", url::page(), state.fragment().unwrap_or_default());
+    let link = address::link(&state.fragment().unwrap_or_default());
     let (title, text) = match state.caption.get_untracked().trim() {
         "" => ("Link copied.", link),
         caption => ("Caption and link copied.", format!("{caption}\n{link}")),

@@ -26,9 +26,10 @@ use crate::protocol::{
     Cadence, DecisionMark, DecisionText, Direction, Message, Picture, Reply, Request, Run,
     RunSource,
 };
+use crate::shared::address::Entry;
 use crate::shared::connection::Connection;
 use crate::shared::moment::{self, Moment};
-use crate::shared::url::{self, Entry};
+use crate::shared::url;
 use crate::shared::{download, preferences};
 use crate::speed::Speed;
 use crate::subject::Subject;

@@ -3,21 +3,14 @@
 use leptos::prelude::*;
 use quorate_engine::measure::protocol::{Edit, Export, Reply, Request, Row, View};
 use quorate_sim::wire::to_bytes;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 
+use crate::shared::address::{self, Entry};
 use crate::shared::connection::Connection;
 use crate::shared::{download, preferences, url};
 
 #[wasm_bindgen]
 extern "C" {
-    #[wasm_bindgen(js_namespace = quorateAddress, js_name = read)]
-    fn read_address() -> String;
-    #[wasm_bindgen(js_namespace = quorateAddress, js_name = write)]
-    fn write_address(value: &str);
-    #[wasm_bindgen(js_namespace = quorateAddress, js_name = leave)]
-    fn leave_address();
     #[wasm_bindgen(js_namespace = quorateRunners, js_name = count)]
     fn runner_count() -> usize;
     #[wasm_bindgen(js_namespace = quorateRunners, js_name = assign)]
@@ -42,16 +35,13 @@ impl MeasureState {
             view: RwSignal::default(),
             copied: RwSignal::default(),
         };
-        let follow =
-            Closure::<dyn Fn()>::new(move || state.open(url::fragment().unwrap_or_default()));
-        window().set_onhashchange(Some(follow.as_ref().unchecked_ref()));
-        follow.forget();
+        address::follow(move |link| state.open(link));
         state
     }
 
     /// Opens the comparison with which the page starts.
     pub(super) fn open_address(self) {
-        self.open(read_address());
+        self.open(address::read(true));
     }
 
     fn open(self, link: String) {
@@ -75,10 +65,12 @@ impl MeasureState {
             assign(assignment.runner, assignment.job.as_ref().map(to_bytes));
         }
         if reply.view.link != self.view.read_untracked().link {
-            if reply.is_new_entry {
-                leave_address();
-            }
-            write_address(&reply.view.link);
+            let entry = if reply.is_new_entry {
+                Entry::New
+            } else {
+                Entry::Same
+            };
+            address::write(&reply.view.link, entry);
             self.copied.set(String::new());
         }
         self.view.set(reply.view);
@@ -101,7 +93,7 @@ impl MeasureState {
 
     /// Copies the link to this view. The address bar can lag behind it.
     pub(super) fn share(self) {
-        let link = format!("{}#{}", url::page(), self.view.read_untracked().link);
+        let link = address::link(&self.view.read_untracked().link);
         self.copy("Link copied:", link);
     }
 

@@ -4,14 +4,20 @@
 // storage therefore has the latest value, with the address that it belongs to. Pages inline this script.
 
 window.quorateAddress = (() => {
+  /** The address follows this many changes at once. After them, it follows one in each interval. */
+  const BURST = 10;
   const INTERVAL_MS = 400;
   const KEPT_ADDRESSES = 16;
   const KEY = `quorate.page.${location.pathname.replace(/index\.html$/, "")}`;
+  /** An embed shares the tab's storage, and must neither show nor replace the visitor's own value. */
+  const isEmbedded = new URLSearchParams(location.search).has("embed");
 
   /** The latest value, and the fragment that the address should have for it. */
-  let latest = { value: "", fragment: "" };
-  /** Runs while the address must not change again. @type {number | undefined} */
-  let pause;
+  let latest = { value: location.hash.slice(1), fragment: location.hash.slice(1) };
+  /** How many changes the address may follow now. */
+  let allowance = BURST;
+  /** Runs until the allowance grows by one. @type {number | undefined} */
+  let recovery;
   /** The fragments that this entry of the history had before, oldest first. @type {string[]} */
   let earlier = [];
 
@@ -20,6 +26,7 @@ window.quorateAddress = (() => {
   const addressOf = (fragment) => (fragment ? `#${fragment}` : location.pathname + location.search);
 
   function store() {
+    if (isEmbedded) return;
     try {
       sessionStorage.setItem(KEY, JSON.stringify({ value: latest.value, address: shown(), earlier }));
     } catch {
@@ -27,24 +34,59 @@ window.quorateAddress = (() => {
     }
   }
 
+  /** @param {"pushState" | "replaceState"} method */
+  function setAddress(method) {
+    try {
+      history[method](null, "", addressOf(latest.fragment));
+    } catch {
+      // The browser refused. The next change brings the address up to date.
+    }
+    store();
+  }
+
   function writeAddress() {
-    pause = undefined;
     if (latest.fragment === shown()) return;
     earlier = [...earlier, shown()].slice(-KEPT_ADDRESSES);
-    history.replaceState(null, "", addressOf(latest.fragment));
-    store();
-    pause = setTimeout(writeAddress, INTERVAL_MS);
+    setAddress("replaceState");
+    allowance = Math.max(0, allowance - 1);
+    recovery ??= setTimeout(recover, INTERVAL_MS);
+  }
+
+  function recover() {
+    const isLagging = allowance === 0;
+    allowance += 1;
+    recovery = allowance < BURST ? setTimeout(recover, INTERVAL_MS) : undefined;
+    if (isLagging) writeAddress();
+  }
+
+  /**
+   * Starts a new entry of the browser's history with this value. Back returns to the previous one.
+   *
+   * @param {string} value
+   */
+  function push(value) {
+    writeAddress();
+    latest = { value, fragment: value };
+    earlier = [];
+    if (value === shown()) store();
+    else setAddress("pushState");
   }
 
   // The visitor has gone to another address, which the previous value must not overwrite.
   addEventListener("hashchange", () => {
     latest = { value: shown(), fragment: shown() };
     earlier = [];
+    store();
   });
 
   return {
-    /** Returns the value with which the page starts. A link to another value wins over the stored one. */
-    read() {
+    /**
+     * Returns the value with which the page starts. A link to another value wins over the stored one.
+     *
+     * @param {boolean} [resumes] Whether an address without a value continues the tab's last visit.
+     */
+    read(resumes = true) {
+      if (isEmbedded || (shown() === "" && !resumes)) return shown();
       try {
         const stored = JSON.parse(sessionStorage.getItem(KEY) ?? "");
         if (shown() === "" || shown() === stored.address) return String(stored.value);
@@ -58,23 +100,25 @@ window.quorateAddress = (() => {
     },
 
     /**
+     * Calls `open` with the new value whenever the visitor goes to another address.
+     *
+     * @param {(value: string) => void} open
+     */
+    follow(open) {
+      // The page may have written its previous value to the address before the event arrives.
+      addEventListener("hashchange", ({ newURL }) => open(new URL(newURL).hash.slice(1)));
+    },
+
+    /**
      * @param {string} value
      * @param {string} [fragment] What the address shows instead, if the value must stay in this browser.
      */
     write(value, fragment = value) {
       latest = { value, fragment };
       store();
-      if (pause === undefined) writeAddress();
+      if (allowance > 0) writeAddress();
     },
 
-    /** Starts a new entry of the browser's history, without a value. Back returns to the latest one. */
-    leave() {
-      clearTimeout(pause);
-      writeAddress();
-      if (shown() !== "") history.pushState(null, "", addressOf(""));
-      latest = { value: "", fragment: "" };
-      earlier = [];
-      store();
-    },
+    push,
   };
 })();

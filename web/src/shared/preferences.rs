@@ -73,22 +73,3 @@ fn run_storage() -> Option<Storage> {
 fn run_key(subject: Subject) -> String {
     format!("quorate.run.{}", subject.slug())
 }
-
-/// The storage key of [`keep_latest`].
-const LATEST: &str = "quorate.run.latest";
-
-/// Stores the URL fragment that the address would have if it did not lag, beside the one that it has.
-pub(crate) fn keep_latest(shown: &str, latest: &str) {
-    if let Some(storage) = run_storage() {
-        let _ = storage.set_item(LATEST, &format!("{shown} {latest}"));
-    }
-}
-
-/// Returns what [`keep_latest`] stored for this fragment. It returns that only once, because a later visit to the same
-/// fragment follows a link.
-pub(crate) fn take_latest(shown: &str) -> Option<String> {
-    let storage = run_storage()?;
-    let stored = storage.get_item(LATEST).ok()??;
-    let _ = storage.remove_item(LATEST);
-    Some(stored.strip_prefix(shown)?.strip_prefix(' ')?.to_owned())
-}

@@ -7,8 +7,8 @@ use crate::lab::files;
 use crate::lab::state::LabState;
 use crate::notice::Notice;
 use crate::protocol::RunSource;
+use crate::shared::address::Entry;
 use crate::shared::icon::{Icon, IconName};
-use crate::shared::url::Entry;
 use crate::subject::Subject;
 
 /// The Scenario panel.

@@ -8,7 +8,8 @@ use crate::lab::play_button::PlayButton;
 use crate::lab::state::LabState;
 use crate::protocol::stories::{Goal, Listing, Phase, StoryView};
 use crate::protocol::{Direction, Request};
-use crate::shared::url::{self, Entry};
+use crate::shared::address::Entry;
+use crate::shared::url;
 use crate::tab::Tab;
 
 /// A chapter, and the reader's answer to its question.

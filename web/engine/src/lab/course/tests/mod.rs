@@ -396,7 +396,10 @@ fn a_released_link_with_another_script_keeps_its_run_and_offers_its_chapter() {
 fn the_link_of_a_removed_chapter_replays_without_a_story() {
     for name in ["no-majority", "Too few voters"] {
         let mut visit = Visit::of(Subject::Elections);
-        let mut scenario = crate::lab::scenarios::chapters::script::cluster(5, vec![(1_500, Action::Crash { node: N2 })]);
+        let mut scenario = crate::lab::scenarios::chapters::script::cluster(
+            5,
+            vec![(1_500, Action::Crash { node: N2 })],
+        );
         scenario.name = name.into();
         assert!(visit.engine.open(scenario, Mutant::NONE));
         let picture = visit.skip(2_000);
