@@ -4,8 +4,8 @@ use quorate_autoscale::StrategyRecord;
 use quorate_base::Micros;
 use quorate_sim::{DecisionOutcome, DecisionView, Lab};
 
-/// Returns why the fleet waits in the second that starts at `at`: a key of [`WAITS`](crate::lab::protocol::stage::WAITS), or
-/// an empty string if it does not wait or the reason is unknown.
+/// Returns why the fleet waits in the second that starts at `at`: a key of
+/// [`WAITS`](crate::lab::protocol::stage::WAITS), or an empty string if it does not wait or the reason is unknown.
 pub(crate) fn wait_at(lab: &Lab, at: Micros, ready: u64, rate_milli: u64) -> &'static str {
     let service = &lab.scenario().service;
     // Orders follow a check within milliseconds, so the middle of the second is typical of it.
