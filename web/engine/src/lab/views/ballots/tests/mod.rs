@@ -32,7 +32,7 @@ fn every_ballot_agrees_with_the_messages_and_every_reason_occurs() {
 fn late_request() -> Scenario {
     Scenario::parse(
         r#"{"version": 6, "name": "A late request", "seed": 1, "until": 15000000, "voters": 5,
-        "raft": {"election_timeout": 2000000, "heartbeat_interval": 100000, "pre_vote": false, "check_quorum": false},
+        "raft": {"election_timeout": 2000000, "heartbeat_interval": 100000, "pre_vote": false},
         "network": {"latency_min": 10000, "latency_max": 10000},
         "load": {"kind": "constant", "requests_per_second": 100},
         "autoscale": {"strategy": {"kind": "threshold"}, "guards": {"bounds": {"min_nodes": 5, "max_nodes": 5}}},
