@@ -284,6 +284,7 @@ fn workload(random: &mut Random) -> WorkloadSpec {
         elements: [1, 3, 12][random.index(3)],
         registers_permille: [0, 0, 200][random.index(3)],
         replacements_per_second_milli: 0,
+        replace_anywhere: false,
         until: Micros::ZERO,
     }
 }

@@ -114,7 +114,9 @@ impl Lab {
         checkpoint_bytes: usize,
         mutant: Mutant,
     ) -> Result<Self, ScenarioError> {
-        let world = World::with_mutant(scenario.clone(), trace, Recording::On, mutant)?;
+        let world = World::with_mutant(scenario, trace, Recording::On, mutant)?;
+        // The world has drawn the jitter, so its actions have their real times.
+        let scenario = world.scenario().clone();
         Ok(Self {
             checkpoints: Checkpoints::new(world.clone(), checkpoint_bytes),
             trail: DigestTrail::default(),

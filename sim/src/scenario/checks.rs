@@ -283,6 +283,7 @@ fn check_faults(faults: &FaultSpec) -> Result<(), FieldError> {
     require_duration("faults.partition_time", faults.partition_time)?;
     require_optional_interval("faults.drift_interval", faults.drift_interval)?;
     require_optional_interval("faults.jump_interval", faults.jump_interval)?;
+    require_duration("faults.jitter", faults.jitter)?;
     require_duration("faults.jump_max", faults.jump_max)
 }
 

@@ -30,6 +30,8 @@ pub struct Opened {
 
 /// The field of [`Opened::laboratory`]. It is not a part of the scenario, so no run depends on it.
 pub(super) const LABORATORY: &str = "laboratory";
+/// The field with the description that Measure built the scenario from. No run depends on it either.
+pub(crate) const CLUSTER: &str = "cluster";
 
 impl Opened {
     /// Reads JSON as [`Scenario::parse`] does.
@@ -79,9 +81,14 @@ impl Scenario {
     /// Like [`to_json`](Self::to_json), with `moment` as the file's [`Opened::laboratory`].
     #[doc(hidden)]
     pub fn to_json_at(&self, moment: &str) -> String {
+        self.to_json_with(LABORATORY, moment)
+    }
+
+    /// Like [`to_json`](Self::to_json), with a further field that is not a part of the scenario.
+    pub(crate) fn to_json_with(&self, name: &str, text: &str) -> String {
         let json = self.to_json();
         let fields = json.trim_end_matches('}').trim_end();
-        format!("{fields},\n  \"{LABORATORY}\": {}\n}}", Value::from(moment))
+        format!("{fields},\n  \"{name}\": {}\n}}", Value::from(text))
     }
 
     /// Serializes the scenario as compact JSON for a link, omitting the settings that have their default values.
@@ -116,7 +123,9 @@ impl Scenario {
     fn read(tree: Value) -> Result<Self, ScenarioError> {
         let mut fields = json::object(tree)?;
         migrations::update(&mut fields)?;
-        fields.retain(|name, value| name != LABORATORY || !value.is_string());
+        fields.retain(|name, value| {
+            ![LABORATORY, CLUSTER].contains(&name.as_str()) || !value.is_string()
+        });
         if let Some(load) = fields.get("load") {
             tagged::read::<LoadSpec>(load.clone()).map_err(|error| error.within("load"))?;
         }

@@ -8,6 +8,7 @@ mod checks;
 mod document;
 mod error;
 mod format;
+mod jitter;
 pub(crate) mod limits;
 mod migrations;
 mod regions;
@@ -26,6 +27,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::action::TimedAction;
 
+pub(crate) use document::CLUSTER;
 pub use document::Opened;
 pub use error::ScenarioError;
 use format::VERSION;

@@ -105,5 +105,10 @@ pub(super) fn allow_laboratory(schema: &mut Schema) {
             "description": "The moment, the view and the injected bug with which the laboratory saved the file. \
                             Other programs ignore it.",
         });
+        properties[super::document::CLUSTER] = json!({
+            "type": "string",
+            "default": "",
+            "description": "The description of the cluster from which Measure built the file. No run depends on it.",
+        });
     }
 }

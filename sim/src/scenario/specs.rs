@@ -186,6 +186,15 @@ settings! {
         /// The largest jump, forward or back.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub jump_max: Micros = Micros::from_secs(1),
+        /// The longest random delay of all that is planned from `jitter_from` on: actions, a flash crowd, and the ends of
+        /// the workload, of random faults and of the run. Each seed draws one delay for all of them.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN), extend("default" = 0)))]
+        pub jitter: Micros = Micros::ZERO,
+        /// The time from which `jitter` applies.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(extend("default" = 0)))]
+        pub jitter_from: Micros = Micros::ZERO,
     }
 }
 
@@ -269,6 +278,10 @@ settings! {
         #[serde(skip_serializing_if = "is_zero")]
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::REPLACEMENTS), extend("default" = 0)))]
         pub replacements_per_second_milli: u32 = 0,
+        /// Whether a random node that has the element makes each replacement, instead of the one with the lowest ID.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(extend("default" = false)))]
+        pub replace_anywhere: bool = false,
         /// When new operations stop, in microseconds. Those in progress still finish. Zero means never.
         pub until: Micros = Micros::ZERO,
     }

@@ -128,6 +128,7 @@ impl World {
         mutant: Mutant,
     ) -> Result<Self, ScenarioError> {
         scenario.check()?;
+        let scenario = scenario.with_jitter_drawn();
         let load = LoadCurve::build(&scenario.load, trace.cloned()).map_err(ScenarioError::Load)?;
         let scenario = Arc::new(scenario);
         // One generator per purpose, so that a change in one part of a run does not reshuffle the rest.
@@ -200,6 +201,11 @@ impl World {
     pub fn pass_time(&mut self, to: Micros) {
         let latest = self.next_time().unwrap_or(self.env.scenario.until);
         self.env.now = self.env.now.max(to.min(latest));
+    }
+
+    /// Moves the end of the run. Nothing before the end depends on it.
+    pub(crate) fn end_at(&mut self, until: Micros) {
+        Arc::make_mut(&mut self.env.scenario).until = until;
     }
 
     /// Returns the number of events processed so far.

@@ -1,11 +1,12 @@
 //! The workload that keeps the set at a constant size while its elements change, and so creates tombstones steadily.
 //!
-//! One node makes all of these edits, because another might not have received the chosen element yet.
+//! By default one node makes all of these edits, because another might not have received the chosen element yet.
 
 use quorate_base::{Micros, NodeId};
-use quorate_replica::{Input, Mutation};
+use quorate_replica::Input;
 
 use super::World;
+use crate::node::Node;
 use crate::queue::Event;
 use crate::values;
 
@@ -45,19 +46,30 @@ impl World {
         self.clients.schedule(&mut self.env, Event::Replacement);
         // Removing the oldest would leave the live events in one range, and make a full state unrealistically small.
         let place = self.clients.draw_index(self.elements.live.len());
-        self.edit(values::remove(&name(self.elements.live[place])))?;
+        let old = name(self.elements.live[place]);
+        let id = self.choose_editor(&old)?;
+        self.step_replica(id, Input::Mutate(values::remove(&old)));
         let number = self.elements.next;
         self.elements.next += 1;
         self.elements.live[place] = number;
-        self.edit(values::add(&name(number)))
+        self.step_replica(id, Input::Mutate(values::add(&name(number))));
+        Some(id)
     }
 
-    /// Makes an edit at the ready node with the lowest ID, if there is one.
-    fn edit(&mut self, mutation: Mutation) -> Option<NodeId> {
-        let node = (self.nodes.iter()).find(|node| node.is_ready() && node.can_step())?;
-        let id = node.id;
-        self.step_replica(id, Input::Mutate(mutation));
-        Some(id)
+    /// Returns the node that replaces an element: a random one that has it, or else the ready one with the lowest ID.
+    fn choose_editor(&mut self, element: &str) -> Option<NodeId> {
+        let ready = || (self.nodes.iter()).filter(|node| node.is_ready() && node.can_step());
+        let lowest = ready().next()?.id;
+        if !self.env.scenario.workload.replace_anywhere {
+            return Some(lowest);
+        }
+        let path = values::element_path(element);
+        let has_it = |node: &&Node| {
+            (node.replica.as_ref()).is_some_and(|replica| replica.store().is_live_under(&path))
+        };
+        let holders: Vec<NodeId> = ready().filter(has_it).map(|node| node.id).collect();
+        let drawn = holders.get(self.clients.draw_index(holders.len()));
+        Some(drawn.copied().unwrap_or(lowest))
     }
 }
 
