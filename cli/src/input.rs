@@ -7,6 +7,7 @@ use std::str::FromStr;
 
 use jiff::SignedDuration;
 use quorate::Micros;
+use quorate_sim::measure::{Cluster, Source};
 use quorate_sim::{Opened, Scenario, presets};
 use quorate_traces::{Encoding, decoded};
 
@@ -139,15 +140,20 @@ pub(crate) fn standard_input(limit: Limit) -> Result<String, Failure> {
 
 /// Reads a scenario from a file, or takes the built-in one of that name.
 pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
+    described_scenario(name).map(|(scenario, _)| scenario)
+}
+
+/// Like [`scenario`], and also returns the description from which Measure built the file.
+pub(crate) fn described_scenario(name: &str) -> Result<(Scenario, Option<Cluster>), Failure> {
     if let Some(preset) = presets::find(name) {
-        return Ok(preset.scenario);
+        return Ok((preset.scenario, None));
     }
     let path = Path::new(name);
     if !path.exists() {
         return Err(Failure::UnknownScenario(name.into()));
     }
-    let opened = Opened::parse(&text(path, Limit::SCENARIO)?)
-        .map_err(|error| Failure::Scenario(path.into(), error))?;
+    let json = text(path, Limit::SCENARIO)?;
+    let opened = Opened::parse(&json).map_err(|error| Failure::Scenario(path.into(), error))?;
     if opened
         .laboratory
         .is_some_and(|link| link.contains("&rule="))
@@ -156,7 +162,10 @@ pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
             "note: the laboratory saved this file with an injected bug, which this run leaves out"
         );
     }
-    Ok(opened.scenario)
+    Ok(match Source::parse(&json) {
+        Ok(Source::Cluster(cluster)) => (opened.scenario, Some(cluster)),
+        _ => (opened.scenario, None),
+    })
 }
 
 #[cfg(test)]

@@ -55,6 +55,7 @@ enum Command {
         quorate run leader-cut-off --until 30s\n  \
         quorate run bad-network --seeds 200\n  \
         quorate run failover --sweep /raft/election_timeout=400ms,1s --limit p99=3s\n  \
+        quorate run failover --cluster paris:2,oslo:1/ping:30 --sweep /cluster/leader=paris,oslo\n  \
         quorate run flash-crowd --load requests.csv --load-speed 60")]
     Run(run::RunArguments),
     /// Run random scenarios in parallel and shrink the ones that fail.

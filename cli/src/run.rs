@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use clap::{ArgGroup, Args};
 use indicatif::{ProgressBar, ProgressStyle};
+use quorate::Micros;
 use quorate_sim::measure::{Subject, run_world};
 use quorate_sim::{Recording, Scenario, Verdict, World};
 use quorate_traces::{LoadSpec, TraceSpec};
@@ -63,11 +64,27 @@ const SLICE: u64 = 50_000;
 
 /// Runs the scenario, prints what happened and says whether anything broke.
 pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
-    let (scenario, load) = open(arguments)?;
+    let (scenario, described) = input::described_scenario(&arguments.scenario)?;
+    let (scenario, load) = with_load(scenario, arguments)?;
     let trace = load.as_ref().map(|load| &load.trace);
     let until = arguments.until.map(|Span(until)| until);
-    let question = Question::new(&arguments.question, &arguments.scenario, scenario, until)?;
+    let question = Question::new(
+        &arguments.question,
+        &arguments.scenario,
+        (scenario, described),
+        until,
+    )?;
     if let Some(count) = arguments.seeds.or(question.default_seeds()) {
+        if let Some(path) = arguments
+            .load
+            .as_ref()
+            .filter(|_| question.subject.is_some())
+        {
+            let command = question.scale_command(path)?;
+            return Err(Failure::Options(format!(
+                "a comparison would play only the start of this trace; to play all of it, run\n  {command}"
+            )));
+        }
         let first = arguments.seed.unwrap_or(1);
         let last = first.checked_add(count.get() - 1).ok_or_else(|| {
             Failure::Options("the last seed would exceed 2^64 - 1; use a smaller --seed".into())
@@ -82,17 +99,17 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
             arguments.json,
         );
     }
-    let mut scenario = question.scenario(&[])?;
-    scenario.seed = arguments.seed.unwrap_or(scenario.seed);
+    let scenario = question.single_run(arguments.seed)?;
     // A run that `--until` ends before its fault has nothing to measure.
-    let subject = (question.subject).filter(|subject| {
-        subject
-            .prepare(&scenario, &[])
-            .is_ok_and(|posed| posed == scenario)
-    });
+    let subject = (question.subject)
+        .filter(|subject| subject.pose(scenario.clone()) == scenario || until.is_none());
+    let patience = subject.filter(|_| until.is_none());
+    let patience = patience.map_or(Micros::ZERO, |subject| subject.patience(&scenario));
     let mut world = World::new(scenario, trace, Recording::Off).map_err(Failure::SetUp)?;
     let started = Instant::now();
-    let (highest_fleet, values) = run_to_the_end(&mut world, subject);
+    let (highest_fleet, values) = run_to_the_end(&mut world, subject, patience);
+    // A run that `--until` cuts short does not show whether the cluster recovers.
+    let subject = subject.filter(|_| until.is_none() || values.iter().all(|it| it.is_finite()));
     let summary = Summary::of(&world, load.as_ref(), highest_fleet, started.elapsed());
     let measures = subject.map_or(&[][..], Subject::measures);
     let summary = summary.with_measures(measures.iter().copied().zip(values));
@@ -108,8 +125,11 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
     })
 }
 
-fn open(arguments: &RunArguments) -> Result<(Scenario, Option<Load>), Failure> {
-    let mut scenario = input::scenario(&arguments.scenario)?;
+/// Gives the scenario the trace of `--load`.
+fn with_load(
+    mut scenario: Scenario,
+    arguments: &RunArguments,
+) -> Result<(Scenario, Option<Load>), Failure> {
     let Some(path) = &arguments.load else {
         if let LoadSpec::Trace(wanted) = &scenario.load {
             let what = format!(
@@ -138,7 +158,11 @@ fn open(arguments: &RunArguments) -> Result<(Scenario, Option<Load>), Failure> {
 }
 
 /// Runs to the end or to the first violation. Returns the most nodes that ever ran at once, and the subject's values.
-fn run_to_the_end(world: &mut World, subject: Option<Subject>) -> (usize, Vec<f64>) {
+fn run_to_the_end(
+    world: &mut World,
+    subject: Option<Subject>,
+    patience: Micros,
+) -> (usize, Vec<f64>) {
     let progress = progress_bar(world);
     let mut highest_fleet = world.running();
     let mut observe = |world: &World| {
@@ -151,7 +175,7 @@ fn run_to_the_end(world: &mut World, subject: Option<Subject>) -> (usize, Vec<f6
         }
     };
     let values = if let Some(subject) = subject {
-        run_world(subject, world, &mut observe).values
+        run_world(subject, world, patience, &mut observe).values
     } else {
         while !world.is_violated() && world.step() {
             observe(world);

@@ -74,7 +74,9 @@ export interface MeasureOptions {
   firstSeed?: number;
   /** Settings to change, by JSON pointer, such as `{ "/raft/election_timeout": "400ms" }`. */
   set?: Record<string, unknown>;
-  /** Replaces the scenario's load. */
+  /** Your cluster, in place of a built-in question's own, such as `"paris:2,oslo:1/ping:30/fault:kill"`. */
+  cluster?: string;
+  /** Replaces the scenario's load. The subject `"scaling"` refuses it: use `replay` of `quorate/advise`. */
   trace?: TraceFile;
 }
 
@@ -83,6 +85,8 @@ export interface Measurements {
   subject: Subject;
   /** The scenario that was measured. With a run's seed, `new Simulation` repeats that run. */
   scenario: Scenario;
+  /** A sentence for each fact that the result depends on, and that you did not set. */
+  assumptions: string[];
   /** The statistics of the subject's measures. */
   measures: Partial<Record<MeasureName, Distribution>>;
   /** One for each seed, in order. */
@@ -93,6 +97,8 @@ export interface Measurements {
 export interface Distribution {
   /** The median, or the mean for needless elections. */
   typical: number;
+  /** The confidence interval of `typical`. It is missing if there are too few seeds. */
+  interval?: [low: number, high: number];
   median: number;
   /** It needs 10 seeds. */
   p90?: number;

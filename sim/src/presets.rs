@@ -78,7 +78,7 @@ pub fn questions() -> Vec<Preset> {
         slug: subject.slug(),
         title: subject.scenario_title(),
         about: subject.about(),
-        scenario: subject.scenario(),
+        scenario: subject.example(),
     };
     Subject::ALL.map(of).into()
 }

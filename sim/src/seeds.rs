@@ -117,24 +117,23 @@ pub fn measure(
 ) -> Result<Measurement, ScenarioError> {
     let mut world = World::with_mutant(scenario, trace, Recording::Off, mutant)?;
     world.keep_operations(0);
-    Ok(run_to_the_end(&mut world, &mut |_| {}))
+    Ok(run_to_the_end(&mut world, &mut World::step))
 }
 
-/// Runs a new world as [`measure`] does, and shows it to `observe` at the start and after every event.
+/// Runs a new world as [`measure`] does, through `step`, which processes one event or returns `false` at the end.
 pub(crate) fn run_to_the_end(
     world: &mut World,
-    observe: &mut dyn FnMut(&mut World),
+    step: &mut dyn FnMut(&mut World) -> bool,
 ) -> Measurement {
-    let Scenario { seed, until, .. } = *world.scenario();
     let (mut leaderless, mut divergent) = (Stopwatch::default(), Stopwatch::default());
     loop {
-        observe(world);
         leaderless.observe(world.now(), !has_leader(world));
         divergent.observe(world.now(), sets_differ(world));
-        if world.is_violated() || !world.step() {
+        if world.is_violated() || !step(world) {
             break;
         }
     }
+    let Scenario { seed, until, .. } = *world.scenario();
     let finding = finding(world);
     let end = finding.as_ref().map_or(until, |finding| finding.at);
     leaderless.stop(end, true);

@@ -3,8 +3,7 @@
 use std::env;
 
 use quorate::Micros;
-use quorate_sim::Scenario;
-use quorate_sim::measure::Row;
+use quorate_sim::measure::{Change, Prepared, Row};
 use quorate_sim::seeds::Summary;
 
 use super::Outcome;
@@ -14,7 +13,11 @@ const MANY_RUNS: [&str; 6] = ["--seeds", "--jobs", "--seed", "--sweep", "--limit
 
 /// A scenario, and its runs so far.
 pub(super) struct Case {
-    pub(super) scenario: Scenario,
+    pub(super) prepared: Prepared,
+    /// The values that distinguish this case.
+    pub(super) swept: Vec<Change>,
+    /// Whether the planned end is among `selection`, in place of `--until`.
+    pub(super) is_measured: bool,
     /// The arguments that select this case in the command for one run.
     pub(super) selection: Vec<String>,
     pub(super) summary: Summary,
@@ -37,8 +40,9 @@ impl Case {
 
     /// Returns the command that runs one seed, to its end or up to a moment. It keeps this command's other options.
     pub(super) fn command(&self, seed: u64, until: Option<Micros>) -> String {
-        let is_replaced =
-            |name: &str| MANY_RUNS.contains(&name) || until.is_some() && name == "--until";
+        let is_replaced = |name: &str| {
+            MANY_RUNS.contains(&name) || (self.is_measured || until.is_some()) && name == "--until"
+        };
         let mut words = vec![String::from("quorate")];
         let mut arguments = env::args_os().skip(1);
         while let Some(argument) = arguments.next() {

@@ -89,16 +89,20 @@ impl Limit {
                 Some(percent) => row.percentile(*measure, *percent),
                 None => row.typical(*measure),
             };
-            let value = measure.format(value.filter(|value| value > most)?);
             let place = if row.changes().is_empty() {
                 String::new()
             } else {
                 format!(" with {}", label(row))
             };
-            Some(format!(
-                "{title}{place}: {value}, above {}",
-                measure.format(*most)
-            ))
+            if let Some(value) = value.filter(|value| value > most) {
+                let [value, most] = [value, *most].map(|value| measure.format(value));
+                return Some(format!("{title}{place}: {value}, above {most}"));
+            }
+            // Only a named percentile allows for runs that never recover, and only for those that rank above it.
+            let (runs, unrecovered) = (row.runs().len(), row.unrecovered());
+            let allowed = runs * (100 - percent.unwrap_or(100) as usize) / 100;
+            (unrecovered > allowed)
+                .then(|| format!("{title}{place}: {unrecovered} of {runs} runs never recover"))
         };
         rows.iter().filter_map(describe).collect()
     }

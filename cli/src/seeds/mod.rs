@@ -7,6 +7,7 @@ mod question;
 mod table;
 
 use std::ops::RangeInclusive;
+use std::panic::resume_unwind;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -14,7 +15,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
-use quorate_sim::measure::{Row, Run, best_row, csv, run_world};
+use quorate_sim::measure::{self, Row, Run, Subject, Verdict, assumptions, csv, run_world};
 use quorate_sim::seeds::{Measurement, measure};
 use quorate_sim::{Mutant, Recording, Scenario, ScenarioError, World};
 use quorate_traces::Trace;
@@ -84,82 +85,76 @@ impl Sweep<'_> {
 
     fn run_all(&self, cases: &mut [Case], jobs: usize) -> Result<(), Failure> {
         interrupt::listen();
-        let scenarios: Vec<Scenario> = cases.iter().map(|case| case.scenario.clone()).collect();
+        let scenarios = cases.iter().map(|case| case.prepared.scenario.clone());
         // The cases advance side by side, so that they can be compared after Ctrl-C.
-        let indices = 0..scenarios.len();
+        let count = cases.len();
         let runs =
-            (self.seeds.clone()).flat_map(|seed| indices.clone().map(move |index| (index, seed)));
+            (self.seeds.clone()).flat_map(move |seed| (0..count).map(move |index| (index, seed)));
         let threads = runs.clone().take(jobs).count();
-        let queue = Mutex::new(runs);
-        let next = || queue.lock().ok()?.next().filter(|_| !interrupt::happened());
+        let work = Arc::new(Work {
+            subject: self.question.subject,
+            trace: self.trace.cloned(),
+            scenarios: scenarios.collect(),
+            queue: Mutex::new(Box::new(runs)),
+            simulated: AtomicU64::new(0),
+        });
+        let (sender, receiver) = channel();
+        let spawn = |_| {
+            let (sender, work) = (sender.clone(), Arc::clone(&work));
+            thread::spawn(move || {
+                while let Some((index, seed)) = work.next()
+                    && sender.send((index, work.run(index, seed))).is_ok()
+                {}
+            })
+        };
+        let threads: Vec<_> = (0..threads).map(spawn).collect();
+        drop(sender);
         let progress = Progress::new("{bar:32} {percent:>3} % {msg}, {eta} left", "of the runs");
-        let lengths = scenarios.iter().map(|scenario| scenario.until.as_secs());
+        let lengths = work
+            .scenarios
+            .iter()
+            .map(|scenario| scenario.until.as_secs());
         let total_seconds = lengths.sum::<u64>().saturating_mul(self.total());
-        let simulated = AtomicU64::new(0);
-        thread::scope(|scope| {
-            let (sender, receiver) = channel();
-            for _ in 0..threads {
-                let (sender, scenarios, simulated) = (sender.clone(), &scenarios, &simulated);
-                scope.spawn(move || {
-                    while let Some((index, seed)) = next() {
-                        let scenario = Scenario {
-                            seed,
-                            ..scenarios[index].clone()
-                        };
-                        if sender
-                            .send((index, self.run_one(scenario, simulated)))
-                            .is_err()
-                        {
-                            break;
-                        }
+        // One run can take minutes. After Ctrl-C, nobody waits for the threads, which end with the program.
+        while !interrupt::happened() {
+            match receiver.recv_timeout(Duration::from_millis(100)) {
+                Ok((index, outcome)) => cases[index].add(outcome.map_err(Failure::SetUp)?),
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => {
+                    for thread in threads {
+                        thread.join().unwrap_or_else(|panic| resume_unwind(panic));
                     }
-                });
-            }
-            drop(sender);
-            loop {
-                match receiver.recv_timeout(Duration::from_secs(1)) {
-                    Ok((index, outcome)) => cases[index].add(outcome.map_err(Failure::SetUp)?),
-                    Err(RecvTimeoutError::Timeout) => {}
-                    Err(RecvTimeoutError::Disconnected) => return Ok(()),
+                    break;
                 }
-                progress.show(simulated.load(Ordering::Relaxed), total_seconds);
             }
-        })
+            progress.show(work.simulated.load(Ordering::Relaxed), total_seconds);
+        }
+        Ok(())
     }
 
-    /// Runs one seed, and adds its seconds to `simulated`.
-    fn run_one(&self, scenario: Scenario, simulated: &AtomicU64) -> Result<Outcome, ScenarioError> {
-        let end = scenario.until.as_secs();
-        let mut counted = 0;
-        let mut advance = |to: u64| {
-            if to > counted {
-                simulated.fetch_add(to - counted, Ordering::Relaxed);
-                counted = to;
-            }
-        };
-        let outcome = if let Some(subject) = self.question.subject {
-            let mut world = World::new(scenario, self.trace, Recording::Off)?;
-            world.keep_operations(0);
-            let observe = &mut |world: &World| advance(world.now().as_secs());
-            Outcome::Measured(run_world(subject, &mut world, observe))
-        } else {
-            Outcome::Checked(measure(scenario, self.trace, Mutant::NONE)?)
-        };
-        advance(end);
-        Ok(outcome)
+    /// Compares the rows, and says why a setting had no effect.
+    fn verdict(&self, cases: &[Case], rows: &[Row]) -> Verdict {
+        let mut verdict = Verdict::of(rows);
+        if verdict.outcome == measure::Outcome::NoEffect {
+            verdict
+                .details
+                .extend(self.question.no_effect_reason(&cases[0]));
+        }
+        verdict
     }
 
     fn print(&self, cases: &[Case], rows: &[Row]) {
-        let Scenario { name, until, .. } = &cases[0].scenario;
+        let Scenario { name, until, .. } = &cases[0].prepared.scenario;
         let (first, last) = (self.seeds.start(), self.seeds.end());
-        let is_as_long = |case: &Case| case.scenario.until == *until;
+        let is_as_long = |case: &Case| case.prepared.scenario.until == *until;
         let length = if cases.iter().all(is_as_long) {
             format!(", {until} s each")
         } else {
             String::new()
         };
         println!("scenario      {name}, seeds {first} to {last}{length}");
-        self.question.print();
+        self.question.print(&cases[0]);
+        table::print_paragraph("assumed", &assumed(cases));
         if finished(cases) < self.total() {
             println!("interrupted   after {}", count(finished(cases), "seed"));
         }
@@ -167,30 +162,82 @@ impl Sweep<'_> {
         if rows.is_empty() {
             overview::print_times(&cases[0]);
         } else {
-            table::print(cases, rows);
+            table::print(cases, rows, &self.verdict(cases, rows));
         }
     }
 
     fn to_json(&self, cases: &[Case], rows: &[Row], exceeded: &[String]) -> Value {
         let mut report = json!({
-            "scenario": cases[0].scenario.name,
+            "scenario": cases[0].prepared.scenario.name,
             "first_seed": self.seeds.start(),
             "seeds": self.total(),
             "finished": finished(cases),
-            "simulated_s": seconds(cases[0].scenario.until),
+            "simulated_s": seconds(cases[0].prepared.scenario.until),
         });
         for (name, value) in overview::fields(cases) {
             report[name] = value;
         }
         if let Some(subject) = self.question.subject {
-            let row_json = |(case, row)| table::row_json(case, row);
+            let row_json = |(case, row)| table::row_json(case, row, rows.len());
+            let verdict = self.verdict(cases, rows);
             report["subject"] = subject.name().into();
             report["rows"] = cases.iter().zip(rows).map(row_json).collect();
-            report["best_row"] = best_row(rows).into();
+            report["best_row"] = verdict.best().into();
+            report["verdict"] = table::verdict_json(&verdict);
+            report["assumptions"] = assumed(cases).into();
             report["exceeded_limits"] = exceeded.into();
         }
         report
     }
+}
+
+/// The runs of a sweep, which its threads share.
+struct Work {
+    subject: Option<Subject>,
+    trace: Option<Arc<Trace>>,
+    scenarios: Vec<Scenario>,
+    /// The index of the scenario and the seed of each run that has not started.
+    queue: Mutex<Box<dyn Iterator<Item = (usize, u64)> + Send>>,
+    /// The planned seconds that have been simulated.
+    simulated: AtomicU64,
+}
+
+impl Work {
+    fn next(&self) -> Option<(usize, u64)> {
+        self.queue.lock().ok()?.next()
+    }
+
+    fn run(&self, index: usize, seed: u64) -> Result<Outcome, ScenarioError> {
+        let scenario = Scenario {
+            seed,
+            ..self.scenarios[index].clone()
+        };
+        let end = scenario.until.as_secs();
+        let mut counted = 0;
+        let mut advance = |to: u64| {
+            if to > counted {
+                self.simulated.fetch_add(to - counted, Ordering::Relaxed);
+                counted = to;
+            }
+        };
+        let outcome = if let Some(subject) = self.subject {
+            let patience = subject.patience(&scenario);
+            let mut world = World::new(scenario, self.trace.as_ref(), Recording::Off)?;
+            world.keep_operations(0);
+            let observe = &mut |world: &World| advance(world.now().as_secs().min(end));
+            Outcome::Measured(run_world(subject, &mut world, patience, observe))
+        } else {
+            Outcome::Checked(measure(scenario, self.trace.as_ref(), Mutant::NONE)?)
+        };
+        advance(end);
+        Ok(outcome)
+    }
+}
+
+/// Returns the assumptions of all cases.
+fn assumed(cases: &[Case]) -> Vec<String> {
+    let rows = cases.iter().map(|case| (&case.swept[..], &case.prepared));
+    assumptions(&rows.collect::<Vec<_>>())
 }
 
 /// Returns how many seeds have finished in every case.

@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use quorate::Micros;
-use quorate_sim::Scenario;
-use quorate_sim::measure::{Change, Row, Subject};
+use quorate_sim::measure::{self, Change, Cluster, Prepared, Row, Source, Subject};
 use quorate_sim::seeds::Summary;
+use quorate_sim::{Scenario, TimedAction};
+use quorate_traces::LoadSpec;
 
 use super::{Case, Limit};
 use crate::failure::Failure;
@@ -23,6 +24,10 @@ pub(crate) struct QuestionArguments {
     /// [default: that of a built-in question, or of the swept setting]
     #[arg(long, value_name = "SUBJECT", value_parser = subjects())]
     measure: Option<Subject>,
+    /// Ask a built-in question about your cluster: the voters in each region, the ping times between them in ms, and
+    /// further parts, as in `paris:2,oslo:2,ohio:1/ping:30,90,110/fault:region`.
+    #[arg(long, value_name = "DESCRIPTION", conflicts_with = "load")]
+    cluster: Option<Cluster>,
     /// Change a setting of the scenario, such as `/network/loss_permille=5%`. Can be repeated.
     #[arg(long, value_name = "PATH=VALUE")]
     set: Vec<Change>,
@@ -58,18 +63,29 @@ pub(crate) struct Question<'a> {
     /// Whether only options that the command for one run leaves out determine the subject.
     is_inferred: bool,
     own: Scenario,
+    source: Source,
     until: Option<Micros>,
 }
 
 impl<'a> Question<'a> {
-    /// Chooses the subject for the scenario `own`, which the command line calls `name`.
+    /// Chooses the subject for the scenario `own`, which the command line calls `name`. `described` is the
+    /// description that its file was built from.
     pub(crate) fn new(
         arguments: &'a QuestionArguments,
         name: &str,
-        own: Scenario,
+        (own, described): (Scenario, Option<Cluster>),
         until: Option<Micros>,
     ) -> Result<Self, Failure> {
-        let stated = arguments.measure.or(Subject::of_slug(name));
+        let has_trace = matches!(own.load, LoadSpec::Trace(_));
+        let built_in = Subject::of_slug(name);
+        // A trace replaces the spike, so one run of it has nothing to measure.
+        let stated = (arguments.measure)
+            .or(built_in.filter(|subject| !has_trace || *subject != Subject::Scaling));
+        if arguments.cluster.is_some() && built_in.is_none() {
+            let names = Subject::ALL.map(Subject::slug).join(", ");
+            let what = format!("--cluster replaces the scenario; name a question instead: {names}");
+            return Err(Failure::Options(what));
+        }
         let of_limit = arguments
             .limit
             .iter()
@@ -83,11 +99,18 @@ impl<'a> Question<'a> {
                 format!("--csv and --limit need a subject; add --measure with one of {names}");
             return Err(Failure::Options(what));
         }
+        let source = match arguments.cluster.clone().or(described) {
+            _ if has_trace => own.clone().into(),
+            Some(cluster) => Source::Cluster(cluster),
+            None if built_in.is_some() && built_in == subject => Source::BuiltIn,
+            None => own.clone().into(),
+        };
         Ok(Self {
             arguments,
             subject,
             is_inferred: subject != stated,
             own,
+            source,
             until,
         })
     }
@@ -98,27 +121,66 @@ impl<'a> Question<'a> {
             sweep, limit, csv, ..
         } = self.arguments;
         let needs_many = !sweep.is_empty() || !limit.is_empty() || csv.is_some();
-        NonZero::new(self.subject.filter(|_| needs_many)?.seeds())
+        NonZero::new(self.asked().filter(|_| needs_many)?.seeds())
     }
 
-    /// Returns the scenario with its fault, the values of `--set`, then `swept`, and `--until`.
-    pub(crate) fn scenario(&self, swept: &[Change]) -> Result<Scenario, Failure> {
-        Change::apply_all(&self.changes(swept), &self.posed()).map_err(Failure::SetUp)
+    /// Returns the scenario of a single run. `--until` ends it at exactly that time.
+    pub(crate) fn single_run(&self, seed: Option<u64>) -> Result<Scenario, Failure> {
+        let mut scenario = self.prepare(&self.arguments.set)?.scenario;
+        scenario.seed = seed.unwrap_or(scenario.seed);
+        let mut scenario = scenario.with_jitter_drawn();
+        scenario.until = self.until.unwrap_or(scenario.until);
+        Ok(scenario)
     }
 
-    fn posed(&self) -> Scenario {
-        match self.subject {
-            Some(subject) => subject.pose(self.own.clone()),
-            None => self.own.clone(),
+    /// Returns the command that compares policies on the whole `trace`, with this scenario's service and fleet.
+    pub(crate) fn scale_command(&self, trace: &Path) -> Result<String, Failure> {
+        let scenario = Change::apply_all(&self.arguments.set, &self.own).map_err(Failure::SetUp)?;
+        let swept = self.arguments.sweep.iter().flat_map(|Swept(values)| values);
+        let strategies = swept.filter(|change| change.path == "/autoscale/strategy");
+        let mut words = ["quorate", "scale", &trace.to_string_lossy()]
+            .map(String::from)
+            .to_vec();
+        for change in strategies {
+            words.extend(["--policy".into(), change.value.clone()]);
         }
+        let (fewest, most) = scenario.fleet_bounds();
+        let options = [
+            ("--capacity", scenario.service.capacity_per_node.to_string()),
+            (
+                "--start-up",
+                format!("{}s", scenario.service.startup.as_secs()),
+            ),
+            ("--min-nodes", fewest.to_string()),
+            ("--max-nodes", most.to_string()),
+        ];
+        words.extend(
+            options
+                .into_iter()
+                .flat_map(|(name, value)| [name.into(), value]),
+        );
+        Ok(shlex::try_join(words.iter().map(String::as_str)).expect("an argument has no NUL"))
     }
 
-    fn changes(&self, swept: &[Change]) -> Vec<Change> {
-        let until = self
-            .until
-            .map(|until| Change::new("/until", &until.0.to_string()));
-        let changes = self.arguments.set.iter().chain(swept).cloned();
-        changes.chain(until).collect()
+    fn asked(&self) -> Option<measure::Question> {
+        let (subject, source) = (self.subject?, self.source.clone());
+        Some(measure::Question { subject, source })
+    }
+
+    fn prepare(&self, changes: &[Change]) -> Result<Prepared, Failure> {
+        let prepared = match self.asked() {
+            Some(question) => question.prepare(changes),
+            None => Change::apply_all(changes, &self.own).map(|scenario| Prepared {
+                scenario,
+                assumptions: Vec::new(),
+            }),
+        };
+        prepared.map_err(Failure::SetUp)
+    }
+
+    /// Says why the swept values of a case had no effect, if the reason is known.
+    pub(super) fn no_effect_reason(&self, case: &Case) -> Option<String> {
+        (self.asked()?).no_effect_reason(&case.swept, &case.prepared.scenario)
     }
 
     pub(super) fn csv(&self) -> Option<&Path> {
@@ -163,45 +225,40 @@ impl<'a> Question<'a> {
     }
 
     fn case(&self, swept: Vec<Change>) -> Result<Case, Failure> {
-        let scenario = match self.subject {
-            Some(subject) => subject
-                .prepare(&self.own, &self.changes(&swept))
-                .map_err(Failure::SetUp)?,
-            None => self.scenario(&swept)?,
-        };
+        let until = (self.until).map(|until| Change::new("/until", &until.0.to_string()));
+        let own_changes: Vec<Change> = swept.iter().cloned().chain(until).collect();
+        let prepared = self.prepare(&[&self.arguments.set[..], &own_changes].concat())?;
         let mut selection = Vec::new();
         if let Some(subject) = self.subject.filter(|_| self.is_inferred) {
             selection.extend(["--measure".into(), subject.name().into()]);
         }
-        for change in &swept {
+        // In a measured run, `--until` is the planned end. A single run would take it as the exact one.
+        for change in if self.subject.is_some() {
+            &own_changes
+        } else {
+            &swept
+        } {
             selection.extend(["--set".into(), change.to_string()]);
         }
         Ok(Case {
-            scenario,
+            prepared,
             selection,
             summary: Summary::default(),
-            row: self.subject.map(|subject| Row::new(subject, swept)),
+            row: self.subject.map(|subject| Row::new(subject, swept.clone())),
+            is_measured: self.subject.is_some(),
+            swept,
         })
     }
 
-    /// Prints the question, and what was added to the scenario for it.
-    pub(super) fn print(&self) {
+    /// Prints the question, and the paths of the actions that were added to the scenario for it.
+    pub(super) fn print(&self, first: &Case) {
         let Some(subject) = self.subject else { return };
         println!("question      {}", subject.question());
-        let posed = self.posed();
-        for (index, timed) in posed
-            .actions
-            .iter()
-            .enumerate()
-            .skip(self.own.actions.len())
-        {
-            println!(
-                "added         /actions/{index}: {} at {} s",
-                timed.action, timed.at
-            );
-        }
-        if posed.workload != self.own.workload {
-            println!("added         edits until {} s", posed.workload.until);
+        if let Source::Scenario(own) = &self.source {
+            let actions = first.prepared.scenario.actions.iter().enumerate();
+            for (index, TimedAction { at, action }) in actions.skip(own.actions.len()) {
+                println!("added         /actions/{index}: {action} at {at} s");
+            }
         }
     }
 }

@@ -1,34 +1,26 @@
 //! Prints a row of measurements for each value of a setting, with the commands that repeat the worst runs.
 
-use quorate_sim::measure::{Change, Row, best_row, highest_percentile};
+use quorate_sim::measure::{Change, Outcome, Row, Verdict, highest_percentile};
 use serde_json::{Value, json};
 
 use super::Case;
 use crate::output::count;
 
-/// Prints the table, the best row, and each row's worst run. `cases` and `rows` are in the same order.
-pub(super) fn print(cases: &[Case], rows: &[Row]) {
+/// Prints the table, the verdict, and each row's worst run. `cases` and `rows` are in the same order.
+pub(super) fn print(cases: &[Case], rows: &[Row], verdict: &Verdict) {
     let measure = rows[0].subject().measures()[0];
     let seeds = rows.iter().map(|row| row.runs().len()).min().unwrap_or(0);
     let percent = highest_percentile(seeds);
     let mut lines = vec![headings(&rows[0], percent)];
-    lines.extend(rows.iter().map(|row| cells(row, percent)));
+    lines.extend(rows.iter().map(|row| cells(row, percent, rows.len())));
     println!("\n{}", aligned(&lines, rows[0].changes().len()));
-    if rows.len() > 1 {
-        let statistic = statistic_name(percent);
-        match best_row(rows) {
-            Some(best) => println!(
-                "lowest        {} has the lowest {statistic}",
-                label(&rows[best])
-            ),
-            None if seeds < 2 => {
-                println!("lowest        unknown: one seed does not show the noise");
-            }
-            None => println!(
-                "lowest        a tie: no {statistic} leads by more than the noise between the seeds"
-            ),
-        }
-    }
+    let offer =
+        (verdict.more_seeds).map(|seeds| format!("More seeds may tell: add --seeds {seeds}."));
+    let sentences = [&verdict.headline]
+        .into_iter()
+        .chain(&verdict.details)
+        .cloned();
+    print_paragraph("verdict", &sentences.chain(offer).collect::<Vec<_>>());
     for (case, row) in cases.iter().zip(rows) {
         if let Some(run) = row.worst(measure) {
             println!("worst run     {}", case.command(run.seed(), None));
@@ -36,7 +28,7 @@ pub(super) fn print(cases: &[Case], rows: &[Row]) {
         if row.unrecovered() > 0 {
             let runs = count(row.unrecovered(), "run");
             println!(
-                "              {runs} of {} did not recover before the end",
+                "              {runs} of {} did not recover",
                 row.runs().len()
             );
         }
@@ -49,14 +41,35 @@ pub(super) fn label(row: &Row) -> String {
     values.join(", ")
 }
 
-pub(super) fn row_json(case: &Case, row: &Row) -> Value {
+pub(super) fn row_json(case: &Case, row: &Row, rows: usize) -> Value {
     let settings = (row.changes().iter()).map(|change| (&*change.path, &*change.value));
     let worst = row.worst(row.subject().measures()[0]);
-    let mut report = json!(row.report());
+    let mut report = json!(row.report(rows));
     report["settings"] = settings.collect();
     report["unrecovered"] = row.unrecovered().into();
     report["command"] = worst.map(|run| case.command(run.seed(), None)).into();
     report
+}
+
+pub(super) fn verdict_json(verdict: &Verdict) -> Value {
+    let rows = match &verdict.outcome {
+        Outcome::Better(rows) | Outcome::CannotTell(rows) => &rows[..],
+        Outcome::Single | Outcome::NoEffect => &[],
+    };
+    json!({
+        "outcome": verdict.outcome.name(),
+        "rows": rows,
+        "headline": verdict.headline,
+        "details": verdict.details,
+        "more_seeds": verdict.more_seeds,
+    })
+}
+
+/// Prints sentences below each other, with a heading before the first.
+pub(super) fn print_paragraph(heading: &str, sentences: &[String]) {
+    for (index, sentence) in sentences.iter().enumerate() {
+        println!("{:<13} {sentence}", if index == 0 { heading } else { "" });
+    }
 }
 
 fn statistic_name(percent: u32) -> String {
@@ -90,6 +103,7 @@ fn headings(row: &Row, percent: u32) -> Vec<String> {
         .map(statistic_name)
         .collect();
     statistics[0] = format!("{}: median", titles.next().unwrap_or_default());
+    statistics.insert(1, "its interval".into());
     row.changes()
         .iter()
         .map(name)
@@ -98,7 +112,7 @@ fn headings(row: &Row, percent: u32) -> Vec<String> {
         .collect()
 }
 
-fn cells(row: &Row, percent: u32) -> Vec<String> {
+fn cells(row: &Row, percent: u32, rows: usize) -> Vec<String> {
     let (first, prices) = row
         .subject()
         .measures()
@@ -107,8 +121,14 @@ fn cells(row: &Row, percent: u32) -> Vec<String> {
     let statistics =
         (percentiles(percent).into_iter()).map(|percent| (first, row.percentile(*first, percent)));
     let prices = prices.iter().map(|price| (price, row.typical(*price)));
-    let figures = (statistics.chain(prices))
-        .map(|(measure, value)| value.map_or("-".into(), |value| measure.format(value)));
+    let mut figures: Vec<String> = (statistics.chain(prices))
+        .map(|(measure, value)| value.map_or("-".into(), |value| measure.format(value)))
+        .collect();
+    let interval = row.interval(*first, rows);
+    figures.insert(
+        1,
+        interval.map_or("-".into(), |it| first.format_interval(it)),
+    );
     let values = row.changes().iter().map(|change| change.value.clone());
     values.chain(figures).collect()
 }

@@ -2,12 +2,13 @@
 
 use std::fs;
 
+use quorate::Micros;
 use quorate_sim::Scenario;
-use quorate_sim::measure::{Change, Subject, run};
+use quorate_sim::measure::{Change, Question, Source, Subject, run};
 
 use crate::common::{file, json, quorate, refusal};
 
-const SWEEP: &str = "run failover --seeds 4 --sweep /raft/election_timeout=400ms,3s";
+const SWEEP: &str = "run failover --seeds 10 --sweep /raft/election_timeout=400ms,3s";
 
 fn words(line: &str) -> Vec<&str> {
     line.split(' ').collect()
@@ -20,7 +21,7 @@ fn json_and_csv_have_the_values_of_the_simulator_for_each_run() {
     assert_eq!(report, json(&words(&format!("{SWEEP} --json --jobs 1"))));
     assert_eq!(
         (&report["finished"], &report["best_row"]),
-        (&4.into(), &0.into())
+        (&10.into(), &0.into())
     );
     assert!(report["time_without_leader"]["worst_s"].is_number());
     let row = &report["rows"][1];
@@ -28,7 +29,8 @@ fn json_and_csv_have_the_values_of_the_simulator_for_each_run() {
     assert_eq!(row["measures"]["failover_s"].get("p99"), None);
 
     let change = Change::new("/raft/election_timeout", "3s");
-    let scenario = change.apply(&Subject::Elections.scenario()).unwrap();
+    let prepared = Question::built_in(Subject::Elections).prepare(&[change]);
+    let scenario = prepared.unwrap().scenario;
     let expected = run(
         Subject::Elections,
         Scenario {
@@ -41,9 +43,9 @@ fn json_and_csv_have_the_values_of_the_simulator_for_each_run() {
     assert_eq!(row["runs"][3]["values"]["failover_s"], expected.value());
     let csv = fs::read_to_string(path).unwrap();
     let lines: Vec<&str> = csv.lines().collect();
-    assert_eq!(lines.len(), 9);
+    assert_eq!(lines.len(), 21);
     assert!(
-        lines[8].starts_with(&format!("3s,4,{},", expected.value())),
+        lines[14].starts_with(&format!("3s,4,{},", expected.value())),
         "{csv}"
     );
 }
@@ -86,6 +88,70 @@ fn a_limit_sets_the_exit_code() {
 }
 
 #[test]
+fn a_limit_fails_if_a_run_never_recovers_unless_its_statistic_allows_for_that() {
+    // If n1 leads, the cluster loses that one voter. Otherwise it loses its majority.
+    let mut scenario = Scenario::quiet("Mine", 3);
+    scenario.until = Micros::from_secs(3);
+    let actions = serde_json::json!([
+        { "at": 2_000_000, "do": "crash", "node": "leader" },
+        { "at": 2_000_000, "do": "crash", "node": 1 },
+    ]);
+    scenario.actions = serde_json::from_value(actions).unwrap();
+    let path = file("mine.json", &scenario.to_json());
+    let limited = |limit| quorate(&["run", &path, "--seeds", "10", "--limit", limit]);
+    for limit in ["commit_latency_s=1s", "commit_latency_s.p90=1s"] {
+        let result = limited(limit);
+        assert_eq!(result.code, Some(1), "{result:?}");
+        assert!(
+            result.stdout.ends_with("of 10 runs never recover\n"),
+            "{result:?}"
+        );
+    }
+}
+
+#[test]
+fn a_description_gives_the_same_rows_from_the_option_and_from_a_saved_file() {
+    let text = "paris:2,oslo:1/ping:30/fault:kill";
+    let source = Source::Cluster(text.parse().unwrap());
+    let saved = Question {
+        subject: Subject::Merges,
+        source,
+    }
+    .to_json()
+    .unwrap();
+    let path = file("saved.json", &saved);
+    let options = words("--seeds 2 --sweep /cluster/leader=paris,oslo --json");
+    let described = json(&[&["run", "failover", "--cluster", text], &options[..]].concat());
+    let from_file = json(&[&["run", &path], &options[..]].concat());
+    assert_eq!(described["rows"][1]["runs"], from_file["rows"][1]["runs"]);
+    assert_eq!(described["verdict"]["outcome"], "cannot_tell");
+    assert_eq!(described["verdict"]["more_seeds"], 200);
+    assert!(
+        described["assumptions"]
+            .to_string()
+            .contains("No message is lost.")
+    );
+}
+
+#[test]
+fn a_comparison_on_recorded_load_refers_to_a_command_that_plays_all_of_it() {
+    let trace = "time,count\n2025-01-15T00:00:00Z,6000\n2025-01-15T00:01:00Z,9000\n2025-01-15T00:02:00Z,6000\n";
+    let path = file("day.csv", trace);
+    let message = refusal(&[
+        "run",
+        "spike",
+        "--load",
+        &path,
+        "--sweep",
+        "/autoscale/strategy=threshold,hpa",
+    ]);
+    let command = shlex::split(message.trim_end().lines().last().unwrap()).unwrap();
+    let arguments: Vec<&str> = command.iter().skip(1).map(String::as_str).collect();
+    assert_eq!(arguments[..4], ["scale", &path, "--policy", "threshold"]);
+    assert_eq!(quorate(&arguments).code, Some(0));
+}
+
+#[test]
 fn a_question_that_cannot_be_answered_is_refused() {
     let cases = [
         ("failover --seeds 99 --limit p99=2s", "at least 100 seeds"),
@@ -106,8 +172,19 @@ fn a_question_that_cannot_be_answered_is_refused() {
         ),
         (
             "failover --seeds 2 --until 5s",
-            "needs a crash or a kill of the leader",
+            "needs a fault of the leader",
         ),
+        ("failover --sweep /seed=7,8", "choose them with --seed"),
+        (
+            "absent-node --sweep /actions/1/at=1m,never",
+            "so that the run ends",
+        ),
+        (
+            "failover --seeds 2 --cluster a:2,b:1",
+            "Ping times: give one",
+        ),
+        ("five-nodes --seeds 2 --cluster a:3", "name a question"),
+        ("failover --sweep /cluster/fault=kill", "add --cluster"),
         ("five-nodes --limit p99=2s", "add --measure"),
     ];
     for (options, expected) in cases {

@@ -1,55 +1,90 @@
-//! The scenarios of the four questions, and what a scenario needs to answer each.
+//! The scenarios of the four questions, and the shipped defaults that they share with a described cluster.
 //!
 //! A comparison runs a scenario hundreds of times. So each built-in one is short, and the parts of the cluster that its
 //! question does not depend on have slow timers and no workload.
 
 use quorate_autoscale::{Policy, Strategy};
 use quorate_base::{Micros, NodeId};
-use quorate_traces::LoadSpec;
+use quorate_crdt::PruneOptions;
+use quorate_replica::ReplicaConfig;
 
-use super::Subject;
 use super::units::NEVER;
-use crate::scenario::action::{Action, Target, TimedAction};
-use crate::scenario::{Region, Scenario, ScenarioError, threshold_policy};
+use super::{Subject, posing};
+use crate::scenario::{Region, Scenario, limits, threshold_policy};
 
-/// The time that a cluster gets to settle between a scenario's own actions and an added fault.
-const SETTLING: Micros = Micros::from_secs(5);
+/// The default of `RaftNode` and of `quorate-node`.
+pub(super) const ELECTION_TIMEOUT: Micros = Micros::from_millis(500);
+/// A fanout that reaches all peers of the largest fleet.
+pub(super) const EVERY_PEER: u32 = *limits::NODES.end() - 1;
+/// `TagReplica` prunes its stable tombstones once in this many sync rounds.
+const ROUNDS_PER_PRUNING: u64 = 5;
 
-pub(super) fn built_in(subject: Subject) -> Scenario {
+/// Makes a scenario's replicas sync and prune as `TagReplica` does by default.
+pub fn use_shipped_sets(scenario: &mut Scenario) {
+    let sets = &mut scenario.sets;
+    sets.sync_interval = ReplicaConfig::default().sync_interval;
+    sets.fanout = EVERY_PEER;
+    // Its members are fixed, so the others wait for an absent one.
+    sets.fence_after = Micros::ZERO;
+    sets.prune.interval = sets.sync_interval.times(ROUNDS_PER_PRUNING);
+    sets.prune.stability_threshold = NEVER;
+    sets.prune.retention = PruneOptions::default().retention;
+}
+
+/// Returns the heartbeat interval that the shipped nodes derive from their election timeout.
+pub(super) fn heartbeat_interval(election_timeout: Micros) -> Micros {
+    Micros(election_timeout.0.div_ceil(5))
+}
+
+/// Returns a cluster without a fault, which has the shipped defaults wherever the subject's question depends on them.
+pub(super) fn shipped(subject: Subject, name: &str, voters: u32) -> Scenario {
+    let mut scenario = Scenario::quiet(name, voters);
+    scenario.raft.heartbeat_interval = Micros::from_secs(1);
+    scenario.raft.election_timeout = Micros::from_secs(3);
+    scenario.sets.sync_interval = Micros::from_secs(10);
+    scenario.workload.client_operations_per_second_milli = 0;
+    scenario.workload.set_operations_per_second_milli = 0;
+    match subject {
+        Subject::Merges | Subject::Tombstones => use_shipped_sets(&mut scenario),
+        Subject::Elections => use_shipped_raft(&mut scenario),
+        Subject::Scaling => allow_scaling(&mut scenario),
+    }
+    scenario
+}
+
+/// Returns the scenario of a subject's built-in question.
+pub(super) fn scenario(subject: Subject) -> Scenario {
     let voters = match subject {
         Subject::Merges | Subject::Elections => 5,
         Subject::Tombstones | Subject::Scaling => 3,
     };
-    let mut scenario = Scenario::quiet(subject.scenario_title(), voters);
-    scenario.raft.heartbeat_interval = Micros::from_secs(1);
-    scenario.raft.election_timeout = Micros::from_secs(3);
-    scenario.workload.client_operations_per_second_milli = 0;
-    scenario.workload.set_operations_per_second_milli = 0;
+    let mut scenario = shipped(subject, subject.scenario_title(), voters);
     match subject {
         Subject::Merges => {
             scenario.network.loss_permille = 50;
             scenario.workload.set_operations_per_second_milli = 2_000;
         }
-        Subject::Tombstones => keep_tombstones(&mut scenario),
+        Subject::Tombstones => {
+            scenario.workload.elements = 200;
+            // The changes that the absent node misses are smaller than the set, so that pruning early has a price.
+            scenario.workload.replacements_per_second_milli = 1_000;
+        }
         Subject::Elections => spread_over_regions(&mut scenario),
-        Subject::Scaling => allow_scaling(&mut scenario),
+        Subject::Scaling => {}
     }
-    pose(subject, scenario)
+    posing::pose(subject, scenario)
 }
 
-/// Makes causal stability the only reason to prune, so that a comparison can add the other reasons one at a time.
-fn keep_tombstones(scenario: &mut Scenario) {
-    scenario.workload.elements = 200;
-    // The changes that the absent node misses are smaller than the set, so that pruning early has a price.
-    scenario.workload.replacements_per_second_milli = 1_000;
-    let sets = &mut scenario.sets;
-    sets.sync_interval = Micros::from_secs(1);
-    // The other replicas stop waiting for a fenced one.
-    sets.fence_after = Micros::ZERO;
-    sets.prune.interval = Micros::from_secs(2);
-    sets.prune.stability_threshold = NEVER;
-    sets.prune.retention = NEVER;
-    sets.prune.max_tombstones = u32::MAX;
+fn use_shipped_raft(scenario: &mut Scenario) {
+    let shipped = quorate_raft::Config::new(NodeId(1));
+    let small = |number: usize| u32::try_from(number).expect("the defaults are small");
+    let raft = &mut scenario.raft;
+    raft.election_timeout = ELECTION_TIMEOUT;
+    raft.heartbeat_interval = heartbeat_interval(ELECTION_TIMEOUT);
+    raft.max_entries_per_append = small(shipped.max_append_entries);
+    raft.max_inflight_appends = small(shipped.max_inflight_appends);
+    scenario.workload.client_operations_per_second_milli = 1_000;
+    scenario.workload.reads_permille = 0;
 }
 
 fn spread_over_regions(scenario: &mut Scenario) {
@@ -68,146 +103,14 @@ fn spread_over_regions(scenario: &mut Scenario) {
     scenario.network.latency_min = Micros::from_millis(1);
     scenario.network.latency_max = Micros::from_millis(5);
     scenario.network.loss_permille = 150;
-    scenario.raft.heartbeat_interval = Micros::from_millis(100);
-    scenario.raft.election_timeout = Micros::from_millis(400);
-    scenario.workload.client_operations_per_second_milli = 1_000;
-    scenario.workload.reads_permille = 0;
-    scenario.sets.sync_interval = Micros::from_secs(5);
 }
 
 fn allow_scaling(scenario: &mut Scenario) {
+    let voters = scenario.voters;
     let strategy = Strategy::of_kind("quorate").expect("the default strategy has this name");
-    let guards = threshold_policy(3, 12).guards().clone();
+    let guards = threshold_policy(voters, 4 * voters).guards().clone();
     scenario.autoscale = Policy::new(strategy, guards).expect("the smallest fleet is not empty");
-    scenario.raft.max_voters = 3;
+    scenario.raft.max_voters = voters;
     scenario.raft.max_learners = 0;
-    scenario.sets.sync_interval = Micros::from_secs(10);
     scenario.service.startup_jitter = Micros::from_secs(20);
-}
-
-pub(super) fn pose(subject: Subject, mut scenario: Scenario) -> Scenario {
-    if is_posed(subject, &scenario) {
-        return scenario;
-    }
-    let last_action = scenario.actions.last().map(|timed| timed.at);
-    let not_before =
-        |seconds| (last_action.unwrap_or_default() + SETTLING).max(Micros::from_secs(seconds));
-    let mut add = |at, action| scenario.actions.push(TimedAction { at, action });
-    let workload = &mut scenario.workload;
-    let timeout = scenario.raft.election_timeout;
-    scenario.until = match subject {
-        Subject::Merges => {
-            if workload.set_operations_per_second_milli == 0 {
-                workload.set_operations_per_second_milli = 2_000;
-            }
-            workload.until = not_before(10);
-            workload.until
-                + Micros::from_secs(15)
-                    .max(Micros(scenario.sets.sync_interval.0.saturating_mul(10)))
-        }
-        Subject::Tombstones => {
-            // Every cluster has this node, also after a change of `voters`.
-            let (at, node) = (not_before(5), NodeId(3).into());
-            add(at, Action::Crash { node });
-            add(at + Micros::from_secs(40), Action::Restart { node });
-            at + Micros::from_secs(55)
-        }
-        Subject::Elections => {
-            let at = not_before(20).max(first_election(timeout));
-            add(
-                at,
-                Action::Crash {
-                    node: Target::Leader,
-                },
-            );
-            at + Micros::from_secs(15).max(Micros(timeout.0.saturating_mul(10)))
-        }
-        Subject::Scaling => {
-            // The spike alone takes all that the smallest fleet can serve.
-            let nodes = scenario.autoscale.bounds().min_nodes();
-            let requests_per_second = nodes.saturating_mul(scenario.service.capacity_per_node);
-            let at = not_before(30);
-            add(
-                at,
-                Action::Spike {
-                    requests_per_second,
-                },
-            );
-            at + Micros::from_secs(180)
-        }
-    };
-    scenario
-}
-
-/// Returns whether a scenario has what a question needs before its end.
-fn is_posed(subject: Subject, scenario: &Scenario) -> bool {
-    let mut actions = (scenario.actions.iter()).filter(|timed| timed.at < scenario.until);
-    let workload = &scenario.workload;
-    match subject {
-        Subject::Merges => {
-            // An edit in the last moments of a run would count as one that never arrives.
-            if workload.set_operations_per_second_milli > 0
-                || workload.replacements_per_second_milli > 0
-            {
-                return workload.until > Micros::ZERO && workload.until < scenario.until;
-            }
-            actions.any(|timed| matches!(timed.action, Action::Add { .. } | Action::Remove { .. }))
-        }
-        Subject::Tombstones => actions.any(|timed| {
-            matches!(
-                timed.action,
-                Action::Restart { .. }
-                    | Action::RestartEmpty { .. }
-                    | Action::Resume { .. }
-                    | Action::Heal
-            )
-        }),
-        Subject::Elections => actions.any(TimedAction::takes_down_leader),
-        Subject::Scaling => {
-            let is_constant = matches!(scenario.load, LoadSpec::Constant { .. });
-            !is_constant || actions.any(|timed| timed.action.changes_load())
-        }
-    }
-}
-
-/// Refuses a scenario whose measurements would be misleading.
-pub(super) fn check(subject: Subject, scenario: &Scenario) -> Result<(), ScenarioError> {
-    let refuse = |path: &str, what: String| {
-        let path = path.into();
-        Err(ScenarioError::Setting { path, what })
-    };
-    if !is_posed(subject, scenario) {
-        let needed = match subject {
-            Subject::Merges => "edits that stop (`workload.until`)",
-            Subject::Tombstones => "a node that returns",
-            Subject::Elections => "a crash or a kill of the leader",
-            Subject::Scaling => "a change of the load",
-        };
-        let until = scenario.until;
-        return refuse(
-            "",
-            format!("the question needs {needed} before the run ends at {until} s"),
-        );
-    }
-    let timeout = scenario.raft.election_timeout;
-    if subject == Subject::Elections
-        && let Some(index) = scenario
-            .actions
-            .iter()
-            .position(TimedAction::takes_down_leader)
-        && scenario.actions[index].at < first_election(timeout)
-    {
-        let at = scenario.actions[index].at;
-        let what = format!(
-            "must be at most a third of the time before the leader's crash at {at} s, so that there is a leader to \
-             crash; set /actions/{index}/at to a later time"
-        );
-        return refuse("raft.election_timeout", what);
-    }
-    Ok(())
-}
-
-/// Returns the time by which a healthy cluster has elected its first leader.
-fn first_election(timeout: Micros) -> Micros {
-    Micros(timeout.0.saturating_mul(3))
 }

@@ -42,7 +42,11 @@ impl Change {
     /// Returns a message if the syntax is wrong, or unless there are 1 to 100 values.
     pub fn sweep(text: &str) -> Result<Vec<Self>, String> {
         // The parser's own message about a path has an example from a policy.
-        text.parse::<Self>()?;
+        if text.parse::<Self>()?.path == "/seed" {
+            return Err(
+                "every row runs the same seeds; choose them with --seed and --seeds".into(),
+            );
+        }
         let Setting { path, values } = text.parse().map_err(|error| format!("{error}"))?;
         let count = values.count();
         if !(1..=MAX_VALUES).contains(&count) {
@@ -86,6 +90,17 @@ impl Change {
         Self::apply_all(std::slice::from_ref(self), to)
     }
 
+    /// Returns whether the change replaces the setting at `path`, or a section that has it.
+    pub(super) fn sets(&self, path: &str) -> bool {
+        let rest = path.strip_prefix(&self.path);
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    }
+
+    /// Returns the value as the whole number that a scenario stores.
+    pub(super) fn number(&self) -> Option<u64> {
+        self.json().ok()?.as_u64()
+    }
+
     fn edit(&self, tree: &mut Value, original: &Scenario) -> Result<(), ScenarioError> {
         let mut value = self.json()?;
         let mut path = self.path.as_str();
@@ -109,6 +124,9 @@ impl Change {
         if let Ok(value) = serde_json::from_str(&self.value) {
             return Ok(value);
         }
+        if self.value == "never" && (self.path == "/until" || self.path.ends_with("/at")) {
+            return Err(self.error("must be a time such as 90s or 6h, so that the run ends".into()));
+        }
         let Some(quantity) = Quantity::of(&self.path) else {
             return Ok(self.value.as_str().into());
         };
@@ -119,7 +137,11 @@ impl Change {
     /// Finds the value at a path. Creates a missing last field, which the scenario's reader then accepts or refuses.
     fn place<'a>(&self, tree: &'a mut Value, path: &str) -> Result<&'a mut Value, ScenarioError> {
         let unknown = || {
-            let what = "no such setting; write a path such as /raft/election_timeout";
+            let what = if path.starts_with("/cluster/") {
+                "this setting needs a described cluster; add --cluster"
+            } else {
+                "no such setting; write a path such as /raft/election_timeout"
+            };
             self.error(what.into())
         };
         let (parent, name) = path.rsplit_once('/').ok_or_else(unknown)?;
@@ -135,7 +157,7 @@ impl Change {
         }
     }
 
-    fn error(&self, what: String) -> ScenarioError {
+    pub(super) fn error(&self, what: String) -> ScenarioError {
         let path = self.path.clone();
         ScenarioError::Setting { path, what }
     }

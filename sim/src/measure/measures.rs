@@ -2,7 +2,7 @@
 
 use quorate_base::Micros;
 
-use super::units;
+use super::{Interval, units};
 
 /// A quantity that is measured once in each simulated run. Lower is better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,11 +17,11 @@ pub enum Measure {
     Memory,
     /// The bytes that an absent node receives from its return until it has caught up.
     ReturnBytes,
-    /// The time from the leader's crash until a new leader commits an entry.
+    /// The longest time from a fault that takes the leader from its majority until the next commit.
     Failover,
-    /// How often a healthy leader is replaced.
+    /// How often a leader is replaced that has neither crashed nor been cut off.
     NeedlessElections,
-    /// The median time from when a leader appends an entry until it commits it.
+    /// The median time from when the leader appends an entry until it commits it, before the fault.
     CommitLatency,
     /// The total time in which more requests arrive than the ready nodes can serve.
     Overload,
@@ -79,6 +79,22 @@ impl Measure {
         }
     }
 
+    /// Returns the measure's name within a sentence, after "the".
+    pub(super) const fn noun(self) -> &'static str {
+        match self {
+            Self::Agreement => "time to agree",
+            Self::SyncTraffic => "sync traffic",
+            Self::Tombstones => "peak of tombstones",
+            Self::Memory => "peak of memory",
+            Self::ReturnBytes => "traffic on return",
+            Self::Failover => "failover time",
+            Self::NeedlessElections => "rate of needless elections",
+            Self::CommitLatency => "commit latency",
+            Self::Overload => "time overloaded",
+            Self::NodeMinutes => "number of node-minutes",
+        }
+    }
+
     /// Returns the unit of the measure's values.
     pub const fn unit(self) -> Unit {
         match self {
@@ -99,6 +115,7 @@ impl Measure {
             return "never".into();
         }
         match self.unit() {
+            Unit::Seconds if value > 0.0 && value < 0.009_95 => format!("{:.1} ms", value * 1e3),
             Unit::Seconds if value > 0.0 && value < 0.9995 => format!("{:.0} ms", value * 1e3),
             Unit::Seconds if value > 0.0 && value < 9.995 => format!("{value:.2} s"),
             Unit::Seconds => format!("{} s", tenths(value)),
@@ -109,6 +126,15 @@ impl Measure {
             Unit::PerHour => format!("{} an hour", grouped(value)),
             Unit::NodeMinutes => format!("{value:.1}"),
         }
+    }
+
+    /// Formats both ends of an interval: `540 ms to 600 ms`.
+    pub fn format_interval(self, interval: Interval) -> String {
+        let [low, high] = [interval.low, interval.high].map(|end| self.format(end));
+        if low == high {
+            return low;
+        }
+        format!("{low} to {high}")
     }
 
     /// Reads a value such as `2s`, `400ms` or `10MB`. A plain number is in the measure's unit.
@@ -143,7 +169,7 @@ fn tenths(value: f64) -> String {
 }
 
 /// Rounds to a whole number, with commas between the thousands.
-fn grouped(value: f64) -> String {
+pub(super) fn grouped(value: f64) -> String {
     let mut digits = format!("{value:.0}");
     for place in (1..digits.len()).rev().skip(2).step_by(3) {
         digits.insert(place, ',');

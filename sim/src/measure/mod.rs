@@ -1,18 +1,19 @@
 //! Answers a design question with a distribution: many seeds for each value of a setting, beside that value's price.
 //!
-//! A [`Subject`] has a question, a built-in scenario and its [`Measure`]s. [`Subject::prepare`] applies [`Change`]s to
-//! a scenario, and [`run`] measures it with one seed. A [`Row`] collects runs in any order, so you can spread the seeds
-//! over threads. Measuring does not change a run, so the laboratory shows the very run that was measured.
+//! A [`Question`] asks for a [`Subject`]'s [`Measure`]s in a built-in example, a described [`Cluster`] or a scenario.
+//! [`Question::prepare`] applies [`Change`]s, and [`run`] measures the result with one seed. A [`Row`] collects runs in
+//! any order, so you can spread the seeds over threads, and a [`Verdict`] compares rows. Measuring does not change a
+//! run, so the laboratory shows the very run that was measured.
 //!
 //! Values are in the [`Unit`] of their measure. A run that never recovers has the value infinity.
 //!
 //! ```
 //! use quorate_sim::Scenario;
-//! use quorate_sim::measure::{Change, Measure, Row, Subject, run};
+//! use quorate_sim::measure::{Change, Measure, Question, Row, Subject, run};
 //!
 //! let subject = Subject::Elections;
 //! let changes = vec![Change::new("/raft/election_timeout", "1s")];
-//! let scenario = subject.prepare(&subject.scenario(), &changes)?;
+//! let scenario = Question::built_in(subject).prepare(&changes)?.scenario;
 //! let mut row = Row::new(subject, changes);
 //! for seed in 1..=5 {
 //!     row.add(run(subject, Scenario { seed, ..scenario.clone() }, None)?);
@@ -22,31 +23,45 @@
 //! # Ok::<(), quorate_sim::ScenarioError>(())
 //! ```
 
+mod assumptions;
+mod built_in;
 mod change;
+mod cluster;
 mod export;
+mod interval;
 mod knobs;
 mod measures;
 mod meters;
-mod questions;
+mod planned;
+mod posing;
+mod question;
 mod report;
 mod row;
 mod subject;
 #[cfg(test)]
 mod tests;
+mod timing;
 mod units;
+mod verdict;
 
 use std::sync::Arc;
 
 use quorate_base::Micros;
 use quorate_traces::Trace;
 
+pub use assumptions::assumptions;
+pub use built_in::use_shipped_sets;
 pub use change::Change;
+pub use cluster::{Cluster, ClusterError, Field};
 pub use export::{command, csv};
+pub use interval::Interval;
 pub use knobs::Knob;
 pub use measures::{Measure, Unit};
+pub use question::{Prepared, Question, Source};
 pub use report::Report;
 pub use row::{Row, best_row, highest_percentile, seeds_for};
 pub use subject::Subject;
+pub use verdict::{Outcome, Verdict};
 
 use crate::notice::Recording;
 use crate::scenario::{Scenario, ScenarioError};
@@ -56,6 +71,8 @@ use crate::world::World;
 
 /// How long before the measured fault [`Run::watch_from`] is.
 const LEAD_IN: Micros = Micros::from_millis(200);
+/// The step by which a run goes on while its question is open.
+const EXTENSION: Micros = Micros::from_secs(1);
 
 /// The measurements of one simulated run.
 #[derive(Clone, Debug, PartialEq)]
@@ -69,13 +86,16 @@ pub struct Run {
     pub watch_from: Micros,
     /// When the cluster had recovered from it, or else the end of the run.
     pub watch_until: Micros,
+    /// The end of the run. It is later than the scenario's if the cluster had not recovered by then.
+    pub ended_at: Micros,
 }
 
 wire_struct!(Run {
     overview,
     values,
     watch_from,
-    watch_until
+    watch_until,
+    ended_at
 });
 
 impl Run {
@@ -89,6 +109,21 @@ impl Run {
         self.values[0]
     }
 
+    /// Returns whether any value is infinite.
+    pub fn is_unrecovered(&self) -> bool {
+        self.values.contains(&f64::INFINITY)
+    }
+
+    /// Returns the scenario that repeats this run of `prepared`, with its seed, its times and its length.
+    pub fn scenario(&self, prepared: &Scenario) -> Scenario {
+        let mut scenario = prepared.clone();
+        scenario.seed = self.seed();
+        Scenario {
+            until: self.ended_at,
+            ..scenario.with_jitter_drawn()
+        }
+    }
+
     /// Returns whether an invariant broke within the fault model.
     pub fn is_violated(&self) -> bool {
         let finding = self.overview.finding.as_ref();
@@ -96,7 +131,8 @@ impl Run {
     }
 }
 
-/// Simulates a scenario from [`Subject::prepare`] with its seed, and takes the subject's measurements.
+/// Simulates a scenario from [`Question::prepare`] with its seed, and takes the subject's measurements. If the cluster
+/// has not recovered at the scenario's end, the run goes on for the subject's [patience](Subject::patience).
 ///
 /// # Errors
 ///
@@ -108,15 +144,32 @@ pub fn run(
 ) -> Result<Run, ScenarioError> {
     let mut world = World::new(scenario, trace, Recording::Off)?;
     world.keep_operations(0);
-    Ok(run_world(subject, &mut world, &mut |_| {}))
+    let patience = subject.patience(world.scenario());
+    Ok(run_world(subject, &mut world, patience, &mut |_| {}))
 }
 
-/// Like [`run`], for a world that has not started. It shows the world to `observe` after every event.
-pub fn run_world(subject: Subject, world: &mut World, observe: &mut dyn FnMut(&World)) -> Run {
+/// Like [`run`], for a world that has not started. It goes on for at most `patience` after the scenario's end, and
+/// shows the world to `observe` after every event.
+pub fn run_world(
+    subject: Subject,
+    world: &mut World,
+    patience: Micros,
+    observe: &mut dyn FnMut(&World),
+) -> Run {
     let mut meter = meters::attach(subject, world);
+    let limit = world.scenario().until + patience;
+    meter.observe(world);
     let overview = run_to_the_end(world, &mut |world| {
+        while !world.step() {
+            let until = world.scenario().until;
+            if until >= limit || meter.is_answered(world) {
+                return false;
+            }
+            world.end_at(limit.min(until + EXTENSION));
+        }
         meter.observe(world);
         observe(world);
+        true
     });
     let meters::Reading { mut values, period } = meter.read(world);
     let mut period = period.unwrap_or_default();
@@ -130,5 +183,6 @@ pub fn run_world(subject: Subject, world: &mut World, observe: &mut dyn FnMut(&W
         values,
         watch_from: period.from.since(LEAD_IN),
         watch_until: period.to.unwrap_or(world.scenario().until),
+        ended_at: world.scenario().until,
     }
 }

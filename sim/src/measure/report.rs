@@ -17,6 +17,8 @@ pub struct Report {
 #[derive(Clone, Debug, Serialize)]
 struct Distribution {
     typical: f64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    interval: Option<[f64; 2]>,
     median: f64,
     #[serde(skip_serializing_if = "Option::is_none")]
     p90: Option<f64>,
@@ -38,8 +40,8 @@ struct RunReport {
 }
 
 impl Row {
-    /// Returns the row's statistics and runs as plain data.
-    pub fn report(&self) -> Report {
+    /// Returns the row's statistics and runs as plain data, with the intervals of a comparison of `rows` rows.
+    pub fn report(&self, rows: usize) -> Report {
         let measures = self.subject().measures().iter();
         let names = measures.clone().map(|measure| measure.name());
         let of_run = |run: &Run| RunReport {
@@ -56,14 +58,15 @@ impl Row {
         Report {
             runs: self.runs().iter().map(of_run).collect(),
             measures: measures
-                .filter_map(|measure| Some((measure.name(), self.distribution(*measure)?)))
+                .filter_map(|measure| Some((measure.name(), self.distribution(*measure, rows)?)))
                 .collect(),
         }
     }
 
-    fn distribution(&self, measure: Measure) -> Option<Distribution> {
+    fn distribution(&self, measure: Measure, rows: usize) -> Option<Distribution> {
         Some(Distribution {
             typical: self.typical(measure)?,
+            interval: (self.interval(measure, rows)).map(|interval| [interval.low, interval.high]),
             median: self.median(measure)?,
             p90: self.percentile(measure, 90),
             p95: self.percentile(measure, 95),

@@ -1,7 +1,12 @@
-//! The statistics of the runs for one value of a setting, and the comparison of such rows.
+//! The statistics of the runs for one value of a setting.
 
-use super::measures::real;
-use super::{Change, Measure, Run, Subject};
+use super::measures::{real, seconds};
+use super::{Change, Interval, Measure, Run, Subject, Verdict};
+
+/// The chance that any interval of a comparison misses its true value.
+const RISK: f64 = 0.05;
+/// The percentile by which the slow runs are compared. The default seeds cannot bound a higher one.
+pub(super) const TAIL: u32 = 90;
 
 /// The runs of one scenario with many seeds. The order in which you add them makes no difference.
 ///
@@ -49,8 +54,10 @@ impl Row {
     /// Returns the lowest value that `percent` of the runs do not exceed, or `None` with fewer runs than [`seeds_for`]
     /// requires.
     pub fn percentile(&self, measure: Measure, percent: u32) -> Option<f64> {
-        let runs = Some(&self.runs).filter(|runs| runs.len() >= seeds_for(percent))?;
-        nearest_rank(runs, self.column(measure)?, percent)
+        let sample = self.sample(measure);
+        let rank = (sample.len() * percent.min(100) as usize).div_ceil(100);
+        let value = sample.get(rank.saturating_sub(1)).copied();
+        value.filter(|_| self.runs.len() >= seeds_for(percent))
     }
 
     /// Returns the median. For an even number of runs, it is the lower of the two middle values.
@@ -69,6 +76,28 @@ impl Row {
         Some(sum / real(self.runs.len() as u64))
     }
 
+    /// Returns the confidence interval of the [typical](Self::typical) value in a comparison of `rows` rows, or `None`
+    /// if the seeds are too few. All intervals of a comparison hold together with a confidence of 95%.
+    pub fn interval(&self, measure: Measure, rows: usize) -> Option<Interval> {
+        if measure != Measure::NeedlessElections {
+            return self.percentile_interval(measure, 50, rows);
+        }
+        // Taking the shortest run for all of them errs towards a wider interval.
+        let hours = seconds(self.runs.iter().map(|run| run.ended_at).min()?) / 3_600.0;
+        Interval::of_rate(&self.sample(measure), hours, self.risk(rows))
+    }
+
+    /// Like [`interval`](Self::interval), for a percentile.
+    pub(super) fn percentile_interval(
+        &self,
+        measure: Measure,
+        percent: u32,
+        rows: usize,
+    ) -> Option<Interval> {
+        let share = f64::from(percent) / 100.0;
+        Interval::of_quantile(&self.sample(measure), share, self.risk(rows))
+    }
+
     /// Returns the run with the highest value, and the lowest seed among equal ones.
     pub fn worst(&self, measure: Measure) -> Option<&Run> {
         let column = self.column(measure)?;
@@ -79,8 +108,7 @@ impl Row {
 
     /// Returns the number of runs that have an infinite value.
     pub fn unrecovered(&self) -> usize {
-        let has_infinity = |run: &&Run| run.values.iter().any(|value| value.is_infinite());
-        self.runs.iter().filter(has_infinity).count()
+        self.runs.iter().filter(|run| run.is_unrecovered()).count()
     }
 
     fn column(&self, measure: Measure) -> Option<usize> {
@@ -88,24 +116,28 @@ impl Row {
         measures.iter().position(|other| *other == measure)
     }
 
-    /// Returns a percentile of the first measure in each half of the seeds.
-    fn halves(&self, percent: u32) -> Option<Halves> {
-        let (first, second) = self.runs.split_at(self.runs.len() / 2);
-        let first = nearest_rank(first, 0, percent)?;
-        let second = nearest_rank(second, 0, percent)?;
-        Some(Halves {
-            better: first.min(second),
-            noise: (first - second).abs(),
-        })
+    /// Returns the values of a measure, by seed.
+    pub(super) fn values(&self, measure: Measure) -> impl Iterator<Item = f64> {
+        let column = self.column(measure);
+        (self.runs.iter()).filter_map(move |run| Some(run.values[column?]))
     }
-}
 
-/// A percentile in the two halves of a row's seeds.
-struct Halves {
-    /// The lower of the two values.
-    better: f64,
-    /// Their difference.
-    noise: f64,
+    /// Returns the values that the statistics are taken from, sorted.
+    fn sample(&self, measure: Measure) -> Vec<f64> {
+        let mut values: Vec<f64> = self.values(measure).collect();
+        // A fault that misses the leader says nothing about the length of a failover.
+        if measure == Measure::Failover && values.iter().any(|value| *value > 0.0) {
+            values.retain(|value| *value > 0.0);
+        }
+        values.sort_unstable_by(f64::total_cmp);
+        values
+    }
+
+    /// Divides the risk among the intervals of a comparison (Bonferroni): each row has one for each measure, and one
+    /// for its tail.
+    fn risk(&self, rows: usize) -> f64 {
+        RISK / real((rows.max(1) * (self.subject.measures().len() + 1)) as u64)
+    }
 }
 
 /// Returns the fewest runs that support a percentile: so many that at least one run lies above it. A median needs one.
@@ -122,33 +154,7 @@ pub fn highest_percentile(seeds: usize) -> u32 {
     [99, 95, 90].into_iter().find(is_supported).unwrap_or(50)
 }
 
-/// Returns the index of the row with the lowest [highest percentile](highest_percentile) of the first measure.
-///
-/// Returns `None` for a tie: unless it leads each other row by more than the noise in both, or leads even that row's
-/// better half by more than its own noise. A row's noise is the difference of that percentile between the two halves of
-/// its seeds.
+/// Returns the index of the row that the [`Verdict`] finds lower than all others.
 pub fn best_row(rows: &[Row]) -> Option<usize> {
-    let percent = highest_percentile(rows.iter().map(|row| row.runs.len()).min()?);
-    let values = rows.iter().map(|row| nearest_rank(&row.runs, 0, percent));
-    let values: Vec<f64> = values.collect::<Option<_>>()?;
-    let best = (0..rows.len()).min_by(|&a, &b| values[a].total_cmp(&values[b]))?;
-    for other in (0..rows.len()).filter(|&other| other != best) {
-        let (own, others) = (rows[best].halves(percent)?, rows[other].halves(percent)?);
-        let lead = values[other] - values[best];
-        let exceeds_noise = lead > own.noise && lead > others.noise;
-        // A row that is bad in one half and far worse in the other is noisy, but that does not make it a rival.
-        let least_lead = others.better - values[best];
-        let leads_both_halves = least_lead > own.noise || least_lead == f64::INFINITY;
-        if !exceeds_noise && !leads_both_halves {
-            return None;
-        }
-    }
-    Some(best)
-}
-
-fn nearest_rank(runs: &[Run], column: usize, percent: u32) -> Option<f64> {
-    let mut values: Vec<f64> = runs.iter().map(|run| run.values[column]).collect();
-    values.sort_unstable_by(f64::total_cmp);
-    let rank = (values.len() * percent.min(100) as usize).div_ceil(100);
-    values.get(rank.saturating_sub(1)).copied()
+    Verdict::of(rows).best()
 }

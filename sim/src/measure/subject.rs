@@ -1,6 +1,8 @@
 //! The four subjects, with their questions and measures.
 
-use super::{Change, Knob, Measure, knobs, questions};
+use quorate_base::Micros;
+
+use super::{Change, Knob, Measure, Question, built_in, knobs, posing, timing};
 use crate::scenario::{Scenario, ScenarioError};
 use crate::wire_enum;
 
@@ -173,25 +175,35 @@ impl Subject {
         200
     }
 
-    /// Returns the subject's built-in scenario.
+    /// Returns the subject's built-in scenario, before its times are fitted to its settings.
     pub fn scenario(self) -> Scenario {
-        questions::built_in(self)
+        built_in::scenario(self)
+    }
+
+    /// Returns the built-in scenario as it is measured.
+    pub(crate) fn example(self) -> Scenario {
+        let prepared = Question::built_in(self).prepare(&[]);
+        prepared.expect("the built-in questions are valid").scenario
+    }
+
+    /// Returns how long a run may go on after the scenario's end. A cluster that needs longer never recovers.
+    pub fn patience(self, scenario: &Scenario) -> Micros {
+        timing::patience(self, scenario)
     }
 
     /// Adds what the question needs to a scenario that lacks it: edits that stop before the end, a node's absence, the
     /// leader's crash, or a spike. It follows the scenario's own actions, and the run ends soon after it.
     pub fn pose(self, own: Scenario) -> Scenario {
-        questions::pose(self, own)
+        posing::pose(self, own)
     }
 
-    /// [Poses](Self::pose) the question to a scenario, and [applies](Change::apply_all) the changes.
+    /// [Prepares](Question::prepare) the question for a scenario of your own.
     ///
     /// # Errors
     ///
     /// Fails if a change is invalid, or if the resulting run could not answer the question.
     pub fn prepare(self, base: &Scenario, changes: &[Change]) -> Result<Scenario, ScenarioError> {
-        let scenario = Change::apply_all(changes, &self.pose(base.clone()))?;
-        questions::check(self, &scenario)?;
-        Ok(scenario)
+        let (subject, source) = (self, base.clone().into());
+        Ok(Question { subject, source }.prepare(changes)?.scenario)
     }
 }

@@ -6,7 +6,7 @@ use quorate_base::Micros;
 pub(super) const NEVER: Micros = Micros((1 << 53) - 1);
 
 /// The endings of the paths of the settings that are durations in microseconds.
-const DURATIONS: [&str; 14] = [
+const DURATIONS: [&str; 16] = [
     "_micros",
     "timeout",
     "interval",
@@ -21,6 +21,8 @@ const DURATIONS: [&str; 14] = [
     "/stability_threshold",
     "/tail_mean",
     "/startup",
+    "/jitter",
+    "/jitter_from",
 ];
 
 /// The kind of unit that a setting accepts.
@@ -100,8 +102,33 @@ pub(super) fn duration(text: &str) -> Option<Micros> {
     }
 }
 
+/// Writes a duration exactly, in a unit that fits it: `0.5 ms`, `1.5 s`, `10 min` or `6 h`.
+pub(super) fn time(time: Micros) -> String {
+    const MINUTE: u64 = 60_000_000;
+    let is_whole = |unit: u64| time.0.is_multiple_of(unit);
+    let (unit, name) = match time.0 {
+        0 => (1, "s"),
+        1..1_000_000 => (1_000, "ms"),
+        _ if is_whole(60 * MINUTE) => (60 * MINUTE, "h"),
+        micros if is_whole(MINUTE) && micros > 2 * MINUTE => (MINUTE, "min"),
+        _ => (1_000_000, "s"),
+    };
+    format!("{} {name}", decimal(time.0, unit))
+}
+
+/// Writes `number / divisor` exactly. The divisor is a power of ten, or a factor of the number.
+pub(super) fn decimal(number: u64, divisor: u64) -> String {
+    let (whole, rest) = (number / divisor, number % divisor);
+    if rest == 0 {
+        return whole.to_string();
+    }
+    let places = divisor.ilog10() as usize;
+    let text = format!("{whole}.{rest:0places$}");
+    text.trim_end_matches('0').into()
+}
+
 /// Multiplies a decimal number by `factor`. Returns `None` unless the result is a whole number.
-fn scaled(number: &str, factor: u64) -> Option<u64> {
+pub(super) fn scaled(number: &str, factor: u64) -> Option<u64> {
     let number = number.trim();
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let digits: u64 = format!("{whole}{fraction}").parse().ok()?;

@@ -64,6 +64,16 @@ test("a measured run can be watched, and one that never recovers is the worst", 
   assert.equal(refusal(() => Simulation.measure("failover", { set: { "/voters": "2s" } })).code, "bad-scenario");
 });
 
+test("a described cluster is measured with its assumptions and an interval", () => {
+  const cluster = "paris:2,oslo:1/ping:30/leader:oslo";
+  const { measures, assumptions } = Simulation.measure("failover", { cluster, seeds: 10 });
+  const [low, high] = measures.commit_latency_s.interval;
+  assert.ok(0.03 < low && low <= high && high < 0.035);
+  assert.ok(assumptions.includes("The election timeout is 500 ms."));
+  const { message } = refusal(() => Simulation.measure("failover", { cluster: "paris:2,oslo:1" }));
+  assert.match(message, /options.cluster: Ping times/);
+});
+
 test("an action can name the leader, and later the same node", () => {
   const simulation = new Simulation("five-nodes");
   simulation.run(5e6);

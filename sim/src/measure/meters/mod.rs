@@ -17,6 +17,9 @@ pub(super) trait Meter {
     /// Looks at the world at the start of the run, and after every event.
     fn observe(&mut self, world: &mut World);
 
+    /// Returns whether the cluster has recovered from all that is measured, so that the run can end.
+    fn is_answered(&self, world: &World) -> bool;
+
     /// Returns the measurements at the end of the run.
     fn read(&mut self, world: &mut World) -> Reading;
 }
@@ -64,14 +67,14 @@ pub(super) fn attach(subject: Subject, world: &mut World) -> Box<dyn Meter> {
     match subject {
         Subject::Merges => {
             tally(world).sent_bytes = Some(0);
-            Box::<merges::Merges>::default()
+            Box::new(merges::Merges::new(world))
         }
         Subject::Tombstones => {
             tally(world).is_changed = true;
             Box::<tombstones::Absences>::default()
         }
-        Subject::Elections => Box::<elections::Elections>::default(),
-        Subject::Scaling => Box::<scaling::Scaling>::default(),
+        Subject::Elections => Box::new(elections::Elections::new(world.scenario())),
+        Subject::Scaling => Box::new(scaling::Scaling::new(world.scenario())),
     }
 }
 
@@ -89,9 +92,4 @@ fn is_disturbed(world: &World, seen: &mut u64) -> bool {
 fn are_linked(world: &World, a: NodeId, b: NodeId) -> bool {
     let network = &world.env.network;
     a == b || !network.is_cut(a, b) && !network.is_cut(b, a)
-}
-
-/// Returns how often something happened in each second of the run.
-fn per_second(count: u64, world: &World) -> f64 {
-    real(count) / seconds(world.scenario().until.max(Micros(1)))
 }

@@ -1,45 +1,82 @@
-//! Measures how long the service is overloaded, and what its nodes cost.
+//! Measures how long the service is overloaded, and what its nodes cost, from the first change of the load.
 
 use quorate_base::Micros;
 
 use super::{Meter, Period, Reading, real};
 use crate::environment::SERVE_INTERVAL;
+use crate::measure::timing;
+use crate::scenario::Scenario;
+use crate::totals::Totals;
 use crate::world::World;
 
-#[derive(Default)]
 pub(super) struct Scaling {
+    /// When the load first changes. `None` if it changes all the time.
+    start: Option<Micros>,
+    /// The cost is counted up to this time, so that it compares between runs that go on and runs that do not.
+    planned_end: Micros,
+    /// The totals of the quiet start, which do not count.
+    before: Totals,
+    node_seconds: u64,
     overloaded_seconds: u64,
     /// The start of the first overloaded second, and the end of the last one.
     from: Option<Micros>,
     to: Micros,
 }
 
+impl Scaling {
+    pub(super) fn new(scenario: &Scenario) -> Self {
+        Self {
+            start: timing::first_change_of_load(scenario),
+            planned_end: scenario.until,
+            before: Totals::default(),
+            node_seconds: 0,
+            overloaded_seconds: 0,
+            from: None,
+            to: Micros::ZERO,
+        }
+    }
+}
+
 impl Meter for Scaling {
     fn observe(&mut self, world: &mut World) {
-        let overloaded_seconds = world.totals().overloaded_seconds;
-        if overloaded_seconds > self.overloaded_seconds {
-            self.overloaded_seconds = overloaded_seconds;
-            self.to = world.now();
-            self.from.get_or_insert(self.to.since(SERVE_INTERVAL));
+        let (now, totals) = (world.now(), world.totals());
+        if now <= self.planned_end {
+            self.node_seconds = totals.node_seconds;
+        }
+        if self.start.is_some_and(|start| now < start) {
+            self.before = totals;
+        }
+        if totals.overloaded_seconds == self.overloaded_seconds {
+            return;
+        }
+        self.overloaded_seconds = totals.overloaded_seconds;
+        self.to = now;
+        // Only the voters run at first. An overload that has lasted since then is that cold start.
+        if self.start.is_none() && totals.overloaded_seconds == now.as_secs() {
+            self.before.overloaded_seconds = totals.overloaded_seconds;
+        }
+        if totals.overloaded_seconds > self.before.overloaded_seconds {
+            self.from.get_or_insert(now.since(SERVE_INTERVAL));
         }
     }
 
+    fn is_answered(&self, world: &World) -> bool {
+        let latest = self.to.max(self.start.unwrap_or_default());
+        latest + SERVE_INTERVAL <= world.scenario().until
+    }
+
     fn read(&mut self, world: &mut World) -> Reading {
-        let scenario = world.scenario();
-        let period = if let Some(from) = self.from {
-            let has_recovered = self.to + SERVE_INTERVAL <= scenario.until;
-            let to = has_recovered.then_some(self.to);
-            Period { from, to }
-        } else {
-            let spike = (scenario.actions.iter()).find(|timed| timed.action.changes_load());
-            Period::between(spike.map_or(Micros::ZERO, |timed| timed.at), scenario.until)
+        let start = self.start.unwrap_or_default();
+        let period = match self.from {
+            _ if !self.is_answered(world) => Period::unfinished(self.from.unwrap_or(start)),
+            Some(from) => Period::between(from, self.to),
+            None => Period::between(start, world.scenario().until),
         };
+        let overload = real(self.overloaded_seconds - self.before.overloaded_seconds);
         Reading {
             values: vec![
-                period
-                    .to
-                    .map_or(f64::INFINITY, |_| real(self.overloaded_seconds)),
-                real(world.totals().node_seconds) / 60.0,
+                period.to.map_or(f64::INFINITY, |_| overload),
+                real(self.node_seconds - self.before.node_seconds) / 60.0,
             ],
             period: Some(period),
         }

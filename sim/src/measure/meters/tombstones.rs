@@ -54,6 +54,10 @@ impl Meter for Absences {
         });
     }
 
+    fn is_answered(&self, _: &World) -> bool {
+        self.behind.values().all(|absence| absence.goal.is_none())
+    }
+
     fn read(&mut self, _: &mut World) -> Reading {
         let behind = self.behind.values().find(|absence| absence.goal.is_some());
         let unfinished = behind.map(|absence| Period::unfinished(absence.from));

@@ -35,7 +35,7 @@ fn dependent_settings_follow_a_change() {
     assert_eq!(nodes(Subject::Elections, "/voters=3"), (3, 3));
     assert_eq!(nodes(Subject::Scaling, "/voters=5"), (5, 12));
     let later = changed(Subject::Tombstones, "/actions/1/at=1h").unwrap();
-    assert_eq!(later.until, Micros::from_secs(3_615));
+    assert_eq!(later.until, Micros::from_secs(3_610));
     let policy = changed(Subject::Scaling, "/autoscale/strategy=kpa")
         .unwrap()
         .autoscale;
@@ -56,11 +56,10 @@ fn a_bad_change_says_what_is_wrong() {
         ("/raft/election_timeout=0.5us", "is not a duration"),
         ("/until=99999999999999d", "is not a duration"),
         ("/sets/fanout=1s", "sets.fanout"),
-        (
-            "/raft/election_timeout=10s",
-            "set /actions/0/at to a later time",
-        ),
-        ("/until=5s", "needs a crash or a kill of the leader"),
+        ("/actions/0/at=1s", "so that there is a leader to fail"),
+        ("/actions/0/at=never", "so that the run ends"),
+        ("/actions/0/at=8d", "at most 7 days"),
+        ("/until=5s", "needs a fault of the leader"),
         (
             "/regions/1/delay_to={}",
             "regions[2].delay_to: add the delay to `west`",
@@ -111,7 +110,8 @@ fn every_question_can_be_posed_to_every_scenario_and_every_knob_applies() {
     for subject in Subject::ALL {
         for preset in presets::all().into_iter().chain(presets::questions()) {
             let posed = subject.prepare(&preset.scenario, &[]).unwrap();
-            assert!(posed.actions.starts_with(&preset.scenario.actions));
+            let mut own = preset.scenario.actions.iter().zip(&posed.actions);
+            assert!(own.all(|(before, after)| before.action == after.action));
             assert_eq!(subject.pose(posed.clone()), posed);
         }
         for knob in subject.knobs() {

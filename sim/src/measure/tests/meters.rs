@@ -8,7 +8,7 @@ use serde_json::{Value, from_value, json};
 use crate::measure::measures::real;
 use crate::measure::{Run, Subject, run, run_world};
 use crate::network::Parcel;
-use crate::{Recording, Scenario, World};
+use crate::{Action, Recording, Scenario, World};
 
 const NEVER: f64 = f64::INFINITY;
 
@@ -89,7 +89,7 @@ fn a_failover_without_a_quorum_or_without_a_leader_to_crash_is_not_dropped() {
 fn an_election_is_needless_only_if_the_leader_was_healthy_and_nobody_asked_for_it() {
     let needless =
         |actions: Value| measured(Subject::Elections, &cluster(&actions)).values[1..2].to_vec();
-    let lossy = |peer| json!({ "at": 2000, "do": "lossy", "a": 1, "b": peer, "permille": 1000 });
+    let lossy = |peer| json!({ "at": 2000, "do": "lossy", "a": 1, "b": peer, "permille": 999 });
     assert_eq!(
         needless(json!([lossy(2), lossy(3)])),
         [360.0],
@@ -165,6 +165,8 @@ fn an_absent_node_holds_back_tombstones_and_receives_bytes_until_it_has_caught_u
     scenario.sets.prune.stability_threshold = Micros::ZERO;
     assert_eq!(measured(Subject::Tombstones, &scenario).values[..1], [1.0]);
     scenario.until = Micros(6_000_001);
+    assert!(measured(Subject::Tombstones, &scenario).values[2].is_finite());
+    scenario.network.loss_permille = 1_000;
     assert_eq!(
         measured(Subject::Tombstones, &scenario).values[2..],
         [NEVER]
@@ -191,10 +193,14 @@ fn a_fixed_fleet_is_overloaded_for_the_whole_spike() {
         cluster(&json!([{ "at": 30_500, "do": "spike", "requests_per_second": 151 }]));
     scenario.until = Micros::from_secs(200);
     let run = measured(Subject::Scaling, &scenario);
-    assert_eq!(run.values, [120.0, 3.0 * 200.0 / 60.0]);
+    assert_eq!(run.values, [120.0, 3.0 * 170.0 / 60.0]);
     assert_eq!(run.watch_from, Micros::from_millis(29_800));
     scenario.until = Micros::from_secs(100);
-    assert_eq!(measured(Subject::Scaling, &scenario).values, [NEVER, 5.0]);
+    assert_eq!(measured(Subject::Scaling, &scenario).values, [120.0, 3.5]);
+    scenario.actions[1].action = Action::SetLoad {
+        requests_per_second: 301,
+    };
+    assert_eq!(measured(Subject::Scaling, &scenario).values, [NEVER, 3.5]);
 }
 
 #[test]
@@ -210,10 +216,10 @@ fn a_run_that_an_invariant_stops_is_the_worst() {
 #[test]
 fn measuring_does_not_change_a_run_and_the_questions_recover() {
     for subject in Subject::ALL {
-        let mut plain = World::new(subject.scenario(), None, Recording::Off).unwrap();
+        let mut plain = World::new(subject.example(), None, Recording::Off).unwrap();
         let mut world = plain.clone();
         while plain.step() {}
-        let run = run_world(subject, &mut world, &mut |_| {});
+        let run = run_world(subject, &mut world, Micros::ZERO, &mut |_| {});
         assert_eq!(world.digest(), plain.digest());
         assert!(
             run.value() > 0.0 && run.values.iter().all(|value| value.is_finite()),

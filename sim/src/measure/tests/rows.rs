@@ -4,7 +4,7 @@ use quorate_base::Micros;
 
 use crate::measure::Measure::{Failover, NeedlessElections, Overload};
 use crate::measure::{
-    Change, Measure, Row, Run, Subject, best_row, command, csv, highest_percentile,
+    Change, Measure, Outcome, Row, Run, Subject, Verdict, command, csv, highest_percentile,
 };
 use crate::seeds::{Measurement, Period};
 
@@ -25,6 +25,7 @@ fn row(values: impl IntoIterator<Item = impl Into<f64>>) -> Row {
             values: vec![value, value, 0.25],
             watch_from: Micros::ZERO,
             watch_until: Micros::ZERO,
+            ended_at: Micros::from_secs(3_600),
         });
     }
     row
@@ -52,17 +53,58 @@ fn runs_that_never_recover_are_the_worst() {
 }
 
 #[test]
-fn a_row_is_best_only_by_more_than_the_noise() {
-    assert_eq!(best_row(&[row([5, 6]), row([2, 3])]), Some(1));
-    assert_eq!(best_row(&[row([5, 6]), row([2, 6])]), None);
-    assert_eq!(best_row(&[row([3, 9]), row([2, 3])]), None);
-    // A row does not tie by being erratic, if both of its halves are clearly worse.
-    assert_eq!(best_row(&[row([5, 90]), row([2, 3])]), Some(1));
-    assert_eq!(best_row(&[row([5.0, NEVER]), row([2, 3])]), Some(1));
-    assert_eq!(best_row(&[row([2, 2]), row([2, 2]), row([9, 9])]), None);
-    assert_eq!(best_row(&[row([5]), row([2])]), None);
-    assert_eq!(best_row(&[row([NEVER; 2]), row([2, 3])]), Some(1));
-    assert_eq!(best_row(&[row([NEVER; 2]), row([NEVER; 2])]), None);
+fn a_verdict_tells_a_winner_from_too_few_seeds_and_from_no_effect() {
+    let from = |first: u32, runs: u32| row(first..first + runs);
+    let outcome = |rows: &[Row]| Verdict::of(rows).outcome;
+    assert_eq!(
+        outcome(&[from(50, 20), from(1, 20)]),
+        Outcome::Better(vec![1])
+    );
+    assert_eq!(outcome(&[from(1, 20), from(1, 20)]), Outcome::NoEffect);
+    assert_eq!(
+        outcome(&[from(1, 20), from(1, 20), from(50, 20)]),
+        Outcome::Better(vec![0, 1])
+    );
+    assert_eq!(
+        outcome(&[row([NEVER; 20]), from(1, 20)]),
+        Outcome::Better(vec![1])
+    );
+    assert_eq!(
+        outcome(&[from(50, 4), from(1, 4)]),
+        Outcome::CannotTell(vec![0, 1])
+    );
+
+    let close = Verdict::of(&[from(1, 20), from(50, 20), from(3, 20)]);
+    assert_eq!(
+        (close.outcome, close.more_seeds),
+        (Outcome::CannotTell(vec![0, 2]), Some(200))
+    );
+    assert!(
+        close.details[2].starts_with("It is higher at 59 s"),
+        "{:?}",
+        close.details
+    );
+}
+
+#[test]
+fn more_rows_widen_each_interval() {
+    let ends = |rows| {
+        let interval = row(1..=200).interval(Failover, rows).unwrap();
+        (interval.low, interval.high)
+    };
+    assert_eq!(
+        [1, 3, 100].map(ends),
+        [(82.0, 119.0), (80.0, 121.0), (73.0, 128.0)]
+    );
+}
+
+#[test]
+fn a_headline_admits_a_worse_tail_and_runs_that_never_recover() {
+    let erratic = (0..200).map(|run| if run < 150 { 1.0 } else { NEVER });
+    let headline = Verdict::of(&[row(erratic), row([2; 200])]).headline;
+    assert!(headline.ends_with(
+        "But it is worse in its 90th percentile of the failover time and not all of its runs recover."
+    ), "{headline}");
 }
 
 #[test]

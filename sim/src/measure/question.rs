@@ -1,0 +1,203 @@
+//! A question about a cluster, and the scenario that answers it for each value of a setting.
+
+use quorate_base::Micros;
+use serde_json::Value;
+
+use super::assumptions::{self, Origin};
+use super::knobs::{self, Knob};
+use super::{Change, Cluster, Subject, built_in, export, posing, timing};
+use crate::scenario::{CLUSTER, Scenario, ScenarioError};
+
+/// Above this many events on all replicas together, a run takes so long that fewer seeds are the default.
+const MANY_EVENTS: u64 = 10_000;
+const FEW_SEEDS: u64 = 20;
+
+/// Where the cluster of a [`Question`] comes from.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Source {
+    /// The subject's own example.
+    BuiltIn,
+    /// A short description, which serves all four subjects.
+    Cluster(Cluster),
+    /// A complete scenario.
+    Scenario(Box<Scenario>),
+}
+
+/// A subject's question about a cluster.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Question {
+    /// What is measured.
+    pub subject: Subject,
+    /// The cluster.
+    pub source: Source,
+}
+
+/// A scenario that is ready to be [run](super::run) with many seeds.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Prepared {
+    /// The scenario.
+    pub scenario: Scenario,
+    /// A sentence for each fact that the answer depends on, and that the user did not set.
+    pub assumptions: Vec<String>,
+}
+
+impl Source {
+    /// Reads a scenario file. One from [`Question::to_json`] gives its description, unless it was edited since.
+    ///
+    /// # Errors
+    ///
+    /// Fails as [`Scenario::parse`] does.
+    pub fn parse(json: &str) -> Result<Self, ScenarioError> {
+        let scenario = Scenario::parse(json)?;
+        let tree: Value = serde_json::from_str(json).unwrap_or_default();
+        let cluster = tree[CLUSTER].as_str().and_then(|text| text.parse().ok());
+        let is_unedited = |source: &Self| {
+            Subject::ALL.into_iter().any(|subject| {
+                let source = source.clone();
+                let prepared = Question { subject, source }.prepare(&[]);
+                prepared.is_ok_and(|prepared| prepared.scenario == scenario)
+            })
+        };
+        let described = cluster.map(Self::Cluster).filter(is_unedited);
+        Ok(described.unwrap_or_else(|| scenario.into()))
+    }
+}
+
+impl From<Scenario> for Source {
+    fn from(scenario: Scenario) -> Self {
+        Self::Scenario(Box::new(scenario))
+    }
+}
+
+impl Question {
+    /// Returns a subject's question about its own example.
+    pub fn built_in(subject: Subject) -> Self {
+        let source = Source::BuiltIn;
+        Self { subject, source }
+    }
+
+    /// Adds what the question needs, applies the changes in order, and fits the times of the run to the result.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a change is invalid, or if the resulting run could not answer the question.
+    pub fn prepare(&self, changes: &[Change]) -> Result<Prepared, ScenarioError> {
+        let subject = self.subject;
+        let is_set = |path: &str| changes.iter().any(|change| change.sets(path));
+        let mut remaining = changes.to_vec();
+        let (base, origin) = match &self.source {
+            Source::BuiltIn => (built_in::scenario(subject), Origin::BuiltIn),
+            Source::Cluster(cluster) => {
+                let cluster = cluster.take_changes(subject, &mut remaining)?;
+                (cluster.scenario(subject), Origin::Cluster(cluster))
+            }
+            Source::Scenario(own) => (subject.pose((**own).clone()), Origin::Scenario(own)),
+        };
+        if !matches!(origin, Origin::Scenario(_)) && !is_set(knobs::HEARTBEAT.path) {
+            remaining.extend(following_heartbeat(changes));
+        }
+        let mut scenario = Change::apply_all(&remaining, &base)?;
+        let delayed_to = timing::fit(subject, &mut scenario, &is_set);
+        posing::check(subject, &scenario)?;
+        let facts = assumptions::Facts {
+            subject,
+            scenario: &scenario,
+            origin,
+            is_set: &is_set,
+            delayed_to,
+        };
+        Ok(Prepared {
+            assumptions: facts.sentences(),
+            scenario,
+        })
+    }
+
+    /// Returns the settings that are worth comparing, beginning with the most useful.
+    pub fn knobs(&self) -> Vec<Knob> {
+        let mut all = self.subject.knobs().to_vec();
+        if self.source != Source::BuiltIn {
+            // The index of an action means something else in another scenario.
+            all.retain(|knob| !knob.path.starts_with("/actions/"));
+        }
+        if let Source::Cluster(cluster) = &self.source {
+            all.extend(cluster.knobs(self.subject));
+        }
+        all
+    }
+
+    /// Returns the values of a setting to compare first.
+    pub fn first_values(&self, knob: &Knob) -> Vec<String> {
+        let fitting = match &self.source {
+            Source::Cluster(cluster) => cluster.first_values(knob),
+            Source::BuiltIn | Source::Scenario(_) => None,
+        };
+        fitting.unwrap_or_else(|| knob.values.iter().map(|&value| value.into()).collect())
+    }
+
+    /// Returns the default number of seeds for each value. It is lower for a described set that is slow to simulate.
+    pub fn seeds(&self) -> u64 {
+        match &self.source {
+            Source::Cluster(cluster) if cluster.events(self.subject) > MANY_EVENTS => FEW_SEEDS,
+            _ => self.subject.seeds(),
+        }
+    }
+
+    /// Returns the shell command that runs the seeds from 1 to `seeds` for each of the `compared` values of one setting.
+    ///
+    /// `file` names the file of a [`Source::Scenario`]. The `fixed` changes apply to all rows.
+    pub fn command(
+        &self,
+        file: Option<&str>,
+        fixed: &[Change],
+        compared: &[Change],
+        seeds: u64,
+    ) -> String {
+        let file =
+            matches!(self.source, Source::Scenario(_)).then(|| file.unwrap_or("cluster.json"));
+        let command = export::command(self.subject, file, fixed, compared, seeds);
+        match &self.source {
+            Source::Cluster(cluster) => format!("{command} --cluster {cluster}"),
+            _ => command,
+        }
+    }
+
+    /// Writes the question's scenario as a file. It includes a description, which [`Source::parse`] reads back.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the scenario cannot answer the question.
+    pub fn to_json(&self) -> Result<String, ScenarioError> {
+        let scenario = self.prepare(&[])?.scenario;
+        Ok(match &self.source {
+            Source::Cluster(cluster) => scenario.to_json_with(CLUSTER, &cluster.to_string()),
+            _ => scenario.to_json(),
+        })
+    }
+
+    /// Says why the `changes` of a row had no effect on its `scenario`, if the reason is known.
+    pub fn no_effect_reason(&self, changes: &[Change], scenario: &Scenario) -> Option<String> {
+        let changed = |start: &str| changes.iter().any(|change| change.path.starts_with(start));
+        let (fewest, most) = scenario.fleet_bounds();
+        let interval = scenario.sets.prune.interval;
+        let is_about_age = self.subject == Subject::Tombstones && changed(knobs::PRUNING.path);
+        let reason = if self.subject == Subject::Scaling && fewest == most {
+            "The fleet cannot grow. Raise the scenario’s max_nodes."
+        } else if is_about_age && (interval == Micros::ZERO || interval >= posing::ABSENCE) {
+            "The replicas do not prune while the node is away. Shorten the scenario’s sets.prune.interval."
+        } else if is_about_age {
+            "No tombstone reaches these ages while the node is away. Try a longer absence."
+        } else if changed(knobs::TOMBSTONE_LIMIT.path) {
+            "No replica reaches these limits. Try more edits or a longer absence."
+        } else {
+            return None;
+        };
+        Some(reason.into())
+    }
+}
+
+/// Returns the change of the heartbeat interval that the shipped nodes make with a changed election timeout.
+fn following_heartbeat(changes: &[Change]) -> Option<Change> {
+    let timeout = (changes.iter()).rfind(|change| change.path == knobs::TIMEOUT.path)?;
+    let interval = built_in::heartbeat_interval(Micros(timeout.number()?));
+    Some(Change::new(knobs::HEARTBEAT.path, &interval.0.to_string()))
+}

@@ -1,0 +1,146 @@
+//! A described cluster in a form, in a link, in a file and in a command.
+
+use quorate_sim::Scenario;
+use quorate_sim::measure::{Change, Cluster, Field, Question, Source, Subject};
+use quorate_sim::wire::{from_bytes, to_bytes};
+
+use crate::generated::Generated;
+use crate::{about, changes, prepared};
+
+const FULL: &str = "a:2,b:2,c:1/ping:66,90.5,144/elements:5000/edits:0.5/fault:region/in:b/leader:c/pause:600ms/absence:10min";
+
+#[test]
+fn stored_descriptions_keep_their_meaning() {
+    let cluster: Cluster = FULL.parse().unwrap();
+    assert_eq!(cluster.to_string(), FULL);
+    assert_eq!(cluster.text(Field::Ping(2, 0)), "90.5 ms");
+    let explicit = "a:3/elements:200/edits:1/fault:leader/in:a/leader:any/pause:1s/absence:40s";
+    assert_eq!(explicit.parse::<Cluster>(), "a:3".parse());
+}
+
+#[test]
+fn every_description_serves_every_question_and_every_setting() {
+    for seed in 0..quorate_testing::scaled(100) {
+        let text = Generated::new(seed).description();
+        let cluster: Cluster = text.parse().unwrap();
+        assert_eq!(cluster.to_string().parse(), Ok(cluster));
+        for subject in Subject::ALL {
+            let question = about(subject, &text);
+            for knob in question.knobs() {
+                for value in question.first_values(&knob) {
+                    assert_eq!(knob.read(&knob.label(&value)), Ok(value.clone()));
+                    // Three voters leave a fourth region empty.
+                    if let Err(error) = question.prepare(&[Change::new(knob.path, &value)]) {
+                        assert!(
+                            error.to_string().contains("has no voter"),
+                            "{text}: {error}"
+                        );
+                    }
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_saved_file_has_the_description_until_it_is_edited() {
+    let question = about(Subject::Tombstones, FULL);
+    let json = question.to_json().unwrap();
+    assert_eq!(Scenario::parse(&json), Ok(prepared(&question, "")));
+    assert_eq!(Source::parse(&json), Ok(question.source.clone()));
+    let edited = json.replace("\"elements\": 5000", "\"elements\": 7");
+    assert_eq!(
+        Source::parse(&edited),
+        Ok(Scenario::parse(&edited).unwrap().into())
+    );
+    assert_eq!(
+        question.command(None, &[], &changes("/voters=3 /voters=5"), 20),
+        format!("quorate run absent-node --seeds 20 --sweep /voters=3,5 --cluster {FULL}")
+    );
+}
+
+#[test]
+fn an_error_names_its_field_and_changes_nothing() {
+    let cases = [
+        (Field::Name(1), "East", "Name of region 2: "),
+        (Field::Name(0), "a;b", "Name of region 1: "),
+        (Field::Voters(2), "0", "Voters in europe: "),
+        (Field::Ping(1, 0), "-3", "Ping time between east and west: "),
+        (Field::Elements, "1e3", "Elements in the set: "),
+        (Field::Edits, "0,500", "Edits per second: "),
+        (
+            Field::Leader,
+            "mars",
+            "Leader’s region: use one of any, east, ",
+        ),
+        (Field::Pause, "600", "Length of the pause: "),
+    ];
+    for (field, text, start) in cases {
+        let mut cluster = Cluster::default();
+        let error = cluster.set(field, text).unwrap_err();
+        assert!(error.message.starts_with(start), "{error}");
+        assert_eq!((error.field, cluster), (Some(field), Cluster::default()));
+        assert_eq!(from_bytes(&to_bytes(&field)), Ok(field));
+    }
+    let texts = [
+        ("", "Regions: "),
+        ("a:1,b:1/ping:5", "Voters: the regions have 2 in all"),
+        ("a:2,b:1", "Ping times: "),
+        ("a:3/edits:1/edits:2", "Cluster: “edits” is repeated"),
+        (
+            "a:3/edits:100/absence:6h",
+            "Length of the absence: the absent node would miss 2,160,000",
+        ),
+    ];
+    for (text, start) in texts {
+        let error = text.parse::<Cluster>().unwrap_err();
+        assert!(error.message.starts_with(start), "{error}");
+    }
+}
+
+#[test]
+fn regions_come_and_go_with_their_ping_times() {
+    let mut cluster: Cluster = FULL.parse().unwrap();
+    cluster.add_region().unwrap();
+    cluster.set(Field::Name(3), "US East").unwrap();
+    cluster.set(Field::Elements, "200,000").unwrap();
+    cluster.remove_region(1);
+    let text = cluster.to_string();
+    assert!(
+        text.starts_with("a:2,c:1,US-East:1/ping:90.5,50,50/elements:200000/"),
+        "{text}"
+    );
+    assert!(text.contains("/fault:region/leader:c/"), "{text}");
+}
+
+#[test]
+fn a_refused_value_is_explained_without_the_terms_of_a_file() {
+    for subject in Subject::ALL {
+        let question = Question::built_in(subject);
+        for knob in question.knobs() {
+            for typed in [
+                "1e3",
+                "soon",
+                "0",
+                "0s",
+                "-1",
+                "900%",
+                "99999999999",
+                "999h",
+                "never",
+            ] {
+                let refusal = knob.read(typed).and_then(|value| {
+                    let result = question.prepare(&[Change::new(knob.path, &value)]);
+                    result.map_err(|error| knob.refusal(&value, &error))
+                });
+                let Err(text) = refusal else { continue };
+                let is_plain = !["_", "`", "u32", "u64", "["]
+                    .iter()
+                    .any(|it| text.contains(it));
+                assert!(text.starts_with(knob.title) && is_plain, "{text}");
+            }
+        }
+    }
+    let strategy = Subject::Scaling.knobs()[0];
+    assert_eq!(strategy.read("knative"), Ok("kpa".into()));
+}
