@@ -1,63 +1,16 @@
 // Measure: the comparison, its link, and the way from a dot to its run.
-import { readFile } from "node:fs/promises";
-import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
 import { Lab } from "./lab.mjs";
+import { Measure, SHORT } from "./measure.mjs";
 import { CI } from "./tags.mjs";
-
-/** A comparison with few seeds. */
-const SHORT = "elections&compare=/raft/election_timeout&values=400ms,1s&runs=20&view=chart";
-
-class Measure {
-  /** @param {import("@playwright/test").Page} page */
-  constructor(page) {
-    this.page = page;
-    this.headline = page.getByRole("heading", { level: 1 });
-    this.rows = page.getByRole("slider");
-    this.line = page.locator(".selected-run p");
-    this.progress = page.locator(".progress");
-  }
-
-  async open(fragment = SHORT, origin = "") {
-    await this.page.goto(`${origin}/measure.html#${fragment}`);
-    await expect(this.headline).toBeVisible();
-  }
-
-  /** @param {number} runs */
-  async finished(runs) {
-    await expect(this.page.getByText(`Every invariant held in all ${runs} runs.`)).toBeVisible();
-  }
-
-  /** @param {string} name */
-  button(name) {
-    return this.page.getByRole("button", { name, exact: true });
-  }
-
-  /** @param {string} name */
-  menu(name) {
-    return this.page.getByRole("combobox", { name, exact: true });
-  }
-
-  /** Types into the field of a value. @param {string} name @param {string} text */
-  async type(name, text) {
-    await this.page.getByLabel(name, { exact: true }).fill(text);
-    await this.page.keyboard.press("Enter");
-  }
-
-  /** Clicks a button, and returns the file that it saves. @param {string} name */
-  async download(name) {
-    const [file] = await Promise.all([this.page.waitForEvent("download"), this.button(name).click()]);
-    return readFile(await file.path(), "utf8");
-  }
-}
 
 test("the question on elections can kill the leader", CI, async ({ page }) => {
   const measure = new Measure(page);
   await measure.open("elections&compare=/raft/election_timeout&values=5s&loss=0&runs=20&view=chart");
-  await expect(measure.headline).toContainText(/failovers take at most \d+\.\d+ s/);
+  await expect(measure.headline).toContainText(/median failover time is \d+\.\d+ s/);
   await measure.menu("Leader’s failure").selectOption("The leader’s process is killed");
-  await expect(measure.headline).toContainText(/failovers take at most \d+ ms/);
+  await expect(measure.headline).toContainText(/median failover time is \d+ ms/);
   await expect(page).toHaveURL(/&failure=kill&/);
 });
 
@@ -92,6 +45,12 @@ test("a dot opens its failover in the laboratory, and Back returns to it", CI, a
   expect(await lab.leaderName()).not.toBe(leader);
   await seek(start + failover - 1);
   await expect(lab.leader).toHaveCount(0);
+
+  // The run plays up to the measured commit, and pauses there.
+  await seek(start);
+  await page.keyboard.press("Space");
+  await expect(page.getByText("The measured period ends here.")).toBeVisible();
+  expect(await lab.leaderName()).not.toBe(leader);
 
   await page.goBack();
   await expect(measure.headline).toHaveText(headline);
@@ -142,13 +101,41 @@ test("Stop holds the count, and the headline waits for all runs", async ({ page 
   await measure.finished(40);
 });
 
+test("Share and the command have a value that was typed without Enter", async ({ context, page }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  const measure = new Measure(page);
+  await measure.open();
+  await page.getByLabel("Add a value").fill("7 s");
+  await measure.button("Share").click();
+  await expect(page.getByRole("status")).toContainText("&values=400ms,1s,7s&");
+  await page.getByLabel("Value 1").fill("500 ms");
+  await measure.button("Copy the command").click();
+  await expect(page.getByRole("status")).toContainText("election_timeout=500ms,1s,7s");
+
+  await measure.button("Remove 500 ms").dblclick();
+  await measure.finished(40);
+  await expect(page).toHaveURL(/&values=1s,7s&/);
+});
+
+test("close values get no winner, but intervals and the offer of more seeds", async ({ page }) => {
+  const measure = new Measure(page);
+  await measure.open(SHORT.replace("1s", "401ms"));
+  await expect(measure.headline).toContainText("cannot tell");
+  await expect(page.locator(".median").first()).toContainText(/Confidence interval .+ to .+/);
+  await page.getByText("Assumptions").click();
+  await expect(page.getByRole("listitem").filter({ hasText: /heartbeat/i }).first()).toBeVisible();
+  await measure.button("Run 200 seeds for each value").click();
+  const csv = await measure.download("CSV");
+  expect(csv.trimEnd().split("\n")).toHaveLength(401);
+});
+
 test("a damaged link and a bad value say what is wrong", async ({ page }) => {
   const measure = new Measure(page);
   await measure.open(SHORT.slice(0, -3));
   await expect(page.getByText("This link cannot be opened: its end is missing.")).toBeVisible();
   await measure.open();
   await measure.type("Value 1", "500");
-  await expect(page.getByRole("alert").filter({ hasText: /./ })).toHaveText(/^Add a unit to 500/);
+  await expect(page.getByRole("alert").filter({ hasText: /./ })).toHaveText(/^Election timeout: add a unit to 500/);
   await expect(page.getByLabel("Value 1")).toHaveValue("400 ms");
 });
 
@@ -207,12 +194,9 @@ for (const [width, height, colorScheme] of [[1366, 650, "light"], [390, 844, "da
     await expect(page.getByRole("link", { name: "Watch this run" })).toBeInViewport({ ratio: 1 });
     for (const shown of [measure.rows.first(), page.getByRole("table")]) {
       await expect(shown).toBeVisible();
-      const { violations } = await new AxeBuilder({ page })
-        .withTags(["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa", "best-practice"])
-        .analyze();
-      expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([]);
-      expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBe(0);
+      await measure.isAccessible();
       await measure.button("Table").click();
+      await expect(page.getByRole("group", { name: "Question" })).toBeInViewport();
     }
   });
 }

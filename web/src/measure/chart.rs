@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use leptos::html::Div;
 use leptos::prelude::*;
-use quorate_engine::measure::protocol::{AXIS_END, Pick, Request, Row};
+use quorate_engine::measure::protocol::{AXIS_END, Band, Pick, Request, Row};
 use quorate_engine::measure::swarm::{self, Area, Placed};
 use web_sys::{KeyboardEvent, MouseEvent};
 
@@ -17,12 +17,6 @@ use crate::shared::width;
 const MARGIN: f64 = 14.0;
 
 pub(super) fn view(state: MeasureState) -> AnyView {
-    let ticks = state.part(|view| view.ticks.clone());
-    let labels = move || {
-        let label = |at, text| view! { <span style=left(at)>{text}</span> };
-        let ticks = ticks.get().into_iter();
-        ticks.map(|tick| label(tick.at, tick.label)).collect_view()
-    };
     let style = state.text(|view| {
         format!(
             "--rows:{};--steps:{}",
@@ -35,15 +29,36 @@ pub(super) fn view(state: MeasureState) -> AnyView {
             <div class="titles" aria-hidden="true">
                 <span>{state.text(|view| view.titles.setting.clone())}</span>
                 <span>{state.text(|view| view.titles.measure.clone())}</span>
-                <span>"Median"</span>
+                <span>"Median, with interval"</span>
                 <span>{state.text(|view| view.titles.tail.clone())}</span>
                 <span>{state.text(|view| view.titles.price.clone())}</span>
             </div>
             {state.each_row(row)}
-            <div class="axis" aria-hidden="true"><div>{labels}</div></div>
+            {axis(state)}
         </div>
     }
     .into_any()
+}
+
+/// The labels of the axis. A narrow window shows them under each row, and a wide one under the last.
+fn axis(state: MeasureState) -> AnyView {
+    let ticks = state.part(|view| view.ticks.clone());
+    let labels = move || {
+        let label = |at, text| view! { <span style=left(at)>{text}</span> };
+        let ticks = ticks.get().into_iter();
+        ticks.map(|tick| label(tick.at, tick.label)).collect_view()
+    };
+    view! { <div class="axis" aria-hidden="true"><div>{labels}</div></div> }.into_any()
+}
+
+/// The median, within its confidence interval.
+fn band(Band { low, median, high }: Band) -> AnyView {
+    let extent = format!(
+        "{};width:calc({}%*100/{AXIS_END})",
+        left(low),
+        high.saturating_sub(low)
+    );
+    view! { <i class="band" style=extent></i><i class="middle" style=left(median)></i> }.into_any()
 }
 
 /// The style that puts an element at a position of the axis.
@@ -59,9 +74,13 @@ fn row(state: MeasureState, index: usize) -> AnyView {
         <div class="row" class:best=move || row.read().is_best class:costly=move || row.read().is_costly>
             <h2>{text(|row| &row.label)}</h2>
             {plot(state, index, row)}
-            <p class="median"><span>"Median "</span>{text(|row| &row.median)}</p>
+            <p class="median">
+                <span>"Median "</span>{text(|row| &row.median)}" "
+                <small><span>"Confidence interval "</span>{text(|row| &row.interval)}</small>
+            </p>
             <p class="tail"><span>{state.text(|view| view.titles.tail.clone())}" "</span>{text(|row| &row.tail)}</p>
             <p class="price"><span>{price_title}" "</span>{text(|row| &row.price)}</p>
+            {axis(state)}
         </div>
     }
     .into_any()
@@ -126,6 +145,7 @@ fn plot(state: MeasureState, index: usize, row: Memo<Row>) -> AnyView {
             on:click=on_click
             on:keydown=move |event| on_key(state, index, &event)
         >
+            {move || row.read().band.map(band)}
             <svg aria-hidden="true">
                 <path class="dots" d=move || path(&placed.read(), false) />
                 <path class="dots violations" d=move || path(&placed.read(), true) />

@@ -3,10 +3,13 @@
 //! The engine decides every figure and sentence, and these views only draw them.
 //!
 //! - `state` talks to the engine, the runners and the address bar.
-//! - `chart` and `table` show the results, and `settings` the column beside them.
+//! - `chart` and `table` show the results, and `settings` the column beside them, with its `exports`.
+//! - `description` is the dialog for the visitor's own cluster.
 //! - `runners.js` keeps the workers that run the seeds.
 
 mod chart;
+mod description;
+mod exports;
 mod settings;
 mod state;
 mod table;
@@ -18,6 +21,7 @@ use quorate_engine::measure::protocol::{Edit, Reply, Request};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
+use crate::format;
 use crate::shared::connection::Connection;
 use crate::shared::masthead::{Page, masthead};
 use crate::subject::Subject;
@@ -69,9 +73,11 @@ fn page(state: MeasureState) -> AnyView {
                 {questions(state)}
                 {results}
                 {selected_run(state)}
+                {findings(state)}
             </section>
             {settings::view(state)}
         </main>
+        {description::dialog(state)}
     }
     .into_any()
 }
@@ -81,10 +87,19 @@ fn lead(state: MeasureState) -> AnyView {
     let is_running = state.part(|view| view.progress.is_some());
     let label = state.text(|view| if view.is_stopped { "Continue" } else { "Stop" }.to_owned());
     let progress = state.text(|view| view.progress.clone().unwrap_or_default());
+    let detail = state.text(|view| view.details.first().cloned().unwrap_or_default());
+    let more_runs = state.part(|view| view.more_runs);
+    let offer = move |runs| {
+        view! {
+            <button class="btn small" type="button" on:click=move |_| state.edit(Edit::SetRuns(runs))>
+                {format!("Run {} seeds for each value", format::thousands(runs))}
+            </button>
+        }
+    };
     view! {
         <div class="lead">
             <h1 aria-live="polite" aria-atomic="true">
-                {state.text(|view| view.headline.clone())}" "<span>{state.text(|view| view.detail.clone())}</span>
+                {state.text(|view| view.headline.clone())}" "<span>{detail}</span>
             </h1>
             <p class="progress" hidden=move || !is_running.get()>
                 <button class="btn small" type="button" on:click=move |_| state.ask(&Request::ToggleStopped)>
@@ -92,6 +107,7 @@ fn lead(state: MeasureState) -> AnyView {
                 </button>
                 {progress}
             </p>
+            {move || more_runs.get().map(offer)}
             {alert(state.part(|view| view.link_problem.clone()))}
         </div>
     }
@@ -136,4 +152,24 @@ fn selected_run(state: MeasureState) -> AnyView {
             .into_any(),
     };
     view! { <div class="selected-run">{content}</div> }.into_any()
+}
+
+/// The rest of the answer, and the assumptions that it rests on.
+fn findings(state: MeasureState) -> AnyView {
+    let details = state.part(|view| view.details.iter().skip(1).cloned().collect::<Vec<_>>());
+    let assumptions = state.part(|view| view.assumptions.clone());
+    let list = |sentences: Vec<String>| {
+        let item = |text| view! { <li>{text}</li> };
+        sentences.into_iter().map(item).collect_view()
+    };
+    view! {
+        <div class="findings">
+            <ul hidden=move || details.read().is_empty()>{move || list(details.get())}</ul>
+            <details>
+                <summary>"Assumptions"</summary>
+                <ul>{move || list(assumptions.get())}</ul>
+            </details>
+        </div>
+    }
+    .into_any()
 }

@@ -1,13 +1,13 @@
-//! The column beside the chart: what is compared, on which cluster, and the ways to take the result along.
+//! The column beside the chart: what is compared, on which cluster, and how often.
 
 use leptos::prelude::*;
-use quorate_engine::measure::protocol::{Edit, Export, MenuKind, Request};
+use quorate_engine::measure::protocol::{Edit, MenuKind};
 use quorate_sim::Scenario;
 use wasm_bindgen::JsCast as _;
-use web_sys::{Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
+use web_sys::{Event, HtmlElement, HtmlInputElement, HtmlSelectElement, MouseEvent};
 
 use super::state::MeasureState;
-use super::{alert, focus};
+use super::{alert, description, exports, focus};
 
 const FILE_INPUT: &str = "scenario-file";
 const NEW_VALUE: &str = "new-value";
@@ -15,13 +15,6 @@ const SUGGESTIONS: &str = "suggestions";
 
 pub(super) fn view(state: MeasureState) -> AnyView {
     let problem = state.part(|view| view.problem.clone());
-    let is_table = state.part(|view| view.is_table);
-    let save_csv = move |_| state.ask(&Request::Export(Export::Csv));
-    let copied = move || {
-        let copied = state.copied.read();
-        let (title, text) = copied.split_once('\n')?;
-        Some(view! { {title.to_owned()}" "<code>{text.to_owned()}</code> })
-    };
     view! {
         <section class="settings" aria-label="Settings">
             <h2>"Compare"</h2>
@@ -32,24 +25,11 @@ pub(super) fn view(state: MeasureState) -> AnyView {
             {menu(state, MenuKind::Cluster, "Cluster")}
             {menu(state, MenuKind::Loss, "Lost messages")}
             {menu(state, MenuKind::Failure, "Leader’s failure")}
+            {description::summary(state)}
             <h2>"Runs"</h2>
             {menu(state, MenuKind::Runs, "Runs")}
             <p class="sub">{state.text(|view| view.note.clone())}</p>
-            <h2>"Take it with you"</h2>
-            <div class="exports">
-                <button class="btn" type="button" on:click=move |_| state.share()>"Share"</button>
-                <button
-                    class="btn"
-                    type="button"
-                    aria-pressed=move || is_table.get().to_string()
-                    on:click=move |_| state.ask(&Request::ToggleTable)
-                >
-                    "Table"
-                </button>
-                <button class="btn" type="button" on:click=save_csv>"CSV"</button>
-                <button class="btn" type="button" on:click=move |_| state.copy_command()>"Copy the command"</button>
-            </div>
-            <p class="sub copied" role="status">{copied}</p>
+            {exports::view(state)}
             <input
                 id=FILE_INPUT
                 type="file"
@@ -180,7 +160,11 @@ fn chip(state: MeasureState, index: usize) -> AnyView {
     let row = state.row(index);
     let label = Memo::new(move |_| row.read().label.clone());
     let is_last = state.part(|view| view.rows.len() == 1);
-    let remove = move |_| {
+    let remove = move |event: MouseEvent| {
+        // The second click of a double click lands on the next value's button.
+        if event.detail() > 1 {
+            return;
+        }
         state.edit(Edit::RemoveValue(index));
         // The button is about to disappear.
         focus(NEW_VALUE);

@@ -1,6 +1,7 @@
 //! Holds the engine's latest view, and carries out the rest of its replies: jobs, the address, and exports.
 
 use leptos::prelude::*;
+use quorate_engine::measure::protocol::form::Describe;
 use quorate_engine::measure::protocol::{Edit, Export, Reply, Request, Row, View};
 use quorate_sim::wire::to_bytes;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -25,6 +26,17 @@ pub(super) struct MeasureState {
     pub(super) view: RwSignal<View>,
     /// The result of the last attempt to copy something.
     pub(super) copied: RwSignal<String>,
+    /// The number of edits that the engine has yet to answer.
+    pending_edits: StoredValue<usize>,
+    /// What the visitor has asked to copy while the view was out of date.
+    pending_copy: StoredValue<Option<Copyable>>,
+}
+
+/// A text of the view that the visitor can copy.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Copyable {
+    Link,
+    Command,
 }
 
 impl MeasureState {
@@ -34,6 +46,8 @@ impl MeasureState {
             engine: StoredValue::new_local(engine),
             view: RwSignal::default(),
             copied: RwSignal::default(),
+            pending_edits: StoredValue::new(0),
+            pending_copy: StoredValue::new(None),
         };
         address::follow(move |link| state.open(link));
         state
@@ -57,7 +71,12 @@ impl MeasureState {
     }
 
     pub(super) fn edit(self, edit: Edit) {
+        self.pending_edits.update_value(|count| *count += 1);
         self.ask(&Request::Edit(edit));
+    }
+
+    pub(super) fn describe(self, step: Describe) {
+        self.ask(&Request::Describe(step));
     }
 
     pub(super) fn apply(self, reply: Reply) {
@@ -77,22 +96,43 @@ impl MeasureState {
         if let Some(file) = reply.file {
             download::text(&file.name, &file.text);
         }
+        if reply.is_edit {
+            self.pending_edits.update_value(|count| *count -= 1);
+            let wanted = self.pending_copy.write_value().take();
+            // After a refused edit, the view is not what the visitor meant to copy.
+            if let Some(wanted) = wanted.filter(|_| reply.is_new_entry) {
+                self.take_along(wanted);
+            }
+        }
+    }
+
+    /// Copies a text of the view, once the view has all of the visitor's edits.
+    pub(super) fn take_along(self, wanted: Copyable) {
+        if self.pending_edits.get_value() > 0 {
+            return self.pending_copy.set_value(Some(wanted));
+        }
+        match wanted {
+            Copyable::Link => self.share(),
+            Copyable::Command => self.copy_command(),
+        }
     }
 
     /// Copies the command, and saves the file that it reads.
-    pub(super) fn copy_command(self) {
+    fn copy_command(self) {
         let command = self.view.read_untracked().command.clone();
-        let title = if command.contains(" cluster.json ") {
-            "Command copied. It reads cluster.json, which is in your downloads:"
+        if command.contains(" cluster.json ") {
+            self.copy(
+                "Command copied. It reads cluster.json, which is in your downloads:",
+                command,
+            );
+            self.ask(&Request::Export(Export::Cluster));
         } else {
-            "Command copied:"
-        };
-        self.copy(title, command);
-        self.ask(&Request::Export(Export::Cluster));
+            self.copy("Command copied:", command);
+        }
     }
 
     /// Copies the link to this view. The address bar can lag behind it.
-    pub(super) fn share(self) {
+    fn share(self) {
         let link = address::link(&self.view.read_untracked().link);
         self.copy("Link copied:", link);
     }

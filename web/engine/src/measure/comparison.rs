@@ -1,6 +1,6 @@
 //! The one value that determines what the page shows.
 
-use quorate_sim::measure::{Change, Knob, Subject, highest_percentile};
+use quorate_sim::measure::{Change, Cluster, Knob, Question, Source, Subject, highest_percentile};
 use quorate_sim::{Action, Scenario, TimedAction};
 
 /// The most values that a comparison can have.
@@ -16,16 +16,15 @@ pub(super) const FAILURE: &str = "/actions/0/do";
 /// The choices of the drop-downs. A link can have no others.
 pub(super) const NODE_COUNTS: [u32; 3] = [3, 5, 7];
 pub(super) const LOSS_PERCENTS: [u32; 5] = [0, 1, 5, 15, 30];
-pub(super) const RUN_COUNTS: [u64; 5] = [20, 100, 200, 500, 1_000];
+pub(super) const RUN_COUNTS: [u64; 6] = [20, 100, 200, 500, 1_000, 5_000];
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Comparison {
-    pub subject: Subject,
+    /// What is measured, and on which cluster.
+    pub question: Question,
     pub knob: Knob,
     /// Each is a [plain value](is_plain).
     pub values: Vec<String>,
-    /// The visitor's scenario, which replaces the subject's.
-    pub own: Option<OwnCluster>,
     pub layout: Layout,
     /// With `None`, the scenario keeps its own loss.
     pub loss_percent: Option<u32>,
@@ -35,13 +34,6 @@ pub(super) struct Comparison {
     pub runs: u64,
     pub selection: Option<Selection>,
     pub is_table: bool,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct OwnCluster {
-    pub scenario: Scenario,
-    /// The scenario for a link. Every view has that link, and compressing a scenario is slow.
-    pub fragment: String,
 }
 
 /// The changes to the scenario's nodes and regions.
@@ -77,32 +69,74 @@ impl Failure {
 }
 
 impl Comparison {
-    /// The comparison with which a subject opens.
-    pub(super) fn first(subject: Subject) -> Self {
-        let knob = subject.knobs()[0];
+    /// The comparison with which a question opens.
+    pub(super) fn first(question: Question) -> Self {
+        let knob = question.knobs()[0];
         Self {
-            subject,
             knob,
-            values: first_values(&knob),
-            own: None,
+            values: question.first_values(&knob),
             layout: Layout::default(),
             loss_percent: None,
             failure: None,
-            runs: subject.seeds(),
+            runs: question.seeds(),
             selection: None,
             is_table: false,
+            question,
         }
     }
 
-    /// The scenario before any change.
-    pub(super) fn base(&self) -> Scenario {
-        let own = self.own.as_ref();
-        own.map_or_else(|| self.subject.scenario(), |own| own.scenario.clone())
+    pub(super) const fn subject(&self) -> Subject {
+        self.question.subject
+    }
+
+    /// The visitor's description of their cluster, if that is what is measured.
+    pub(super) const fn cluster(&self) -> Option<&Cluster> {
+        match &self.question.source {
+            Source::Cluster(cluster) => Some(cluster),
+            Source::BuiltIn | Source::Scenario(_) => None,
+        }
+    }
+
+    /// Compares another setting, with its first values.
+    pub(super) fn use_knob(&mut self, knob: Knob) {
+        self.values = self.question.first_values(&knob);
+        self.knob = knob;
+    }
+
+    /// Measures another cluster. The values and the number of runs follow it, unless the visitor has changed them.
+    pub(super) fn use_source(&mut self, source: Source, layout: Layout) {
+        let has_first_values = self.values == self.question.first_values(&self.knob);
+        let has_first_runs = self.runs == self.question.seeds();
+        // The visitor's cluster brings its own network and faults. An edited description keeps the chosen loss.
+        match (&self.question.source, &source) {
+            (_, Source::BuiltIn) | (Source::Cluster(_), Source::Cluster(_)) => {}
+            _ => (self.loss_percent, self.failure) = (None, None),
+        }
+        self.question.source = source;
+        self.layout = layout;
+        if has_first_runs {
+            self.runs = self.question.seeds();
+        }
+        let knobs = self.question.knobs();
+        if !knobs.contains(&self.knob) {
+            self.use_knob(knobs[0]);
+        } else if has_first_values {
+            self.use_knob(self.knob);
+        }
+    }
+
+    /// The scenario with the question's fault, before any change. A described cluster has settings instead.
+    pub(super) fn base(&self) -> Option<Scenario> {
+        match &self.question.source {
+            Source::BuiltIn => Some(self.subject().scenario()),
+            Source::Cluster(_) => None,
+            Source::Scenario(own) => Some(self.subject().pose(Scenario::clone(own))),
+        }
     }
 
     /// The actions that take the leader down before any change, by index. Only the question on elections counts them.
     pub(super) fn base_failures(&self) -> Vec<(usize, Failure)> {
-        if self.subject != Subject::Elections {
+        if self.subject() != Subject::Elections {
             return Vec::new();
         }
         let failure = |(index, timed): (usize, &TimedAction)| {
@@ -112,19 +146,8 @@ impl Comparison {
             };
             timed.takes_down_leader().then_some((index, failure))
         };
-        let actions = self.subject.pose(self.base()).actions;
+        let actions = self.base().map_or_default(|base| base.actions);
         actions.iter().enumerate().filter_map(failure).collect()
-    }
-
-    /// The settings that can be compared. An action's index means something else in the visitor's scenario.
-    pub(super) fn knobs(&self) -> Vec<Knob> {
-        let applies = |knob: &Knob| self.own.is_none() || !knob.path.starts_with("/actions/");
-        self.subject
-            .knobs()
-            .iter()
-            .copied()
-            .filter(applies)
-            .collect()
     }
 
     /// The changes that all rows share.
@@ -169,22 +192,14 @@ impl Comparison {
     }
 }
 
-impl OwnCluster {
-    /// Accepts a scenario, unless it needs a file that the runners do not have.
-    pub(super) fn new(scenario: Scenario) -> Result<Self, String> {
-        if matches!(scenario.load, quorate_traces::LoadSpec::Trace(_)) {
-            return Err("its load is a trace, which only `quorate run` can measure".into());
-        }
-        let fragment = scenario.to_fragment();
-        Ok(Self { scenario, fragment })
+/// Accepts a source, unless it needs a file that the runners do not have.
+pub(super) fn runnable(source: Source) -> Result<Source, String> {
+    if let Source::Scenario(scenario) = &source
+        && matches!(scenario.load, quorate_traces::LoadSpec::Trace(_))
+    {
+        return Err("its load is a recording. Compare policies on it in the Workbench".into());
     }
-}
-
-pub(super) fn first_values(knob: &Knob) -> Vec<String> {
-    knob.values
-        .iter()
-        .map(|value| (*value).to_owned())
-        .collect()
+    Ok(source)
 }
 
 /// Whether a value is a short number or word, without the characters that separate the parts of a link.

@@ -1,13 +1,12 @@
 //! Applies the visitor's edits to a comparison. A refused edit changes nothing.
 
 use quorate_sim::Scenario;
-use quorate_sim::measure::{Knob, Subject};
+use quorate_sim::measure::{Cluster, Question, Source, Subject};
 
-use super::comparison::{Comparison, Layout, MAX_VALUES, OwnCluster, first_values, is_plain};
+use super::comparison::{Comparison, Layout, MAX_VALUES, runnable};
 use super::menus::Choice;
 use super::plan::{self, Plan};
 use super::protocol::Edit;
-use crate::shared::format;
 use crate::shared::subject::Subject as PageSubject;
 
 pub(super) struct Edited {
@@ -16,23 +15,30 @@ pub(super) struct Edited {
     pub warning: Option<String>,
 }
 
+/// What the visitor has seen before, and an edit can return to.
+#[derive(Debug, Default)]
+pub(super) struct Earlier {
+    /// The scenario of the laboratory's last run, as a fragment.
+    pub last_run: Option<String>,
+    /// The latest comparison of each subject.
+    comparisons: [Option<Comparison>; Subject::ALL.len()],
+}
+
+impl Earlier {
+    pub(super) fn keep(&mut self, comparison: &Comparison) {
+        self.comparisons[comparison.subject() as usize] = Some(comparison.clone());
+    }
+}
+
 /// Returns the plan after an edit, or a message that says why the edit is refused.
-pub(super) fn apply(plan: &Plan, edit: Edit, last_run: Option<&str>) -> Result<Edited, String> {
+pub(super) fn apply(plan: &Plan, edit: Edit, earlier: &Earlier) -> Result<Edited, String> {
     let mut comparison = Comparison {
         selection: None,
         ..plan.comparison.clone()
     };
     match edit {
         Edit::Ask(subject) => {
-            let subject = measured_subject(subject);
-            if subject == comparison.subject {
-                return keeping_valid_values(plan.comparison.clone());
-            }
-            comparison = Comparison {
-                own: comparison.own,
-                is_table: comparison.is_table,
-                ..Comparison::first(subject)
-            };
+            comparison = turned_to(measured_subject(subject), &plan.comparison, earlier);
         }
         Edit::Choose { menu, option } => {
             let dropdown = plan
@@ -40,7 +46,7 @@ pub(super) fn apply(plan: &Plan, edit: Edit, last_run: Option<&str>) -> Result<E
                 .iter()
                 .find(|dropdown| dropdown.menu.kind == menu);
             if let Some(choice) = dropdown.and_then(|dropdown| dropdown.choices.get(option)) {
-                choose(&mut comparison, *choice, last_run)?;
+                choose(&mut comparison, *choice, earlier.last_run.as_deref())?;
             }
         }
         Edit::SetValue { row, text } => return set_value(comparison, row, &text),
@@ -49,13 +55,45 @@ pub(super) fn apply(plan: &Plan, edit: Edit, last_run: Option<&str>) -> Result<E
                 comparison.values.remove(row);
             }
         }
+        Edit::SetRuns(runs) => comparison.runs = runs,
         Edit::UseFile { name, text } => {
             let own =
                 read_file(&text).map_err(|reason| format!("{name} was not loaded: {reason}."))?;
-            use_cluster(&mut comparison, Some(own), Layout::default());
+            comparison.use_source(own, Layout::default());
         }
     }
     keeping_valid_values(comparison)
+}
+
+/// Returns the plan that measures a described cluster, or a message that says why it cannot.
+pub(super) fn describe(plan: &Plan, cluster: Cluster) -> Result<Edited, String> {
+    let mut comparison = Comparison {
+        selection: None,
+        ..plan.comparison.clone()
+    };
+    comparison.use_source(Source::Cluster(cluster), Layout::default());
+    keeping_valid_values(comparison)
+}
+
+/// The comparison of a subject as the visitor left it, on the cluster that the page shows now.
+fn turned_to(subject: Subject, shown: &Comparison, earlier: &Earlier) -> Comparison {
+    if subject == shown.subject() {
+        return shown.clone();
+    }
+    let left = earlier.comparisons[subject as usize].clone();
+    let mut comparison = left.unwrap_or_else(|| Comparison::first(Question::built_in(subject)));
+    let source = &shown.question.source;
+    if comparison.question.source != *source {
+        comparison.use_source(source.clone(), Layout::default());
+        comparison.selection = None;
+    }
+    // Each built-in cluster has its own network, but the visitor's is the same in all questions.
+    if *source != Source::BuiltIn && comparison.loss_percent != shown.loss_percent {
+        comparison.loss_percent = shown.loss_percent;
+        comparison.selection = None;
+    }
+    comparison.is_table = shown.is_table;
+    comparison
 }
 
 /// Converts the page's subject to the simulator's type of the same name.
@@ -68,7 +106,7 @@ fn measured_subject(subject: PageSubject) -> Subject {
     }
 }
 
-fn read_file(text: &str) -> Result<OwnCluster, String> {
+fn read_file(text: &str) -> Result<Source, String> {
     // The page has cut a large file short, so the parser would report a wrong size.
     if text.len() > Scenario::MAX_BYTES {
         return Err(format!(
@@ -76,7 +114,7 @@ fn read_file(text: &str) -> Result<OwnCluster, String> {
             Scenario::MAX_BYTES >> 20
         ));
     }
-    OwnCluster::new(Scenario::parse(text).map_err(|error| error.to_string())?)
+    runnable(Source::parse(text).map_err(|error| error.to_string())?)
 }
 
 fn choose(
@@ -85,8 +123,8 @@ fn choose(
     last_run: Option<&str>,
 ) -> Result<(), String> {
     match choice {
-        Choice::Knob(knob) => use_knob(comparison, knob),
-        Choice::BuiltIn(layout) => use_cluster(comparison, None, layout),
+        Choice::Knob(knob) => comparison.use_knob(knob),
+        Choice::BuiltIn(layout) => comparison.use_source(Source::BuiltIn, layout),
         Choice::LastRun => {
             let fragment = last_run.ok_or(
                 "This tab has no run from the laboratory yet. Open the laboratory, and under Advanced and Scenario, \
@@ -94,11 +132,11 @@ fn choose(
             )?;
             let own = Scenario::from_fragment(fragment)
                 .map_err(|error| error.to_string())
-                .and_then(OwnCluster::new)
+                .and_then(|scenario| runnable(scenario.into()))
                 .map_err(|reason| {
                     format!("The laboratory's last run cannot be measured: {reason}.")
                 })?;
-            use_cluster(comparison, Some(own), Layout::default());
+            comparison.use_source(own, Layout::default());
         }
         Choice::Loss(percent) => comparison.loss_percent = percent,
         Choice::Failure(failure) => comparison.failure = failure,
@@ -108,46 +146,37 @@ fn choose(
     Ok(())
 }
 
-fn use_knob(comparison: &mut Comparison, knob: Knob) {
-    (comparison.knob, comparison.values) = (knob, first_values(&knob));
-}
-
-fn use_cluster(comparison: &mut Comparison, own: Option<OwnCluster>, layout: Layout) {
-    // The visitor's cluster brings its own network and faults.
-    if own.is_some() {
-        (comparison.loss_percent, comparison.failure) = (None, None);
-    }
-    (comparison.own, comparison.layout) = (own, layout);
-    let knobs = comparison.knobs();
-    if !knobs.contains(&comparison.knob) {
-        use_knob(comparison, knobs[0]);
-    }
-}
-
-/// Leaves out the values that the cluster cannot take. Refusing the cluster would leave no way to choose others.
+/// Leaves out the values that the cluster cannot take, and falls back on the setting's first values if none remains.
+/// Refusing the cluster would leave no way to choose others.
 fn keeping_valid_values(mut comparison: Comparison) -> Result<Edited, String> {
-    let mut first_error = None;
-    for value in std::mem::take(&mut comparison.values) {
-        match plan::prepare(&comparison, &value) {
-            Ok(_) => comparison.values.push(value),
-            Err(reason) => _ = first_error.get_or_insert(reason),
-        }
-    }
-    match first_error {
-        Some(reason) if comparison.values.is_empty() => Err(format!(
-            "No value fits this cluster: {reason}. Change the values or the cluster."
+    let refusal = |value: &String| plan::prepare(&comparison, value).err();
+    let Some(reason) = comparison.values.iter().find_map(refusal) else {
+        let plan = Plan::new(comparison)?;
+        return Ok(Edited {
+            plan,
+            warning: None,
+        });
+    };
+    let valid = |mut values: Vec<String>| {
+        values.retain(|value| refusal(value).is_none());
+        Some(values).filter(|values| !values.is_empty())
+    };
+    let first_values = || valid(comparison.question.first_values(&comparison.knob));
+    let Some(values) = valid(comparison.values.clone()).or_else(first_values) else {
+        return Err(format!("No value fits this cluster. {reason}"));
+    };
+    comparison.values = values;
+    comparison.selection = None;
+    Ok(Edited {
+        plan: Plan::new(comparison)?,
+        warning: Some(format!(
+            "Values that do not fit this cluster were left out. {reason}"
         )),
-        _ => Ok(Edited {
-            plan: Plan::new(comparison).map_err(|reason| refusal(&reason))?,
-            warning: first_error.map(|reason| {
-                format!("Values that do not fit this cluster were left out: {reason}.")
-            }),
-        }),
-    }
+    })
 }
 
 fn set_value(mut comparison: Comparison, row: usize, text: &str) -> Result<Edited, String> {
-    let value = read_value(&comparison.knob, text)?;
+    let value = comparison.knob.read(text)?;
     if let Some(old) = comparison.values.get_mut(row) {
         *old = value;
     } else if comparison.values.len() < MAX_VALUES {
@@ -158,51 +187,7 @@ fn set_value(mut comparison: Comparison, row: usize, text: &str) -> Result<Edite
         ));
     }
     Ok(Edited {
-        plan: Plan::new(comparison).map_err(|reason| refusal(&reason))?,
+        plan: Plan::new(comparison)?,
         warning: None,
     })
-}
-
-/// Turns what was typed, which may be an edited label such as `After 20 s`, into a value.
-fn read_value(knob: &Knob, text: &str) -> Result<String, String> {
-    let text = text.trim().to_ascii_lowercase();
-    if let Some(value) = knob
-        .values
-        .iter()
-        .find(|value| knob.label(value).eq_ignore_ascii_case(&text))
-    {
-        return Ok((*value).to_owned());
-    }
-    let value = text.trim_start_matches("after ").replace(' ', "");
-    // Every knob suggests at least two values. The first may be a special case without a unit, such as `never`.
-    let example = knob.values[1];
-    let is_number = |value: &str| {
-        value
-            .chars()
-            .all(|next| next.is_ascii_digit() || next == '.')
-    };
-    if value.contains(',') {
-        return Err(
-            "Type one value without a comma. For a fraction, use a point, as in 0.5.".into(),
-        );
-    }
-    if !is_plain(&value) {
-        return Err(format!(
-            "Type one value, such as “{}”.",
-            knob.label(example)
-        ));
-    }
-    // The scenario would take a bare number as microseconds or thousandths.
-    let has_unit = example.starts_with(|first: char| first.is_ascii_digit()) && !is_number(example);
-    if has_unit && is_number(&value) {
-        return Err(format!(
-            "Add a unit to {value}, as in “{}”.",
-            knob.label(example)
-        ));
-    }
-    Ok(value)
-}
-
-fn refusal(reason: &str) -> String {
-    format!("{}.", format::sentence(reason))
 }

@@ -1,21 +1,26 @@
-//! Writes a comparison as a URL fragment, and reads it back. `web/FORMAT.md` defines the format.
+//! Writes a comparison as a URL fragment, and reads it back. Also writes the links to the laboratory.
+//!
+//! `web/FORMAT.md` defines both formats.
 
 use std::str::FromStr;
 
+use quorate_base::Micros;
 use quorate_sim::Scenario;
-use quorate_sim::measure::Subject;
+use quorate_sim::measure::{Change, Cluster, Question, Run, Source, Subject};
 
 use super::comparison::{
-    Comparison, Failure, LOSS_PERCENTS, MAX_VALUES, NODE_COUNTS, OwnCluster, RUN_COUNTS, Selection,
-    is_plain,
+    Comparison, Failure, LOSS_PERCENTS, MAX_VALUES, NODE_COUNTS, RUN_COUNTS, Selection, is_plain,
+    runnable,
 };
+use crate::shared::speed::Speed;
 
-pub(super) fn write(comparison: &Comparison) -> String {
+/// The wall-clock time in which the laboratory should play a measured period.
+const WATCHING_TIME: Micros = Micros::from_secs(15);
+
+/// `own_fragment` is the visitor's scenario, already encoded.
+pub(super) fn write(comparison: &Comparison, own_fragment: Option<&str>) -> String {
     let Comparison {
-        layout,
-        selection,
-        own,
-        ..
+        layout, selection, ..
     } = comparison;
     let parameters = [
         ("compare", Some(comparison.knob.path.to_owned())),
@@ -35,7 +40,8 @@ pub(super) fn write(comparison: &Comparison) -> String {
             "dot",
             selection.map(|dot| format!("{}.{}", dot.row + 1, dot.seed)),
         ),
-        ("scenario", own.as_ref().map(|own| own.fragment.clone())),
+        ("cluster", comparison.cluster().map(Cluster::to_string)),
+        ("scenario", own_fragment.map(str::to_owned)),
         // It is required and comes last, so a truncated link never passes for another comparison.
         (
             "view",
@@ -49,7 +55,7 @@ pub(super) fn write(comparison: &Comparison) -> String {
             ),
         ),
     ];
-    let mut parts = vec![comparison.subject.name().to_owned()];
+    let mut parts = vec![comparison.subject().name().to_owned()];
     parts.extend(
         parameters
             .into_iter()
@@ -66,9 +72,9 @@ pub(super) fn subject(fragment: &str) -> Option<Subject> {
 /// Reads a fragment, or says what is wrong with it. [`Plan::new`](super::Plan::new) then validates the values.
 pub(super) fn read(fragment: &str) -> Result<Comparison, String> {
     if fragment.is_empty() {
-        return Ok(Comparison::first(Subject::Elections));
+        return Ok(Comparison::first(Question::built_in(Subject::Elections)));
     }
-    let mut comparison = Comparison::first(subject(fragment).ok_or("it names no question")?);
+    let subject = subject(fragment).ok_or("it names no question")?;
     let parameters: Vec<&str> = fragment.split('&').skip(1).collect();
     if parameters
         .last()
@@ -76,12 +82,15 @@ pub(super) fn read(fragment: &str) -> Result<Comparison, String> {
     {
         return Err("its end is missing".into());
     }
-    for parameter in parameters {
-        let (name, value) = parameter.split_once('=').unwrap_or((parameter, ""));
-        if name == "scenario" {
-            let scenario = Scenario::from_fragment(value).map_err(|error| error.to_string())?;
-            comparison.own = Some(OwnCluster::new(scenario)?);
-        } else if set(&mut comparison, name, value).is_none() {
+    let parameters: Vec<(&str, &str)> = parameters
+        .into_iter()
+        .map(|parameter| parameter.split_once('=').unwrap_or((parameter, "")))
+        .collect();
+    // The cluster decides which settings and values the other parameters may name.
+    let source = source(&parameters)?;
+    let mut comparison = Comparison::first(Question { subject, source });
+    for (name, value) in parameters {
+        if set(&mut comparison, name, value).is_none() {
             let name: String = name.chars().take(20).collect();
             return Err(format!("the part “{name}” is damaged"));
         }
@@ -95,15 +104,39 @@ pub(super) fn read(fragment: &str) -> Result<Comparison, String> {
     Ok(comparison)
 }
 
+/// Reads the cluster that the parameters name.
+fn source(parameters: &[(&str, &str)]) -> Result<Source, String> {
+    let mut sources = parameters
+        .iter()
+        .filter(|(name, _)| matches!(*name, "cluster" | "scenario"));
+    match (sources.next(), sources.next()) {
+        (None, _) => Ok(Source::BuiltIn),
+        (Some(("cluster", text)), None) => {
+            let cluster = text.parse().map_err(|_| "the part “cluster” is damaged")?;
+            Ok(Source::Cluster(cluster))
+        }
+        (Some((_, text)), None) => {
+            let scenario = Scenario::from_fragment(text).map_err(|error| error.to_string())?;
+            runnable(scenario.into())
+        }
+        (Some(_), Some(_)) => Err("it names more than one cluster".into()),
+    }
+}
+
 /// Sets one parameter. Returns `None` if its name or its value is invalid.
 fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
     match name {
+        "cluster" | "scenario" => {}
+        // A description has its own nodes, regions and fault.
+        "nodes" | "regions" | "failure" if comparison.cluster().is_some() => return None,
         "compare" => {
-            comparison.knob = *comparison
-                .subject
-                .knobs()
-                .iter()
-                .find(|knob| knob.path == value)?;
+            let mut knobs = comparison.question.knobs().into_iter();
+            let knob = knobs.find(|knob| knob.path == value)?;
+            // A link may list its values first.
+            if comparison.values == comparison.question.first_values(&comparison.knob) {
+                comparison.values = comparison.question.first_values(&knob);
+            }
+            comparison.knob = knob;
         }
         "values" => {
             let values: Vec<String> = value
@@ -116,7 +149,7 @@ fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
         "nodes" => comparison.layout.nodes = Some(one_of(&NODE_COUNTS, value)?),
         "regions" if value == "1" => comparison.layout.is_one_region = true,
         "loss" => comparison.loss_percent = Some(one_of(&LOSS_PERCENTS, value)?),
-        "failure" if comparison.subject == Subject::Elections => {
+        "failure" if comparison.subject() == Subject::Elections => {
             comparison.failure = Some(Failure::ALL.into_iter().find(|it| it.name() == value)?);
         }
         "runs" => comparison.runs = one_of(&RUN_COUNTS, value)?,
@@ -135,4 +168,44 @@ fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
 
 fn one_of<T: FromStr + PartialEq>(choices: &[T], text: &str) -> Option<T> {
     text.parse().ok().filter(|number| choices.contains(number))
+}
+
+/// The address that plays a row's scenario in the laboratory from its beginning. `change` is the row's value.
+pub(super) fn to_cluster(subject: Subject, scenario: &Scenario, change: &Change) -> String {
+    let caption = format!("Your cluster, with {}.", change.phrase());
+    to_laboratory(subject, scenario, Speed::REAL_TIME, &caption)
+}
+
+/// The address that opens a run of a row's scenario just before its measured period, and pauses at the end of that.
+pub(super) fn to_run(subject: Subject, scenario: &Scenario, run: &Run, caption: &str) -> String {
+    let speed = Speed::to_show(run.watch_until.since(run.watch_from), WATCHING_TIME);
+    format!(
+        "{}&t={}.{:06}&stop={}",
+        to_laboratory(subject, &run.scenario(scenario), speed, caption),
+        run.watch_from.as_secs(),
+        run.watch_from.0 % 1_000_000,
+        run.watch_until.0,
+    )
+}
+
+fn to_laboratory(subject: Subject, scenario: &Scenario, speed: Speed, caption: &str) -> String {
+    format!(
+        "lab.html#{}&speed={}&subject={}&say={}",
+        scenario.to_full_fragment(),
+        speed.stop(),
+        subject.name(),
+        percent_encoded(caption),
+    )
+}
+
+/// Encodes text for a parameter of a link.
+fn percent_encoded(text: &str) -> String {
+    let encode = |byte: u8| {
+        if byte.is_ascii_alphanumeric() {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
+    };
+    text.bytes().map(encode).collect()
 }

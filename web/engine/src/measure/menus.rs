@@ -1,7 +1,7 @@
 //! The drop-downs among the settings: the label of each option, and what choosing it does.
 
 use quorate_sim::Scenario;
-use quorate_sim::measure::Knob;
+use quorate_sim::measure::{Field, Knob, Source};
 
 use super::comparison::{
     Comparison, FAILURE, Failure, LOSS, LOSS_PERCENTS, Layout, NODE_COUNTS, RUN_COUNTS, VOTERS,
@@ -49,7 +49,7 @@ impl Dropdown {
 }
 
 pub(super) fn dropdowns(comparison: &Comparison) -> Vec<Dropdown> {
-    let knobs = comparison.knobs().into_iter();
+    let knobs = comparison.question.knobs().into_iter();
     let knobs = knobs.map(|knob| (Choice::Knob(knob), knob.title.to_owned()));
     let runs = RUN_COUNTS.map(|runs| {
         (
@@ -89,7 +89,7 @@ fn failures(comparison: &Comparison) -> Option<Dropdown> {
 }
 
 fn clusters(comparison: &Comparison) -> Dropdown {
-    let built_in = comparison.subject.scenario();
+    let built_in = comparison.subject().scenario();
     let compares_nodes = comparison.knob.path == VOTERS;
     // `None` leaves the scenario's number of nodes unchanged. The built-in number needs no change, and neither does a
     // number that each row replaces.
@@ -113,8 +113,8 @@ fn clusters(comparison: &Comparison) -> Dropdown {
             }
         }
     }
-    let current = if let Some(own) = &comparison.own {
-        let name: String = own.scenario.name.chars().take(40).collect();
+    let current = if let Some(name) = own_name(&comparison.question.source) {
+        let name: String = name.chars().take(40).collect();
         options.push((Choice::Own, format!("Your cluster: {name}")));
         Choice::Own
     } else {
@@ -126,6 +126,18 @@ fn clusters(comparison: &Comparison) -> Dropdown {
     options.push((Choice::LastRun, "Your cluster, from the laboratory".into()));
     options.push((Choice::File, "Your cluster, from a file…".into()));
     Dropdown::new(MenuKind::Cluster, options, current)
+}
+
+/// The name of the visitor's cluster. A described one is named after its regions.
+fn own_name(source: &Source) -> Option<String> {
+    match source {
+        Source::BuiltIn => None,
+        Source::Cluster(cluster) => {
+            let names = (0..cluster.regions()).map(|region| cluster.text(Field::Name(region)));
+            Some(names.collect::<Vec<_>>().join(", "))
+        }
+        Source::Scenario(own) => Some(own.name.clone()),
+    }
 }
 
 fn cluster_label(built_in: &Scenario, layout: Layout, compares_nodes: bool) -> String {
@@ -143,7 +155,9 @@ fn cluster_label(built_in: &Scenario, layout: Layout, compares_nodes: bool) -> S
 }
 
 fn losses(comparison: &Comparison) -> Dropdown {
-    let base_permille = comparison.base().network.loss_permille;
+    let base_permille = comparison
+        .base()
+        .map_or(0, |base| base.network.loss_permille);
     let mut permilles: Vec<u32> = LOSS_PERCENTS.map(|percent| percent * 10).into();
     if let Err(index) = permilles.binary_search(&base_permille) {
         permilles.insert(index, base_permille);

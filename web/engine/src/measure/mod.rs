@@ -4,11 +4,13 @@
 //!
 //! - `comparison` is the one value that determines the page, and `link` is its form in an address.
 //! - `plan` derives the scenarios from it, `menus` the drop-downs, and `edits` changes it.
+//! - `description` is the form for the visitor's own cluster.
 //! - `schedule` keeps the results and the jobs, and [`runner`] carries out a job.
 //! - `view`, `axis` and `text` describe the results, and [`swarm`] places their dots.
 
 mod axis;
 mod comparison;
+mod description;
 mod edits;
 mod link;
 mod menus;
@@ -22,14 +24,18 @@ mod tests;
 mod text;
 mod view;
 
-use quorate_sim::measure::{self, Subject};
+use quorate_sim::measure::{self, Source, Subject};
 
-use comparison::{Comparison, Selection};
+use crate::shared::format;
+use comparison::Selection;
+use description::Draft;
+use edits::{Earlier, Edited};
 use plan::Plan;
+use protocol::form::Describe;
 use protocol::{Download, Edit, Export, Pick, Reply, Request, View};
 use schedule::Schedule;
 
-/// The file that the copied command reads, if the cluster is the visitor's own.
+/// The file of the visitor's own cluster. The copied command reads it, unless the cluster is described.
 const CLUSTER_FILE: &str = "cluster.json";
 
 /// The state of one open page.
@@ -37,12 +43,14 @@ const CLUSTER_FILE: &str = "cluster.json";
 pub struct Session {
     plan: Plan,
     schedule: Schedule,
-    /// The scenario of the laboratory's last run, as a fragment.
-    last_run: Option<String>,
+    earlier: Earlier,
+    draft: Draft,
     /// It stays in the address until the visitor changes something, so that a reload shows the same.
     refused_link: Option<RefusedLink>,
     problem: Option<String>,
     is_stopped: bool,
+    /// Whether the visitor has asked for the CSV file, and its runs are still missing.
+    awaits_csv: bool,
 }
 
 #[derive(Debug)]
@@ -56,10 +64,12 @@ impl Default for Session {
         Self {
             plan: Plan::first(Subject::Elections),
             schedule: Schedule::default(),
-            last_run: None,
+            earlier: Earlier::default(),
+            draft: Draft::default(),
             refused_link: None,
             problem: None,
             is_stopped: false,
+            awaits_csv: false,
         }
     }
 }
@@ -75,17 +85,22 @@ impl Session {
                 last_run,
             } => {
                 self.schedule.use_runners(runners);
-                self.last_run = last_run;
+                self.earlier.last_run = last_run;
                 self.open(link);
             }
-            Request::Edit(edit) => reply.is_new_entry = self.edit(edit),
+            Request::Edit(edit) => {
+                reply.is_edit = true;
+                reply.is_new_entry = self.edit(edit);
+            }
+            Request::Describe(step) => reply.is_new_entry = self.describe(step),
             Request::Select { row, pick } => self.select(row, pick),
             Request::ToggleTable => {
                 self.refused_link = None;
                 self.plan.comparison.is_table ^= true;
             }
             Request::ToggleStopped => self.is_stopped ^= true,
-            Request::Export(form) => reply.file = self.export(form),
+            Request::Export(Export::Csv) => self.awaits_csv = true,
+            Request::Export(Export::Cluster) => reply.file = self.cluster_file(),
             Request::Finished(batch) => {
                 if let Err(reason) = self.schedule.record(batch) {
                     self.problem = Some(format!("This cluster cannot run: {reason}."));
@@ -95,14 +110,21 @@ impl Session {
         }
         reply.assignments = self.schedule.assign(&self.plan, self.is_stopped);
         reply.view = self.view();
+        if self.awaits_csv {
+            self.deliver_csv(&mut reply);
+        }
         reply
     }
 
     fn open(&mut self, fragment: String) {
         (self.problem, self.refused_link, self.is_stopped) = (None, None, false);
+        self.awaits_csv = false;
+        self.draft.is_open = false;
+        self.earlier.keep(&self.plan.comparison);
         match link::read(&fragment).and_then(Plan::new) {
             Ok(plan) => self.plan = plan,
             Err(reason) => {
+                let reason = reason.trim_end_matches('.');
                 self.plan = Plan::first(link::subject(&fragment).unwrap_or(Subject::Elections));
                 let message = format!(
                     "This link cannot be opened: {reason}. The page shows a different comparison instead. \
@@ -115,10 +137,9 @@ impl Session {
 
     /// Returns whether the edit was accepted.
     fn edit(&mut self, edit: Edit) -> bool {
-        match edits::apply(&self.plan, edit, self.last_run.as_deref()) {
+        match edits::apply(&self.plan, edit, &self.earlier) {
             Ok(edited) => {
-                (self.plan, self.problem) = (edited.plan, edited.warning);
-                (self.refused_link, self.is_stopped) = (None, false);
+                self.accept(edited);
                 true
             }
             Err(message) => {
@@ -126,6 +147,36 @@ impl Session {
                 false
             }
         }
+    }
+
+    /// Returns whether the comparison has changed.
+    fn describe(&mut self, step: Describe) -> bool {
+        match step {
+            Describe::Open => self.draft.open(self.plan.comparison.cluster()),
+            Describe::Close => self.draft.is_open = false,
+            Describe::Set { field, text } => self.draft.set(field, text),
+            Describe::AddRegion => self.draft.add_region(),
+            Describe::RemoveRegion(region) => self.draft.remove_region(region),
+            Describe::Submit => {
+                if let Some(edited) = self
+                    .draft
+                    .submit(|cluster| edits::describe(&self.plan, cluster))
+                {
+                    self.accept(edited);
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    fn accept(&mut self, edited: Edited) {
+        self.earlier.keep(&self.plan.comparison);
+        self.plan = edited.plan;
+        self.problem = edited.warning;
+        self.refused_link = None;
+        self.is_stopped = false;
+        self.awaits_csv = false;
     }
 
     fn select(&mut self, row: usize, pick: Pick) {
@@ -154,38 +205,70 @@ impl Session {
         }
     }
 
-    fn export(&self, form: Export) -> Option<Download> {
-        let Comparison { subject, own, .. } = &self.plan.comparison;
-        Some(match form {
-            Export::Csv => Download {
-                name: format!("{}.csv", subject.slug()),
-                text: measure::csv(&self.schedule.rows(&self.plan)),
-            },
-            Export::Cluster => Download {
+    /// Adds the CSV file to a reply once no further run will come. A file that lacks runs says so in its name.
+    fn deliver_csv(&mut self, reply: &mut Reply) {
+        let is_complete = reply.view.progress.is_none();
+        if !is_complete && !self.is_stopped {
+            let note = "The CSV file will be saved when all runs have finished.";
+            reply.view.csv_note = Some(note.into());
+            return;
+        }
+        self.awaits_csv = false;
+        let rows = self.schedule.rows(&self.plan);
+        let mut name = self.plan.comparison.subject().slug().to_owned();
+        if !is_complete {
+            let count = rows.iter().map(|row| row.runs().len() as u64).sum();
+            let count = format::thousands(count);
+            reply.view.csv_note = Some(format!(
+                "The CSV file has only the {count} runs that have finished."
+            ));
+            name += "-incomplete";
+        }
+        reply.file = Some(Download {
+            name: name + ".csv",
+            text: measure::csv(&rows),
+        });
+    }
+
+    fn cluster_file(&mut self) -> Option<Download> {
+        let question = &self.plan.comparison.question;
+        // The command applies its changes to the visitor's scenario, so that one is saved as it came.
+        let json = match &question.source {
+            Source::Scenario(own) => Ok(own.to_json()),
+            Source::BuiltIn | Source::Cluster(_) => question.to_json(),
+        };
+        match json {
+            Ok(text) => Some(Download {
                 name: CLUSTER_FILE.into(),
-                text: own.as_ref()?.scenario.to_json(),
-            },
-        })
+                text,
+            }),
+            Err(error) => {
+                self.problem = Some(format!("The cluster was not saved: {error}."));
+                None
+            }
+        }
     }
 
     fn command(&self) -> String {
         let comparison = &self.plan.comparison;
-        let file = comparison.own.as_ref().map(|_| CLUSTER_FILE);
         let (fixed, compared) = (comparison.fixed(), comparison.compared());
-        measure::command(comparison.subject, file, &fixed, &compared, comparison.runs)
+        comparison
+            .question
+            .command(Some(CLUSTER_FILE), &fixed, &compared, comparison.runs)
     }
 
     fn view(&self) -> View {
         let refused = self.refused_link.as_ref();
         View {
             link: refused.map_or_else(
-                || link::write(&self.plan.comparison),
+                || link::write(&self.plan.comparison, self.plan.own_fragment.as_deref()),
                 |link| link.fragment.clone(),
             ),
             command: self.command(),
             link_problem: refused.map(|link| link.message.clone()),
             problem: self.problem.clone(),
             is_stopped: self.is_stopped,
+            form: self.draft.form(),
             ..view::describe(&self.plan, &self.schedule.rows(&self.plan))
         }
     }

@@ -7,6 +7,7 @@ use quorate_sim::measure::{Row, Run, Subject};
 use super::plan::{Plan, PlannedRow};
 use super::protocol::{Assignment, Batch, Job};
 
+/// A job has this many seeds, or more in a large comparison, because each answer makes the engine describe all runs.
 const SEEDS_PER_JOB: usize = 10;
 /// The results of this many rows are kept, so that Back and a changed value repeat no other run.
 const KEPT_ROWS: usize = 40;
@@ -61,7 +62,7 @@ impl Schedule {
         self.make_room(plan);
         let is_needed = |job: &Job| {
             let is_planned = plan.rows.iter().any(|row| row.json == job.scenario);
-            !is_stopped && is_planned && job.subject == plan.comparison.subject
+            !is_stopped && is_planned && job.subject == plan.comparison.subject()
         };
         let mut assignments = Vec::new();
         for runner in 0..self.jobs.len() {
@@ -86,8 +87,8 @@ impl Schedule {
     pub(super) fn rows(&self, plan: &Plan) -> Vec<Row> {
         let comparison = &plan.comparison;
         let collect = |(planned, change)| {
-            let mut row = Row::new(comparison.subject, vec![change]);
-            let finished = self.finished(comparison.subject, planned).into_iter();
+            let mut row = Row::new(comparison.subject(), vec![change]);
+            let finished = self.finished(comparison.subject(), planned).into_iter();
             for (_, run) in finished.flat_map(|runs| runs.range(..=comparison.runs)) {
                 row.add(run.clone());
             }
@@ -110,7 +111,7 @@ impl Schedule {
 
     /// Moves the plan's rows to the end of the results, and forgets the oldest others.
     fn make_room(&mut self, plan: &Plan) {
-        let subject = plan.comparison.subject;
+        let subject = plan.comparison.subject();
         for row in &plan.rows {
             let results = match self
                 .results
@@ -136,14 +137,14 @@ impl Schedule {
             .rev()
             .map(|row| (row, self.missing_seeds(plan, row)));
         let (row, mut seeds) = missing.max_by_key(|(_, seeds)| seeds.len())?;
-        seeds.truncate(SEEDS_PER_JOB);
+        seeds.truncate(SEEDS_PER_JOB.max(seeds.len() / 20));
         if seeds.is_empty() {
             return None;
         }
         self.job_count += 1;
         Some(Job {
             number: self.job_count,
-            subject: plan.comparison.subject,
+            subject: plan.comparison.subject(),
             scenario: plan.rows[row].json.clone(),
             seeds,
         })
@@ -152,7 +153,7 @@ impl Schedule {
     /// The seeds of a row that are neither finished nor in a job. A link's selected seed comes first.
     fn missing_seeds(&self, plan: &Plan, row: usize) -> Vec<u64> {
         let (comparison, planned) = (&plan.comparison, &plan.rows[row]);
-        let finished = self.finished(comparison.subject, planned);
+        let finished = self.finished(comparison.subject(), planned);
         let jobs = self
             .jobs
             .iter()

@@ -1,40 +1,34 @@
 //! Describes a comparison and its finished runs for the page.
 
 use quorate_autoscale::Strategy;
-use quorate_base::Micros;
-use quorate_sim::Scenario;
-use quorate_sim::measure::{self, Measure, Run, Subject};
+use quorate_sim::measure::{self, Measure, Outcome, Run, Subject, Verdict};
 
 use super::axis::Axis;
-use super::comparison::{Comparison, MAX_VALUES, Selection};
+use super::comparison::{Comparison, MAX_VALUES, RUN_COUNTS, Selection};
 use super::plan::Plan;
-use super::protocol::{Dot, Row, Selected, Titles, View};
-use super::text::{self, Answer};
+use super::protocol::{AXIS_END, Band, Dot, Row, Selected, Titles, View};
+use super::{description, link, text};
 use crate::shared::format;
-use crate::shared::speed::Speed;
 
-/// The wall-clock time in which the laboratory should play a measured period.
-const WATCHING_TIME: Micros = Micros::from_secs(15);
 /// The highest price is marked if it is more than this many times the lowest.
 const COSTLY_FACTOR: f64 = 2.0;
 
 /// Returns the view, without the link and the problems.
 pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
     let comparison = &plan.comparison;
-    let subject = comparison.subject;
+    let subject = comparison.subject();
     let finished: u64 = results.iter().map(|row| row.runs().len() as u64).sum();
     let total = comparison.runs * results.len() as u64;
     // An answer from some of the runs could be wrong.
-    let answer = (finished == total).then(|| text::answer(comparison, results));
+    let verdict = (finished == total).then(|| verdict(plan, results));
     let axis = Axis::of(subject.measures()[0], results);
     let mut rows: Vec<Row> = (results.iter().enumerate())
         .map(|(index, result)| row(comparison, index, result, &axis))
         .collect();
-    if let Some(answer) = &answer {
-        mark_rows(&mut rows, results, answer);
+    if let Some(verdict) = &verdict {
+        mark_rows(&mut rows, results, verdict);
     }
-    let selection =
-        (comparison.selection).or_else(|| first_selection(results, answer.as_ref()?.lowest));
+    let selection = (comparison.selection).or_else(|| first_selection(results, verdict.as_ref()?));
     let progress = format!(
         "{} of {} runs",
         format::thousands(finished),
@@ -45,12 +39,18 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
         questions: Subject::ALL
             .map(|subject| subject.question().to_owned())
             .into(),
-        progress: answer.is_none().then_some(progress),
-        headline: answer
+        progress: verdict.is_none().then_some(progress),
+        headline: verdict
             .as_ref()
-            .map_or(subject.question(), |answer| &answer.headline)
+            .map_or(subject.question(), |verdict| &verdict.headline)
             .into(),
-        detail: answer.map_or_default(|answer| answer.detail),
+        more_runs: verdict
+            .as_ref()
+            .and_then(|verdict| more_runs(comparison, verdict)),
+        details: verdict.map_or_default(|verdict| verdict.details),
+        assumptions: plan.assumptions.clone(),
+        summary: description::summary(comparison),
+        laboratory: plan.laboratory.clone(),
         is_table: comparison.is_table,
         titles: titles(comparison),
         ticks: axis.ticks(),
@@ -62,28 +62,48 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
             .collect(),
         suggestions: suggestions(comparison),
         can_add: rows.len() < MAX_VALUES,
-        note: text::note(comparison, results, finished == total),
+        note: text::note(results, finished == total),
         rows,
         ..View::default()
     }
 }
 
+/// The verdict on all rows, with the reason why their setting had no effect if that is known.
+fn verdict(plan: &Plan, results: &[measure::Row]) -> Verdict {
+    let mut verdict = Verdict::of(results);
+    if verdict.outcome == Outcome::NoEffect {
+        let question = &plan.comparison.question;
+        let reason = question.no_effect_reason(results[0].changes(), &plan.rows[0].scenario);
+        verdict.details.splice(..0, reason);
+    }
+    verdict
+}
+
+/// The number of runs that the verdict asks for, or the nearest that the page offers.
+fn more_runs(comparison: &Comparison, verdict: &Verdict) -> Option<u64> {
+    let wanted = verdict.more_seeds?;
+    let offered = RUN_COUNTS.into_iter().rfind(|runs| *runs <= wanted)?;
+    (offered > comparison.runs).then_some(offered)
+}
+
 fn titles(comparison: &Comparison) -> Titles {
-    let measures = comparison.subject.measures();
+    let measures = comparison.subject().measures();
     let tail = format!("{}%", comparison.percentile());
     let others = measures[1..].iter().map(|measure| measure.title());
-    let table = ["Runs", "Median", &tail, "Worst"].into_iter().chain(others);
+    let table = ["Runs", "Median", "Confidence interval", &tail, "Worst"]
+        .into_iter()
+        .chain(others);
     Titles {
         setting: comparison.knob.title.into(),
         measure: measures[0].title().into(),
-        price: comparison.subject.price().title().into(),
+        price: comparison.subject().price().title().into(),
         table: table.map(str::to_owned).collect(),
         tail,
     }
 }
 
 fn row(comparison: &Comparison, index: usize, result: &measure::Row, axis: &Axis) -> Row {
-    let measures = comparison.subject.measures();
+    let measures = comparison.subject().measures();
     let first = measures[0];
     let figure = |measure: Measure, value: Option<f64>| {
         value.map_or("–".into(), |value| measure.format(value))
@@ -103,9 +123,19 @@ fn row(comparison: &Comparison, index: usize, result: &measure::Row, axis: &Axis
     let tail = result.percentile(first, comparison.percentile());
     let median = figure(first, result.median(first));
     let worst = figure(first, result.worst(first).map(Run::value));
+    let interval = result.interval(first, comparison.values.len());
+    let interval_text = interval.map_or_default(|interval| first.format_interval(interval));
+    let band = |interval: measure::Interval| {
+        Some(Band {
+            low: axis.position(interval.low)?,
+            median: axis.position(result.median(first)?)?,
+            high: axis.position(interval.high).unwrap_or(AXIS_END),
+        })
+    };
     let cells = [
         format::thousands(runs.len() as u64),
         median.clone(),
+        interval_text.clone(),
         figure(first, tail),
         worst,
     ];
@@ -113,9 +143,11 @@ fn row(comparison: &Comparison, index: usize, result: &measure::Row, axis: &Axis
         label: comparison.label(index),
         dots,
         mark: tail.and_then(|tail| axis.position(tail)),
+        band: interval.and_then(band),
         median,
+        interval: interval_text,
         tail: figure(first, tail),
-        price: typical(comparison.subject.price()),
+        price: typical(comparison.subject().price()),
         cells: cells
             .into_iter()
             .chain(measures[1..].iter().copied().map(typical))
@@ -126,20 +158,24 @@ fn row(comparison: &Comparison, index: usize, result: &measure::Row, axis: &Axis
     }
 }
 
-fn mark_rows(rows: &mut [Row], results: &[measure::Row], answer: &Answer) {
-    let lowest = results
-        .iter()
-        .map(text::price)
-        .fold(f64::INFINITY, f64::min);
-    let highest = results.iter().map(text::price).fold(0.0, f64::max);
+fn mark_rows(rows: &mut [Row], results: &[measure::Row], verdict: &Verdict) {
+    let price = |row: &measure::Row| row.typical(row.subject().price()).unwrap_or_default();
+    let lowest = results.iter().map(price).fold(f64::INFINITY, f64::min);
+    let highest = results.iter().map(price).fold(0.0, f64::max);
     for (row, result) in rows.iter_mut().zip(results) {
-        row.is_costly = text::price(result) >= highest && highest > COSTLY_FACTOR * lowest;
+        row.is_costly = price(result) >= highest && highest > COSTLY_FACTOR * lowest;
     }
-    rows[answer.lowest].is_best = answer.is_clear;
+    if let Some(best) = verdict.best() {
+        rows[best].is_best = true;
+    }
 }
 
-/// Selects a violation if there is one, and otherwise the worst run of a row.
-fn first_selection(results: &[measure::Row], row: usize) -> Option<Selection> {
+/// Selects a violation if there is one, and otherwise the worst run of the first of the lowest rows.
+fn first_selection(results: &[measure::Row], verdict: &Verdict) -> Option<Selection> {
+    let row = match &verdict.outcome {
+        Outcome::Better(rows) | Outcome::CannotTell(rows) => *rows.first()?,
+        Outcome::Single | Outcome::NoEffect => 0,
+    };
     let violation = results.iter().enumerate().find_map(|(row, result)| {
         let seed = result.runs().iter().find(|run| run.is_violated())?.seed();
         Some(Selection { row, seed })
@@ -157,24 +193,9 @@ fn selected(
 ) -> Option<Selected> {
     let result = results.get(row)?;
     let run = result.runs().iter().find(|run| run.seed() == seed)?;
-    let scenario = Scenario {
-        seed,
-        ..plan.rows[row].scenario.clone()
-    };
     let text = text::run(&plan.comparison, row, result, run);
-    let speed = Speed::to_show(run.watch_until.since(run.watch_from), WATCHING_TIME);
-    let watch = format!(
-        "lab.html#{}&t={}.{:06}&speed={}&subject={}&say={}",
-        scenario.to_full_fragment(),
-        run.watch_from.as_secs(),
-        run.watch_from.0 % 1_000_000,
-        speed.stop(),
-        plan.comparison.subject.name(),
-        percent_encoded(&format!(
-            "Seed {} {text} Press Run to watch it.",
-            run.seed()
-        )),
-    );
+    let caption = format!("Seed {seed} {text} Press Run to watch it.");
+    let watch = link::to_run(result.subject(), &plan.rows[row].scenario, run, &caption);
     Some(Selected {
         row,
         seed,
@@ -183,26 +204,14 @@ fn selected(
     })
 }
 
-/// Encodes text for a parameter of a link.
-fn percent_encoded(text: &str) -> String {
-    let encode = |byte: u8| {
-        if byte.is_ascii_alphanumeric() {
-            char::from(byte).to_string()
-        } else {
-            format!("%{byte:02X}")
-        }
-    };
-    text.bytes().map(encode).collect()
-}
-
 /// The labels of the setting's usual values that are not compared yet.
 fn suggestions(comparison: &Comparison) -> Vec<String> {
     let knob = &comparison.knob;
     let usual = match knob.path {
-        "/autoscale/strategy" => &Strategy::KINDS,
-        _ => knob.values,
+        "/autoscale/strategy" => Strategy::KINDS.map(String::from).into(),
+        _ => comparison.question.first_values(knob),
     };
-    let is_new = |value: &&&str| comparison.values.iter().all(|known| known != *value);
+    let is_new = |value: &&String| !comparison.values.contains(value);
     let values = usual.iter().filter(is_new);
     values.map(|value| knob.label(value)).collect()
 }

@@ -10,6 +10,8 @@ pub(crate) struct Breakpoints {
     pub(crate) marks: Vec<MarkKind>,
     /// The run pauses when it reaches this time.
     pub(crate) time: Option<Micros>,
+    /// The end of the period that Measure has measured. The run pauses there too.
+    pub(crate) measured_until: Option<Micros>,
     /// Whether the run continues after an invariant violation.
     pub(crate) skips_violations: bool,
     /// The run pauses once, right after the next merge of this kind.
@@ -28,7 +30,10 @@ pub(crate) enum MergeBreakpoint {
 impl Breakpoints {
     /// Does what [`Lab::advance`] does, but returns `None` if it stops at a breakpoint.
     pub(crate) fn advance(&self, lab: &mut Lab, until: Micros, events: u64) -> Option<Progress> {
-        let pause_at = self.time.filter(|time| lab.now() < *time && *time <= until);
+        let times = self.time.into_iter().chain(self.measured_until);
+        let pause_at = times
+            .filter(|time| lab.now() < *time && *time <= until)
+            .min();
         let until = pause_at.unwrap_or(until);
         let progress = if self.marks.is_empty() && self.merge.is_none() {
             lab.advance(until, events)

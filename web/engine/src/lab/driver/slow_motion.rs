@@ -57,7 +57,7 @@ pub(crate) fn is_due(lab: &Lab, subject: Subject) -> bool {
     }
     let (scenario, write) = (lab.scenario(), lab.world().latest_write());
     // The longest time that a message needs to arrive and be stored.
-    let hop = scenario.network.latency_max + scenario.disk.sync_max;
+    let hop = scenario.longest_latency() + scenario.disk.sync_max;
     let is_write_spreading = write.is_some_and(|write| {
         let is_decided = write.is_committed || write.is_superseded;
         !is_decided && lab.now().since(write.changed_at) <= hop
@@ -78,6 +78,6 @@ pub(crate) fn simulated(lab: &Lab, wall: Micros) -> Micros {
                 .filter(|delay| (timed.at..timed.at + *delay + *delay).contains(&lab.now())),
             _ => None,
         });
-    let latency = slow_links.fold(scenario.network.latency_max, Micros::max);
+    let latency = slow_links.fold(scenario.longest_latency(), Micros::max);
     Micros((wall.0.saturating_mul(latency.0) / WALL_TIME_PER_MESSAGE.0).max(1))
 }

@@ -55,6 +55,8 @@ impl Engine {
         }
         self.unsent.of_run = true;
         self.tuner = Tuner::default();
+        // This is no longer the run that was measured.
+        self.driver.breakpoints.measured_until = None;
         if let Some(future) = replaced {
             let from = future.now();
             self.keep_future(future, from);

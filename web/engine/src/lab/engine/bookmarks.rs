@@ -26,6 +26,7 @@ impl Engine {
                 is_exploring: driver.is_exploring,
                 has_acted_while_paused: driver.hold == Hold::Waiting,
                 ballot: self.postponed.ballot().or(driver.chosen_ballot()),
+                measured_until: driver.breakpoints.measured_until,
                 before: self.tuner.compared_settings(driver),
                 ..self.run_view.clone()
             },
@@ -77,6 +78,7 @@ impl Engine {
         }
         self.decision = *decision;
         self.driver.is_exploring = view.is_exploring;
+        self.driver.breakpoints.measured_until = view.measured_until;
         if let Some(own) = &view.own_actions {
             self.driver.script = Script::without(self.driver.lab().scenario(), own);
         }

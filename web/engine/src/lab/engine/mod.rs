@@ -318,7 +318,13 @@ impl Engine {
             Some(Stop::Breakpoint) => {
                 // Select the latest scaling decision, in case the run paused at one.
                 self.decision = None;
-                return;
+                if self.driver.breakpoints.measured_until != Some(self.driver.lab().now()) {
+                    return;
+                }
+                Notice::told(
+                    "The measured period ends here.",
+                    "Press Run to see what follows.",
+                )
             }
             Some(Stop::Finished) => {
                 let detail = "Rewind and change something, or choose another scenario.";

@@ -50,6 +50,8 @@ pub struct View {
     pub has_acted_while_paused: bool,
     /// The number of the ballot that the visitor chose.
     pub ballot: Option<u64>,
+    /// The end of the period that Measure has measured, at which the run pauses. Its parameter is `&stop=`.
+    pub measured_until: Option<Micros>,
     /// The settings with which the run is compared.
     pub before: Option<Tuning>,
     /// The positions of the visitor's own actions in the scenario, unless the scenario's name implies them.
@@ -106,6 +108,7 @@ impl View {
             "explore" => self.is_exploring = value == "1",
             "waiting" => self.has_acted_while_paused = value == "1",
             "ballot" => self.ballot = value.parse().ok(),
+            "stop" => self.measured_until = value.parse().ok().map(Micros),
             "before" => self.before = parse_tuning(value),
             "own" => {
                 let positions = value.split_terminator('.').map(|index| index.parse().ok());
@@ -131,6 +134,9 @@ impl Display for View {
         }
         if let Some(number) = self.ballot {
             write!(f, "&ballot={number}")?;
+        }
+        if let Some(Micros(at)) = self.measured_until {
+            write!(f, "&stop={at}")?;
         }
         if let Some(Tuning { setting, startup }) = self.before {
             write!(f, "&before={}", startup.0)?;
@@ -203,6 +209,7 @@ wire_struct!(View {
     is_exploring,
     has_acted_while_paused,
     ballot,
+    measured_until,
     before,
     own_actions,
     policies,
@@ -221,7 +228,7 @@ mod tests {
             "&left=2&explore=1&waiting=1&ballot=7&before=20000000.cooldown.60000000&own=1.4&policy=v1.a&policy=v1.b\
              &other=5.9.v1.c",
             "&before=5000000.target.70&own=",
-            "&before=5000000",
+            "&stop=21300000&before=5000000",
         ] {
             assert_eq!(Link::parse(text).bookmark.view.to_string(), text);
         }

@@ -20,6 +20,8 @@ pub(crate) type Elements = Vec<(NodeId, Vec<String>)>;
 
 /// The classic set never prunes an element that is removed again and again. Beyond this size it is dropped.
 const MAX_BYTES: u64 = 4 << 20;
+/// A set that begins with more elements is not mirrored at all, because filling it would delay the first frame.
+const MAX_INITIAL_ELEMENTS: u32 = 50_000;
 
 /// The classic replicas of all nodes.
 #[derive(Clone, Debug, Default)]
@@ -31,6 +33,8 @@ pub(crate) struct Classic {
     removed: Arc<BTreeSet<String>>,
     /// Whether the set exceeded [`MAX_BYTES`], and is no longer mirrored.
     is_dropped: bool,
+    /// Whether the set has the elements with which the run began.
+    is_filled: bool,
 }
 
 /// Nodes that are connected, or one node that is down, and their set.
@@ -93,8 +97,29 @@ impl Classic {
         }
     }
 
+    /// Copies the initial elements of a workload that replaces elements. The run adds them before it can be watched.
+    fn fill(&mut self, cluster: Cluster<'_>) {
+        let workload = &cluster.0.scenario().workload;
+        if workload.replacements_per_second_milli == 0 {
+            return;
+        }
+        if workload.elements > MAX_INITIAL_ELEMENTS {
+            return self.stop_mirroring();
+        }
+        for (node, replica) in cluster.replicas() {
+            let set = Arc::make_mut(&mut self.side_of(node).set);
+            for live in replica.store().iter() {
+                let name = live.path.last().unwrap_or_default();
+                add(set, &String::from_utf8_lossy(&name), live.dot);
+            }
+        }
+    }
+
     /// Splits and joins the sets as the network has split and joined.
     pub(crate) fn regroup(&mut self, cluster: Cluster<'_>) {
+        if !std::mem::replace(&mut self.is_filled, true) {
+            self.fill(cluster);
+        }
         if self.is_dropped {
             return;
         }
@@ -166,10 +191,14 @@ impl Classic {
     /// Stops following the run if the set has reached a size that would slow it down.
     pub(crate) fn drop_if_too_large(&mut self, cost: Option<Cost>) {
         if cost.is_some_and(|cost| cost.bytes > MAX_BYTES) {
-            self.sides.clear();
-            self.before_join.clear();
-            self.is_dropped = true;
+            self.stop_mirroring();
         }
+    }
+
+    fn stop_mirroring(&mut self) {
+        self.sides.clear();
+        self.before_join.clear();
+        self.is_dropped = true;
     }
 
     /// Estimates the memory that a clone takes, in bytes.

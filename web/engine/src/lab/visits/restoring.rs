@@ -337,3 +337,18 @@ fn a_scenario_file_opens_under_its_own_subject_also_with_a_byte_order_mark() {
         Some(Subject::Merges)
     );
 }
+
+#[test]
+fn a_measured_run_pauses_where_its_period_ends_until_the_visitor_changes_it() {
+    let scenario = quorate_sim::Scenario::quiet("Measured", 3).to_fragment();
+    let link = Link::parse(&format!("{scenario}&t=2&speed=5&stop=2345678"));
+    let mut visit = Visit::of(Subject::Elections);
+    visit.open(RunSource::Link(link));
+    let mut reloaded = Visit::of(Subject::Elections);
+    reloaded.open(RunSource::Link(visit.link()));
+    reloaded.watch(Request::ToggleRunning);
+    assert_eq!(reloaded.now(), Micros(2_345_678));
+
+    visit.ask(act(quorate_sim::Action::Heal));
+    assert_eq!(visit.link().bookmark.view.measured_until, None);
+}

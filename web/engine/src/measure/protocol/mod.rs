@@ -3,10 +3,13 @@
 //! The engine holds the comparison and its results, and simulates nothing, so it answers at once. It hands out
 //! [`Job`]s. The page passes each to a runner, whose answer returns to the engine as [`Request::Finished`].
 
+pub mod form;
+
 use quorate_sim::measure::{self, Run};
 use quorate_sim::{wire_enum, wire_struct};
 
 use crate::shared::subject::Subject;
+use form::{Describe, Form};
 
 /// The name of the worker that holds the comparison.
 pub const WORKER: &str = "measure";
@@ -45,6 +48,8 @@ pub enum Request {
     Export(Export),
     /// Record the answer of a runner.
     Finished(Batch),
+    /// Use the form that describes a cluster.
+    Describe(Describe),
 }
 
 /// A change to the comparison.
@@ -68,6 +73,8 @@ pub enum Edit {
     },
     /// Remove the value with this index.
     RemoveValue(usize),
+    /// Run this many seeds for each value, as [`View::more_runs`] offers.
+    SetRuns(u64),
     /// Use a scenario file as the cluster.
     UseFile {
         /// The file's name.
@@ -104,9 +111,9 @@ pub enum MenuKind {
 /// A form in which the visitor takes the comparison along.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Export {
-    /// A file with a row for each run.
+    /// A file with a row for each run. It waits for the runs, unless the visitor has stopped them.
     Csv,
-    /// The scenario file that the command reads, if the cluster is the visitor's own.
+    /// The visitor's own cluster, as a scenario file.
     Cluster,
 }
 
@@ -152,6 +159,8 @@ pub struct Reply {
     pub assignments: Vec<Assignment>,
     /// Whether the view is a new entry of the browser's history.
     pub is_new_entry: bool,
+    /// Whether the request was an edit, also if that was refused.
+    pub is_edit: bool,
     /// A file to download.
     pub file: Option<Download>,
 }
@@ -178,8 +187,20 @@ pub struct View {
     pub questions: Vec<String>,
     /// The answer, or the question while runs are missing.
     pub headline: String,
-    /// The headline's second line. It is empty while runs are missing.
-    pub detail: String,
+    /// The further sentences of the answer. There are none while runs are missing.
+    pub details: Vec<String>,
+    /// A number of seeds that may tell the rows apart, if these cannot.
+    pub more_runs: Option<u64>,
+    /// What the answer depends on, and the visitor did not set.
+    pub assumptions: Vec<String>,
+    /// The label and the value of each described setting that this question uses, if the cluster is described.
+    pub summary: Option<Vec<(String, String)>>,
+    /// The form that describes a cluster, while it is open.
+    pub form: Option<Form>,
+    /// The address that plays the cluster in the laboratory, if it is the visitor's own.
+    pub laboratory: Option<String>,
+    /// What has become of the CSV file, if it could not be saved whole at once.
+    pub csv_note: Option<String>,
     /// How many runs have finished, while some are missing.
     pub progress: Option<String>,
     /// Whether the visitor has stopped the runs.
@@ -204,7 +225,7 @@ pub struct View {
     pub suggestions: Vec<String>,
     /// Whether there is room for another row.
     pub can_add: bool,
-    /// What happens in each run, and whether the invariants held.
+    /// Whether the invariants held.
     pub note: String,
 }
 
@@ -243,6 +264,10 @@ pub struct Row {
     pub mark: Option<u32>,
     /// The median.
     pub median: String,
+    /// The confidence interval of the median. It is empty with too few runs.
+    pub interval: String,
+    /// The position of that interval, if it begins on the axis.
+    pub band: Option<Band>,
     /// The highest percentile.
     pub tail: String,
     /// Its cells in the table.
@@ -255,6 +280,17 @@ pub struct Row {
     pub is_best: bool,
     /// Whether its price is the highest, and far above the lowest.
     pub is_costly: bool,
+}
+
+/// The positions of a median and its confidence interval.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Band {
+    /// The lower end.
+    pub low: u32,
+    /// The median.
+    pub median: u32,
+    /// The upper end, or the end of the axis if that comes first.
+    pub high: u32,
 }
 
 /// One run in the chart.
@@ -300,6 +336,7 @@ wire_enum!(Request {
     4 ToggleStopped,
     5 Export(form),
     6 Finished(batch),
+    7 Describe(step),
 });
 wire_enum!(Edit {
     0 Ask(subject),
@@ -307,6 +344,7 @@ wire_enum!(Edit {
     2 SetValue { row, text },
     3 RemoveValue(row),
     4 UseFile { name, text },
+    5 SetRuns(runs),
 });
 wire_enum!(Pick {
     0 Seed(seed),
@@ -339,6 +377,7 @@ wire_struct!(Reply {
     view,
     assignments,
     is_new_entry,
+    is_edit,
     file
 });
 wire_struct!(Download { name, text });
@@ -348,7 +387,13 @@ wire_struct!(View {
     subject,
     questions,
     headline,
-    detail,
+    details,
+    more_runs,
+    assumptions,
+    summary,
+    form,
+    laboratory,
+    csv_note,
     progress,
     is_stopped,
     link_problem,
@@ -376,6 +421,8 @@ wire_struct!(Row {
     dots,
     mark,
     median,
+    interval,
+    band,
     tail,
     cells,
     price,
@@ -383,6 +430,7 @@ wire_struct!(Row {
     is_best,
     is_costly,
 });
+wire_struct!(Band { low, median, high });
 wire_struct!(Dot {
     seed,
     at,

@@ -1,12 +1,16 @@
 //! Drives a session as the page and its runners do.
 
+mod description;
+
 use quorate_base::Micros;
-use quorate_sim::measure::{Change, Run, Subject, run};
+use quorate_sim::measure::{Change, Question, Run, Subject, run};
 use quorate_sim::seeds::Finding;
 use quorate_sim::{Lab, MarkKind, Scenario};
 
-use super::protocol::{Batch, Edit, Export, Job, MenuKind, Pick, Reply, Request, View};
+use super::protocol::{Batch, Download, Edit, Export, Job, MenuKind, Pick, Reply, Request, View};
 use super::{Session, runner};
+use crate::lab::protocol::Link;
+use crate::shared::subject::Subject as PageSubject;
 
 const TWO_TIMEOUTS: &str =
     "elections&compare=/raft/election_timeout&values=270ms,400ms&runs=100&view=chart";
@@ -16,6 +20,8 @@ struct Page {
     session: Session,
     jobs: [Option<Job>; 2],
     view: View,
+    /// The latest download.
+    file: Option<Download>,
 }
 
 impl Page {
@@ -24,6 +30,7 @@ impl Page {
             session: Session::default(),
             jobs: [None, None],
             view: View::default(),
+            file: None,
         };
         page.ask(Request::Open {
             link: link.into(),
@@ -39,6 +46,7 @@ impl Page {
             self.jobs[assignment.runner].clone_from(&assignment.job);
         }
         self.view = reply.view.clone();
+        self.file = reply.file.clone().or(self.file.take());
         reply
     }
 
@@ -49,11 +57,34 @@ impl Page {
         }));
     }
 
+    fn edit(&mut self, edit: Edit) {
+        self.ask(Request::Edit(edit));
+    }
+
+    /// Chooses the option of a menu that has this label.
+    fn choose(&mut self, menu: MenuKind, label: &str) {
+        let shown = self
+            .view
+            .menus
+            .iter()
+            .find(|shown| shown.kind == menu)
+            .unwrap();
+        let option = shown
+            .options
+            .iter()
+            .position(|option| option == label)
+            .unwrap();
+        self.edit(Edit::Choose { menu, option });
+    }
+
     /// Answers jobs until none is left, and returns their number.
     fn finish(&mut self, answer: impl Fn(&Job) -> Request) -> usize {
         let mut count = 0;
         while let Some(job) = self.jobs.iter_mut().find_map(Option::take) {
-            assert!(self.view.detail.is_empty(), "the answer waits for all runs");
+            assert!(
+                self.view.details.is_empty(),
+                "the answer waits for all runs"
+            );
             self.ask(answer(&job));
             count += 1;
         }
@@ -70,7 +101,8 @@ impl Page {
                 .election_timeout;
             let invent = |seed: &u64| {
                 let mut run = template.clone();
-                (run.overview.seed, run.values) = (*seed, vec![1.0, 0.0, 0.1]);
+                (run.overview.seed, run.values) = (*seed, vec![0.0; template.values.len()]);
+                run.values[0] = 1.0;
                 edit(&mut run, timeout.as_millis());
                 run
             };
@@ -88,25 +120,30 @@ impl Page {
 fn a_clear_lead_is_named_beside_the_price_of_another_row() {
     let mut page = Page::open(TWO_TIMEOUTS);
     page.invent(|run, timeout| match (timeout, run.seed()) {
-        (270, _) => run.values = vec![3.5, 45.0, 0.1],
+        (270, _) => run.values[..2].copy_from_slice(&[3.5, 45.0]),
         (_, 7) => run.values[0] = 1.1,
         _ => {}
     });
     let View {
         headline,
-        detail,
+        details,
         rows,
         selected,
         ..
     } = page.view;
-    assert_eq!(
-        headline,
-        "With a timeout of 400 ms, 99% of failovers take at most 1.00 s."
+    assert!(
+        headline.contains("is lowest with a timeout of 400 ms: 1.00 s"),
+        "{headline}"
     );
-    assert_eq!(
-        detail,
-        "At 270 ms they take up to 3.50 s, and healthy leaders are replaced 45 times an hour."
+    assert!(
+        details.iter().any(|text| text.contains("3.50 s")),
+        "{details:?}"
     );
+    assert!(
+        details.iter().any(|text| text.contains("45 an hour")),
+        "{details:?}"
+    );
+    assert_eq!(page.view.more_runs, None);
     assert!(rows[0].is_costly && !rows[0].is_best && rows[1].is_best && !rows[1].is_costly);
     let selected = selected.unwrap();
     assert_eq!((selected.row, selected.seed), (1, 7));
@@ -118,20 +155,89 @@ fn a_clear_lead_is_named_beside_the_price_of_another_row() {
 }
 
 #[test]
-fn a_lead_within_the_noise_is_a_tie() {
+fn close_rows_offer_more_seeds_and_keep_the_finished_ones() {
     let mut page = Page::open(TWO_TIMEOUTS);
-    page.type_value(2, "1 s");
-    page.invent(|run, timeout| match timeout {
-        270 if run.seed() > 50 => run.values[0] = 2.0,
-        400 => run.values[0] = 2.1,
-        1_000 => run.values[0] = 9.0,
-        _ => {}
-    });
-    assert_eq!(
-        page.view.headline,
-        "270 ms and 400 ms tie: 99% of failovers take at most 2.10 s."
+    let spread = |run: &mut Run, timeout: u64| {
+        let step = u32::try_from((run.seed() + timeout) % 50).unwrap();
+        run.values[0] += f64::from(step) / 100.0;
+    };
+    page.invent(spread);
+    assert!(
+        page.view.headline.contains("cannot tell"),
+        "{}",
+        page.view.headline
     );
-    assert!(page.view.rows.iter().all(|row| !row.is_best));
+    for row in &page.view.rows {
+        let band = row.band.unwrap();
+        assert!(band.low < band.median && band.median < band.high && !row.is_best);
+        assert!(row.interval.contains(" to ") && row.cells.contains(&row.interval));
+    }
+    for runs in [200, 1_000] {
+        assert_eq!(page.view.more_runs, Some(runs));
+        let finished = page.view.rows[0].dots.len();
+        page.edit(Edit::SetRuns(runs));
+        assert_eq!(page.view.rows[0].dots.len(), finished);
+        page.invent(spread);
+    }
+    assert_eq!(page.view.more_runs, Some(5_000));
+}
+
+#[test]
+fn equal_rows_have_no_winner_and_need_no_more_seeds() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    page.invent(|_, _| {});
+    assert!(
+        page.view.headline.contains("no effect"),
+        "{}",
+        page.view.headline
+    );
+    assert!(page.view.more_runs.is_none() && page.view.rows.iter().all(|row| !row.is_best));
+}
+
+#[test]
+fn the_csv_file_waits_for_all_runs_or_says_that_it_lacks_some() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    assert_eq!(page.ask(Request::Export(Export::Csv)).file, None);
+    assert!(page.view.csv_note.is_some());
+    page.invent(|_, _| {});
+    let file = page.file.take().unwrap();
+    assert_eq!(
+        (&*file.name, file.text.lines().count()),
+        ("failover.csv", 201)
+    );
+
+    page.type_value(0, "500 ms");
+    page.ask(Request::ToggleStopped);
+    page.ask(Request::Export(Export::Csv));
+    assert_eq!(page.file.unwrap().name, "failover-incomplete.csv");
+    assert!(page.view.csv_note.unwrap().contains("only the 100 runs"));
+}
+
+#[test]
+fn a_question_keeps_its_settings_while_another_is_shown() {
+    let mut page = Page::open(TWO_TIMEOUTS);
+    page.choose(MenuKind::Cluster, "7 nodes in three regions");
+    let link = page.view.link.clone();
+    page.edit(Edit::Ask(PageSubject::Scaling));
+    assert_eq!(page.view.link, Page::open("scaling").view.link);
+    page.edit(Edit::Ask(PageSubject::Elections));
+    assert_eq!(page.view.link, link);
+}
+
+/// The links have every parameter of release 0.8.0.
+#[test]
+fn stored_links_open_with_their_settings() {
+    for link in [
+        "elections&compare=/raft/election_timeout&values=270ms,400ms,1s&nodes=7&regions=1&loss=1&failure=kill\
+         &runs=200&dot=2.102&view=table",
+        "elections&compare=/actions/0/do&values=crash,kill&runs=100&view=chart",
+        "merges&compare=/network/loss_permille&values=0%25,5%25,15%25&nodes=3&runs=500&view=chart",
+        "tombstones&compare=/actions/1/at&values=20s,45s,90s&runs=20&view=chart",
+        "scaling&compare=/autoscale/strategy&values=quorate,kpa,threshold&runs=1000&view=chart",
+    ] {
+        let view = Page::open(link).view;
+        assert_eq!((view.link_problem, &*view.link), (None, link));
+    }
 }
 
 #[test]
@@ -142,7 +248,8 @@ fn outliers_and_violations_gather_at_the_edge() {
     page.invent(|run, timeout| match (timeout, run.seed()) {
         (270, 3) => run.values[0] = 60.0,
         (400, 5) => {
-            (run.values, run.overview.finding) = (vec![f64::INFINITY; 3], Some(finding.clone()));
+            (run.values, run.overview.finding) =
+                (vec![f64::INFINITY; run.values.len()], Some(finding.clone()));
         }
         _ => {}
     });
@@ -267,11 +374,17 @@ fn a_link_keeps_your_cluster_and_the_dot_and_says_if_it_is_cut_short() {
 fn a_refused_edit_says_why_and_changes_nothing() {
     let mut page = Page::open(TWO_TIMEOUTS);
     for (text, message) in [
-        ("500", "Add a unit to 500, as in “400 ms”."),
-        ("0.4 s", "0.4 s is in the comparison already."),
-        ("0,5 s", "Type one value without a comma."),
-        ("1s&runs=20", "Type one value"),
-        ("10 ms", "“10 ms” does not work"),
+        (
+            "500",
+            "Election timeout: add a unit to 500, as in “400 ms”.",
+        ),
+        (
+            "0.4 s",
+            "Election timeout: 0.4 s is in the comparison already.",
+        ),
+        ("0,5 s", "Election timeout: type one value without a comma."),
+        ("1s&runs=20", "Election timeout: type one value"),
+        ("0 ms", "Election timeout: “0 ms” does not work"),
     ] {
         page.type_value(2, text);
         assert!(
@@ -329,24 +442,27 @@ fn watch_opens_the_run_that_the_dot_measured() {
             &|| 0.0,
         ));
         let selected = page.view.selected.unwrap();
-        let parts: Vec<&str> = selected.watch.split(['#', '&']).collect();
-        let scenario = Scenario::from_fragment(parts[1]).unwrap();
-        let at = Micros(parts[2][2..].replace('.', "").parse().unwrap());
+        let link = Link::parse(selected.watch.strip_prefix("lab.html#").unwrap());
+        let scenario = Scenario::from_fragment(&link.scenario).unwrap();
+        let at = link.bookmark.at.unwrap();
 
         let knob = subject.knobs()[0];
-        let prepared = subject.prepare(
-            &subject.scenario(),
-            &[Change::new(knob.path, knob.values[1])],
-        );
-        assert_eq!(
-            scenario,
-            Scenario {
-                seed: 13,
-                ..prepared.unwrap()
-            }
-        );
-        let measured = run(subject, scenario.clone(), None).unwrap();
+        let change = Change::new(knob.path, knob.values[1]);
+        let prepared = Question::built_in(subject)
+            .prepare(&[change])
+            .unwrap()
+            .scenario;
+        let seeded = Scenario {
+            seed: 13,
+            ..prepared.clone()
+        };
+        let measured = run(subject, seeded, None).unwrap();
+        assert_eq!(scenario, measured.scenario(&prepared));
         assert_eq!(at, measured.watch_from);
+        assert_eq!(
+            link.bookmark.view.measured_until,
+            Some(measured.watch_until)
+        );
         assert!(selected.watch.contains("&say=Seed%2013%20"));
         assert!(
             selected

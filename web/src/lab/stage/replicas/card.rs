@@ -108,12 +108,12 @@ pub(super) fn total(count: usize) -> Option<String> {
     (count > 2).then(|| format!("{count} elements"))
 }
 
-/// The text after the chips of a list with `count` items: "none", nothing, or the number of omitted items.
+/// The text after the chips of a list with `count` items: "none", nothing, or that count if some are omitted.
 pub(super) fn more(count: usize) -> String {
     match count {
         0 => "none".into(),
         1..=MAX_CHIPS => String::new(),
-        _ => format!("+{}", count - MAX_CHIPS),
+        _ => format!("{count} in all"),
     }
 }
 

@@ -104,7 +104,7 @@ pub(crate) fn latest_appends(lab: &Lab) -> Vec<Arrow> {
         return Vec::new();
     };
     // Appends that were sent together arrive within this time.
-    let spread = lab.scenario().network.latency_max;
+    let spread = lab.scenario().longest_latency();
     let arrow = |append: &&Append| Arrow {
         from: append.from,
         to: append.to,

@@ -217,3 +217,14 @@ fn cards_groups_merges_and_the_chart_count_the_same_tombstones() {
         [count as u64; 2]
     );
 }
+
+#[test]
+fn the_classic_set_has_the_elements_with_which_a_run_begins() {
+    let scenario = quorate_sim::measure::Subject::Tombstones.scenario();
+    let expected = scenario.workload.elements as usize;
+    let mut visit = Visit::of(Subject::Tombstones);
+    assert!(visit.engine.open(scenario, quorate_sim::Mutant::NONE));
+    let classic = visit.skip(2_000).classic;
+    let sizes: Vec<usize> = classic.iter().map(|(_, elements)| elements.len()).collect();
+    assert_eq!(sizes, [expected; 3]);
+}
