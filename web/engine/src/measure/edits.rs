@@ -1,12 +1,13 @@
 //! Applies the visitor's edits to a comparison. A refused edit changes nothing.
 
 use quorate_sim::Scenario;
-use quorate_sim::measure::{Cluster, Question, Source, Subject};
+use quorate_sim::measure::{Cluster, Question, Source, Subject, use_shipped_sets};
 
 use super::comparison::{Comparison, Layout, MAX_VALUES, runnable};
 use super::menus::Choice;
 use super::plan::{self, Plan};
 use super::protocol::Edit;
+use crate::shared::BUILT_CLUSTER;
 use crate::shared::subject::Subject as PageSubject;
 
 pub(super) struct Edited {
@@ -106,6 +107,16 @@ fn measured_subject(subject: PageSubject) -> Subject {
     }
 }
 
+/// The builder has no field for the fanout, so its clusters are measured with the one that users ship.
+fn with_shipped_fanout(mut scenario: Scenario) -> Scenario {
+    let mut plain = Scenario::quiet("", scenario.voters);
+    if scenario.name == BUILT_CLUSTER && scenario.sets.fanout == plain.sets.fanout {
+        use_shipped_sets(&mut plain);
+        scenario.sets.fanout = plain.sets.fanout;
+    }
+    scenario
+}
+
 fn read_file(text: &str) -> Result<Source, String> {
     // The page has cut a large file short, so the parser would report a wrong size.
     if text.len() > Scenario::MAX_BYTES {
@@ -132,7 +143,7 @@ fn choose(
             )?;
             let own = Scenario::from_fragment(fragment)
                 .map_err(|error| error.to_string())
-                .and_then(|scenario| runnable(scenario.into()))
+                .and_then(|scenario| runnable(with_shipped_fanout(scenario).into()))
                 .map_err(|reason| {
                     format!("The laboratory's last run cannot be measured: {reason}.")
                 })?;

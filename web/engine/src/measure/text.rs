@@ -1,4 +1,4 @@
-//! The sentences about single runs and the invariants. The answer comes from [`Verdict`](quorate_sim::measure::Verdict).
+//! The sentences about single runs and the invariants. The simulator's `Verdict` writes the answer.
 
 use quorate_sim::measure::{Change, Row, Run, Subject};
 

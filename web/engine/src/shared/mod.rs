@@ -15,3 +15,6 @@ pub(crate) mod offline;
 pub mod speed;
 pub mod subject;
 pub mod tab;
+
+/// The name of a scenario that was edited in the laboratory's builder.
+pub(crate) const BUILT_CLUSTER: &str = "Your cluster";

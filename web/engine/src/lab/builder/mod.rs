@@ -14,16 +14,13 @@ use quorate_base::Micros;
 use quorate_sim::{Scenario, ScenarioError};
 
 use crate::lab::protocol::builder::{Field, Form};
-use crate::shared::format;
+use crate::shared::{BUILT_CLUSTER, format};
 use draft::Draft;
 use settings::{
     BASE_LOAD, CLIENT_TIMEOUT, ELECTION_TIMEOUT, HEARTBEAT, LOAD_PATTERN, MAX_LATENCY, MAX_NODES,
     MIN_LATENCY, MIN_NODES, PEAK_LOAD, POLICY, VOTERS, find,
 };
 use unit::MS;
-
-/// The name of an edited scenario.
-const NAME: &str = "Your cluster";
 
 /// Pairs of settings of which the first may not exceed the second.
 const ORDERED: [(&str, &str); 5] = [
@@ -236,7 +233,7 @@ impl Editor {
         }
         scenario.actions = actions;
         if scenario != *base {
-            scenario.name = NAME.into();
+            scenario.name = BUILT_CLUSTER.into();
         }
         match scenario.check() {
             Ok(()) => Ok(scenario),

@@ -507,3 +507,19 @@ fn the_leader_can_be_killed_in_the_built_in_cluster_and_in_your_own() {
     let menus = Page::open("merges").view.menus;
     assert!(menus.iter().all(|menu| menu.kind != MenuKind::Failure));
 }
+
+#[test]
+fn only_a_cluster_from_the_builder_gets_the_shipped_fanout() {
+    for (name, reaches_all) in [("Your cluster", true), ("From a file", false)] {
+        let mut page = Page::open("merges");
+        page.ask(Request::Open {
+            link: "merges".into(),
+            runners: 2,
+            last_run: Some(Scenario::quiet(name, 5).to_fragment()),
+        });
+        page.choose(MenuKind::Cluster, "Your cluster, from the laboratory");
+        let job = page.jobs[0].as_ref().unwrap();
+        let fanout = Scenario::parse(&job.scenario).unwrap().sets.fanout;
+        assert_eq!(fanout >= 4, reaches_all, "{name}");
+    }
+}
