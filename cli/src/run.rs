@@ -82,7 +82,7 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
         {
             let command = question.scale_command(path)?;
             return Err(Failure::Options(format!(
-                "a comparison would play only the start of this trace; to play all of it, run\n  {command}"
+                "a comparison would play only the start of this trace; to play all of it, run: {command}"
             )));
         }
         let first = arguments.seed.unwrap_or(1);

@@ -89,21 +89,22 @@ fn a_limit_sets_the_exit_code() {
 
 #[test]
 fn a_limit_fails_if_a_run_never_recovers_unless_its_statistic_allows_for_that() {
-    // If n1 leads, the cluster loses that one voter. Otherwise it loses its majority.
+    // If n1 leads, as in a third of the runs, the other two voters cannot reach each other.
     let mut scenario = Scenario::quiet("Mine", 3);
     scenario.until = Micros::from_secs(3);
     let actions = serde_json::json!([
         { "at": 2_000_000, "do": "crash", "node": "leader" },
-        { "at": 2_000_000, "do": "crash", "node": 1 },
+        { "at": 2_000_000, "do": "cut", "a": 2, "b": 3 },
     ]);
     scenario.actions = serde_json::from_value(actions).unwrap();
     let path = file("mine.json", &scenario.to_json());
-    let limited = |limit| quorate(&["run", &path, "--seeds", "10", "--limit", limit]);
-    for limit in ["commit_latency_s=1s", "commit_latency_s.p90=1s"] {
+    let limited = |limit| quorate(&["run", &path, "--seeds", "20", "--limit", limit]);
+    assert_eq!(limited("failover_s.median=5s").code, Some(0));
+    for limit in ["failover_s=5s", "commit_latency_s.p95=1s"] {
         let result = limited(limit);
         assert_eq!(result.code, Some(1), "{result:?}");
         assert!(
-            result.stdout.ends_with("of 10 runs never recover\n"),
+            result.stdout.ends_with("of 20 runs never recover\n"),
             "{result:?}"
         );
     }
@@ -125,7 +126,7 @@ fn a_description_gives_the_same_rows_from_the_option_and_from_a_saved_file() {
     let from_file = json(&[&["run", &path], &options[..]].concat());
     assert_eq!(described["rows"][1]["runs"], from_file["rows"][1]["runs"]);
     assert_eq!(described["verdict"]["outcome"], "cannot_tell");
-    assert_eq!(described["verdict"]["more_seeds"], 200);
+    assert_eq!(described["verdict"]["more_seeds"], 20);
     assert!(
         described["assumptions"]
             .to_string()
@@ -145,7 +146,7 @@ fn a_comparison_on_recorded_load_refers_to_a_command_that_plays_all_of_it() {
         "--sweep",
         "/autoscale/strategy=threshold,hpa",
     ]);
-    let command = shlex::split(message.trim_end().lines().last().unwrap()).unwrap();
+    let command = shlex::split(message.split_once("run: ").unwrap().1).unwrap();
     let arguments: Vec<&str> = command.iter().skip(1).map(String::as_str).collect();
     assert_eq!(arguments[..4], ["scale", &path, "--policy", "threshold"]);
     assert_eq!(quorate(&arguments).code, Some(0));

@@ -109,7 +109,8 @@ const SYNC: &[Setting] = &[
     }),
     ("/sets/fanout", |scenario| match scenario.sets.fanout {
         fanout if fanout < scenario.fleet_bounds().1 - 1 => format!(
-            "The fanout is {fanout}, so peers relay each edit. TagReplica and TagStore send it to every peer at once."
+            "The fanout is {fanout}, so peers relay each edit. To model TagReplica or TagStore, which send it to every \
+             peer at once, set sets.fanout to the number of peers."
         ),
         _ => "The fanout reaches every peer, as in TagReplica and TagStore.".into(),
     }),

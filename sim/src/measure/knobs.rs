@@ -58,7 +58,7 @@ impl Knob {
         let spaced = match unit {
             // A value with several parts, such as `1m30s`, stays as it is.
             Some((number, unit)) if number.ends_with(is_digit) && !unit.contains(is_digit) => {
-                format!("{number} {unit}")
+                format!("{number} {}", if unit == "m" { "min" } else { unit })
             }
             _ => value.into(),
         };

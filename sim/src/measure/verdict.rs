@@ -7,7 +7,7 @@ use super::row::TAIL;
 use super::{Change, Interval, Measure, Row, Run};
 
 /// The numbers of seeds that a verdict offers first.
-const SEED_STEPS: [u64; 2] = [200, 1_000];
+const SEED_STEPS: [u64; 3] = [20, 200, 1_000];
 
 /// The answer of a comparison.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -240,7 +240,7 @@ impl<'a> Ranking<'a> {
         } else if self.are_lowest_identical() {
             format!("The {title} is {} with every value.", self.figure(0))
         } else {
-            format!("These seeds show no difference in the {title}.")
+            format!("These seeds cannot tell the values apart in the {title}.")
         }
     }
 

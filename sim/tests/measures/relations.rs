@@ -52,7 +52,7 @@ fn report(name: &str, ratios: &[f64]) {
 fn equal_settings_and_interchangeable_nodes_seldom_get_a_winner() {
     let has_winner = |seed: u64| {
         let (subject, mut cluster) = (subject_of(seed), Generated::new(seed));
-        let rows: Vec<Row> = if seed % 4 == 0 {
+        let rows: Vec<Row> = if seed.is_multiple_of(4) {
             // Any voter of a single region is as good a leader as another. The rows share their seeds, as in a sweep.
             (cluster.voters, cluster.pings) = (vec![5], vec![vec![1]]);
             (cluster.leader, cluster.fault) = (0, "leader");

@@ -146,11 +146,11 @@ impl Elections {
             return;
         };
         leader.is_healthy &= has_majority(world, leader.id, Node::is_up);
-        let has_it = has_majority(world, leader.id, Node::can_step);
-        let had_it = std::mem::replace(&mut leader.has_majority, has_it);
-        if had_it && !has_it {
+        let after = has_majority(world, leader.id, Node::can_step);
+        let before = std::mem::replace(&mut leader.has_majority, after);
+        if before && !after {
             self.begin_failover(world.now());
-        } else if let Some(failover) = self.failover.as_mut().filter(|_| has_it && !had_it) {
+        } else if let Some(failover) = self.failover.as_mut().filter(|_| after && !before) {
             let (index, at) = (leader.last_index, world.now());
             failover.regained = Some(Appended { index, at });
         }

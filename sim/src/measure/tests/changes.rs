@@ -77,7 +77,7 @@ fn a_bad_change_says_what_is_wrong() {
         assert!(error.contains(expected), "{change}: {error}");
     }
     assert!(
-        Change::sweep("/seed=1..101")
+        Change::sweep("/voters=1..101")
             .unwrap_err()
             .contains("1 to 100")
     );
