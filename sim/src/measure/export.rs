@@ -63,7 +63,7 @@ fn cell(text: &str) -> String {
 /// Returns the shell command that runs the seeds from 1 to `seeds` for each of the `compared` values of one setting.
 ///
 /// `file` is the scenario's file, or `None` for the subject's built-in scenario. The `fixed` changes apply to all rows.
-pub fn command(
+pub(super) fn command(
     subject: Subject,
     file: Option<&str>,
     fixed: &[Change],

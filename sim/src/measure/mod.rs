@@ -53,13 +53,13 @@ pub use assumptions::assumptions;
 pub use built_in::use_shipped_sets;
 pub use change::Change;
 pub use cluster::{Cluster, ClusterError, Field};
-pub use export::{command, csv};
+pub use export::csv;
 pub use interval::Interval;
 pub use knobs::Knob;
 pub use measures::{Measure, Unit};
 pub use question::{Prepared, Question, Source};
 pub use report::Report;
-pub use row::{Row, best_row, highest_percentile, seeds_for};
+pub use row::{Row, highest_percentile, seeds_for};
 pub use subject::Subject;
 pub use verdict::{Outcome, Verdict};
 

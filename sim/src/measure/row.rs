@@ -1,7 +1,7 @@
 //! The statistics of the runs for one value of a setting.
 
 use super::measures::{real, seconds};
-use super::{Change, Interval, Measure, Run, Subject, Verdict};
+use super::{Change, Interval, Measure, Run, Subject};
 
 /// The chance that any interval of a comparison misses its true value.
 const RISK: f64 = 0.05;
@@ -152,9 +152,4 @@ pub fn seeds_for(percent: u32) -> usize {
 pub fn highest_percentile(seeds: usize) -> u32 {
     let is_supported = |percent: &u32| seeds >= seeds_for(*percent);
     [99, 95, 90].into_iter().find(is_supported).unwrap_or(50)
-}
-
-/// Returns the index of the row that the [`Verdict`] finds lower than all others.
-pub fn best_row(rows: &[Row]) -> Option<usize> {
-    Verdict::of(rows).best()
 }

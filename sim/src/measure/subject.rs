@@ -123,19 +123,6 @@ impl Subject {
         }
     }
 
-    /// Returns a sentence that says what happens in each run of the built-in scenario.
-    pub const fn fault(self) -> &'static str {
-        match self {
-            Self::Merges => "In each run, the replicas edit a set, and the slowest edit counts.",
-            Self::Tombstones => {
-                "In each run, one node goes down at 5 s and later returns, while the set changes. No pruning can \
-                 bring a removed element back."
-            }
-            Self::Elections => "In each run, the leader crashes once.",
-            Self::Scaling => "In each run, the load jumps for 120 s, so no overload lasts longer.",
-        }
-    }
-
     /// Returns the subject's measures. The first answers its question.
     pub const fn measures(self) -> &'static [Measure] {
         match self {

@@ -3,8 +3,9 @@
 use quorate_base::Micros;
 
 use crate::measure::Measure::{Failover, NeedlessElections, Overload};
+use crate::measure::export::command;
 use crate::measure::{
-    Change, Measure, Outcome, Row, Run, Subject, Verdict, command, csv, highest_percentile,
+    Change, Measure, Outcome, Row, Run, Subject, Verdict, csv, highest_percentile,
 };
 use crate::seeds::{Measurement, Period};
 

@@ -162,8 +162,13 @@ fn mark_rows(rows: &mut [Row], results: &[measure::Row], verdict: &Verdict) {
     let price = |row: &measure::Row| row.typical(row.subject().price()).unwrap_or_default();
     let lowest = results.iter().map(price).fold(f64::INFINITY, f64::min);
     let highest = results.iter().map(price).fold(0.0, f64::max);
+    let interval = |row: &measure::Row| row.interval(row.subject().price(), results.len());
+    let intervals = results.iter().filter_map(interval);
+    let lowest_bound = intervals.map(|it| it.high).fold(f64::INFINITY, f64::min);
     for (row, result) in rows.iter_mut().zip(results) {
-        row.is_costly = price(result) >= highest && highest > COSTLY_FACTOR * lowest;
+        // One event in one run can double a small price, so the seeds must also show the difference.
+        let is_certain = interval(result).is_some_and(|it| it.low > lowest_bound);
+        row.is_costly = is_certain && price(result) >= highest && highest > COSTLY_FACTOR * lowest;
     }
     if let Some(best) = verdict.best() {
         rows[best].is_best = true;
