@@ -1,23 +1,17 @@
 //! Holds the engine's latest view, and carries out the rest of its replies: jobs, the address, and exports.
 
 use leptos::prelude::*;
+use quorate_engine::measure::protocol::form::Describe;
+use quorate_engine::measure::protocol::{Edit, Export, Reply, Request, Row, View};
 use quorate_sim::wire::to_bytes;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::protocol::measure::{Edit, Export, Reply, Request, Row, View};
+use crate::shared::address::{self, Entry};
 use crate::shared::connection::Connection;
 use crate::shared::{download, preferences, url};
 
 #[wasm_bindgen]
 extern "C" {
-    #[wasm_bindgen(js_namespace = quorateAddress, js_name = read)]
-    fn read_address() -> String;
-    #[wasm_bindgen(js_namespace = quorateAddress, js_name = write)]
-    fn write_address(value: &str);
-    #[wasm_bindgen(js_namespace = quorateAddress, js_name = leave)]
-    fn leave_address();
     #[wasm_bindgen(js_namespace = quorateRunners, js_name = count)]
     fn runner_count() -> usize;
     #[wasm_bindgen(js_namespace = quorateRunners, js_name = assign)]
@@ -32,6 +26,17 @@ pub(super) struct MeasureState {
     pub(super) view: RwSignal<View>,
     /// The result of the last attempt to copy something.
     pub(super) copied: RwSignal<String>,
+    /// The number of edits that the engine has yet to answer.
+    pending_edits: StoredValue<usize>,
+    /// What the visitor has asked to copy while the view was out of date.
+    pending_copy: StoredValue<Option<Copyable>>,
+}
+
+/// A text of the view that the visitor can copy.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Copyable {
+    Link,
+    Command,
 }
 
 impl MeasureState {
@@ -41,17 +46,16 @@ impl MeasureState {
             engine: StoredValue::new_local(engine),
             view: RwSignal::default(),
             copied: RwSignal::default(),
+            pending_edits: StoredValue::new(0),
+            pending_copy: StoredValue::new(None),
         };
-        let follow =
-            Closure::<dyn Fn()>::new(move || state.open(url::fragment().unwrap_or_default()));
-        window().set_onhashchange(Some(follow.as_ref().unchecked_ref()));
-        follow.forget();
+        address::follow(move |link| state.open(link));
         state
     }
 
     /// Opens the comparison with which the page starts.
     pub(super) fn open_address(self) {
-        self.open(read_address());
+        self.open(address::read(true));
     }
 
     fn open(self, link: String) {
@@ -67,7 +71,12 @@ impl MeasureState {
     }
 
     pub(super) fn edit(self, edit: Edit) {
+        self.pending_edits.update_value(|count| *count += 1);
         self.ask(&Request::Edit(edit));
+    }
+
+    pub(super) fn describe(self, step: Describe) {
+        self.ask(&Request::Describe(step));
     }
 
     pub(super) fn apply(self, reply: Reply) {
@@ -75,33 +84,56 @@ impl MeasureState {
             assign(assignment.runner, assignment.job.as_ref().map(to_bytes));
         }
         if reply.view.link != self.view.read_untracked().link {
-            if reply.is_new_entry {
-                leave_address();
-            }
-            write_address(&reply.view.link);
+            let entry = if reply.is_new_entry {
+                Entry::New
+            } else {
+                Entry::Same
+            };
+            address::write(&reply.view.link, entry);
             self.copied.set(String::new());
         }
         self.view.set(reply.view);
         if let Some(file) = reply.file {
             download::text(&file.name, &file.text);
         }
+        if reply.is_edit {
+            self.pending_edits.update_value(|count| *count -= 1);
+            let wanted = self.pending_copy.write_value().take();
+            // After a refused edit, the view is not what the visitor meant to copy.
+            if let Some(wanted) = wanted.filter(|_| reply.is_new_entry) {
+                self.take_along(wanted);
+            }
+        }
+    }
+
+    /// Copies a text of the view, once the view has all of the visitor's edits.
+    pub(super) fn take_along(self, wanted: Copyable) {
+        if self.pending_edits.get_value() > 0 {
+            return self.pending_copy.set_value(Some(wanted));
+        }
+        match wanted {
+            Copyable::Link => self.share(),
+            Copyable::Command => self.copy_command(),
+        }
     }
 
     /// Copies the command, and saves the file that it reads.
-    pub(super) fn copy_command(self) {
+    fn copy_command(self) {
         let command = self.view.read_untracked().command.clone();
-        let title = if command.contains(" cluster.json ") {
-            "Command copied. It reads cluster.json, which is in your downloads:"
+        if command.contains(" cluster.json ") {
+            self.copy(
+                "Command copied. It reads cluster.json, which is in your downloads:",
+                command,
+            );
+            self.ask(&Request::Export(Export::Cluster));
         } else {
-            "Command copied:"
-        };
-        self.copy(title, command);
-        self.ask(&Request::Export(Export::Cluster));
+            self.copy("Command copied:", command);
+        }
     }
 
     /// Copies the link to this view. The address bar can lag behind it.
-    pub(super) fn share(self) {
-        let link = format!("{}#{}", url::page(), self.view.read_untracked().link);
+    fn share(self) {
+        let link = address::link(&self.view.read_untracked().link);
         self.copy("Link copied:", link);
     }
 
