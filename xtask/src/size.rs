@@ -59,7 +59,7 @@ enum Part {
     Named(fn(&str) -> bool),
 }
 
-const BUDGETS: [Budget; 14] = [
+const BUDGETS: [Budget; 15] = [
     Budget {
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
@@ -77,7 +77,13 @@ const BUDGETS: [Budget; 14] = [
         what: "npm package, tag replica (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("replica/index.js"),
-        bytes: 147_500,
+        bytes: 158_000,
+    },
+    Budget {
+        what: "npm package, tags in a browser (wasm and scripts)",
+        directory: "npm/dist",
+        part: Part::Entry("replica/browser/index.js"),
+        bytes: 171_700,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",

@@ -1,20 +1,15 @@
 //! Converts between the formats with the name of a group and those without, as `FORMAT.md` describes them.
 
-use quorate_base::codec::Reader;
+use quorate_base::codec::{Reader, hash};
 use quorate_crdt::Store;
 use quorate_replica::{ChangeLog, SyncMessage};
-use xxhash_rust::xxh3::xxh3_64;
 
 use super::world::GROUP;
 
 pub(super) const HASH_BYTES: usize = 8;
 
 pub(super) fn named(message: &SyncMessage) -> Vec<u8> {
-    [
-        &xxh3_64(GROUP.as_bytes()).to_le_bytes()[..],
-        &message.encode(),
-    ]
-    .concat()
+    [&hash(GROUP.as_bytes()).to_le_bytes()[..], &message.encode()].concat()
 }
 
 /// Returns the state in the first record of a file, and the other records.
