@@ -24,6 +24,11 @@ export function requireKnown(options, known) {
   refuse(unknown, `options has no field \`${unknown}\`; expected one of ${known.join(", ")}`);
 }
 
+/** @param {unknown} id */
+export function requireId(id) {
+  refuse(!isWhole(id), `options.id must be a whole number, not ${typeof id === "string" ? `the string "${id}"` : id}`);
+}
+
 /** @param {unknown} number */
 export function isWhole(number) {
   return Number.isSafeInteger(number) && Number(number) >= 0;

@@ -12,7 +12,7 @@ const IDS = [1, 2, 3];
 /** Long tags fill the file, so that some kills interrupt its replacement. */
 const PADDING = "-".repeat(2_000);
 /** Nothing listens on port 0. */
-const UNKNOWN = "ws://127.0.0.1:0";
+const UNKNOWN = Object.fromEntries(IDS.map((id) => [id, `ws://127.0.0.1:0/${id}`]));
 
 class Process {
   #calls = new Map();
@@ -44,7 +44,7 @@ class Process {
 
 class Group {
   processes = new Map();
-  peers = Object.fromEntries(IDS.map((id) => [id, UNKNOWN]));
+  peers = { ...UNKNOWN };
 
   constructor(path) {
     this.path = path;
@@ -52,8 +52,8 @@ class Group {
 
   /** Starts a member that knows no address, so that it has only the tags of its own directory. */
   async start(id) {
-    const peers = Object.fromEntries(IDS.map((peer) => [peer, UNKNOWN]));
-    const started = new Process({ group: "kill", id, peers, port: 0, dir: join(this.path, `${id}`), secret: SECRET });
+    const dir = join(this.path, `${id}`);
+    const started = new Process({ group: "kill", id, peers: UNKNOWN, port: 0, dir, secret: SECRET });
     this.processes.set(id, started);
     this.peers[id] = `ws://127.0.0.1:${await started.port}`;
     return started;

@@ -69,13 +69,50 @@ test("members sync over TLS, and never dial without it", LIMIT, async (t) => {
 
 test("a peer with another secret or group is refused, with a warning", LIMIT, async (t) => {
   const open = await opener(t);
-  const one = await open(1, { peers: { 2: "ws://127.0.0.1:0", 3: "ws://127.0.0.1:0" } });
+  const one = await open(1, { peers: { 2: "ws://127.0.0.1:0/2", 3: "ws://127.0.0.1:0/3" } });
   await one.add("mail", "private");
   const peers = { 1: one.url };
   const strangers = [await open(2, { peers, secret: `${SECRET}!` }), await open(3, { peers, group: "guests" })];
   const hasWarned = (pattern) => [one, ...strangers].some(({ warnings }) => pattern.test(warnings.join()));
   await until(t, () => hasWarned(/same secret/) && hasWarned(/another group/));
   assert.deepEqual([one.lacking(), ...strangers.map((it) => it.objects())], [[2, 3], [], []]);
+});
+
+test("refused connections cause one warning, and a member that stays silent another", LIMIT, async (t) => {
+  const open = await opener(t);
+  const one = await open(1, { peers: { 2: "ws://127.0.0.1:0" }, syncInterval: 20_000 });
+  await open(2, { peers: { 1: one.url }, group: "guests" });
+  const count = (pattern) => one.warnings.filter((text) => pattern.test(text)).length;
+  await until(t, () => count(/node 2 is silent/) > 0 && count(/another group/) > 0);
+  assert.deepEqual([count(/node 2 is silent/), count(/another group/)], [1, 1]);
+});
+
+test("a second process with a member's ID is reported", LIMIT, async (t) => {
+  const open = await opener(t);
+  const one = await open(1, { peers: { 2: "ws://127.0.0.1:0" } });
+  const two = await open(2, { peers: { 1: one.url } });
+  two.add("mail", "urgent");
+  await two.whenReplicated();
+  assert.doesNotMatch(one.warnings.join(), /two processes/);
+  await open(2, { peers: { 1: one.url }, dir: `${two.dir}-copy` });
+  await until(t, () => /two processes use the ID 2/.test(one.warnings.join()));
+});
+
+test("after `close`, damage to the last edit is refused, and a torn end is reported", LIMIT, async (t) => {
+  const open = await opener(t);
+  const one = await open(1);
+  const file = join(one.dir, "tags");
+  await one.add("mail", "private");
+  await one.remove("mail", "private");
+  const { size } = await stat(file);
+  await one.close();
+  const whole = await readFile(file);
+  await writeFile(file, whole.map((byte, at) => (at === size - 1 ? byte ^ 1 : byte)));
+  await assert.rejects(open(1), { code: "bad-bytes" });
+  await writeFile(file, whole.subarray(0, -1));
+  const again = await open(1);
+  assert.deepEqual(again.of("mail"), []);
+  assert.match(again.warnings.join(), /dropped \d+ unreadable bytes/);
 });
 
 test("a start refuses a directory that is in use, foreign or damaged, and leaves it as it is", LIMIT, async (t) => {
@@ -91,6 +128,10 @@ test("a start refuses a directory that is in use, foreign or damaged, and leaves
   await assert.rejects(open(2, { dir: one.dir }), { code: "bad-argument", message: /file of node 1/ });
   await assert.rejects(open(1, { members: [1] }), { code: "bad-argument", message: /no field `members`/ });
   await assert.rejects(open(1, { peers: [] }), { code: "bad-argument", message: /options.peers/ });
+  await assert.rejects(open(1, { peers: { 1: "127.0.0.1:7001" } }), /peers\[1\] must begin with ws:/);
+  await assert.rejects(open(1, { peers: { 1: one.url, 2: one.url } }), /gives two members the address/);
+  await assert.rejects(open(1, { port: 99_999 }), { code: "bad-argument" });
+  await assert.rejects(open("1"), /not the string "1"/);
   const whole = await readFile(file);
   await writeFile(file, whole.map((byte, at) => (at === 20 ? byte ^ 1 : byte)));
   await assert.rejects(open(1), { code: "bad-bytes" });

@@ -46,7 +46,7 @@ export function checkProcess(options) {
   refuse(!acceptSecrets.every(isSecret), "each of options.acceptSecrets must have at least 16 characters");
   const isMode = isWhole(fileMode) && fileMode >= 0o600 && fileMode <= 0o777;
   refuse(!isMode, "options.fileMode must let the owner read and write, as 0o640 does");
-  refuse(!isWhole(port), `options.port must be a whole number, not ${port}`);
+  refuse(!isWhole(port) || port > 65_535, `options.port must be a whole number up to 65535, not ${port}`);
 }
 
 /** @param {Options} options @param {string} name How errors name `options.peers`. */

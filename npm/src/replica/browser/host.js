@@ -1,6 +1,6 @@
 // A member of a group, on a storage and a transport that the program passes in.
 
-import { inUse, isWhole, refuse, requireKnown, requireParts } from "../../hosting/checks.js";
+import { inUse, refuse, requireId, requireKnown, requireParts } from "../../hosting/checks.js";
 import { Driver } from "../host/driver.js";
 import { Member, TUNING } from "../host/member.js";
 import { init } from "../index.js";
@@ -62,7 +62,7 @@ export class TagHost extends Member {
    * @param {readonly number[]} members The IDs of all members, including this one.
    */
   setMembers(members) {
-    this.#driver.replica.setMembers(members);
+    this.#driver.setMembers(members);
   }
 }
 
@@ -70,7 +70,7 @@ export class TagHost extends Member {
 function check(options) {
   requireKnown(options, KNOWN);
   requireParts(options);
-  refuse(!isWhole(options.id), `options.id must be a whole number, not ${options.id}`);
+  requireId(options.id);
   refuse(options.warn && typeof options.warn !== "function", "options.warn must be a function");
 }
 

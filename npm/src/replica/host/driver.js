@@ -1,16 +1,15 @@
 // Drives a `TagReplica`, which makes all decisions: performs its effects, and runs its timer.
 
 import { QuorateError } from "../../error.js";
-import { editCount, isReplicated } from "../../quorate_replica.js";
+import { editCount, isReplicated, seal, tornBytes } from "../../quorate_replica.js";
 import { TagReplica } from "../replica.js";
 import { readFile, writeFile } from "./file.js";
 import { Links } from "./links.js";
 import { Listeners } from "./listeners.js";
+import { Silences, throttled } from "./warnings.js";
 
 /** The longest time between two ticks, in milliseconds. A tick notices that the clock was set back. */
 const LONGEST_WAIT = 1_000;
-/** The least time between two warnings about one peer, in milliseconds. */
-const WARNING_PAUSE = 60_000;
 
 /**
  * @typedef {import("../types.js").TagChange} TagChange
@@ -30,6 +29,7 @@ export class Driver {
   #storage;
   #links;
   #warn;
+  #silences;
   /** @type {Network | undefined} */
   #network;
   /** @type {Listeners<TagChange[]>} */
@@ -48,10 +48,9 @@ export class Driver {
   #waiting = {};
   /** The callers of `whenReplicated`, oldest first. @type {({ count: number } & PromiseWithResolvers<void>)[]} */
   #replicating = [];
-  /** When each peer last caused a warning. @type {Map<number, number>} */
-  #warned = new Map();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
+  /** The time of the next sync round, in milliseconds. */
   #dueAt = Infinity;
   #isScheduled = false;
   /** Why it takes no more calls and messages. @type {unknown} */
@@ -69,6 +68,7 @@ export class Driver {
     let driver;
     try {
       driver = new Driver(options, storage, await readFile(storage));
+      driver.#reportTornEnd();
       driver.#network = connect?.(driver.#links);
       await driver.#network?.open();
       driver.#step({ do: "tick" });
@@ -84,8 +84,13 @@ export class Driver {
   constructor({ group, id, members, syncInterval, maxTombstones, warn }, storage, saved) {
     this.#replica = new TagReplica({ group, node: id, members, saved, syncInterval, maxTombstones });
     this.#storage = storage;
-    this.#links = new Links(id, group, (from, bytes) => this.#refusal || this.#step({ do: "receive", from, bytes }));
-    this.#warn = warn;
+    this.#warn = throttled(warn);
+    this.#silences = new Silences(id, warn);
+    this.#silences.watch(members);
+    this.#links = new Links(id, group, this.#warn, (from, bytes) => {
+      this.#silences.hear(from);
+      if (!this.#refusal) this.#step({ do: "receive", from, bytes });
+    });
     // A failure is also passed to `warn`, and to every later call.
     this.#stopped.promise.catch(() => {});
   }
@@ -94,6 +99,12 @@ export class Driver {
   get replica() {
     if (this.#refusal) throw this.#refusal;
     return this.#replica;
+  }
+
+  /** @param {readonly number[]} members */
+  setMembers(members) {
+    this.replica.setMembers(members);
+    this.#silences.watch(members);
   }
 
   /** Resolves when it has closed, or rejects with its failure. @returns {Promise<void>} */
@@ -115,7 +126,10 @@ export class Driver {
 
   /** The edits of one write share a promise, so that an import does not make a million. @returns {Promise<void>} */
   whenDurable() {
-    if (this.#refusal) return Promise.reject(this.#refusal);
+    return this.#refusal ? Promise.reject(this.#refusal) : this.#whenStored();
+  }
+
+  #whenStored() {
     if (this.#replica.lastIo > this.#lastIo) {
       this.#schedule();
       return (this.#waiting.next ??= Promise.withResolvers()).promise;
@@ -136,12 +150,26 @@ export class Driver {
   /** Stores the edits so far, and stops. @returns {Promise<void>} */
   async close() {
     if (!this.#refusal) {
-      const stored = this.whenDurable();
       this.#refusal = new QuorateError("closed", "this host is closed: open a new one");
-      await stored.catch(() => {});
+      // A failed write has stopped the driver, and is reported there.
+      await this.#finishFile().catch(() => {});
       void this.#stop();
     }
     await this.#stopped.promise.catch(() => {});
+  }
+
+  async #finishFile() {
+    await this.#whenStored();
+    if (this.#isStopped || this.#replica.lastIo === 0) return;
+    seal(this.#replica);
+    await this.#whenStored();
+  }
+
+  #reportTornEnd() {
+    const bytes = tornBytes(this.#replica);
+    if (bytes === 0) return;
+    const advice = "After a crash, that was an unfinished write. Otherwise check the disk, and the last edits";
+    this.#warn(`dropped ${bytes} unreadable bytes at the end of the file of tags. ${advice}`);
   }
 
   /** Requests a step after the running code, so that its edits share one write. */
@@ -174,10 +202,7 @@ export class Driver {
       return this.#replica.step(input);
     } catch (error) {
       if (input.do !== "receive" || !(error instanceof QuorateError)) throw error;
-      const now = performance.now();
-      if (now - (this.#warned.get(input.from) ?? -Infinity) < WARNING_PAUSE) return undefined;
-      this.#warned.set(input.from, now);
-      this.#warn(`ignored a message from node ${input.from}: ${error.message}`);
+      this.#warn(`ignored a message from node ${input.from}: ${error.message}`, `node ${input.from}`);
       return undefined;
     }
   }
@@ -215,11 +240,12 @@ export class Driver {
 
   #setTimer() {
     const dueAt = this.#replica.nextDeadline / 1000;
-    if (dueAt === this.#dueAt) return;
+    if (dueAt !== this.#dueAt) this.#silences.countRound();
+    else if (this.#timer !== undefined) return;
     this.#dueAt = dueAt;
     clearTimeout(this.#timer);
     const wake = () => {
-      this.#dueAt = Infinity;
+      this.#timer = undefined;
       this.#step({ do: "tick" });
     };
     this.#timer = setTimeout(wake, Math.min(Math.max(dueAt - Date.now(), 0) + 1, LONGEST_WAIT));

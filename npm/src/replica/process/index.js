@@ -1,12 +1,15 @@
 // `quorate/replica/node`: a member of a group in a process, on a directory and on WebSockets.
 
-import { isWhole, refuse, requireKnown } from "../../hosting/checks.js";
+import { randomUUID } from "node:crypto";
+
+import { refuse, requireId, requireKnown } from "../../hosting/checks.js";
 import { Certificate } from "../../hosting/node/certificate.js";
-import { DEFAULTS, checkPeers, checkProcess } from "../../hosting/node/options.js";
+import { DEFAULTS, checkPeers, checkProcess, isPeerUrl } from "../../hosting/node/options.js";
 import { Storage } from "../../hosting/node/storage.js";
 import { Transport } from "../../hosting/node/transport.js";
 import { Driver } from "../host/driver.js";
 import { Member, TUNING } from "../host/member.js";
+import { throttled } from "../host/warnings.js";
 import { init } from "../node.js";
 
 export * from "../../error.js";
@@ -63,7 +66,9 @@ export class TagProcess extends Member {
         isConnected: (peer) => links.isConnected(peer),
         advertise() {},
       };
-      return (transport = new Transport(links.own, all, owner, certificate));
+      // With this name for the process, its peers notice a second one with the same ID.
+      const own = { ...links.own, disk: randomUUID() };
+      return (transport = new Transport(own, { ...all, warn: throttled(all.warn) }, owner, certificate));
     });
     return new TagProcess(driver, /** @type {Transport} */ (transport), all);
   }
@@ -91,7 +96,8 @@ export class TagProcess extends Member {
   setPeers(peers) {
     const next = { ...this.#options, peers: without(this.#options.id, peers) };
     checkPeers(next, "peers");
-    this.#driver.replica.setMembers(membersOf(next));
+    checkList(next.id, peers, "peers");
+    this.#driver.setMembers(membersOf(next));
     this.#transport.setPeers(next.peers);
   }
 
@@ -111,12 +117,28 @@ export class TagProcess extends Member {
 function checked(options) {
   requireKnown(options, KNOWN);
   const { id, peers, host = DEFAULTS.host, warn = DEFAULTS.warn } = options;
-  refuse(!isWhole(id), `options.id must be a whole number, not ${id}`);
+  requireId(id);
   refuse(typeof warn !== "function", "options.warn must be a function");
-  const port = options.port ?? Number(URL.parse(peers?.[id] ?? "")?.port || DEFAULTS.port);
+  const port = options.port ?? portOf(peers?.[id]);
   const all = { ...options, peers: without(id, peers), host, port, warn };
   checkProcess(all);
+  checkList(id, peers, "options.peers");
   return all;
+}
+
+/** @param {string | undefined} address */
+function portOf(address) {
+  const url = URL.parse(address ?? "");
+  // A URL drops the default port of its scheme.
+  return url ? Number(url.port || (url.protocol === "wss:" ? 443 : 80)) : DEFAULTS.port;
+}
+
+/** @param {number} id @param {Record<number, string>} peers @param {string} name How errors name the list. */
+function checkList(id, peers, name) {
+  const own = peers[id];
+  refuse(own !== undefined && !isPeerUrl(own, {}), `${name}[${id}] must begin with ws:// or wss://, not ${own}`);
+  const repeated = Object.values(peers).find((url, at, all) => all.indexOf(url) < at);
+  refuse(repeated, `${name} gives two members the address ${repeated}`);
 }
 
 /**

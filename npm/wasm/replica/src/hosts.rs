@@ -49,3 +49,15 @@ pub fn is_replicated(replica: &TagReplica, count: &JsValue) -> Result<bool, Quor
     let count = argument::whole(count, "count")?;
     Ok(replica.inner.lacking(count).is_empty())
 }
+
+/// Requests a last write, after which damage to an edit cannot pass for a torn write.
+#[wasm_bindgen]
+pub fn seal(replica: &mut TagReplica) {
+    replica.inner.seal(replica.now());
+}
+
+/// Returns how many unreadable bytes were dropped from the end of the file.
+#[wasm_bindgen(js_name = tornBytes)]
+pub fn torn_bytes(replica: &TagReplica) -> usize {
+    replica.inner.torn_bytes()
+}

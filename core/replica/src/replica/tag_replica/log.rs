@@ -39,6 +39,8 @@ pub(super) struct Log {
     pub(super) calls: Calls,
     /// Whether the file was opened without the name of a group.
     pub(super) is_adopted: bool,
+    /// The unreadable bytes at the end of the file that was opened.
+    pub(super) torn_bytes: usize,
     /// The bytes that may still be appended. It is zero if the file is missing, unnamed, or has a torn end.
     room: usize,
     waiting: Vec<Change>,
@@ -77,8 +79,9 @@ impl Log {
             return Err(TagReplicaError::OtherNode(store.replica().node));
         }
         log.is_adopted = stored_group.is_none();
+        log.torn_bytes = file.len() - whole;
         // A record after a torn one would make the file look damaged.
-        if whole == file.len() && !log.is_adopted {
+        if log.torn_bytes == 0 && !log.is_adopted {
             let state = ChangeLog::state_length(file);
             log.room = room_after(state).saturating_sub(whole - state);
         }

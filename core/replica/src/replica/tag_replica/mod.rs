@@ -120,11 +120,8 @@ impl TagReplica {
         };
         opened.set_members(member.members)?;
         if opened.log.is_adopted {
-            // Until a write has named the file, any group could open it. This change alters nothing else.
-            opened.step(now, |replica| {
-                replica.persist(Change::Horizon(replica.store.horizon().clone()));
-                Ok(())
-            })?;
+            // Until a write has named the file, any group could open it.
+            opened.seal(now);
         }
         Ok(opened)
     }
@@ -194,6 +191,23 @@ impl TagReplica {
             self.log.calls.record(call);
         }
         Ok(was_present != change.is_present)
+    }
+
+    /// Requests a write that changes nothing. Call it when all edits are durable, before you stop.
+    ///
+    /// Damage to the last record of a file looks like a torn write, so that record is dropped. With this one behind it,
+    /// damage to any edit is an error.
+    pub fn seal(&mut self, now: Micros) {
+        let sealed = self.step(now, |replica| {
+            replica.persist(Change::Horizon(replica.store.horizon().clone()));
+            Ok(())
+        });
+        sealed.expect("only a message shows a divergence");
+    }
+
+    /// Returns how many unreadable bytes were dropped from the end of the file at the start.
+    pub fn torn_bytes(&self) -> usize {
+        self.log.torn_bytes
     }
 
     /// Forgets the calls of all other callers, which must never repeat one.
