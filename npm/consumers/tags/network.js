@@ -42,7 +42,11 @@ async function addRelay(t, node) {
     pipeline(far, near, close);
   });
   await once(relay.listen(0, host), "listening");
-  t.after(() => relay.close());
+  t.after(() => {
+    // Bytes that are still held back would keep the process alive.
+    node.allowance = Infinity;
+    relay.close();
+  });
   node.options.PEER_LISTEN = node.address;
   Object.assign(node, { address: `${host}:${relay.address().port}`, allowance: Infinity });
 }
