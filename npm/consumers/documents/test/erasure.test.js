@@ -17,6 +17,11 @@ await init();
 const database = await Postgres.create();
 after(() => database.remove());
 
+const { sessionOf } = await import(new URL("../doc/session.js", import.meta.resolve("quorate/websocket")));
+
+/** The full state with its hidden edits, which every public copy leaves out. */
+const everythingOf = (doc) => sessionOf(doc).state.backup();
+
 /** Each starts with another letter, because neighbouring keys are stored without their common prefix. */
 const MARKS = ["key", "value", "text", "element", "item", "counter", "flag", "hidden", "replaced", "undone"].map(
   (name) => `${name}~secret`,
@@ -58,7 +63,7 @@ function marksIn(updates, others = []) {
   const decoded = updates.flatMap((update) =>
     [all, new Doc()].map((doc) => {
       doc.apply(update);
-      return doc.deltaSince();
+      return everythingOf(doc);
     }),
   );
   const bytes = Buffer.concat([...updates, ...decoded, ...others]);
@@ -101,7 +106,7 @@ for (const [kind, create] of Object.entries(storagesOn(database))) {
     });
     assert.deepEqual(found, new Set(MARKS));
     if (options.dir) await writeFile(join(options.dir, "trip", "journal.torn"), VALUE);
-    const [contents, offline] = [ada.doc.toJSON(), Doc.load(ada.doc.encode())];
+    const [contents, offline] = [ada.doc.toJSON(), Doc.load(everythingOf(ada.doc))];
 
     await erase(first);
     assert.deepEqual(await SEARCHES[kind](options), []);
@@ -109,7 +114,7 @@ for (const [kind, create] of Object.entries(storagesOn(database))) {
     assert.deepEqual(await SEARCHES[kind](options), []);
     for (const server of [first, second]) {
       const { doc } = await enter(t, server, "/trip");
-      assert.deepEqual([doc.toJSON(), marksIn([doc.deltaSince()])], [contents, []]);
+      assert.deepEqual([doc.toJSON(), marksIn([everythingOf(doc)])], [contents, []]);
     }
   });
 
@@ -142,7 +147,7 @@ for (const name of ["here", "elsewhere"]) {
       marksIn(await resultOf(records.transaction("updates").objectStore("updates").getAll(own)));
     const author = name === "here" ? doc : new Doc();
     const saved = () => {
-      doc.apply(author.deltaSince());
+      doc.apply(everythingOf(author));
       return store.saved;
     };
     await writeAndDelete(author, saved);
@@ -164,7 +169,7 @@ test("redo restores an import whose keys were erased", () => {
   history.undo();
   doc.sweep();
   doc.prune();
-  assert.deepEqual(marksIn([doc.deltaSince()]), []);
+  assert.deepEqual(marksIn([everythingOf(doc)]), []);
   history.redo();
   assert.deepEqual(doc.toJSON(), contents);
 });
@@ -185,8 +190,7 @@ for (const [kind, storage] of Object.entries(storagesOn(database))) {
 
     for (const reader of [early, await enter(t, server, "/roster")]) {
       await save(reader, "seen");
-      assert.equal(reader.doc.sweep(), false);
-      const copy = Buffer.from(reader.doc.deltaSince());
+      const copy = Buffer.from(everythingOf(reader.doc));
       assert.deepEqual([copy.includes(KEY), copy.includes(HIDDEN)], [false, false]);
     }
     await save(deleter, "seen");
@@ -216,8 +220,7 @@ for (const [way, copyOf] of Object.entries(COPIES)) {
     deleter.apply(edit);
 
     const copy = copyOf(deleter);
-    assert.equal(Doc.load(copy).sweep(), false);
-    const plain = Buffer.from(Doc.load(copy).encode());
+    const plain = Buffer.from(everythingOf(Doc.load(copy)));
     assert.deepEqual([plain.includes(KEY), plain.includes(HIDDEN)], [false, false]);
     assert.equal(deleter.deltaSince(editor.version()), undefined, "the sweep was an update");
 
