@@ -141,7 +141,7 @@ impl SyncedDoc {
         let Some(group) = self.histories[index].stacks[from].last() else {
             return Ok(false);
         };
-        // Suppose that Bob's hidden edit has replaced a card's title, and that this undo merely showed it again. Another
+        // Suppose that Bob's hidden edit has replaced a card's title, and this undo merely showed it again. Another
         // replica may be sweeping it at this moment, and the card would then lose its title altogether. So the steps
         // take the hidden edits over, and restore them as new events, which no earlier sweep can remove.
         let places = self.doc.places_to_uncover(group);

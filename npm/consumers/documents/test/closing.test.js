@@ -14,7 +14,7 @@ await init();
 const UNCONFIRMED = { code: "closed", message: /has not confirmed the latest edits/ };
 
 for (const isShared of [false, true]) {
-  test(`closing ${isShared ? "a channel" : "a socket"} waits for the earlier edits, and sends no later one`, async (t) => {
+  test(`closing ${isShared ? "a channel" : "a socket"} stores the earlier edits, and no later one`, async (t) => {
     const server = await serve(t, { basePath: "/", limits: { documentsPerSocket: 10 } });
     const sharedSocket = isShared ? `ws://127.0.0.1:${server.port}/` : undefined;
     const { doc, connection } = await enter(t, server, "/trip", { sharedSocket });

@@ -1,4 +1,4 @@
-// Random histories shared with the latest release, which must sync with this one. Its package is not part of the repository.
+// Random histories shared with the latest release, whose package is not part of the repository.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

@@ -157,8 +157,8 @@ class Tally {
     }
     const problems = this.#problems;
     const records = deleted > 0 ? ` and the deletion records of ${count(deleted, "name")}` : "";
-    const again = `It is safe to run the command again${this.#verb === "exported" ? ", with --merge if it has --out" : ""}.`;
-    const advice = problems > 0 ? `, with ${count(problems, "problem")}. ${again}` : "";
+    const again = this.#verb === "exported" ? "again, with --merge if it has --out" : "again";
+    const advice = problems > 0 ? `, with ${count(problems, "problem")}. It is safe to run the command ${again}.` : "";
     console.error(`${this.#verb} ${count(this.copied, "document")}${records}${advice}`);
     return problems === 0;
   }

@@ -259,7 +259,7 @@ impl<'a> Diff<'a> {
         for same in notes.chunk_by(|a, b| a.event.path == b.event.path) {
             let event = same[0].event.path.as_ref();
             let target = Target::of(event);
-            // The index of an item depends on what happened to the others, so a listener of one item needs the whole list.
+            // An item's index depends on what happened to the others, so its listener needs the whole list.
             let scope = if target.shape == Shape::List {
                 target.container
             } else {

@@ -3,7 +3,7 @@
 //! Invariant: if a change at a path can alter what a listener sees, then [`Scopes::wants`] holds for that path. The
 //! converse need not hold. A needless patch only costs time, but a missing one leaves a listener's copy wrong.
 //!
-//! A [path](crate::doc::paths::layout) alternates between keys and kinds: a top-level name, the kind of its container, a
+//! A [path](crate::doc::paths::layout) alternates between keys and kinds: a top-level name, its container's kind, a
 //! key in that container, and so on. The tree has a node for each key, and none for kinds. Suppose that someone listens
 //! to the map `cards.a`, and a text replaces it. That listener must hear of it, although the text has another kind.
 

@@ -352,7 +352,7 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
     })
 }
 
-/// Gives a copy of a document to an empty replica, in one of the ways that there are. That replica must get its contents
+/// Gives a copy of a document to an empty replica, in one of the possible ways. That replica must get its contents
 /// and none of its hidden edits.
 fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     let mut server =
