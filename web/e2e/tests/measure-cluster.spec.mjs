@@ -4,7 +4,7 @@ import { Lab } from "./lab.mjs";
 import { Measure } from "./measure.mjs";
 import { CI } from "./tags.mjs";
 
-const CLUSTER = "virginia:2,west:1,europe:1,tokyo:1/ping:66,140,200,150,100,220/elements:50/edits:2/fault:region";
+const CLUSTER = "virginia:2,west:1,europe:1,tokyo:1/ping:66,140,150,200,100,220/elements:50/edits:2/fault:region";
 
 /** @param {import("@playwright/test").Page} page @param {string} label */
 const field = (page, label) => page.getByRole("dialog").getByLabel(label, { exact: true });
@@ -65,6 +65,19 @@ test("a described cluster is in every question, the link, the command, the file 
   await expect(page.getByText("Your cluster, with a timeout of 400 ms.")).toBeVisible();
   expect(await lab.leaderName()).toMatch(/^n\d$/);
   expect(lab.complaints).toEqual([]);
+});
+
+test("another setting gets one value for all rows, which a reload keeps", async ({ page }) => {
+  const measure = new Measure(page);
+  await measure.open(`elections&compare=/cluster/fault&values=leader&runs=20&cluster=${CLUSTER}&view=chart`);
+  await measure.menu("Set another setting").selectOption("Election timeout");
+  await measure.type("Election timeout", "5 s");
+  await expect(page).toHaveURL(/&set=\/raft\/election_timeout:5s&/);
+  await page.reload();
+  await expect(measure.headline).toContainText(/median failover time is [4-9]\.\d+ s/);
+  await measure.isAccessible();
+  await measure.button("Reset Election timeout").click();
+  await expect(page).not.toHaveURL(/&set=/);
 });
 
 for (const [width, height, colorScheme] of [[1366, 650, "dark"], [390, 844, "light"]]) {

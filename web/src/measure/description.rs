@@ -142,6 +142,9 @@ fn settings(state: MeasureState, form: Memo<Form>) -> AnyView {
     view! {
         <div class="others">
             <For each=move || form.get().settings key=|input| input.label.clone() children=setting />
+            <p class="sub">
+                "Elections and Tombstones use the fault. For Tombstones, it ends after the length of the absence."
+            </p>
         </div>
     }
     .into_any()

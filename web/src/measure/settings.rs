@@ -20,6 +20,8 @@ pub(super) fn view(state: MeasureState) -> AnyView {
             <h2>"Compare"</h2>
             {menu(state, MenuKind::Setting, "Setting to compare")}
             {values(state)}
+            {held(state)}
+            {menu(state, MenuKind::Hold, "Set another setting")}
             {alert(problem)}
             <h2>"Cluster"</h2>
             {menu(state, MenuKind::Cluster, "Cluster")}
@@ -169,6 +171,10 @@ fn chip(state: MeasureState, index: usize) -> AnyView {
         // The button is about to disappear.
         focus(NEW_VALUE);
     };
+    let on_change = move |event| {
+        let text = take_typed(&event, &label.read());
+        state.edit(Edit::SetValue { row: index, text });
+    };
     view! {
         <span class="chip">
             <label data-text=label>
@@ -177,7 +183,7 @@ fn chip(state: MeasureState, index: usize) -> AnyView {
                     aria-label=format!("Value {}", index + 1)
                     autocomplete="off"
                     prop:value=label
-                    on:change=move |event| submit(state, index, &event, &label.read())
+                    on:change=on_change
                 />
             </label>
             <button type="button" aria-label=move || format!("Remove {}", label.read()) hidden=is_last on:click=remove>
@@ -188,10 +194,54 @@ fn chip(state: MeasureState, index: usize) -> AnyView {
     .into_any()
 }
 
-/// Sends what was typed. The engine may refuse it, so the field returns to `shown` until the view changes.
-fn submit(state: MeasureState, row: usize, event: &Event, shown: &str) {
+/// The other settings to which the visitor has given one value for all rows.
+fn held(state: MeasureState) -> AnyView {
+    let count = state.part(|view| view.held.len());
+    let setting = move |index: usize| {
+        let held = Memo::new(move |_| {
+            state
+                .view
+                .read()
+                .held
+                .get(index)
+                .cloned()
+                .unwrap_or_default()
+        });
+        let (title, value) = (move || held.get().0, move || held.get().1);
+        let on_change = move |event| {
+            let text = take_typed(&event, &value());
+            state.edit(Edit::SetHeld { index, text });
+        };
+        let remove = move |event: MouseEvent| {
+            // The second click of a double click lands on the next setting's button.
+            if event.detail() <= 1 {
+                state.edit(Edit::RemoveHeld(index));
+                // The button is about to disappear.
+                focus(NEW_VALUE);
+            }
+        };
+        view! {
+            <div>
+                <label>{title}<input class="input" autocomplete="off" prop:value=value on:change=on_change /></label>
+                <button
+                    class="btn ghost icon small"
+                    type="button"
+                    aria-label=move || format!("Reset {}", title())
+                    on:click=remove
+                >
+                    "×"
+                </button>
+            </div>
+        }
+    };
+    view! { <div class="held">{move || (0..count.get()).map(setting).collect_view()}</div> }
+        .into_any()
+}
+
+/// Returns what was typed. The engine may refuse it, so the field returns to `shown` until the view changes.
+fn take_typed(event: &Event, shown: &str) -> String {
     let input = event_target::<HtmlInputElement>(event);
     let text = input.value();
     input.set_value(shown);
-    state.edit(Edit::SetValue { row, text });
+    text
 }

@@ -25,6 +25,8 @@ pub(super) struct Comparison {
     pub knob: Knob,
     /// Each is a [plain value](is_plain).
     pub values: Vec<String>,
+    /// The other settings that the visitor has given one value for all rows. Each is a [plain value](is_plain).
+    pub held: Vec<(Knob, String)>,
     pub layout: Layout,
     /// With `None`, the scenario keeps its own loss.
     pub loss_percent: Option<u32>,
@@ -75,6 +77,7 @@ impl Comparison {
         Self {
             knob,
             values: question.first_values(&knob),
+            held: Vec::new(),
             layout: Layout::default(),
             loss_percent: None,
             failure: None,
@@ -101,16 +104,36 @@ impl Comparison {
     pub(super) fn use_knob(&mut self, knob: Knob) {
         self.values = self.question.first_values(&knob);
         self.knob = knob;
+        self.held.retain(|(held, _)| *held != knob);
+    }
+
+    /// The settings that the visitor can still give a value for all rows. Only their own cluster offers that.
+    pub(super) fn holdable(&self) -> Vec<Knob> {
+        if self.question.source == Source::BuiltIn {
+            return Vec::new();
+        }
+        // The cluster itself, or a menu, has these.
+        let has_own_control =
+            |path: &str| [VOTERS, LOSS].contains(&path) || path.starts_with("/cluster/");
+        let is_taken =
+            |knob: &Knob| *knob == self.knob || self.held.iter().any(|(held, _)| held == knob);
+        let mut knobs = self.question.knobs();
+        knobs.retain(|knob| !has_own_control(knob.path) && !is_taken(knob));
+        knobs
     }
 
     /// Measures another cluster. The values and the number of runs follow it, unless the visitor has changed them.
     pub(super) fn use_source(&mut self, source: Source, layout: Layout) {
         let has_first_values = self.values == self.question.first_values(&self.knob);
         let has_first_runs = self.runs == self.question.seeds();
-        // The visitor's cluster brings its own network and faults. An edited description keeps the chosen loss.
+        // The visitor's cluster brings its own network, faults and settings. An edited description keeps those chosen.
         match (&self.question.source, &source) {
-            (_, Source::BuiltIn) | (Source::Cluster(_), Source::Cluster(_)) => {}
-            _ => (self.loss_percent, self.failure) = (None, None),
+            (Source::Cluster(_), Source::Cluster(_)) => {}
+            (_, Source::BuiltIn) => self.held.clear(),
+            _ => {
+                (self.loss_percent, self.failure) = (None, None);
+                self.held.clear();
+            }
         }
         self.question.source = source;
         self.layout = layout;
@@ -167,7 +190,11 @@ impl Comparison {
                 move |(index, _)| Change::new(&format!("/actions/{index}/do"), failure.name());
             self.base_failures().into_iter().map(change)
         });
-        let changes = changes.into_iter().flatten().chain(failures);
+        let held = self
+            .held
+            .iter()
+            .map(|(knob, value)| Change::new(knob.path, value));
+        let changes = changes.into_iter().flatten().chain(failures).chain(held);
         changes
             .filter(|change| change.path != self.knob.path)
             .collect()

@@ -1,7 +1,7 @@
 //! Applies the visitor's edits to a comparison. A refused edit changes nothing.
 
 use quorate_sim::Scenario;
-use quorate_sim::measure::{Cluster, Question, Source, Subject, use_shipped_sets};
+use quorate_sim::measure::{Cluster, Knob, Question, Source, Subject, use_shipped_sets};
 
 use super::comparison::{Comparison, Layout, MAX_VALUES, runnable};
 use super::menus::Choice;
@@ -54,6 +54,12 @@ pub(super) fn apply(plan: &Plan, edit: Edit, earlier: &Earlier) -> Result<Edited
         Edit::RemoveValue(row) => {
             if row < comparison.values.len() && comparison.values.len() > 1 {
                 comparison.values.remove(row);
+            }
+        }
+        Edit::SetHeld { index, text } => set_held(&mut comparison, index, &text)?,
+        Edit::RemoveHeld(index) => {
+            if index < comparison.held.len() {
+                comparison.held.remove(index);
             }
         }
         Edit::SetRuns(runs) => comparison.runs = runs,
@@ -152,9 +158,45 @@ fn choose(
         Choice::Loss(percent) => comparison.loss_percent = percent,
         Choice::Failure(failure) => comparison.failure = failure,
         Choice::Runs(runs) => comparison.runs = runs,
-        Choice::Own | Choice::File => {}
+        Choice::Hold(Some(knob)) => hold(comparison, knob)?,
+        Choice::Own | Choice::File | Choice::Hold(None) => {}
     }
     Ok(())
+}
+
+/// Gives a setting one value for all rows: the first of its usual values that fits each of them.
+fn hold(comparison: &mut Comparison, knob: Knob) -> Result<(), String> {
+    for value in comparison.question.first_values(&knob) {
+        comparison.held.push((knob, value));
+        let fits = |value: &String| plan::prepare(comparison, value).is_ok();
+        if comparison.values.iter().all(fits) {
+            return Ok(());
+        }
+        comparison.held.pop();
+    }
+    Err(format!(
+        "{}: none of its usual values fits the compared values. Change those first.",
+        knob.title
+    ))
+}
+
+/// Replaces the value of a setting that all rows share, unless it fits none of them.
+fn set_held(comparison: &mut Comparison, index: usize, text: &str) -> Result<(), String> {
+    let Some(&(knob, _)) = comparison.held.get(index) else {
+        return Ok(());
+    };
+    let value = knob.read(text)?;
+    comparison.held[index].1.clone_from(&value);
+    let mut refusal = String::new();
+    for compared in comparison.compared() {
+        let mut changes = comparison.fixed();
+        changes.push(compared);
+        match comparison.question.prepare(&changes) {
+            Ok(_) => return Ok(()),
+            Err(error) => refusal = knob.refusal(&value, &error),
+        }
+    }
+    Err(refusal)
 }
 
 /// Leaves out the values that the cluster cannot take, and falls back on the setting's first values if none remains.

@@ -28,6 +28,7 @@ pub(super) fn write(comparison: &Comparison, own_fragment: Option<&str>) -> Stri
             "values",
             Some(comparison.values.join(",").replace('%', "%25")),
         ),
+        ("set", held(comparison)),
         ("nodes", layout.nodes.map(|nodes| nodes.to_string())),
         ("regions", layout.is_one_region.then(|| "1".into())),
         (
@@ -62,6 +63,15 @@ pub(super) fn write(comparison: &Comparison, own_fragment: Option<&str>) -> Stri
             .filter_map(|(name, value)| Some(format!("{name}={}", value?))),
     );
     parts.join("&")
+}
+
+/// The settings that all rows share, as `PATH:VALUE` with commas between them.
+fn held(comparison: &Comparison) -> Option<String> {
+    let held = comparison.held.iter();
+    let parts: Vec<String> = held
+        .map(|(knob, value)| format!("{}:{value}", knob.path))
+        .collect();
+    (!parts.is_empty()).then(|| parts.join(",").replace('%', "%25"))
 }
 
 /// The subject that a fragment starts with.
@@ -137,6 +147,7 @@ fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
                 comparison.values = comparison.question.first_values(&knob);
             }
             comparison.knob = knob;
+            comparison.held.retain(|(held, _)| *held != knob);
         }
         "values" => {
             let values: Vec<String> = value
@@ -145,6 +156,14 @@ fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
                 .collect();
             let is_valid = values.len() <= MAX_VALUES && values.iter().all(|value| is_plain(value));
             comparison.values = is_valid.then_some(values)?;
+        }
+        "set" => {
+            for part in value.replace("%25", "%").split(',') {
+                let (path, value) = part.split_once(':').filter(|(_, value)| is_plain(value))?;
+                let mut knobs = comparison.holdable().into_iter();
+                let knob = knobs.find(|knob| knob.path == path)?;
+                comparison.held.push((knob, value.into()));
+            }
         }
         "nodes" => comparison.layout.nodes = Some(one_of(&NODE_COUNTS, value)?),
         "regions" if value == "1" => comparison.layout.is_one_region = true,

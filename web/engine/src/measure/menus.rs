@@ -30,6 +30,8 @@ pub(super) enum Choice {
     /// With `None`, the leader fails as the scenario says.
     Failure(Option<Failure>),
     Runs(u64),
+    /// A setting to give one value for all rows. `None` is the title of that menu.
+    Hold(Option<Knob>),
 }
 
 impl Dropdown {
@@ -72,7 +74,16 @@ pub(super) fn dropdowns(comparison: &Comparison) -> Vec<Dropdown> {
     if comparison.knob.path != FAILURE {
         dropdowns.extend(failures(comparison));
     }
+    dropdowns.extend(holdable(comparison));
     dropdowns
+}
+
+/// The settings that can get one value for all rows, if there are any.
+fn holdable(comparison: &Comparison) -> Option<Dropdown> {
+    let mut options = vec![(Choice::Hold(None), "Set another setting…".to_owned())];
+    let knobs = comparison.holdable().into_iter();
+    options.extend(knobs.map(|knob| (Choice::Hold(Some(knob)), knob.title.to_owned())));
+    (options.len() > 1).then(|| Dropdown::new(MenuKind::Hold, options, Choice::Hold(None)))
 }
 
 /// The ways in which the leader can fail, if the question is about that.

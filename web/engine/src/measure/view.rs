@@ -49,6 +49,11 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
             .and_then(|verdict| more_runs(comparison, verdict)),
         details: verdict.map_or_default(|verdict| verdict.details),
         assumptions: plan.assumptions.clone(),
+        held: comparison
+            .held
+            .iter()
+            .map(|(knob, value)| (knob.title.into(), knob.label(value)))
+            .collect(),
         summary: description::summary(comparison),
         laboratory: plan.laboratory.clone(),
         is_table: comparison.is_table,
@@ -88,7 +93,7 @@ fn more_runs(comparison: &Comparison, verdict: &Verdict) -> Option<u64> {
 
 fn titles(comparison: &Comparison) -> Titles {
     let measures = comparison.subject().measures();
-    let tail = format!("{}%", comparison.percentile());
+    let tail = format!("p{}", comparison.percentile());
     let others = measures[1..].iter().map(|measure| measure.title());
     let table = ["Runs", "Median", "Confidence interval", &tail, "Worst"]
         .into_iter()

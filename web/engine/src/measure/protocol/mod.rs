@@ -75,6 +75,15 @@ pub enum Edit {
     RemoveValue(usize),
     /// Run this many seeds for each value, as [`View::more_runs`] offers.
     SetRuns(u64),
+    /// Replace the value of a setting that all rows share with what the visitor typed.
+    SetHeld {
+        /// Its index in [`View::held`].
+        index: usize,
+        /// The new value.
+        text: String,
+    },
+    /// Return the setting with this index in [`View::held`] to the cluster's own value.
+    RemoveHeld(usize),
     /// Use a scenario file as the cluster.
     UseFile {
         /// The file's name.
@@ -106,6 +115,8 @@ pub enum MenuKind {
     Runs,
     /// The way in which the leader fails.
     Failure,
+    /// A further setting to give one value for all rows.
+    Hold,
 }
 
 /// A form in which the visitor takes the comparison along.
@@ -195,6 +206,8 @@ pub struct View {
     pub assumptions: Vec<String>,
     /// The label and the value of each described setting that this question uses, if the cluster is described.
     pub summary: Option<Vec<(String, String)>>,
+    /// The title and the value of each setting that the visitor has set for all rows.
+    pub held: Vec<(String, String)>,
     /// The form that describes a cluster, while it is open.
     pub form: Option<Form>,
     /// The address that plays the cluster in the laboratory, if it is the visitor's own.
@@ -345,6 +358,8 @@ wire_enum!(Edit {
     3 RemoveValue(row),
     4 UseFile { name, text },
     5 SetRuns(runs),
+    6 SetHeld { index, text },
+    7 RemoveHeld(index),
 });
 wire_enum!(Pick {
     0 Seed(seed),
@@ -356,6 +371,7 @@ wire_enum!(MenuKind {
     2 Loss,
     3 Runs,
     4 Failure,
+    5 Hold,
 });
 wire_enum!(Export {
     0 Csv,
@@ -391,6 +407,7 @@ wire_struct!(View {
     more_runs,
     assumptions,
     summary,
+    held,
     form,
     laboratory,
     csv_note,

@@ -155,3 +155,37 @@ fn a_damaged_description_in_a_link_is_refused() {
         assert!(view.link_problem.is_some(), "{bad}");
     }
 }
+
+#[test]
+fn another_setting_can_have_one_value_for_all_rows() {
+    let mut page = described();
+    page.choose(MenuKind::Setting, "Fault");
+    page.choose(MenuKind::Hold, "Election timeout");
+    let set = |text: &str| Edit::SetHeld {
+        index: 0,
+        text: text.into(),
+    };
+    page.edit(set("2 s"));
+    let job = page.jobs[0].as_ref().unwrap();
+    let raft = Scenario::parse(&job.scenario).unwrap().raft;
+    assert_eq!(raft.election_timeout.as_millis(), 2_000);
+    assert!(
+        page.view
+            .command
+            .contains("--set /raft/election_timeout=2s")
+    );
+    assert_eq!(Page::open(&page.view.link).view, page.view);
+
+    page.edit(set("0 ms"));
+    assert!(
+        page.view
+            .problem
+            .as_ref()
+            .unwrap()
+            .starts_with("Election timeout")
+    );
+    assert_eq!(page.view.held, [("Election timeout".into(), "2 s".into())]);
+
+    page.choose(MenuKind::Setting, "Election timeout");
+    assert!(page.view.held.is_empty() && !page.view.link.contains("&set="));
+}

@@ -53,6 +53,12 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
         }
     };
     let count = of_replica(state, node, |replica| replica.elements.len());
+    let tombstones = Memo::new(move |_| {
+        replica_note
+            .read()
+            .as_ref()
+            .map_or(0, |note| note.tombstone_count)
+    });
     let is_down = move || process.get() == Some(ProcessState::Crashed);
     let input = NodeRef::<Input>::new();
     view! {
@@ -64,7 +70,7 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
         >
             <header data-part=node.to_string()>
                 {badge}
-                <small>{move || total(count.get())}</small>
+                <small>{move || totals(count.get(), tombstones.get())}</small>
                 <span aria-hidden="true">{status}</span>
                 <button
                     class="switch"
@@ -103,17 +109,24 @@ where
     })
 }
 
-/// The element count for a card's header. It is shown only above two elements, where the list may need scrolling.
-pub(super) fn total(count: usize) -> Option<String> {
-    (count > 2).then(|| format!("{count} elements"))
+/// The counts for a card's header, on a line each. A count is shown only if its list may not show every item.
+pub(super) fn totals(elements: usize, tombstones: usize) -> Option<String> {
+    let lines = [
+        (elements > 2).then(|| format!("{elements} elements")),
+        (tombstones > MAX_CHIPS).then(|| format!("{tombstones} tombstones")),
+    ];
+    lines
+        .into_iter()
+        .flatten()
+        .reduce(|first, second| format!("{first}\n{second}"))
 }
 
-/// The text after the chips of a list with `count` items: "none", nothing, or that count if some are omitted.
+/// The text after the chips of a list with `count` items: "none", nothing, or the number of omitted items.
 pub(super) fn more(count: usize) -> String {
     match count {
         0 => "none".into(),
         1..=MAX_CHIPS => String::new(),
-        _ => format!("{count} in all"),
+        _ => format!("+{}", count - MAX_CHIPS),
     }
 }
 

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use quorate_base::NodeId;
 
-use super::card::{MAX_ELEMENTS, more, total};
+use super::card::{MAX_ELEMENTS, more, totals};
 use super::{colour, use_note};
 use crate::format;
 use crate::lab::state::LabState;
@@ -137,7 +137,7 @@ fn replica(state: LabState, node: NodeId) -> AnyView {
         view! {
             <header>
                 <b class=format!("avatar {}", colour(node))>{node.to_string()}</b>
-                <small>{total(elements.len())}</small>
+                <small>{totals(elements.len(), tombstones.len())}</small>
                 <span>{status}</span>
             </header>
             <ul class="elements" tabindex="0" aria-label=format!("Classic set of {node}")>
