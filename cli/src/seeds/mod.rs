@@ -115,7 +115,7 @@ impl Sweep<'_> {
             .iter()
             .map(|scenario| scenario.until.as_secs());
         let total_seconds = lengths.sum::<u64>().saturating_mul(self.total());
-        // One run can take minutes. After Ctrl-C, nobody waits for the threads, which end with the program.
+        // One run can take minutes. After Ctrl-C, the threads are not joined, and end with the program.
         while !interrupt::happened() {
             match receiver.recv_timeout(Duration::from_millis(100)) {
                 Ok((index, outcome)) => cases[index].add(outcome.map_err(Failure::SetUp)?),

@@ -129,7 +129,7 @@ const PRUNING: &[Setting] = &[
     ),
     ("/sets/prune/max_tombstones", |Scenario { sets, .. }| {
         let limit = grouped(sets.prune.max_tombstones.into());
-        format!("Above {limit} tombstones, a replica prunes the oldest, whoever lacks them.")
+        format!("Above {limit} tombstones, a replica prunes the oldest, even if a peer lacks them.")
     }),
     ("/sets/fence_after", |scenario| {
         match scenario.sets.fence_after {

@@ -7,7 +7,8 @@ use quorate_sim::wire::{from_bytes, to_bytes};
 use crate::generated::Generated;
 use crate::{about, changes, prepared};
 
-const FULL: &str = "a:2,b:2,c:1/ping:66,90.5,144/elements:5000/edits:0.5/fault:region/in:b/leader:c/pause:600ms/absence:10min";
+const FULL: &str = "a:2,b:2,c:1/ping:66,90.5,144/elements:5000/edits:0.5\
+    /fault:region/in:b/leader:c/pause:600ms/absence:10min";
 
 #[test]
 fn stored_descriptions_keep_their_meaning() {
