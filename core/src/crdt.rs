@@ -85,15 +85,17 @@
 //! Almeida, Shoker and Baquero, *Delta state replicated data types* (2018). Bieniusa et al., *An optimized
 //! conflict-free replicated set* (2012).
 
+#[allow(
+    ambiguous_glob_reexports,
+    reason = "each crate has a hidden `internal`, which is not API"
+)]
 #[doc(inline)]
 pub use quorate_crdt::*;
 #[cfg(feature = "documents")]
 #[doc(inline)]
 pub use quorate_doc::{Doc, SyncedDoc, doc, inspect, sync};
 #[doc(inline)]
-pub use quorate_replica::{
-    Alarm, Change, ChangeLog, ChangeLogError, Digest, Effects, Envelope, Input, Mutation, Persist,
-    Replica, ReplicaConfig, ReplicaError, Signal, SyncMessage,
-};
+pub use quorate_replica::*;
+// This `keyspace` is that of `quorate-replica` with the index added.
 #[doc(inline)]
-pub use quorate_tag_store::*;
+pub use quorate_tag_store::{keyspace, *};
