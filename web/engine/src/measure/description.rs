@@ -26,6 +26,8 @@ pub(super) struct Draft {
     refused: Vec<Refused>,
     /// What is wrong with the description as a whole.
     problem: Option<ClusterError>,
+    /// The settings that the rows use, if each has a fault of its own.
+    used: Vec<Field>,
     pub is_open: bool,
 }
 
@@ -38,7 +40,8 @@ struct Refused {
 
 impl Draft {
     /// Opens the form. It starts from the cluster that is measured, unless it already has edits of that one.
-    pub(super) fn open(&mut self, measured: Option<&Cluster>) {
+    pub(super) fn open(&mut self, comparison: &Comparison) {
+        let measured = comparison.cluster();
         if let Some(cluster) = measured.filter(|cluster| **cluster != self.origin) {
             *self = Self {
                 cluster: cluster.clone(),
@@ -46,6 +49,11 @@ impl Draft {
                 ..Self::default()
             };
         }
+        self.used = if compares_faults(comparison) {
+            used(comparison)
+        } else {
+            Vec::new()
+        };
         self.is_open = true;
     }
 
@@ -61,8 +69,9 @@ impl Draft {
             });
         }
         // A field that the form no longer shows could not be corrected.
+        let shown = self.settings();
         self.refused
-            .retain(|refused| is_shown(&self.cluster, refused.field));
+            .retain(|refused| shown.contains(&refused.field) || !SETTINGS.contains(&refused.field));
     }
 
     pub(super) fn add_region(&mut self) {
@@ -111,9 +120,7 @@ impl Draft {
                 .map(|other| self.input(Field::Ping(other, index)))
                 .collect(),
         };
-        let shown = SETTINGS
-            .into_iter()
-            .filter(|field| is_shown(&self.cluster, *field));
+        let shown = self.settings().into_iter();
         let refusals = self.refused.iter().map(|refused| refused.message.clone());
         self.is_open.then(|| Form {
             regions: (0..self.cluster.regions()).map(region).collect(),
@@ -122,6 +129,15 @@ impl Draft {
                 .chain(self.problem.as_ref().map(ToString::to_string))
                 .collect(),
         })
+    }
+
+    /// One description serves all questions, so the form has every setting that any of them uses.
+    fn settings(&self) -> Vec<Field> {
+        let is_shown = |field: &Field| {
+            let mut subjects = Subject::ALL.into_iter();
+            self.used.contains(field) || subjects.any(|subject| self.cluster.uses(*field, subject))
+        };
+        SETTINGS.into_iter().filter(is_shown).collect()
     }
 
     fn input(&self, field: Field) -> Input {
@@ -140,11 +156,29 @@ impl Draft {
     }
 }
 
-/// One description serves all questions, so the form has every field that any of them uses.
-fn is_shown(cluster: &Cluster, field: Field) -> bool {
-    Subject::ALL
-        .into_iter()
-        .any(|subject| cluster.uses(field, subject))
+/// The described settings that any row depends on. A row with a fault of its own can need further ones.
+fn used(comparison: &Comparison) -> Vec<Field> {
+    let Some(cluster) = comparison.cluster() else {
+        return Vec::new();
+    };
+    let mut clusters = vec![cluster.clone()];
+    if compares_faults(comparison) {
+        let with_fault = |fault: &String| {
+            let mut row = cluster.clone();
+            row.set(Field::Fault, fault).ok().map(|()| row)
+        };
+        clusters = comparison.values.iter().filter_map(with_fault).collect();
+    }
+    let is_used = |field: &Field| {
+        clusters
+            .iter()
+            .any(|row| row.uses(*field, comparison.subject()))
+    };
+    SETTINGS.into_iter().filter(is_used).collect()
+}
+
+fn compares_faults(comparison: &Comparison) -> bool {
+    comparison.knob.path == "/cluster/fault"
 }
 
 /// The label and the value of each described setting that the comparison depends on, and does not replace.
@@ -163,9 +197,7 @@ pub(super) fn summary(comparison: &Comparison) -> Option<Vec<(String, String)>> 
     };
     let voters = (0..cluster.regions()).map(|region| cluster.text(Field::Voters(region)));
     let voters = ("Voters".to_owned(), voters.collect::<Vec<_>>().join(" + "));
-    let used = SETTINGS
-        .into_iter()
-        .filter(|field| cluster.uses(*field, comparison.subject()));
+    let used = used(comparison).into_iter();
     let mut lines: Vec<_> = [voters].into_iter().chain(used.map(line)).collect();
     lines.retain(|(label, _)| label != comparison.knob.title);
     if comparison.knob.path == VOTERS {

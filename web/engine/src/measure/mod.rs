@@ -152,7 +152,7 @@ impl Session {
     /// Returns whether the comparison has changed.
     fn describe(&mut self, step: Describe) -> bool {
         match step {
-            Describe::Open => self.draft.open(self.plan.comparison.cluster()),
+            Describe::Open => self.draft.open(&self.plan.comparison),
             Describe::Close => self.draft.is_open = false,
             Describe::Set { field, text } => self.draft.set(field, text),
             Describe::AddRegion => self.draft.add_region(),

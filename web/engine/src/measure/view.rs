@@ -81,6 +81,11 @@ fn verdict(plan: &Plan, results: &[measure::Row]) -> Verdict {
         let reason = question.no_effect_reason(results[0].changes(), &plan.rows[0].scenario);
         verdict.details.splice(..0, reason);
     }
+    // The page shows the first detail with the headline, and the bound on the difference must stay beside its figures.
+    if matches!(verdict.outcome, Outcome::CannotTell(_)) && verdict.details.len() > 1 {
+        let bound = verdict.details.remove(1);
+        verdict.details[0] = format!("{} {bound}", verdict.details[0]);
+    }
     verdict
 }
 

@@ -189,3 +189,17 @@ fn another_setting_can_have_one_value_for_all_rows() {
     page.choose(MenuKind::Setting, "Election timeout");
     assert!(page.view.held.is_empty() && !page.view.link.contains("&set="));
 }
+
+#[test]
+fn a_comparison_of_faults_shows_the_settings_that_its_rows_use() {
+    let mut page = described();
+    page.choose(MenuKind::Setting, "Fault");
+    let summary = page.view.summary.clone().unwrap();
+    assert!(
+        summary
+            .iter()
+            .any(|(label, _)| label == "Length of the pause")
+    );
+    page.describe(Describe::Open);
+    assert!(page.form().input(Field::Pause).is_some());
+}
