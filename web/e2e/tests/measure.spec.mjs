@@ -29,7 +29,8 @@ test("a dot opens its failover in the laboratory, and Back returns to it", CI, a
   expect(line).toContain(`${failover.toFixed(2)} s`);
 
   const watch = page.getByRole("link", { name: "Watch this run" });
-  const link = await watch.getAttribute("href");
+  // The link's own speed stretches the failover to a quarter of a minute.
+  const link = (await watch.getAttribute("href")).replace(/&speed=\d+/, "&speed=4");
   await watch.click();
   const leader = await lab.leaderName();
   const start = Number(/&t=([\d.]+)/.exec(link)[1]);
