@@ -142,7 +142,8 @@ impl Question {
         }
     }
 
-    /// Returns the shell command that runs the seeds from 1 to `seeds` for each of the `compared` values of one setting.
+    /// Returns the shell command that runs the seeds from 1 to `seeds` for each of the `compared` values of one
+    /// setting.
     ///
     /// `file` names the file of a [`Source::Scenario`]. The `fixed` changes apply to all rows.
     pub fn command(

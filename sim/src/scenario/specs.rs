@@ -186,8 +186,8 @@ settings! {
         /// The largest jump, forward or back.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
         pub jump_max: Micros = Micros::from_secs(1),
-        /// The longest random delay of all that is planned from `jitter_from` on: actions, a flash crowd, and the ends of
-        /// the workload, of random faults and of the run. Each seed draws one delay for all of them.
+        /// The longest random delay of all that is planned from `jitter_from` on: actions, a flash crowd, and the ends
+        /// of the workload, of random faults and of the run. Each seed draws one delay for all of them.
         #[serde(skip_serializing_if = "is_zero")]
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN), extend("default" = 0)))]
         pub jitter: Micros = Micros::ZERO,

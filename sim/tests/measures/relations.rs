@@ -167,8 +167,9 @@ fn longer_delays_never_shorten_the_commit_latency() {
     report("commit latency with longer delays", &sweep(60, ratio));
 }
 
-/// This is false of Knative's panic mode, which starts when the demand is twice the ready nodes. A larger fleet can stay
-/// below that threshold, and then waits for the slow stable window. So Knative runs with a threshold that no spike reaches.
+/// This is false of Knative's panic mode, which starts when the demand is twice the ready nodes. A larger fleet can
+/// stay below that threshold, and then waits for the slow stable window. So Knative runs with a threshold that no
+/// spike reaches.
 #[test]
 fn a_larger_minimum_of_nodes_never_adds_overload() {
     let ratio = |seed: u64| {
