@@ -59,7 +59,7 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
     ("web/", PRODUCTS),
 ];
 
-/// The folders in which the rules also hold for tests, so that the kernel and the simulator are tested without the rest.
+/// In these folders the rules also hold for tests, so that the kernel and the simulator are tested alone.
 const TESTED_ALONE: [&str; 2] = ["core/", "sim/"];
 
 /// The facade re-exports products. The fuzz targets are tests, which call the facade as users do.

@@ -34,11 +34,13 @@ impl Instant {
     }
 
     /// The moment that lies `span` after it.
+    #[must_use]
     pub fn later(self, span: Micros) -> Self {
         Self(self.0.saturating_add_unsigned(span.0))
     }
 
     /// The moment that lies `span` before it.
+    #[must_use]
     pub fn earlier(self, span: Micros) -> Self {
         Self(self.0.saturating_sub_unsigned(span.0))
     }
