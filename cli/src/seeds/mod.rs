@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
-use quorate_sim::measure::{self, Row, Run, Subject, Verdict, assumptions, csv, run_world};
+use quorate_sim::measure::{Row, Run, Subject, Verdict, assumptions, csv, run_world};
 use quorate_sim::seeds::{Measurement, measure};
 use quorate_sim::{Mutant, Recording, Scenario, ScenarioError, World};
 use quorate_traces::Trace;
@@ -132,15 +132,10 @@ impl Sweep<'_> {
         Ok(())
     }
 
-    /// Compares the rows, and says why a setting had no effect.
-    fn verdict(&self, cases: &[Case], rows: &[Row]) -> Verdict {
-        let mut verdict = Verdict::of(rows);
-        if verdict.outcome == measure::Outcome::NoEffect {
-            verdict
-                .details
-                .extend(self.question.no_effect_reason(&cases[0]));
-        }
-        verdict
+    /// Compares the rows, with the reasons that their scenarios give.
+    fn verdict(cases: &[Case], rows: &[Row]) -> Verdict {
+        let scenarios: Vec<_> = cases.iter().map(|case| &case.prepared.scenario).collect();
+        Verdict::explained(rows, &scenarios)
     }
 
     fn print(&self, cases: &[Case], rows: &[Row]) {
@@ -162,7 +157,7 @@ impl Sweep<'_> {
         if rows.is_empty() {
             overview::print_times(&cases[0]);
         } else {
-            table::print(cases, rows, &self.verdict(cases, rows));
+            table::print(cases, rows, &Self::verdict(cases, rows));
         }
     }
 
@@ -179,7 +174,7 @@ impl Sweep<'_> {
         }
         if let Some(subject) = self.question.subject {
             let row_json = |(case, row)| table::row_json(case, row, rows.len());
-            let verdict = self.verdict(cases, rows);
+            let verdict = Self::verdict(cases, rows);
             report["subject"] = subject.name().into();
             report["rows"] = cases.iter().zip(rows).map(row_json).collect();
             report["best_row"] = verdict.best().into();

@@ -178,11 +178,6 @@ impl<'a> Question<'a> {
         prepared.map_err(Failure::SetUp)
     }
 
-    /// Says why the swept values of a case had no effect, if the reason is known.
-    pub(super) fn no_effect_reason(&self, case: &Case) -> Option<String> {
-        (self.asked()?).no_effect_reason(&case.swept, &case.prepared.scenario)
-    }
-
     pub(super) fn csv(&self) -> Option<&Path> {
         self.arguments.csv.as_deref()
     }

@@ -15,7 +15,7 @@ pub(super) fn print(cases: &[Case], rows: &[Row], verdict: &Verdict) {
     lines.extend(rows.iter().map(|row| cells(row, percent, rows.len())));
     println!("\n{}", aligned(&lines, rows[0].changes().len()));
     let offer =
-        (verdict.more_seeds).map(|seeds| format!("More seeds may tell: add --seeds {seeds}."));
+        (verdict.more_seeds).map(|seeds| format!("More runs may tell: add --seeds {seeds}."));
     let sentences = [&verdict.headline]
         .into_iter()
         .chain(&verdict.details)

@@ -385,7 +385,7 @@ impl Facts<'_> {
         }
         if scenario.faults.jitter > Micros::ZERO && !(self.is_set)("/faults/jitter") {
             sentences.push(format!(
-                "Each seed delays the {event} a little, to meet the timers in another phase."
+                "Each run delays the {event} a little, to meet the timers in another phase."
             ));
         }
         let patience = time(self.subject.patience(scenario));

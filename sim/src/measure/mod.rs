@@ -35,6 +35,7 @@ mod meters;
 mod planned;
 mod posing;
 mod question;
+mod reasons;
 mod report;
 mod row;
 mod subject;

@@ -174,26 +174,6 @@ impl Question {
             _ => scenario.to_json(),
         })
     }
-
-    /// Says why the `changes` of a row had no effect on its `scenario`, if the reason is known.
-    pub fn no_effect_reason(&self, changes: &[Change], scenario: &Scenario) -> Option<String> {
-        let touches = |start: &str| changes.iter().any(|change| change.path.starts_with(start));
-        let (fewest, most) = scenario.fleet_bounds();
-        let interval = scenario.sets.prune.interval;
-        let is_about_age = self.subject == Subject::Tombstones && touches(knobs::PRUNING.path);
-        let reason = if self.subject == Subject::Scaling && fewest == most {
-            "The fleet cannot grow. Raise the scenario’s max_nodes."
-        } else if is_about_age && (interval == Micros::ZERO || interval >= posing::ABSENCE) {
-            "The replicas do not prune while the node is away. Shorten the scenario’s sets.prune.interval."
-        } else if is_about_age {
-            "No tombstone reaches these ages while the node is away. Try a longer absence."
-        } else if touches(knobs::TOMBSTONE_LIMIT.path) {
-            "No replica reaches these limits. Try more edits or a longer absence."
-        } else {
-            return None;
-        };
-        Some(reason.into())
-    }
 }
 
 /// Returns the change of the heartbeat interval that the shipped nodes make with a changed election timeout.

@@ -4,17 +4,19 @@
 //! of a comparison hold together, so the chance that any statement of a verdict is due to the seeds is at most 5%.
 
 use super::row::TAIL;
-use super::{Change, Interval, Measure, Row, Run};
+use super::{Change, Interval, Measure, Row, Run, knobs};
 
 /// The numbers of seeds that a verdict offers first.
 const SEED_STEPS: [u64; 3] = [20, 200, 1_000];
+/// The share of a value up to which a difference does not matter.
+const NEGLIGIBLE: f64 = 0.02;
 
 /// The answer of a comparison.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
     /// How the rows differ in the median of the subject's first measure.
     pub outcome: Outcome,
-    /// One sentence that states the outcome.
+    /// The outcome, and every clear difference in another measure.
     pub headline: String,
     /// Sentences on the other rows, the tail, the other measures, and runs without a result.
     pub details: Vec<String>,
@@ -27,11 +29,11 @@ pub struct Verdict {
 pub enum Outcome {
     /// There is nothing to compare.
     Single,
-    /// This row is lower than all others. Several rows share that place only if all their values are the same.
+    /// This row is lower than all others. Several rows share that place only if they differ by at most 2%.
     Better(Vec<usize>),
     /// These seeds cannot tell which of these rows is the lowest. Any other row is higher than one of them.
     CannotTell(Vec<usize>),
-    /// Each seed gave the same value in all rows.
+    /// Each seed gave the same value in all rows, or the intervals show that the rows differ by at most 2%.
     NoEffect,
 }
 
@@ -53,7 +55,7 @@ impl Verdict {
         if rows.is_empty() || rows.iter().any(|row| row.runs().is_empty()) {
             return Self {
                 outcome: Outcome::CannotTell((0..rows.len()).collect()),
-                headline: "No seed has finished for every value.".into(),
+                headline: "Some values have no finished run.".into(),
                 details: Vec::new(),
                 more_seeds: None,
             };
@@ -85,28 +87,38 @@ impl Verdict {
     fn add_other_results(&mut self, median: &Ranking, tail: &Ranking, prices: &[Ranking]) {
         // The tail is worth a sentence only if it differs from what the medians suggest.
         let tail = Some(tail).filter(|tail| tail.separates() && tail.lowest != median.lowest);
-        let mut costs = Vec::new();
+        let is_better = matches!(self.outcome, Outcome::Better(_));
+        let (mut costs, mut contrasts) = (Vec::new(), Vec::new());
         for ranking in tail.into_iter().chain(prices) {
             self.details.push(ranking.sentence());
-            if !median.lowest.iter().any(|row| ranking.lowest.contains(row)) {
+            if is_better && !median.lowest.iter().any(|row| ranking.lowest.contains(row)) {
                 costs.push(ranking.title());
+            } else if ranking.percent.is_none() || !median.separates() {
+                contrasts.extend(ranking.contrast());
             }
         }
-        let unrecovered = |row: &usize| median.rows[*row].unrecovered();
-        let has_unrecovered = median.lowest.iter().any(|row| unrecovered(row) > 0);
-        // A reader who stops at the headline must not take the row for the best in every respect.
-        if matches!(self.outcome, Outcome::Better(_)) {
-            let mut drawbacks = Vec::new();
-            if !costs.is_empty() {
-                drawbacks.push(format!("it is worse in its {}", listed(&costs)));
-            }
-            if has_unrecovered {
-                drawbacks.push("not all of its runs recover".into());
-            }
-            if !drawbacks.is_empty() {
-                self.headline = format!("{} But {}.", self.headline, listed(&drawbacks));
-            }
+        // A reader who stops at the headline must not take a row for the best in every respect.
+        let mut drawbacks = Vec::new();
+        if !costs.is_empty() {
+            drawbacks.push(format!("it is worse in its {}", listed(&costs)));
         }
+        if is_better && (median.lowest.iter()).any(|row| median.rows[*row].unrecovered() > 0) {
+            drawbacks.push("not all of its runs recover".into());
+        }
+        let mut sentences = vec![std::mem::take(&mut self.headline)];
+        sentences.extend((!drawbacks.is_empty()).then(|| format!("But {}.", listed(&drawbacks))));
+        if matches!(self.outcome, Outcome::CannotTell(_)) {
+            // What the runs do show comes before what they do not.
+            sentences.splice(..0, median.contrast().into_iter().chain(contrasts));
+        } else {
+            // Nobody chooses a fault, so the worst one matters more than the mildest.
+            let is_fault = |it: &Change| it.path == knobs::FAULT.path || it.path.ends_with("/do");
+            if median.rows[0].changes().iter().any(is_fault) {
+                sentences.splice(..0, median.contrast());
+            }
+            sentences.extend(contrasts);
+        }
+        self.headline = sentences.join(" ");
     }
 }
 
@@ -121,6 +133,8 @@ struct Ranking<'a> {
     /// The rows that no other row is lower than. There is at least one.
     lowest: Vec<usize>,
     higher: Vec<usize>,
+    /// The rows that no other row is higher than. It is empty if one of the lowest rows could be among them.
+    highest: Vec<usize>,
 }
 
 impl<'a> Ranking<'a> {
@@ -139,11 +153,18 @@ impl<'a> Ranking<'a> {
             rows.iter().map(estimate).unzip();
         // A difference that the figures do not show is too small to decide anything.
         let is_lower = |a: usize, b: usize| {
-            (intervals[a].zip(intervals[b])).is_some_and(|(a, b)| a.high < b.low)
+            let pair = intervals[a].zip(intervals[b]);
+            pair.is_some_and(|(a, b)| a.high < b.low && !is_negligible(a.low, b.high))
                 && measure.format(values[a]) != measure.format(values[b])
         };
         let all = || 0..rows.len();
-        let (higher, lowest) = all().partition(|&row| all().any(|other| is_lower(other, row)));
+        let (higher, lowest): (Vec<usize>, Vec<usize>) =
+            all().partition(|&row| all().any(|other| is_lower(other, row)));
+        let is_highest = |&row: &usize| !all().any(|other| is_lower(row, other));
+        let mut highest: Vec<usize> = all().filter(is_highest).collect();
+        if highest.iter().any(|row| lowest.contains(row)) {
+            highest.clear();
+        }
         Self {
             rows,
             measure,
@@ -152,6 +173,7 @@ impl<'a> Ranking<'a> {
             intervals,
             lowest,
             higher,
+            highest,
         }
     }
 
@@ -165,19 +187,54 @@ impl<'a> Ranking<'a> {
         (self.lowest.iter()).all(|&row| values(row) == values(self.lowest[0]))
     }
 
-    fn single(&self) -> Verdict {
-        let interval = self.intervals[0].map(|interval| {
-            let range = self.measure.format_interval(interval);
-            format!("Its confidence interval is {range}.")
-        });
-        let headline = if self.values[0].is_infinite() {
-            "Most runs never recover.".into()
+    /// Returns the figure that the lowest rows share, if they differ by nothing that matters.
+    fn shared_figure(&self) -> Option<String> {
+        let figure = self.figure(self.lowest[0]);
+        if self.are_lowest_identical() {
+            return Some(figure);
+        }
+        self.span().filter(|it| is_negligible(it.low, it.high))?;
+        let is_exact = self.lowest.iter().all(|&row| self.figure(row) == figure);
+        Some(if is_exact {
+            figure
         } else {
-            format!("The {} is {}.", self.title(), self.figure(0))
+            format!("about {figure}")
+        })
+    }
+
+    /// Returns the range that holds the intervals of all the lowest rows.
+    fn span(&self) -> Option<Interval> {
+        let (mut low, mut high) = (f64::INFINITY, 0.0_f64);
+        for &row in &self.lowest {
+            let interval = self.intervals[row]?;
+            (low, high) = (low.min(interval.low), high.max(interval.high));
+        }
+        Some(Interval { low, high })
+    }
+
+    /// Says that the cluster does not recover, if that is the typical result of every row.
+    fn no_recovery(&self) -> Option<String> {
+        let is_total = (self.rows.iter()).all(|row| row.values(self.measure).all(f64::is_infinite));
+        let share = if is_total { "every run" } else { "most runs" };
+        let scope = if self.rows.len() > 1 {
+            " with every value"
+        } else {
+            ""
         };
+        let is_typical = self.values.iter().all(|value| value.is_infinite());
+        is_typical.then(|| format!("In {share}{scope}, the cluster never recovers."))
+    }
+
+    fn single(&self) -> Verdict {
+        let (title, no_recovery) = (self.title(), self.no_recovery());
+        let interval = self.intervals[0].filter(|it| it.low.is_finite());
+        let interval = interval.map(|interval| {
+            let range = self.measure.format_interval(interval);
+            format!("The confidence interval of the {title} is {range}.")
+        });
         Verdict {
             outcome: Outcome::Single,
-            headline,
+            headline: no_recovery.unwrap_or_else(|| format!("The {title} is {}.", self.figure(0))),
             details: interval.into_iter().collect(),
             more_seeds: None,
         }
@@ -185,31 +242,42 @@ impl<'a> Ranking<'a> {
 
     fn verdict(&self) -> Verdict {
         let (title, names) = (self.title(), self.names(&self.lowest));
-        let figure = self.figure(self.lowest[0]);
         let seeds = self.rows.iter().map(|row| row.runs().len() as u64).min();
         let seeds = seeds.unwrap_or_default();
         let (mut details, mut more_seeds) = (Vec::new(), None);
-        let (outcome, mut headline) = if !self.are_lowest_identical() {
-            let step = SEED_STEPS.into_iter().find(|step| *step > seeds);
-            more_seeds = Some(step.unwrap_or(seeds.saturating_mul(5)));
-            details.push(format!("It is {}.", self.figures(&self.lowest)));
-            details.extend(self.largest_difference());
-            let headline = format!("These seeds cannot tell {names} apart in their {title}.");
-            (Outcome::CannotTell(self.lowest.clone()), headline)
-        } else if self.separates() {
-            let headline = format!("The {title} is lowest with {names}: {figure}.");
-            (Outcome::Better(self.lowest.clone()), headline)
-        } else {
-            details.push("Each seed gave the same result with every value.".into());
-            let headline = format!("This setting had no effect on the {title}, which is {figure}.");
-            (Outcome::NoEffect, headline)
+        let (outcome, mut headline) = match self.shared_figure() {
+            None => {
+                let step = SEED_STEPS.into_iter().find(|step| *step > seeds);
+                more_seeds = Some(step.unwrap_or(seeds.saturating_mul(5)));
+                details.push(self.close_figures());
+                let headline = format!("These runs cannot tell {names} apart in their {title}.");
+                (Outcome::CannotTell(self.lowest.clone()), headline)
+            }
+            Some(figure) if self.separates() => {
+                let headline = format!("The {title} is lowest with {names}: {figure}.");
+                (Outcome::Better(self.lowest.clone()), headline)
+            }
+            Some(figure) => {
+                let effect = if self.are_lowest_identical() {
+                    let noun = self.measure.noun();
+                    details.push(format!(
+                        "Run by run, the {noun} is the same with every value."
+                    ));
+                    "no effect"
+                } else {
+                    details.push(self.close_figures());
+                    "no noticeable effect"
+                };
+                let headline =
+                    format!("This setting had {effect} on the {title}, which is {figure}.");
+                (Outcome::NoEffect, headline)
+            }
         };
         if self.separates() {
-            details.push(format!("It is higher at {}.", self.figures(&self.higher)));
+            details.push(format!("The {title} is {}.", self.rise()));
         }
-        if self.values.iter().all(|value| value.is_infinite()) {
-            headline = "With every value, most runs never recover.".into();
-            (details, more_seeds) = (Vec::new(), None);
+        if let Some(sentence) = self.no_recovery() {
+            (headline, details, more_seeds) = (sentence, Vec::new(), None);
         }
         Verdict {
             outcome,
@@ -219,29 +287,68 @@ impl<'a> Ranking<'a> {
         }
     }
 
-    /// Says how far apart the lowest rows can be, which tells close rows from too few seeds.
-    fn largest_difference(&self) -> Option<String> {
-        let (mut low, mut high) = (f64::INFINITY, 0.0_f64);
-        for &row in &self.lowest {
-            let interval = self.intervals[row]?;
-            (low, high) = (low.min(interval.low), high.max(interval.high));
-        }
-        let difference = Some(high - low).filter(|it| it.is_finite() && *it > 0.0)?;
-        let difference = self.measure.format(difference);
-        Some(format!("They differ by at most {difference}."))
+    /// States the lowest rows and how far apart they can be, which tells close rows from too few seeds.
+    fn close_figures(&self) -> String {
+        let difference = self.span().map(|it| it.high - it.low);
+        let difference = difference.filter(|it| it.is_finite() && *it > 0.0);
+        let bound = difference.map_or_default(|difference| {
+            format!(
+                ", a difference of at most {}",
+                self.measure.format(difference)
+            )
+        });
+        format!(
+            "The {} is {}{bound}.",
+            self.title(),
+            self.figures(&self.lowest)
+        )
+    }
+
+    /// Lists the higher rows, with the worst last: `higher at 2 s with 5 nodes, and highest at 3 s with 7 nodes`.
+    fn rise(&self) -> String {
+        let mut between = self.higher.clone();
+        between.retain(|row| !self.highest.contains(row));
+        let groups = [("higher", &between), ("highest", &self.highest)].into_iter();
+        let clauses: Vec<String> = (groups.filter(|(_, rows)| !rows.is_empty()))
+            .map(|(word, rows)| format!("{word} at {}", self.figures(rows)))
+            .collect();
+        clauses.join(", and ")
+    }
+
+    /// States a clear difference briefly, for the headline.
+    fn contrast(&self) -> Option<String> {
+        let (word, rows) = match self.highest.as_slice() {
+            [] => ("higher", self.sorted(&self.higher)),
+            highest => ("highest", self.sorted(highest)),
+        };
+        let [high, low] = [*rows.last()?, self.sorted(&self.lowest)[0]].map(|row| self.figure(row));
+        let bound = if self.figure(rows[0]) == high {
+            ""
+        } else {
+            "up to "
+        };
+        let (title, names) = (self.title(), self.names(&rows));
+        Some(format!(
+            "The {title} is {word} with {names}: {bound}{high}, against {low}."
+        ))
     }
 
     /// States the result for a statistic that does not decide the outcome.
     fn sentence(&self) -> String {
-        let title = self.title();
+        let (title, lowest) = (self.title(), self.figures(&self.lowest));
         if self.separates() {
-            let [lowest, higher] = [&self.lowest, &self.higher].map(|rows| self.figures(rows));
-            format!("The {title} is lowest at {lowest}. It is higher at {higher}.")
-        } else if self.are_lowest_identical() {
-            format!("The {title} is {} with every value.", self.figure(0))
+            format!("The {title} is lowest at {lowest}, but {}.", self.rise())
+        } else if let Some(figure) = self.shared_figure() {
+            format!("The {title} is {figure} with every value.")
         } else {
-            format!("These seeds cannot tell the values apart in the {title}.")
+            format!("These runs cannot tell the values apart in the {title}, which is {lowest}.")
         }
+    }
+
+    fn sorted(&self, rows: &[usize]) -> Vec<usize> {
+        let mut rows = rows.to_vec();
+        rows.sort_by(|&a, &b| self.values[a].total_cmp(&self.values[b]));
+        rows
     }
 
     fn title(&self) -> String {
@@ -259,16 +366,20 @@ impl<'a> Ranking<'a> {
         self.measure.format(self.values[row])
     }
 
-    /// Lists rows with their values: `566 ms with 3 nodes and 713 ms with 5 nodes`.
+    /// Lists rows with their values, from the lowest: `566 ms with 3 nodes and 713 ms with 5 nodes`.
     fn figures(&self, rows: &[usize]) -> String {
         let figure = |&row: &usize| format!("{} with {}", self.figure(row), name(&self.rows[row]));
-        listed(&rows.iter().map(figure).collect::<Vec<_>>())
+        listed(&self.sorted(rows).iter().map(figure).collect::<Vec<_>>())
     }
 
     fn names(&self, rows: &[usize]) -> String {
         let names = rows.iter().map(|&row| name(&self.rows[row]));
         listed(&names.collect::<Vec<_>>())
     }
+}
+
+fn is_negligible(low: f64, high: f64) -> bool {
+    high - low <= NEGLIGIBLE * low
 }
 
 /// Counts the runs that have no ordinary value, in a sentence for each cause.

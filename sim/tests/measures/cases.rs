@@ -18,6 +18,13 @@ fn rows(question: &Question, fixed: &str, compared: &[&str], seeds: u64) -> Vec<
     compared.iter().map(row).collect()
 }
 
+/// Returns the verdict on the `compared` changes, with its reasons.
+fn explained(question: &Question, compared: &[&str], seeds: u64) -> Verdict {
+    let scenarios: Vec<Scenario> = compared.iter().map(|it| prepared(question, it)).collect();
+    let scenarios: Vec<&Scenario> = scenarios.iter().collect();
+    Verdict::explained(&rows(question, "", compared, seeds), &scenarios)
+}
+
 /// Returns a question about voters with default settings and these actions.
 fn own(subject: Subject, voters: u32, actions: Value) -> Question {
     let mut scenario = Scenario::quiet("", voters);
@@ -105,8 +112,45 @@ fn a_run_goes_on_until_its_question_is_answered() {
         assert!(run.watch_until <= run.scenario(&scenario).until);
     }
     let majority_lost = about(Subject::Elections, "a:2,b:1/ping:30/fault:region");
-    let verdict = Verdict::of(&rows(&majority_lost, "", &[""], 2));
-    assert_eq!(verdict.headline, "Most runs never recover.");
+    assert_eq!(
+        explained(&majority_lost, &[""], 2).headline,
+        "In every run, the cluster never recovers. The majority is lost with a, which has 2 of the 3 voters."
+    );
+}
+
+#[test]
+fn the_sync_interval_has_no_noticeable_effect_without_loss() {
+    let question = about(Subject::Merges, "a:2,b:2,c:1/ping:94,162,218");
+    let intervals = ["/sets/sync_interval=200ms", "/sets/sync_interval=2s"];
+    let verdict = explained(&question, &intervals, 20);
+    assert!(
+        verdict.headline.contains("no noticeable effect"),
+        "{verdict:?}"
+    );
+    assert!(
+        verdict.headline.contains("sync traffic is highest"),
+        "{verdict:?}"
+    );
+    assert!(verdict.details[0].starts_with("Each edit is sent at once."));
+    assert_eq!(verdict.more_seeds, None);
+}
+
+#[test]
+fn early_pruning_wins_only_beside_its_price() {
+    let ages = ["never", "0s"].map(|age| format!("/sets/prune/stability_threshold={age}"));
+    let question = Question::built_in(Subject::Tombstones);
+    let verdict = explained(&question, &[&ages[0], &ages[1]], 10);
+    assert_eq!(verdict.best(), Some(1));
+    assert!(
+        verdict.headline.contains("a returning node needs"),
+        "{verdict:?}"
+    );
+    assert!(
+        verdict
+            .details
+            .concat()
+            .contains("No removed element came back")
+    );
 }
 
 #[test]
@@ -147,10 +191,9 @@ fn a_setting_without_effect_is_named_with_its_reason() {
         json!([{ "at": 1_000_000, "do": "spike", "requests_per_second": 9 }]),
     );
     let strategies = ["/autoscale/strategy=hpa", "/autoscale/strategy=quorate"];
-    let verdict = Verdict::of(&rows(&question, "", &strategies, 2));
+    let verdict = explained(&question, &strategies, 2);
     assert_eq!(verdict.outcome, Outcome::NoEffect);
-    let reason = question.no_effect_reason(&changes(strategies[0]), &prepared(&question, ""));
-    assert!(reason.unwrap().starts_with("The fleet cannot grow."));
+    assert!(verdict.details[0].starts_with("The fleet cannot grow."));
 }
 
 #[test]

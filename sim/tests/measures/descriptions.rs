@@ -63,8 +63,23 @@ fn a_saved_file_has_the_description_until_it_is_edited() {
 #[test]
 fn an_error_names_its_field_and_changes_nothing() {
     let cases = [
-        (Field::Name(1), "East", "Name of region 2: "),
-        (Field::Name(0), "a;b", "Name of region 1: "),
+        (
+            Field::Name(1),
+            "East",
+            "Name of region 2: region 1 is already called “east”",
+        ),
+        (Field::Name(0), " ", "Name of region 1: type a name"),
+        (Field::Name(0), "Any", "Name of region 1: “any” stands for"),
+        (
+            Field::Name(0),
+            "the-name-of-a-distant-region",
+            "Name of region 1: use at most 24",
+        ),
+        (
+            Field::Name(0),
+            "a;b",
+            "Name of region 1: use only the letters",
+        ),
         (Field::Voters(2), "0", "Voters in europe: "),
         (Field::Ping(1, 0), "-3", "Ping time between east and west: "),
         (Field::Elements, "1e3", "Elements in the set: "),

@@ -125,7 +125,7 @@ test("close values get no winner, but intervals and the offer of more seeds", as
   await expect(page.locator(".median").first()).toContainText(/Confidence interval .+ to .+/);
   await page.getByText("Assumptions").click();
   await expect(page.getByRole("listitem").filter({ hasText: /heartbeat/i }).first()).toBeVisible();
-  await measure.button("Run 200 seeds for each value").click();
+  await measure.button("Try 200 runs for each value").click();
   const csv = await measure.download("CSV");
   expect(csv.trimEnd().split("\n")).toHaveLength(401);
 });

@@ -92,7 +92,7 @@ fn lead(state: MeasureState) -> AnyView {
     let offer = move |runs| {
         view! {
             <button class="btn small" type="button" on:click=move |_| state.edit(Edit::SetRuns(runs))>
-                {format!("Run {} seeds for each value", format::thousands(runs))}
+                {format!("Try {} runs for each value", format::thousands(runs))}
             </button>
         }
     };

@@ -181,7 +181,7 @@ impl Cluster {
             return Err(ClusterError::general("Regions", "there is no such region"));
         }
         self.try_set(field, text.trim()).ok_or_else(|| {
-            let what = self.expected(field);
+            let what = self.expected(field, text.trim());
             self.error(field, &what)
         })
     }
@@ -216,12 +216,10 @@ impl Cluster {
         Some(())
     }
 
-    /// Says what a field accepts.
-    fn expected(&self, field: Field) -> String {
+    /// Says what a field accepts instead of the `refused` text.
+    fn expected(&self, field: Field, refused: &str) -> String {
         let text = match field {
-            Field::Name(_) => {
-                "use a name of its own, other than “any”, with up to 24 of the letters a to z, digits and hyphens"
-            }
+            Field::Name(_) => return self.name_refusal(&refused.replace(' ', "-")),
             Field::Voters(_) => "use a whole number from 1 to 9",
             Field::Ping(..) => "use a round trip of at most 1 s, such as 66 ms",
             Field::Elements => "use a whole number from 1 to 1,000,000",
@@ -234,6 +232,21 @@ impl Cluster {
             }
         };
         text.into()
+    }
+
+    fn name_refusal(&self, name: &str) -> String {
+        if let Some(other) = self.region_named(name) {
+            let (number, taken) = (other + 1, self.name(other));
+            format!("region {number} is already called “{taken}”. Use another name")
+        } else if name.is_empty() {
+            "type a name, such as paris".into()
+        } else if name.eq_ignore_ascii_case(ANY) {
+            format!("“{ANY}” stands for any region. Use another name")
+        } else if name.chars().count() > MAX_NAME_LENGTH {
+            format!("use at most {MAX_NAME_LENGTH} characters")
+        } else {
+            "use only the letters a to z, digits, hyphens and underscores, and begin with a letter or a digit".into()
+        }
     }
 
     fn has(&self, field: Field) -> bool {

@@ -3,3 +3,4 @@
 mod changes;
 mod meters;
 mod rows;
+mod verdicts;

@@ -13,8 +13,17 @@ const NEVER: f64 = f64::INFINITY;
 
 /// A row whose seeds, from 1, have these values for the failover and for needless elections.
 fn row(values: impl IntoIterator<Item = impl Into<f64>>) -> Row {
-    let mut row = Row::new(Subject::Elections, vec![Change::new("/name", "=a,\"b\"")]);
-    for (value, seed) in values.into_iter().map(Into::into).zip(1..) {
+    let values = values.into_iter().map(Into::into);
+    row_of(
+        Change::new("/name", "=a,\"b\""),
+        values.map(|value| [value, value, 0.25]),
+    )
+}
+
+/// A row on elections whose seeds, from 1, have these values.
+pub(super) fn row_of(change: Change, values: impl Iterator<Item = [f64; 3]>) -> Row {
+    let mut row = Row::new(Subject::Elections, vec![change]);
+    for (values, seed) in values.zip(1..) {
         row.add(Run {
             overview: Measurement {
                 seed,
@@ -23,7 +32,7 @@ fn row(values: impl IntoIterator<Item = impl Into<f64>>) -> Row {
                 longest_without_leader: Period::default(),
                 longest_divergence: Period::default(),
             },
-            values: vec![value, value, 0.25],
+            values: values.into(),
             watch_from: Micros::ZERO,
             watch_until: Micros::ZERO,
             ended_at: Micros::from_secs(3_600),
@@ -81,7 +90,7 @@ fn a_verdict_tells_a_winner_from_too_few_seeds_and_from_no_effect() {
         (Outcome::CannotTell(vec![0, 2]), Some(200))
     );
     assert!(
-        close.details[2].starts_with("It is higher at 59 s"),
+        close.details[1].starts_with("The median failover time is highest at 59 s"),
         "{:?}",
         close.details
     );

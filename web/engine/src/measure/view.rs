@@ -73,20 +73,10 @@ pub(super) fn describe(plan: &Plan, results: &[measure::Row]) -> View {
     }
 }
 
-/// The verdict on all rows, with the reason why their setting had no effect if that is known.
+/// The verdict on all rows, with the reasons that their scenarios give.
 fn verdict(plan: &Plan, results: &[measure::Row]) -> Verdict {
-    let mut verdict = Verdict::of(results);
-    if verdict.outcome == Outcome::NoEffect {
-        let question = &plan.comparison.question;
-        let reason = question.no_effect_reason(results[0].changes(), &plan.rows[0].scenario);
-        verdict.details.splice(..0, reason);
-    }
-    // The page shows the first detail with the headline, and the bound on the difference must stay beside its figures.
-    if matches!(verdict.outcome, Outcome::CannotTell(_)) && verdict.details.len() > 1 {
-        let bound = verdict.details.remove(1);
-        verdict.details[0] = format!("{} {bound}", verdict.details[0]);
-    }
-    verdict
+    let scenarios: Vec<_> = plan.rows.iter().map(|row| &row.scenario).collect();
+    Verdict::explained(results, &scenarios)
 }
 
 /// The number of runs that the verdict asks for, or the nearest that the page offers.
