@@ -237,3 +237,46 @@ fn assumptions_name_what_was_not_set_and_the_rows_for_which_they_hold() {
     let relayed = own(Subject::Merges, 5, json!([])).prepare(&[]).unwrap();
     assert!(relayed.assumptions.concat().contains("The fanout is 2"));
 }
+
+#[test]
+fn replacing_a_paused_leader_is_needless_even_if_it_has_survived_a_cut() {
+    let elections = |pause: &[Value]| {
+        let cut = [
+            json!({ "at": 1_000_000, "do": "transfer", "node": 1 }),
+            json!({ "at": 2_000_000, "do": "isolate", "node": 1 }),
+            json!({ "at": 2_050_000, "do": "heal" }),
+        ];
+        let question = own(Subject::Elections, 3, [&cut, pause].concat().into());
+        rows(&question, "", &[""], 5).remove(0)
+    };
+    let survived = elections(&[]);
+    assert!((0.05..0.1).contains(&survived.percentile(Measure::Failover, 100).unwrap()));
+    assert_eq!(survived.typical(Measure::NeedlessElections), Some(0.0));
+
+    let paused = elections(&[json!({ "at": 4_000_000, "do": "pause", "node": 1 })]);
+    // One election in 6 s is 600 in an hour. The jitter of the actions makes each run slightly longer.
+    let rate = paused.typical(Measure::NeedlessElections).unwrap();
+    assert!((580.0..=600.0).contains(&rate), "{rate}");
+}
+
+#[test]
+fn a_slower_tail_needs_more_evidence_among_more_rows() {
+    let question = about(Subject::Elections, "a:3");
+    let template = rows(&question, "", &[""], 1)[0].runs()[0].clone();
+    let row = |voters: u32, slow_runs: u64| {
+        let mut row = Row::new(question.subject, changes(&format!("/voters={voters}")));
+        for seed in 0..200 {
+            let mut run = template.clone();
+            run.overview.seed = seed;
+            run.values[0] = if seed < slow_runs { 2.0 } else { 1.0 };
+            row.add(run);
+        }
+        row
+    };
+    let names_tail = |rows: &[Row]| Verdict::of(rows).headline.contains("90th percentile");
+    // Of 200 runs, at least 32 exceed the true 90th percentile with a chance of 0.54%, and at least 33 with 0.29%.
+    // Each end of an interval may miss with a chance of 0.31% among two rows, and of 0.21% among three.
+    assert!(!names_tail(&[row(3, 0), row(5, 32)]));
+    assert!(names_tail(&[row(3, 0), row(5, 33)]));
+    assert!(!names_tail(&[row(3, 0), row(5, 33), row(7, 0)]));
+}
