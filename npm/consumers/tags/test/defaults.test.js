@@ -23,6 +23,19 @@ test("a write is acknowledged only when it survives the loss of its node's disk"
   assert.deepEqual((await ok(two, "GET /objects/a")).labels, ["x"]);
 });
 
+for (const count of [2, 4]) {
+  test(`a write on half of ${count} nodes is not acknowledged, and one more copy is enough`, async (t) => {
+    const nodes = await distantCluster(t, count, {});
+    const [[one], far] = [nodes, nodes.slice(count / 2)];
+    await settle(nodes);
+    for (const node of far) node.allowance = 0;
+    await refused(/504 too_few_copies/, one, "PATCH /objects/unconfirmed?timeout=0.5", LABEL);
+    far[0].allowance = Infinity;
+    await ok(one, "PATCH /objects/a?timeout=60", LABEL);
+    assert.deepEqual((await ok(far[0], "GET /objects/a")).labels, ["x"]);
+  });
+}
+
 test("a node without a majority refuses a write, and names the way to take it anyway", async (t) => {
   const [one, ...others] = await cluster(t, 3);
   await Promise.all(others.map((node) => node.stop()));
@@ -49,6 +62,21 @@ test("a removal without a token finds a tag that has not reached its node, also 
   three.allowance = Infinity;
   assert.equal((await removal).changed, 1);
   await refused(/404 not_found/, two, "GET /objects/a");
+});
+
+test("a write that both adds and removes finds a tag that has not reached its node", async (t) => {
+  const nodes = await distantCluster(t, 3, {});
+  const [one, , three] = nodes;
+  const swap = { addLabels: ["y"], removeLabels: ["x"] };
+  await settle(nodes);
+  three.allowance = 0;
+  await ok(one, "PATCH /objects/a?timeout=60", LABEL);
+  await refused(/504 cut_off/, three, "PATCH /objects/a?timeout=0.2", swap);
+  await refused(/404 not_found/, three, "GET /objects/a");
+  three.allowance = Infinity;
+  await ok(three, "PATCH /objects/a?timeout=60", swap);
+  await settle(nodes);
+  assert.deepEqual((await ok(one, "GET /objects/a")).labels, ["y"]);
 });
 
 test("a node gets no peers without a cluster name, and keeps its data under the name that it had", async (t) => {
