@@ -135,6 +135,13 @@ test("a member is ignored until it is in the list", LIMIT, async (t) => {
   assert.deepEqual(one.of("mail"), ["urgent"]);
 });
 
+test("after a change of members, an added one is reported as silent, and a removed one is not", LIMIT, async (t) => {
+  const one = await opener(t)(1, { syncInterval: 20_000 });
+  one.setMembers([1, 3]);
+  await until(t, () => one.warnings.length > 0);
+  assert.deepEqual(one.warnings.map((text) => text.split(":")[0]), ["node 3 is silent"]);
+});
+
 test("bad bytes from a peer are reported once, and change nothing", LIMIT, async (t) => {
   let receiver;
   const link = { isOpen: true, send() {} };

@@ -196,6 +196,29 @@ fn the_edits_of_a_former_member_count_as_those_of_its_heir() {
 }
 
 #[test]
+fn a_removed_member_that_returns_without_its_file_lacks_what_it_had_reported() {
+    let mut world = World::new(13, 3, 10_000);
+    let lacking = |world: &World| {
+        let replica = &world.members[0].replica;
+        replica.lacking(replica.edit_count())
+    };
+    world.add(0, "mail".into());
+    world.settle(2, None);
+    assert_eq!(lacking(&world), []);
+
+    let replica = &mut world.members[0].replica;
+    replica.set_members(&world.ids[..2]).unwrap();
+    replica.set_members(&world.ids).unwrap();
+    world.members[2] = world.open(2, Vec::new()).unwrap();
+    world.network.clear();
+    assert_eq!(lacking(&world), [NodeId(2)]);
+
+    world.settle(5, None);
+    assert_eq!(lacking(&world), []);
+    world.assert_converged();
+}
+
+#[test]
 fn a_repeated_call_keeps_its_refusal_and_only_kept_callers_are_remembered() {
     let replica = &mut World::new(9, 1, 10_000).members.remove(0).replica;
     let add = |replica: &mut TagReplica, caller, number, object: &str| {
