@@ -357,3 +357,66 @@ fn a_new_reader_leaves_an_undone_container_open_for_offline_edits() {
     }
     assert_eq!(json_at(server.doc(), &inner), serde_json::json!({ "b": 2 }));
 }
+
+#[test]
+fn a_reader_that_has_only_the_same_template_gets_nothing() {
+    for way in [3, 4] {
+        let [mut deleter, mut offline, mut reader] = [1, 2, 3].map(|seed| {
+            let mut template = SyncedDoc::template(b"staff", seed);
+            template.set(0, "title", "1");
+            template.finish_template();
+            let mut doc = SyncedDoc::new(seed);
+            copy_to(&mut doc, &mut template, 2);
+            doc
+        });
+        deleter.set_in(1, SECRET, "role", "1");
+        sync(&mut deleter, &mut offline);
+        offline.set_in(2, SECRET, "role", &format!("\"{SECRET}\""));
+        deleter.delete(3, SECRET);
+        sync(&mut deleter, &mut offline);
+        assert!(has_secret(&deleter));
+        copy_to(&mut reader, &mut deleter, way);
+        assert!(!has_secret(&reader), "way {way}");
+        assert_eq!(shown(&reader), shown(&deleter));
+    }
+}
+
+#[test]
+fn undoing_an_outer_deletion_leaves_a_hidden_edit_for_the_undo_of_the_inner_one() {
+    let [mut outer_deleter, mut inner_deleter, mut offline] = [1, 2, 3].map(SyncedDoc::new);
+    let inner = within(&record(), "inner", Shape::Map);
+    outer_deleter.step(1, |doc, now| {
+        doc.put(now, &inner, Key::Name("a"), Held::Json("1"))
+    });
+    sync(&mut outer_deleter, &mut inner_deleter);
+    sync(&mut outer_deleter, &mut offline);
+    let [outer_history, inner_history] = [&mut outer_deleter, &mut inner_deleter]
+        .map(|doc| doc.keep_history(HistoryOptions::default()));
+    offline.step(2, |doc, now| {
+        doc.put(now, &inner, Key::Name("b"), Held::Json("2"))
+    });
+    inner_deleter.step(3, |doc, now| {
+        doc.remove(now, &record(), Key::Name("inner")).map(drop)
+    });
+    sync(&mut outer_deleter, &mut inner_deleter);
+    outer_deleter.delete(4, SECRET);
+    sync(&mut outer_deleter, &mut offline);
+
+    assert_eq!(
+        outer_deleter.undo(at(5), outer_history, Origin::NONE),
+        Ok(true)
+    );
+    assert_eq!(shown(&outer_deleter)["map"][SECRET], serde_json::json!({}));
+    sync(&mut outer_deleter, &mut inner_deleter);
+    assert_eq!(
+        inner_deleter.undo(at(6), inner_history, Origin::NONE),
+        Ok(true)
+    );
+    sync(&mut outer_deleter, &mut inner_deleter);
+    for doc in [outer_deleter, inner_deleter] {
+        assert_eq!(
+            json_at(doc.doc(), &inner),
+            serde_json::json!({ "a": 1, "b": 2 })
+        );
+    }
+}

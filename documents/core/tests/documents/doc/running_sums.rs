@@ -1,9 +1,10 @@
 //! The running sums that releases up to 0.7.0 have stored, and that a peer of 0.7.0 goes on adding to.
 
-use quorate::crdt::sync::SyncedDoc;
+use quorate::crdt::sync::{HistoryOptions, Origin, SyncedDoc};
 use quorate::crdt::{Delta, Dot, LiveEvent, Tombstone};
 
 use super::counter_deletions::{NOW, add, clear, delete, send, undo, users, votes};
+use super::peers::{Steps, at};
 use super::{test, *};
 
 /// The updates in which a peer of 0.7.0 creates the counter and makes these additions, one for each.
@@ -170,4 +171,22 @@ fn only_a_running_sum_leaves_cutoffs_and_a_sweep_erases_them() {
     assert_eq!(cutoffs(&deleter), 3);
     deleter.sweep(NOW).unwrap();
     assert_eq!(deleter.store().live_len(), 0);
+}
+
+#[test]
+fn a_deletion_that_is_saved_undone_and_redone_removes_exactly_what_it_has_seen_of_a_sum() {
+    let updates = old_updates(&[1, 10, 100]);
+    let mut seen = doc(1);
+    receive(&mut seen, &updates[..2]);
+    let mut user = SyncedDoc::with_fresh_id(seen, 1);
+    let history = user.keep_history(HistoryOptions::default());
+    let card = place("card", Shape::Map);
+    user.step(1, |doc, now| doc.remove(now, &card, Key::Name("votes")));
+    // Saving sweeps the cutoffs that the deletion has written.
+    user.encode();
+    assert_eq!(user.undo(at(2), history, Origin::NONE), Ok(true));
+    assert_eq!(user.doc().count(&votes()), 11);
+    assert_eq!(user.redo(at(3), history, Origin::NONE), Ok(true));
+    user.step(4, |doc, now| doc.increment(now, &votes(), 50_000));
+    assert_eq!(receive(user.begin(), &updates[2..]), 50_100);
 }
