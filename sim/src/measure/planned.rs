@@ -23,6 +23,8 @@ struct Voters {
     all: Vec<NodeId>,
     down: BTreeSet<NodeId>,
     cuts: BTreeSet<(NodeId, NodeId)>,
+    /// The directions that lose every message. A partition replaces the cuts, but leaves these.
+    losses: BTreeSet<(NodeId, NodeId)>,
     /// The voter that the latest `campaign` or `transfer` has named.
     chosen: Option<NodeId>,
 }
@@ -33,6 +35,7 @@ impl PlannedFaults {
             all: scenario.voter_ids().collect(),
             down: BTreeSet::new(),
             cuts: BTreeSet::new(),
+            losses: BTreeSet::new(),
             chosen: None,
         };
         let (mut first, mut first_on_leader) = (None, None);
@@ -68,10 +71,22 @@ impl Voters {
     fn with_majority(&self) -> BTreeSet<NodeId> {
         let running = || (self.all.iter().copied()).filter(|id| !self.down.contains(id));
         let has_majority = |id: &NodeId| {
-            let linked = running().filter(|other| !self.cuts.contains(&link(*id, *other)));
+            let linked = running().filter(|other| self.are_linked(*id, *other));
             linked.count() >= majority(self.all.len())
         };
         running().filter(has_majority).collect()
+    }
+
+    fn are_linked(&self, a: NodeId, b: NodeId) -> bool {
+        let is_lost = self.losses.contains(&(a, b)) || self.losses.contains(&(b, a));
+        !is_lost && !self.cuts.contains(&link(a, b))
+    }
+
+    fn set_loss(&mut self, directions: &[(NodeId, NodeId)], permille: u32) {
+        self.losses.retain(|it| !directions.contains(it));
+        if permille == 1_000 {
+            self.losses.extend(directions);
+        }
     }
 
     fn apply(&mut self, action: &Action<Target>) {
@@ -89,16 +104,23 @@ impl Voters {
             }
             Action::Campaign { node } | Action::Transfer { node } => self.chosen = Some(node),
             Action::Isolate { node } => self.cut(|a, _| a == node),
-            Action::Cut { a, b }
-            | Action::Lossy {
-                a,
-                b,
-                permille: 1_000,
-            } => self.cut(|from, to| (from, to) == (a, b)),
+            Action::Cut { a, b } => self.cut(|from, to| (from, to) == (a, b)),
+            Action::Lossy { a, b, permille } => self.set_loss(&[(a, b), (b, a)], permille),
+            Action::Link(change) => {
+                if let Some(permille) = change.loss_permille {
+                    self.set_loss(&[(change.from, change.to)], permille);
+                }
+            }
             Action::CutOneWay { from, to } => self.cut(|a, b| from.contains(&a) && to.contains(&b)),
             Action::Partition { groups } => self.partition(&groups),
-            Action::Mend { a, b } => _ = self.cuts.remove(&link(a, b)),
-            Action::Heal => self.cuts.clear(),
+            Action::Mend { a, b } => {
+                self.cuts.remove(&link(a, b));
+                self.set_loss(&[(a, b), (b, a)], 0);
+            }
+            Action::Heal => {
+                self.cuts.clear();
+                self.losses.clear();
+            }
             _ => {}
         }
     }

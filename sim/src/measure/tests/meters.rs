@@ -13,7 +13,7 @@ use crate::{Action, Recording, Scenario, World};
 const NEVER: f64 = f64::INFINITY;
 
 /// Three nodes without a workload, for ten seconds. n1 leads. The times of the actions are in milliseconds.
-fn cluster(actions: &Value) -> Scenario {
+pub(super) fn cluster(actions: &Value) -> Scenario {
     let mut scenario = Scenario::quiet("", 3);
     scenario.until = Micros::from_secs(10);
     scenario.network.latency_min = Micros::from_millis(10);

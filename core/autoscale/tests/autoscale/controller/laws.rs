@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
-use quorate_autoscale::controller::{
-    Controller, ControllerState, Effect, Effects, Event, Input, OrderId,
-};
+use quorate_autoscale::controller::{Controller, Effect, Effects, Event, Input, OrderId};
 use quorate_autoscale::guard::{GuardSettings, Guards};
 use quorate_autoscale::{Bounds, Metric, NodeSample, NodeState, Observation, Policy};
 use quorate_base::{Micros, NodeId};
@@ -18,7 +16,6 @@ use crate::guards::fleet::budget;
 pub(crate) const CHECKS: &[Check] = checks! {
     at_most_one_order_is_open: IgnoresOpenOrder;
     budgets_hold_for_what_was_carried_out:;
-    a_restart_is_no_restart:;
     a_late_report_changes_nothing: AcceptsStaleReports;
     the_order_of_nodes_changes_nothing:;
 };
@@ -141,18 +138,6 @@ impl Run {
     }
 }
 
-/// The state as it comes back from wherever it was kept.
-#[cfg(feature = "serde")]
-fn written_and_read(state: &ControllerState) -> ControllerState {
-    serde_json::from_str(&serde_json::to_string(state).unwrap()).unwrap()
-}
-
-/// The state as it comes back from wherever it was kept.
-#[cfg(not(feature = "serde"))]
-fn written_and_read(state: &ControllerState) -> ControllerState {
-    state.clone()
-}
-
 pub(crate) fn started(event: &Event) -> Option<OrderId> {
     match event {
         Event::ScaleOutStarted { order, .. } | Event::ScaleInStarted { order, .. } => Some(*order),
@@ -235,33 +220,6 @@ fn budgets_hold_for_what_was_carried_out(subject: Subject) -> Finding {
         }
         Ok(())
     })
-}
-
-/// A process that dies after any step and comes back does what it would have done.
-fn a_restart_is_no_restart(subject: Subject) -> Finding {
-    subject.holds(
-        CASES,
-        (script(), proptest::collection::vec(any::<bool>(), 150)),
-        |(script, dies)| {
-            let (mut lives, mut dying) = (Run::new(subject), Run::new(subject));
-            for ((later, action), dies) in script.into_iter().zip(dies) {
-                if dies {
-                    let state = written_and_read(dying.controller.save());
-                    let leads = dying.controller.leads();
-                    dying.controller =
-                        Controller::restore(guarded(subject), SETTINGS, state).unwrap();
-                    if let Some(term) = leads {
-                        let now = secs(dying.now);
-                        let again = dying.controller.step(now, Input::Lead { term }).unwrap();
-                        prop_assert!(again.events.is_empty());
-                    }
-                }
-                prop_assert_eq!(lives.take(later, action), dying.take(later, action));
-                prop_assert_eq!(lives.controller.save(), dying.controller.save());
-            }
-            Ok(())
-        },
-    )
 }
 
 /// Reports on orders of other terms and other numbers change nothing.

@@ -5,8 +5,12 @@ mod drain;
 mod driver;
 mod failure;
 mod flight;
+#[cfg(feature = "serde")]
+mod histories;
 mod history;
 pub(crate) mod laws;
+#[cfg(feature = "serde")]
+mod model;
 mod overtaking;
 #[cfg(feature = "serde")]
 mod restart;

@@ -6,6 +6,7 @@ mod flaps;
 pub(crate) mod fleet;
 mod freeze;
 pub(crate) mod laws;
+mod logs;
 mod order;
 mod ready_share;
 mod validation;

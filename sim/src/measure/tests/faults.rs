@@ -1,0 +1,241 @@
+//! The meters under generated faults, which are one-way, overlapping and repeated. Each value is calculated again from
+//! its definition in the manual, and from a complete record of the run.
+
+use std::collections::BTreeMap;
+
+use quorate_base::{Micros, NodeId, Random};
+use quorate_testing::scaled;
+use serde_json::{Value, json};
+
+use super::frames::{Frame, record};
+use super::meters::cluster;
+use crate::Scenario;
+use crate::measure::measures::{real, seconds};
+use crate::measure::planned::PlannedFaults;
+use crate::measure::{Run, Subject, run};
+
+/// Each episode has one or two faults and their repair, and leaves the cluster time to recover. In milliseconds.
+const EPISODE: u64 = 4_000;
+const EPISODES: u64 = 3;
+
+fn fault(random: &mut Random, voters: u64, at: u64) -> Value {
+    let node = 1 + random.below(voters);
+    let others = || (1..=voters).filter(|other| *other != node);
+    let (peer, rest): (u64, Vec<u64>) = (node % voters + 1, others().collect());
+    let mut action = match random.below(11) {
+        0 => json!({ "do": "crash", "node": node }),
+        1 => json!({ "do": "kill", "node": node }),
+        2 | 3 => json!({ "do": "pause", "node": node }),
+        4 => json!({ "do": "isolate", "node": node }),
+        5 => json!({ "do": "cut_one_way", "from": [node], "to": rest }),
+        6 => json!({ "do": "cut_one_way", "from": rest, "to": [node] }),
+        7 => json!({ "do": "partition", "groups": [[], [node, peer]] }),
+        8 => json!({ "do": "cut", "a": node, "b": peer }),
+        9 => json!({ "do": "lossy", "a": node, "b": peer, "permille": 1_000 }),
+        _ => json!({ "do": "link", "from": node, "to": peer, "loss_permille": 1_000 }),
+    };
+    action["at"] = at.into();
+    action
+}
+
+fn generated(seed: u64) -> Scenario {
+    let random = &mut Random::new(seed);
+    let voters = [3, 3, 4, 5][random.index(4)];
+    let mut actions = Vec::new();
+    for start in (0..EPISODES).map(|episode| 1_000 + episode * EPISODE) {
+        let length = [30, 200, 1_500][random.index(3)];
+        let mut faults = vec![fault(random, voters, start)];
+        for delay in [0, length / 2] {
+            if random.chance(600) {
+                faults.push(fault(random, voters, start + delay));
+            }
+        }
+        let mut repairs = vec![json!({ "at": start + length, "do": "heal" })];
+        for fault in &faults {
+            let repair = match fault["do"].as_str().unwrap() {
+                "crash" | "kill" => "restart",
+                "pause" => "resume",
+                _ => continue,
+            };
+            repairs.push(json!({ "at": start + length, "do": repair, "node": fault["node"] }));
+        }
+        actions.extend(faults.into_iter().chain(repairs));
+    }
+    let mut scenario = Scenario::quiet("", u32::try_from(voters).unwrap());
+    let base = cluster(&actions.into());
+    (scenario.actions, scenario.network, scenario.disk) = (base.actions, base.network, base.disk);
+    scenario.seed = seed;
+    scenario.until = Micros::from_millis(1_000 + EPISODES * EPISODE);
+    scenario.workload.client_operations_per_second_milli = [0, 10_000][random.index(2)];
+    scenario.workload.set_operations_per_second_milli = 8_000;
+    scenario.workload.until = scenario.until - Micros::from_secs(2);
+    scenario.sets.prune.interval = Micros::from_millis(700);
+    scenario
+}
+
+/// Measures each generated scenario, and passes the result to `check` with the record of the same run.
+fn for_each_run(subject: Subject, mut check: impl FnMut(&Scenario, &Run, &[Frame])) {
+    for seed in 0..scaled(400) {
+        println!("seed {seed}");
+        let scenario = generated(seed);
+        let run = run(subject, scenario.clone(), None).unwrap();
+        assert_eq!(run.overview.finding, None);
+        check(&scenario, &run, &record(&run.scenario(&scenario)));
+    }
+}
+
+/// Returns the lengths of the failovers. `latency` is the commit latency.
+fn failovers(mut frames: &[Frame], latency: Micros) -> Vec<Micros> {
+    let mut lengths = Vec::new();
+    let has_majority = |frame: &Frame| frame.leader_has_majority(|node| node.can_step);
+    while let Some(start) = (frames.iter()).position(|it| it.leader.is_some() && !has_majority(it))
+    {
+        frames = &frames[start..];
+        let term = frames[0].leader.unwrap().term;
+        let regained = frames.iter().find(|frame| has_majority(frame)).unwrap();
+        let commits = |frame: &Frame| {
+            let (leader, then) = (frame.leader.unwrap(), regained.leader.unwrap());
+            let is_new = leader.term > term || leader.commit_index > then.last_index;
+            // Without clients, a leader shows that it is still in office only by staying there.
+            let has_stayed = frame.at >= regained.at + Micros::from_secs(1);
+            has_majority(frame) && leader.has_own_commit && (is_new || has_stayed)
+        };
+        let end = frames.iter().position(commits).unwrap();
+        let mut to = frames[end].at;
+        if frames[end].leader.unwrap().term == term {
+            to = to.min(regained.at + latency);
+        }
+        lengths.push(to.since(frames[0].at));
+        frames = &frames[end..];
+    }
+    lengths
+}
+
+/// Counts the leaders that were replaced although they had a running majority since the episode began.
+fn needless_elections(frames: &[Frame]) -> u64 {
+    let episode = |frame: &Frame| frame.at.since(Micros::from_secs(1)).0 / (1_000 * EPISODE);
+    let term = |frame: &Frame| frame.leader.map(|leader| leader.term);
+    let is_needless = |index: &usize| {
+        let (before, after) = (&frames[index - 1], &frames[*index]);
+        let mut reign = (frames[..*index].iter().rev())
+            .take_while(|frame| term(frame) == term(before) && episode(frame) == episode(after));
+        before.leader.is_some()
+            && term(after) != term(before)
+            && reign.all(|frame| frame.leader_has_majority(|node| node.is_up))
+    };
+    (1..frames.len()).filter(is_needless).count() as u64
+}
+
+#[test]
+fn failovers_and_needless_elections_follow_their_definitions() {
+    let (mut repeated, mut needless) = (0, 0);
+    for_each_run(Subject::Elections, |_, run, frames| {
+        // Two messages of 10 ms, and the follower's disk.
+        let latency = Micros::from_millis(21);
+        let lengths = failovers(frames, latency);
+        let longest = lengths.iter().copied().max().unwrap_or_default();
+        let count = needless_elections(frames);
+        let rate = real(3_600 * count) / seconds(run.ended_at);
+        assert_eq!(run.values, [seconds(longest), rate, seconds(latency)]);
+        repeated += u64::from(lengths.len() > 1);
+        needless += count;
+    });
+    assert!(repeated >= 3 && needless >= 3, "{repeated}, {needless}");
+}
+
+#[test]
+fn the_time_to_agree_and_the_traffic_follow_their_definitions() {
+    for_each_run(Subject::Merges, |scenario, run, frames| {
+        let mut longest = Micros::ZERO;
+        // An edit is done no sooner than its author's earlier ones, because replicas receive them in order.
+        let mut done = BTreeMap::new();
+        for (index, frame) in frames.iter().enumerate() {
+            for &dot in &frame.edits {
+                let end = done.entry(dot.replica).or_insert(index);
+                *end = (index.max(*end)..frames.len())
+                    .find(|later| !frames[*later].can_spread(dot))
+                    .unwrap();
+                longest = longest.max(frames[*end].at.since(frame.at));
+            }
+        }
+        let until = scenario.workload.until;
+        let sent = frames.iter().rfind(|it| it.at <= until).unwrap().sent_bytes;
+        assert_eq!(run.values, [seconds(longest), real(sent) / seconds(until)]);
+    });
+}
+
+/// Returns the bytes that a node received on each of its returns.
+fn returns(mut frames: &[Frame], id: NodeId) -> Vec<u64> {
+    let mut bytes = Vec::new();
+    while let Some(start) = frames.iter().position(|frame| !frame.is_present(id)) {
+        frames = &frames[start..];
+        let first = frames.iter().find(|frame| frame.is_present(id)).unwrap();
+        // If the node leaves again before it has caught up, it must catch up with what its next return finds.
+        let mut goal = None;
+        let has_caught_up = |frame: &Frame| {
+            if !frame.is_present(id) {
+                goal = None;
+                return false;
+            }
+            let goal = goal.get_or_insert_with(|| frame.events_near(id));
+            (frame.node(id).version.as_ref()).is_some_and(|version| version.covers(goal))
+        };
+        frames = &frames[frames.iter().position(has_caught_up).unwrap()..];
+        bytes.push(frames[0].node(id).received_bytes - first.node(id).received_bytes);
+    }
+    bytes
+}
+
+#[test]
+fn tombstones_and_the_bytes_of_a_return_follow_their_definitions() {
+    let mut repeated = 0;
+    for_each_run(Subject::Tombstones, |scenario, run, frames| {
+        let nodes = || frames.iter().flat_map(|frame| &frame.nodes);
+        let tombstones = nodes().map(|node| node.tombstones).max();
+        let memory = nodes().map(|node| node.memory_bytes).max();
+        let each: Vec<Vec<u64>> = scenario.voter_ids().map(|id| returns(frames, id)).collect();
+        let bytes = each.iter().flatten().copied().max();
+        let expected = [tombstones, memory, bytes].map(|most| real(most.unwrap_or(0)));
+        assert_eq!(run.values, expected);
+        repeated += u64::from(each.iter().any(|bytes| bytes.len() > 1));
+    });
+    assert!(repeated >= 3, "{repeated}");
+}
+
+/// A question is posed without running its scenario, so the plan must predict what the actions do.
+#[test]
+fn the_planned_faults_are_those_that_the_run_has() {
+    for seed in 0..scaled(4_000) {
+        let random = &mut Random::new(seed);
+        let mut actions: Vec<Value> = (0..4).map(|at| fault(random, 3, at)).collect();
+        let repairs = [
+            json!({ "do": "heal" }),
+            json!({ "do": "mend", "a": 2, "b": 1 }),
+            json!({ "do": "lossy", "a": 1, "b": 2, "permille": 10 }),
+            json!({ "do": "link", "from": 2, "to": 3, "loss_permille": 0 }),
+            json!({ "do": "partition", "groups": [] }),
+        ];
+        let index = 1 + random.index(3);
+        actions[index] = repairs[random.index(repairs.len())].clone();
+        actions[index]["at"] = index.into();
+        let mut scenario = cluster(&actions.into());
+        scenario.actions.remove(0);
+        scenario.until = Micros::from_millis(4);
+
+        let frames = record(&scenario);
+        let with_majority = |count: usize| -> Vec<NodeId> {
+            let frame = frames.iter().find(|it| it.actions == count).unwrap();
+            let has_majority = |id: &NodeId| frame.has_majority(*id, |node| node.can_step);
+            scenario.voter_ids().filter(has_majority).collect()
+        };
+        let planned = PlannedFaults::of(&scenario);
+        let first = (0..4).find(|index| with_majority(index + 1).len() < 3);
+        assert_eq!(planned.first, first, "{:?}", scenario.actions);
+        let has_spare_voter = with_majority(4).len() == 3;
+        assert_eq!(
+            planned.has_spare_voter, has_spare_voter,
+            "{:?}",
+            scenario.actions
+        );
+    }
+}
