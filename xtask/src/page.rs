@@ -55,9 +55,9 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "about 3 minutes on two cores the first time, seconds after an edit"
+            "a few minutes the first time, seconds after an edit"
         }
-        Profile::Release => "over 10 minutes on two cores the first time, minutes after an edit",
+        Profile::Release => "many minutes the first time, minutes after an edit",
     };
     println!("Building the page: {estimate}.");
     println!("It will be at http://127.0.0.1:{port} (Ctrl-C stops it).");

@@ -16,7 +16,10 @@ export interface LegacySet {
 /** An `OrSet` in the legacy format. */
 export interface ExportedSet {
   json: string;
-  /** The number of additions that `clear` removed. The export has no tombstones for them. */
+  /**
+   * The number of removed additions that have no tombstone in the export. Only a replica with `autoPrune: false` keeps
+   * the names of removed elements, and `clear` never does.
+   */
   unnamed: number;
 }
 

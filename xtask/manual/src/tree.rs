@@ -22,7 +22,10 @@ impl Tree {
         let mut places: Vec<(&str, &str)> = Vec::new();
         let links = pages.get(HOME).map_or(&[][..], |home| &home.links);
         let first = links.iter().find(|it| !it.group.is_empty());
-        for link in links {
+        // The introduction links to pages that also have a place in a group.
+        let (introduction, listed): (Vec<_>, Vec<_>) =
+            links.iter().partition(|it| it.group.is_empty());
+        for link in listed.into_iter().chain(introduction) {
             // The README of a crate is an ordinary page.
             let folder = link.target.strip_suffix("README.md");
             let folder = folder.filter(|it| it.starts_with("docs/"));

@@ -30,8 +30,6 @@ const exported = declarations.flatMap(([entry, file]) =>
   checker
     .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)))
     .map((symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol))
-    // An object of functions, such as `shared`, is declared as a namespace, and only its functions keep their comments.
-    .flatMap((symbol) => (symbol.flags === ts.SymbolFlags.ValueModule ? checker.getExportsOfModule(symbol) : symbol))
     .filter((symbol) => symbol.flags & ts.SymbolFlags.Value)
     .map((symbol) => ({ entry, symbol, name: `${entry} ${symbol.name}` })),
 );

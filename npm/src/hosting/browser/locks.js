@@ -3,7 +3,7 @@
 /** How long the lock of a terminated worker or a reloaded page may take to be released, in milliseconds. */
 const PATIENCE = 5_000;
 
-/** Returns whether this runtime has Web Locks. Pages from plain HTTP and Node 22 do not. */
+/** Returns whether this runtime has Web Locks. Pages from plain HTTP do not. */
 export function hasLocks() {
   return Boolean(globalThis.navigator?.locks);
 }
