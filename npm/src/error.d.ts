@@ -80,7 +80,7 @@ export type LaterErrorCode =
   | "unsafe-change"
   /** The data of the group needs a higher application version than this node has. */
   | "outdated"
-  /** The snapshot of a checkpoint could not be written. The node keeps running. */
+  /** A snapshot could not be written, and the node keeps running. Or one could not be restored, and the node has stopped. */
   | "snapshot-failed"
   /** The node's state machine disagrees with a majority of the voters, and the node has stopped. */
   | "diverged"

@@ -54,9 +54,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     refuse_taken_port(port)?;
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
-        Profile::Development => {
-            "a few minutes the first time, seconds after an edit"
-        }
+        Profile::Development => "a few minutes the first time, seconds after an edit",
         Profile::Release => "many minutes the first time, minutes after an edit",
     };
     println!("Building the page: {estimate}.");

@@ -115,6 +115,27 @@ fn an_error_names_its_field_and_changes_nothing() {
 }
 
 #[test]
+fn each_field_takes_its_limits_and_nothing_beyond_them() {
+    let limits = [
+        (Field::Voters(0), ["1", "9"], ["0", "10"]),
+        (Field::Ping(0, 1), ["1", "1000"], ["-1", "1001"]),
+        (Field::Elements, ["1", "1,000,000"], ["1,00", "1000001"]),
+        (Field::Edits, ["0.01", "10000"], ["0.009", "10001"]),
+        (Field::Pause, ["1ms", "60s"], ["0s", "61s"]),
+        (Field::Absence, ["1s", "24h"], ["999ms", "25h"]),
+    ];
+    for (field, within, beyond) in limits {
+        let is_taken = |text| Cluster::default().set(field, text).is_ok();
+        assert_eq!(within.map(is_taken), [true; 2], "{field:?}");
+        assert_eq!(beyond.map(is_taken), [false; 2], "{field:?}");
+    }
+    for missing in [Field::Name(3), Field::Ping(1, 1), Field::Ping(0, 3)] {
+        assert!(Cluster::default().set(missing, "5").is_err(), "{missing:?}");
+    }
+    assert!("a:3/voters:5".parse::<Cluster>().is_err());
+}
+
+#[test]
 fn regions_come_and_go_with_their_ping_times() {
     let mut cluster: Cluster = FULL.parse().unwrap();
     cluster.add_region().unwrap();

@@ -272,7 +272,7 @@ fn repeating_the_last_change_before_each_decision_changes_nothing() {
                     }
                     // A repeated report still states the requested size, so both runs must know that.
                     let seen = day.observe(size, now).with_ordered(size).unwrap();
-                    let target = decide(&policy, &mut state, &seen, now).target;
+                    let target = quorate_autoscale::target(&policy, &mut state, &seen, now);
                     if target != size {
                         let at = Micros(now.0 / unit);
                         let change = Executed {

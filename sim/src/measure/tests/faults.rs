@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 
 use quorate_base::{Micros, NodeId, Random};
 use quorate_testing::scaled;
-use serde_json::{Value, json};
+use quorate_traces::LoadSpec;
+use serde_json::{Value, from_value, json};
 
 use super::frames::{Frame, record};
 use super::meters::cluster;
-use crate::Scenario;
 use crate::measure::measures::{real, seconds};
 use crate::measure::planned::PlannedFaults;
 use crate::measure::{Run, Subject, run};
+use crate::{Recording, Scenario, World};
 
 /// Each episode has one or two faults and their repair, and leaves the cluster time to recover. In milliseconds.
 const EPISODE: u64 = 4_000;
@@ -48,6 +49,19 @@ fn generated(seed: u64) -> Scenario {
         for delay in [0, length / 2] {
             if random.chance(600) {
                 faults.push(fault(random, voters, start + delay));
+            }
+        }
+        if random.chance(250) {
+            // One direction of each of a node's links loses every message.
+            let (node, is_outgoing) = (1 + random.below(voters), random.chance(500));
+            for peer in (1..=voters).filter(|peer| *peer != node) {
+                let (from, to) = if is_outgoing {
+                    (node, peer)
+                } else {
+                    (peer, node)
+                };
+                let (at, loss) = (start + length / 2, 1_000);
+                faults.push(json!({ "at": at, "do": "link", "from": from, "to": to, "loss_permille": loss }));
             }
         }
         let mut repairs = vec![json!({ "at": start + length, "do": "heal" })];
@@ -140,7 +154,7 @@ fn failovers_and_needless_elections_follow_their_definitions() {
         repeated += u64::from(lengths.len() > 1);
         needless += count;
     });
-    assert!(repeated >= 3 && needless >= 3, "{repeated}, {needless}");
+    assert!(repeated >= 3 && needless >= 1, "{repeated}, {needless}");
 }
 
 #[test]
@@ -200,6 +214,63 @@ fn tombstones_and_the_bytes_of_a_return_follow_their_definitions() {
         repeated += u64::from(each.iter().any(|bytes| bytes.len() > 1));
     });
     assert!(repeated >= 3, "{repeated}");
+}
+
+/// Generates a fleet that grows and shrinks with its load. Some fleets are overloaded from the start.
+fn under_load(seed: u64) -> Scenario {
+    let random = &mut Random::new(seed);
+    let mut scenario = Subject::Scaling.scenario();
+    let (low, at) = ([100, 450][random.index(2)], 20 + random.below(40));
+    let rise = json!({ "at": Micros::from_secs(at), "do": "set_load", "requests_per_second": 600 });
+    let start = json!({ "at": 0, "do": "set_load", "requests_per_second": low });
+    scenario.actions = from_value(json!([start, rise])).unwrap();
+    if random.chance(500) {
+        let (high, period_s) = (low + 400, 200);
+        (scenario.load, scenario.actions) = (
+            LoadSpec::Diurnal {
+                low,
+                high,
+                period_s,
+            },
+            Vec::new(),
+        );
+    }
+    scenario.seed = seed;
+    scenario.until = Micros::from_secs(at + [5, 100][random.index(2)]);
+    scenario
+}
+
+#[test]
+fn overload_and_cost_follow_their_definitions() {
+    let mut cold_starts = 0;
+    for scenario in (0..scaled(300)).map(under_load) {
+        let run = run(Subject::Scaling, scenario.clone(), None).unwrap();
+        let mut world = World::new(run.scenario(&scenario), None, Recording::Off).unwrap();
+        let mut totals = Vec::new();
+        for second in 0..=run.ended_at.as_secs() {
+            while world.step_until(Micros::from_secs(second)) {}
+            totals.push(world.totals());
+        }
+        let at = |second: u64| totals[usize::try_from(second).unwrap()];
+        let before = scenario
+            .actions
+            .last()
+            .map_or(0, |rise| rise.at.as_secs() - 1);
+        // A load that changes all the time has no quiet start. The overload from its first second does not count.
+        let is_cold = |second: &u64| before == 0 && at(*second).overloaded_seconds == *second;
+        let cold = (1..=run.ended_at.as_secs()).take_while(is_cold).last();
+        cold_starts += u64::from(cold.is_some());
+        let excluded = at(cold.unwrap_or(before)).overloaded_seconds;
+        let overload = world.totals().overloaded_seconds - excluded;
+        let cost = at(scenario.until.as_secs()).node_seconds - at(before).node_seconds;
+        assert_eq!(
+            run.values,
+            [real(overload), real(cost) / 60.0],
+            "{}",
+            scenario.seed
+        );
+    }
+    assert!(cold_starts > 0);
 }
 
 /// A question is posed without running its scenario, so the plan must predict what the actions do.

@@ -5,5 +5,7 @@ mod definitions;
 mod faults;
 mod frames;
 mod meters;
+mod preparation;
+mod reasons;
 mod rows;
 mod verdicts;

@@ -1,7 +1,11 @@
 //! A controller against an in-memory fleet, run by hand.
 
-use quorate_autoscale::controller::{Controller, Driver, Event, InMemoryFleet, ScalingExecutor};
-use quorate_base::{Micros, NodeId};
+use quorate_autoscale::Fleet;
+use quorate_autoscale::controller::{
+    Controller, Driver, Event, InMemoryFleet, MetricProvider, ScalingExecutor,
+};
+use quorate_base::{Micros, NodeId, Random};
+use quorate_testing::scaled;
 
 use crate::controller::bench::{SETTINGS, order, policy, secs};
 
@@ -115,4 +119,40 @@ fn an_executor_refuses_what_is_older_than_it_has_seen() {
     assert!(scale(2, 1, 6).is_ok(), "twice is once");
     assert_eq!(fleet.current(), 6);
     assert_eq!(fleet.carried_out(), [order(2, 1)]);
+}
+
+/// After every turn, the fleet is what the driver's events say.
+#[test]
+fn a_driver_carries_out_what_it_reports() {
+    let mut cancelled = 0;
+    for seed in 0..scaled(200) {
+        let (mut run, mut random) = (run(), Random::new(seed));
+        let (mut size, mut drain_began, mut evaluated_at) = (4, None, None);
+        for now in (0..300).map(|turn| secs(5 * turn)) {
+            if random.chance(60) {
+                run.fleet.set_load([300, 5_000][random.index(2)]);
+                run.fleet.fail(random.chance(300).into());
+            }
+            for event in run.driver.turn(now).unwrap() {
+                match event {
+                    Event::Evaluated { .. } => evaluated_at = Some(now),
+                    Event::ScaleInStarted { .. } => drain_began = Some(now),
+                    Event::ScaleOutCompleted { to, .. } => size = to,
+                    Event::ScaleInCompleted { to, .. } => {
+                        assert_eq!(drain_began.take(), Some(now - secs(50)), "seed {seed}");
+                        size = to;
+                    }
+                    Event::ScaleInFailed { .. } => {
+                        cancelled += u64::from(drain_began.take() < Some(now));
+                    }
+                    Event::ScaleOutStarted { .. } | Event::ScaleOutFailed { .. } => {}
+                }
+            }
+            let fleet = Fleet::of(&run.fleet.observe(now).unwrap());
+            assert_eq!(fleet.size() + fleet.draining, size, "seed {seed}");
+            assert_eq!(fleet.draining > 0, drain_began.is_some(), "seed {seed}");
+            assert_eq!(evaluated_at, Some(secs(now.as_secs() / 15 * 15)));
+        }
+    }
+    assert!(cancelled > 0);
 }

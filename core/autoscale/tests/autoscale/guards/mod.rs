@@ -9,4 +9,5 @@ pub(crate) mod laws;
 mod logs;
 mod order;
 mod ready_share;
+mod schedules;
 mod validation;

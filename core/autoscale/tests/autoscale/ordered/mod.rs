@@ -1,6 +1,7 @@
 //! The nodes that were ordered and those that are there: rolling updates, losses, and orders that
 //! nothing was said of.
 mod laws;
+mod model;
 mod orders;
 mod updates;
 

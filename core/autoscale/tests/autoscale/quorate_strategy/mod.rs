@@ -4,6 +4,7 @@ mod demand;
 mod empty_fleet;
 mod hostile;
 mod laws;
+mod model;
 mod patterns;
 mod scale_in;
 mod settings;
