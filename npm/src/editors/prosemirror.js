@@ -10,6 +10,7 @@ import { positionAt } from "./rich-text/boxes.js";
 import { createPlugin, revert } from "./rich-text/plugin.js";
 import { relate } from "./rich-text/positions.js";
 import { Reader } from "./rich-text/reader.js";
+import { checkCurrent, noteRead, noteWrite } from "./rich-text/reads.js";
 import { key } from "./rich-text/sync.js";
 import { configureText, deltasToNode } from "./rich-text/writer.js";
 import { checkSelectionOptions } from "./selections.js";
@@ -80,22 +81,31 @@ export function readNode(text, schema) {
   if (!schema?.topNodeType) {
     throw new QuorateError("bad-argument", `expected a ProseMirror schema, not ${shownType(schema)}`);
   }
-  return new Reader(schema, text.toDelta()).root.node;
+  const delta = text.toDelta();
+  const { node } = new Reader(schema, delta).root;
+  noteRead(text, delta, node);
+  return node;
 }
 
 /**
  * Makes a text show a document, as one step. It writes only the difference, so concurrent edits stay in place.
+ * Throws `bad-argument` if the text has changed since the `readNode` from which the document stems.
  *
  * @param {SharedText} text
  * @param {Node} node
+ * @param {{ overwrite?: boolean }} [options] `overwrite` reverts the edits since `readNode` instead.
  */
-export function writeNode(text, node) {
+export function writeNode(text, node, { overwrite = false } = {}) {
   const schema = schemaOf(text, node);
-  const reader = new Reader(schema, text.toDelta());
-  if (reader.root.node.eq(node)) return;
+  const contents = text.toDelta();
+  const reader = new Reader(schema, contents);
+  if (reader.root.node.eq(node)) return noteWrite(text, node);
+  if (!overwrite) checkCurrent(text, contents, node);
   locate(text).session.transact(() => {
     configureText(text, schema);
     for (const delta of deltasToNode(reader, node)) text.applyDelta(delta);
+    // This is inside the step, because its listeners may edit the text.
+    noteWrite(text, node);
   });
 }
 

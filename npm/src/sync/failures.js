@@ -40,6 +40,32 @@ export function handled(promise) {
 }
 
 /**
+ * Returns a promise whose rejection is logged if no caller waits for it. An unhandled rejection would end a Node
+ * process, and with it the unsaved edits of all its documents.
+ *
+ * @template T
+ * @param {Promise<T>} promise
+ * @returns {Promise<T>}
+ */
+export function loggedUnlessAwaited(promise) {
+  let isAwaited = false;
+  // `await` calls the `then` of a subclass, but not that of a plain promise.
+  /** @extends {Promise<T>} */
+  class Watched extends Promise {
+    /** @type {Promise<T>["then"]} */
+    then(onResolved, onRejected) {
+      isAwaited = true;
+      return promise.then(onResolved, onRejected);
+    }
+  }
+  // The timer gives the caller the rest of the current task to start waiting.
+  promise.catch((error) => setTimeout(() => isAwaited || console.error(error)));
+  const watched = new Watched((resolve, reject) => promise.then(resolve, reject));
+  Promise.prototype.then.call(watched, undefined, () => {});
+  return watched;
+}
+
+/**
  * @param {ConstructorParameters<typeof QuorateError>[0]} code
  * @param {string} message
  * @param {unknown} cause

@@ -8,6 +8,7 @@ import { QuorateError } from "../error.js";
 import { Backoff } from "./backoff.js";
 import { bindName } from "./bound-names.js";
 import { causedBy, handled, messageOf, notify, throwLater } from "./failures.js";
+import { OtherTabs } from "./other-tabs.js";
 import {
   addRecord,
   beginWrite,
@@ -17,6 +18,7 @@ import {
   readDeletions,
   readRecords,
 } from "./records.js";
+import { guardUnload } from "./unload-guard.js";
 import { Writer } from "./writer.js";
 
 /** @typedef {import("../doc/doc.js").Doc} Doc */
@@ -25,9 +27,12 @@ import { Writer } from "./writer.js";
 /** The records of a document are merged when there are more than this, or when they outweigh it and are not small. */
 const MOST_RECORDS = 200;
 const SMALL_BYTES = 256 << 10;
+/** Tells the other stores of a name that it has new records. It is no number, so stores of 0.8.0 ignore it. */
+const WRITTEN = "written";
 
 /**
- * Loads what is stored under a name into a document, and stores every later change there.
+ * Loads what is stored under a name into a document, and stores every later change there. It also merges what other
+ * tabs store under the name, and makes the browser ask before the page closes with edits that are not stored.
  *
  * @param {Doc} doc
  * @param {string} name
@@ -48,12 +53,12 @@ export async function storeInBrowser(doc, name, { onError } = {}) {
 }
 
 /**
- * Carries the number of each deletion to the other stores of a name. Where there is no such channel, they notice a
- * deletion at their next write.
+ * Carries `WRITTEN`, and the number of each deletion, to the other stores of a name. Where there is no such channel,
+ * they notice a deletion at their next write.
  *
  * @param {string} name
  */
-function deletionChannel(name) {
+function storeChannel(name) {
   if (typeof BroadcastChannel === "undefined") return undefined;
   return new BroadcastChannel(`quorate-deletions:${name}`);
 }
@@ -63,6 +68,9 @@ class BrowserStore {
   #name;
   #onError;
   #writer;
+  #otherTabs;
+  /** @type {ReturnType<typeof guardUnload> | undefined} */
+  #guard;
   #backoff = new Backoff(250, 30_000);
   /** @type {IDBDatabase | undefined} */
   #database;
@@ -101,6 +109,11 @@ class BrowserStore {
     this.#name = name;
     this.#onError = onError;
     this.#writer = new Writer(doc, { layout: "records", onPending: () => this.#schedule(), origin: this });
+    this.#otherTabs = new OtherTabs(doc, name, {
+      database: () => (this.#closed || this.#session.isFreed ? undefined : this.#database),
+      checkDeletions: (deletions) => this.#checkDeletions(deletions),
+      origin: this,
+    });
   }
 
   /**
@@ -111,12 +124,13 @@ class BrowserStore {
   static async open(doc, name, onError) {
     const store = new BrowserStore(doc, name, onError);
     try {
-      store.#listenForDeletions();
+      store.#listenToOtherStores();
       await store.load();
     } catch (error) {
       store.#release();
       throw error;
     }
+    store.#guard = guardUnload(doc, store.#writer);
     globalThis.addEventListener?.("pagehide", store.#onPageHide);
     globalThis.document?.addEventListener?.("visibilitychange", store.#flush);
     store.#flush();
@@ -127,7 +141,8 @@ class BrowserStore {
   async load() {
     if (this.#deleted) throw this.#deleted;
     if (this.#closed) throw new QuorateError("closed", `the store "${this.#name}" is closed. Open it again.`);
-    const { records, deletions } = await readRecords(this.#usableDatabase ?? (await this.#connect()), this.#name);
+    const database = this.#usableDatabase ?? (await this.#connect());
+    const { records, keys, deletions } = await readRecords(database, this.#name);
     this.#checkDeletions(deletions);
     try {
       this.#writer.loadRecords(records);
@@ -140,6 +155,7 @@ class BrowserStore {
     }
     this.#records = records.length;
     this.#bytes = records.reduce((sum, record) => sum + record.length, 0);
+    this.#otherTabs.loaded(keys);
   }
 
   /**
@@ -172,7 +188,7 @@ class BrowserStore {
     const database = await openDatabase();
     const deletions = await deleteRecords(database, this.#name).finally(() => database.close());
     this.#end();
-    const channel = deletionChannel(this.#name);
+    const channel = storeChannel(this.#name);
     channel?.postMessage(deletions);
     channel?.close();
   }
@@ -196,15 +212,20 @@ class BrowserStore {
     globalThis.removeEventListener?.("pagehide", this.#onPageHide);
     globalThis.document?.removeEventListener?.("visibilitychange", this.#flush);
     this.#backoff.cancel();
+    this.#guard?.close();
     this.#channel?.close();
+    this.#channel = undefined;
     this.#writer.close(this.#deleted);
     this.#disconnect();
   }
 
-  #listenForDeletions() {
-    this.#channel = deletionChannel(this.#name);
-    // The number tells a store that has opened since the deletion to go on.
-    this.#channel?.addEventListener("message", ({ data }) => data > this.#deletions && this.#onDeleted());
+  #listenToOtherStores() {
+    this.#channel = storeChannel(this.#name);
+    this.#channel?.addEventListener("message", ({ data }) => {
+      if (data === WRITTEN) this.#otherTabs.catchUp();
+      // The number tells a store that has opened since the deletion to go on.
+      else if (data > this.#deletions) this.#onDeleted();
+    });
     // It must not keep Node running.
     /** @type {any} */ (this.#channel)?.unref?.();
   }
@@ -346,6 +367,9 @@ class BrowserStore {
       .then(
         () => {
           this.#writer.finish();
+          this.#guard?.update();
+          this.#channel?.postMessage(WRITTEN);
+          this.#otherTabs.resume();
           if (this.#writer.isPending) this.#schedule();
           else this.#backoff.reset();
         },

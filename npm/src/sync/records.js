@@ -18,12 +18,39 @@ export function openDatabase() {
 /**
  * @param {IDBDatabase} database
  * @param {string} name
- * @returns {Promise<{ records: Uint8Array[], deletions: number }>}
+ * @returns {Promise<{ records: Uint8Array[], keys: IDBValidKey[], deletions: number }>}
  */
 export async function readRecords(database, name) {
   const store = database.transaction(STORE, "readonly").objectStore(STORE);
-  const [records, deletions] = await Promise.all([resultOf(store.getAll(rangeOf(name))), countMarkers(store, name)]);
-  return { records, deletions };
+  const [records, keys, deletions] = await Promise.all([
+    resultOf(store.getAll(rangeOf(name))),
+    resultOf(store.getAllKeys(rangeOf(name))),
+    countMarkers(store, name),
+  ]);
+  return { records, keys, deletions };
+}
+
+/**
+ * @param {IDBDatabase} database
+ * @param {string} name
+ */
+export function readKeys(database, name) {
+  return readAtOnce(database, (store) => resultOf(store.getAllKeys(rangeOf(name))));
+}
+
+/**
+ * Leaves out the records that a merge has replaced since their keys were read.
+ *
+ * @param {IDBDatabase} database
+ * @param {string} name
+ * @param {IDBValidKey[]} keys
+ * @returns {Promise<{ records: Uint8Array[], deletions: number }>}
+ */
+export async function readRecordsAt(database, name, keys) {
+  const [deletions, ...records] = await readAtOnce(database, (store) =>
+    Promise.all([countMarkers(store, name), ...keys.map((key) => resultOf(store.get(key)))]),
+  );
+  return { records: records.filter(Boolean), deletions };
 }
 
 /**
@@ -100,6 +127,21 @@ export async function deleteRecords(database, name) {
   markers.onsuccess = () => store.add(EMPTY, [[name], markers.result + 1]);
   await completionOf(transaction);
   return markers.result + 1;
+}
+
+/**
+ * Commits without waiting for the results. A closing page never receives those, and the writes behind the read would
+ * be lost with it.
+ *
+ * @template R
+ * @param {IDBDatabase} database
+ * @param {(store: IDBObjectStore) => R} read
+ */
+function readAtOnce(database, read) {
+  const transaction = database.transaction(STORE, "readonly");
+  const result = read(transaction.objectStore(STORE));
+  transaction.commit?.();
+  return result;
 }
 
 /** @param {IDBDatabase} database */

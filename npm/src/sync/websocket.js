@@ -6,7 +6,7 @@ import { QuorateError } from "../error.js";
 import { Attempt } from "./attempt.js";
 import { Backoff } from "./backoff.js";
 import { bindPath } from "./bound-names.js";
-import { handled, notify } from "./failures.js";
+import { handled, loggedUnlessAwaited, notify } from "./failures.js";
 import { shareSocket } from "./shared-socket.js";
 import { UnsavedEdits } from "./unsaved-edits.js";
 import { IDS, LAST_EVENT, READ_ONLY, STABLE_MS } from "./wire.js";
@@ -214,12 +214,12 @@ class ServerConnection {
    * received.
    *
    * If the document has no store, the promise resolves when the server has stored its edits. It rejects with `closed`
-   * if the server has not confirmed that, as when the client is offline.
+   * if the server has not confirmed that, as when the client is offline. If nothing awaits it, the error is logged.
    *
    * @returns {Promise<void>}
    */
   close() {
-    return (this.#closing ??= handled(this.#close()));
+    return (this.#closing ??= loggedUnlessAwaited(this.#close()));
   }
 
   async #close() {

@@ -71,6 +71,11 @@ export class Writer {
     return this.#isOpen && this.#session.state.hasWrite(this.#id);
   }
 
+  /** Whether a revision of the document is not durable yet. @param {number} revision */
+  lacks(revision) {
+    return this.#isOpen && this.#session.state.storedRevision(this.#id) < revision;
+  }
+
   /**
    * Everything that is new since the last call, as one write. Call `finish` or `fail` once for each write, in the
    * same order. A log takes one write at a time; records may have several in flight.

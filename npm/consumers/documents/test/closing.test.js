@@ -8,7 +8,7 @@ import { Doc, init } from "quorate";
 import { storeInDirectory } from "quorate/directory";
 import { storeInBrowser } from "quorate/indexeddb";
 
-import { contentsOf, defer, enter, fillDisk, scratch, serve, visit } from "../hosts.js";
+import { Recorder, contentsOf, defer, enter, fillDisk, scratch, serve, visit } from "../hosts.js";
 
 await init();
 const UNCONFIRMED = { code: "closed", message: /has not confirmed the latest edits/ };
@@ -54,6 +54,19 @@ test("closing before the first sync rejects, unless there is no edit or a store 
   const store = await storeInDirectory(doc, await scratch(t));
   defer(t, () => store.close());
   await visit(t, server, "/trip", { doc }).connection.close();
+});
+
+test("the error of closing is logged if nothing awaits it, and only then", async (t) => {
+  const [server, logged, doc] = [await serve(t), new Recorder(), new Doc()];
+  t.mock.method(console, "error", logged.add);
+  doc.map("m").set("tent", 1);
+  const awaited = async () => void (await visit(t, server, "/trip", { doc }).connection.close());
+  await assert.rejects(awaited, UNCONFIRMED);
+  visit(t, server, "/trip", { doc }).connection.close().catch(() => {});
+  const unawaited = visit(t, server, "/trip", { doc }).connection.close();
+  const error = await logged.find();
+  assert.deepEqual(logged.all, [error]);
+  await assert.rejects(unawaited, (reason) => reason === error);
 });
 
 test("closing a store in IndexedDB rejects if edits remain unwritten", async (t) => {

@@ -141,7 +141,7 @@ for (let seed = 0; seed < SEEDS; seed++) {
     for (let round = 0; round < 6; round++) {
       for (let step = 0; step < 15; step++) random.act(random.pick(views));
       const target = views[2].state.doc;
-      writeNode(texts[0], target);
+      writeNode(texts[0], target, { overwrite: true });
       views[1].dispatch(views[1].state.tr.replaceWith(0, views[1].state.doc.content.size, target.content));
       for (const text of texts) assert.deepEqual(readNode(text, schema).toJSON(), target.toJSON());
     }
