@@ -76,7 +76,7 @@ export function visit(t, { port }, path, { doc = new Doc(), ...options } = {}) {
     sharedSocket: IS_SHARED && !path.endsWith("/") ? new URL(".", `ws://127.0.0.1:${port}${path}`).href : undefined,
     ...options,
   });
-  defer(t, () => void connection.close());
+  defer(t, () => void connection.close().catch(() => {}));
   return { doc, connection, statuses, errors };
 }
 

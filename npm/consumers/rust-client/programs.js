@@ -76,7 +76,7 @@ export async function serve(t, options = { token: TOKEN }) {
 export async function connectNode(t, url) {
   const doc = new Doc();
   const connection = connect(doc, url, { token: TOKEN, WebSocket });
-  t.after(() => void connection.close());
+  t.after(() => void connection.close().catch(() => {}));
   await connection.synced;
   return { doc, connection, items: doc.list("items") };
 }
