@@ -22,7 +22,7 @@ test("a question finds other forms of its words, and a short word matches only i
   await page.goto("/manual/index.html");
   await page.keyboard.press("/");
   const dialog = page.getByRole("dialog");
-  for (const query of ["how to prune a set from JavaScript", "prune set javascript", "pruned sets in Rust"]) {
+  for (const query of ["how to prune a set from JavaScript", "prune set javascript", "prune js", "pruned sets in Rust"]) {
     await dialog.getByRole("searchbox").fill("");
     await expect(dialog.getByRole("link")).toHaveCount(0);
     await dialog.getByRole("searchbox").fill(query);
@@ -31,6 +31,18 @@ test("a question finds other forms of its words, and a short word matches only i
   await dialog.getByRole("searchbox").fill("a");
   await expect(dialog.locator("mark").first()).toHaveText(/^a$/i);
   await expect(dialog.locator("mark").filter({ hasNotText: /^a$/i })).toHaveCount(0);
+});
+
+test("a double click opens the search, which lists a guide before a benchmark", async ({ page }) => {
+  await page.goto("/manual/index.html");
+  await page.getByRole("button", { name: "Search the manual" }).dblclick({ delay: 120 });
+  const dialog = page.getByRole("dialog");
+  for (const query of ["tag store", "rich text", "raft", "documents"]) {
+    await dialog.getByRole("searchbox").fill("");
+    await expect(dialog.getByRole("link")).toHaveCount(0);
+    await dialog.getByRole("searchbox").fill(query);
+    await expect(dialog.getByRole("link").first(), query).not.toHaveAttribute("href", /\/benchmarks\//);
+  }
 });
 
 test("on a phone, the tree, a copy button and the theme switch work and are accessible", BOTH, async ({ page }) => {

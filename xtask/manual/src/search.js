@@ -17,6 +17,13 @@ const FILLERS = new Set(
 );
 /** A shorter word of a query must match a whole word, because it starts too many others. */
 const SHORTEST_PREFIX = 3;
+/** The index has the long names of languages. */
+const LONG_NAMES = new Map([
+  ["js", "javascript"],
+  ["ts", "typescript"],
+]);
+/** A benchmark repeats the names of what it measures, but does not teach their use. */
+const BENCHMARK_WEIGHT = 0.2;
 
 /** @type {Promise<Search> | undefined} */
 let loading;
@@ -38,6 +45,7 @@ async function build() {
     processTerm: (word) => [...new Set([word.toLowerCase(), stem(word)])],
     searchOptions: {
       boost: { heading: 3, page: 2 },
+      boostDocument: (id) => (id.startsWith("benchmarks/") ? BENCHMARK_WEIGHT : 1),
       combineWith: "AND",
       prefix: (term) => term.length >= SHORTEST_PREFIX,
       processTerm: stem,
@@ -61,7 +69,8 @@ function keywords(query) {
 
 /** Drops an English ending, so that "prune", "pruned" and "pruning" are one term. @param {string} word */
 function stem(word) {
-  return word.toLowerCase().replace(/(?<=.{4})(ing|ed|es|e)$|(?<=.{2}[^s])s$/, "");
+  const lower = word.toLowerCase();
+  return LONG_NAMES.get(lower) ?? lower.replace(/(?<=.{4})(ing|ed|es|e)$|(?<=.{2}[^s])s$/, "");
 }
 
 /** @param {import("minisearch").SearchResult} result */

@@ -18,9 +18,10 @@ const STYLES: [&str; 4] = [
 ];
 
 /// The name and the source of each script.
-const SCRIPTS: [(&str, &str); 3] = [
+const SCRIPTS: [(&str, &str); 4] = [
     ("manual.js", "xtask/manual/src/manual.js"),
     ("search.js", "xtask/manual/src/search.js"),
+    ("single-click.js", "web/src/shared/single-click.js"),
     ("theme.js", "web/src/shared/theme.js"),
 ];
 
