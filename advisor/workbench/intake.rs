@@ -2,7 +2,7 @@
 //!
 //! - A file that a link names takes its place, and changes nothing else.
 //! - The user's files and the samples exclude each other.
-//! - A recording together with a manifest is another service, which replaces all earlier files.
+//! - A recording together with a new manifest is another service, which replaces all earlier files.
 //! - Either one alone joins the other files. The values that were typed for the file before it are cleared.
 
 use serde::{Deserialize, Serialize};
@@ -117,7 +117,7 @@ impl Intake<'_> {
             let lacks_own = dropped.has_refused_recording && !self.awaits_recording();
             has_manifest && (was_sample || lacks_own)
         } else {
-            !self.fill_in_recordings()
+            self.is_another_service() || !self.fill_in_recordings()
         };
         if !replaces {
             return;
@@ -141,6 +141,15 @@ impl Intake<'_> {
                 "The figures are for your recording, without the values that the sender entered for the service.",
             ));
         }
+    }
+
+    /// Whether the drop has a new autoscaler, and is no answer to a link's request for its files.
+    fn is_another_service(&self) -> bool {
+        let is_known = |new: &Entry| {
+            let mut entries = self.settings.policies.iter();
+            entries.any(|known| known.is_same_autoscaler(new))
+        };
+        self.dropped.awaited.is_empty() && !self.dropped.autoscalers.iter().all(is_known)
     }
 
     fn awaits_recording(&self) -> bool {

@@ -102,7 +102,7 @@ fn origin(
     clear: fn(&mut Inputs) -> bool,
 ) -> AnyView {
     let is_given = state.setting(move |it| clear(&mut it.inputs.clone()));
-    let reset = move || state.edit(|it| _ = clear(&mut it.inputs));
+    let reset = move || state.undoably(|| state.edit(|it| _ = clear(&mut it.inputs)));
     view! {
         <div class="origin">
             {live(Box::new(move || get(state.scores.read().as_ref()?).map(fact)))}
@@ -167,7 +167,7 @@ pub fn settings(state: State) -> impl IntoView {
         <section class="card assumptions" aria-label="Assumptions">
             <header>
                 <h2>"Assumptions"</h2>
-                <div class="end">{text_button("Reset", reset)}</div>
+                <div class="end">{text_button("Reset", move || state.undoably(reset))}</div>
             </header>
             {sliders.collect_view()}
             {number("Price per replica-hour", "$", state.setting(|it| it.price), Callback::new(set_price))}
@@ -253,8 +253,8 @@ pub fn model(state: State) -> impl IntoView {
                     "With exact timing, a decision takes effect at the end of its period."
                 </li>
                 <li>
-                    <b>"Replicas. "</b>"All replicas are equal and never fail. CPU is proportional to requests. "
-                    "Requests that cannot be served wait in a queue."
+                    <b>"Replicas. "</b>"All replicas are equal and never fail. CPU is proportional to the load. "
+                    "Load that cannot be served waits in a queue."
                 </li>
                 <li>
                     <b>"Cost. "</b>"You pay for a replica from the moment it is ordered. A removed replica stops at once. "

@@ -88,19 +88,26 @@ pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f
         }
         draft.set(false);
     };
-    // A reload fires no `change`, so it would lose the digits.
-    let on_leave = window_event_listener(leptos::ev::pagehide, move |_| {
-        if draft.get_untracked() {
+    // A reload fires no `change`, and neither does a field that ends with the digits that it had. The user may still
+    // want to confirm the value that the page assumed.
+    let leave = move || {
+        if draft.try_get_untracked() == Some(true) {
             commit();
         }
-    });
+    };
+    let confirm = move |event: leptos::ev::KeyboardEvent| {
+        if event.key() == "Enter" {
+            commit();
+        }
+    };
+    let on_leave = window_event_listener(leptos::ev::pagehide, move |_| leave());
     on_cleanup(move || on_leave.remove());
     view! {
         <label class="number">
             <span>{label.to_owned()}</span>
             <input class="input num" type="number" min="0" step="any" node_ref=element
                 on:input=move |_| draft.set(true) on:change=move |_| commit()
-                on:blur=move |_| _ = draft.try_set(false) />
+                on:keydown=confirm on:blur=move |_| leave() />
             <span class="sub">{unit}</span>
         </label>
     }

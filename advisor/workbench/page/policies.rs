@@ -115,9 +115,10 @@ fn editor(state: State, entry: &Entry) -> AnyView {
             };
             slider(&parameter.label, parameter.scale, value, Callback::new(set))
         });
-    let reset = move || state.edit_policy(&name.get_value(), Entry::reset);
+    let reset = move || state.undoably(|| state.edit_policy(&name.get_value(), Entry::reset));
     let remove = move || {
-        state.edit_list(|policies| policies.retain(|entry| entry.name != *name.read_value()));
+        let keeps = |entry: &Entry| entry.name != *name.read_value();
+        state.undoably(|| state.edit_list(|policies| policies.retain(keeps)));
     };
     view! {
         <div class="editor">

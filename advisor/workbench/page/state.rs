@@ -259,7 +259,18 @@ impl State {
         link::write(&untrack(|| self.saved()))
     }
 
-    /// Makes a change that concerns the files. It gets its own entry in the browser's history, so Back undoes it.
+    /// Gives a change that discards the user's values its own entry in the browser's history, so Back undoes it.
+    pub fn undoably(self, change: impl FnOnce()) {
+        let earlier = self.fragment();
+        change();
+        let later = self.fragment();
+        if later != earlier {
+            address::write(&earlier, address::Entry::Same);
+            address::write(&later, address::Entry::New);
+        }
+    }
+
+    /// Makes a change that concerns the files. Back undoes it.
     pub fn change_files(self, change: impl FnOnce(&mut Settings) -> Vec<Problem>) {
         let mut settings = self.settings.get_untracked();
         self.problems.set(change(&mut settings));
@@ -267,13 +278,13 @@ impl State {
         if settings == *self.settings.read_untracked() {
             return;
         }
-        address::write(&self.fragment(), address::Entry::Same);
-        if settings.recording != self.settings.read_untracked().recording {
-            self.range.set(Range::default());
-            self.tick.set(None);
-        }
-        self.settings.set(settings);
-        address::write(&self.fragment(), address::Entry::New);
+        self.undoably(|| {
+            if settings.recording != self.settings.read_untracked().recording {
+                self.range.set(Range::default());
+                self.tick.set(None);
+            }
+            self.settings.set(settings);
+        });
     }
 
     pub fn edit_policy(self, name: &str, change: impl FnOnce(&mut Entry)) {

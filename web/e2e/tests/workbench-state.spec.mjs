@@ -240,3 +240,35 @@ test("a unit stays on one line, and the cluster is one click from the chart", as
   await page.goto(await page.getByRole("link", { name: "Run this on the cluster" }).getAttribute("href"));
   await expect(page.getByText(/^HPA at 2025-06-02 1[89]:/)).toBeVisible();
 });
+
+test("entering the limit that a field already shows confirms it", async ({ bench, page }) => {
+  const untested = deployment(250).replace(/, annotations: .*?}/, "").replace("}}}", "}, limits: {cpu: 500m}}}");
+  await drop(page, { "cpu.csv": cpu(), "web.yaml": joined(hpa(), untested) });
+  await expect(bench.verdict).toContainText("first test a pod under load");
+  await expect(page.getByRole("spinbutton", { name: "CPU limit" })).toHaveValue("500");
+  await bench.set("CPU limit", 500);
+  await expect(bench.card("Recording")).toContainText("given A replica requests 250m of CPU, and is limited to 500m.");
+  await bench.tuned();
+  await expect(bench.verdict).not.toContainText("first test a pod under load");
+});
+
+test("the same recording with a new manifest is another service, whose report is on CPU", async ({ bench, page }) => {
+  const policy = (name) => page.getByRole("group", { name, exact: true });
+  await drop(page, { "cpu.csv": cpu(), "web.yaml": joined(hpa(), deployment(500)) });
+  await expect(policy("web")).toBeVisible();
+  await drop(page, { "cpu.csv": cpu(), "api.yaml": joined(hpa({ name: "api" }), deployment(250, "api")) });
+  await expect(policy("api")).toBeVisible();
+  await expect(policy("web")).toBeHidden();
+  await bench.tuned();
+  expect(await bench.download("Save report")).not.toMatch(/(\d|peak) requests/);
+});
+
+test("Back undoes a reset, and a double click opens a policy's settings", async ({ bench, page }) => {
+  await bench.set("Start-up time", 45);
+  await bench.button("Reset", bench.card("Assumptions")).click();
+  await expect(page.getByRole("spinbutton", { name: "Start-up time" })).not.toHaveValue("45");
+  await page.goBack();
+  await expect(page.getByRole("spinbutton", { name: "Start-up time" })).toHaveValue("45");
+  await bench.button("Settings").first().dblclick({ delay: 120 });
+  await expect(bench.button("Settings").first()).toHaveAttribute("aria-expanded", "true");
+});

@@ -79,7 +79,7 @@ fn facts(comparison: &Comparison) -> [(&'static str, String); 8] {
         ),
         (
             "largest tick",
-            format!("{} requests", Milli(comparison.peak_milli)),
+            format!("a load of {}", Milli(comparison.peak_milli)),
         ),
         (
             "peak needs",

@@ -137,7 +137,7 @@ fn head(comparison: &Comparison, height: u64, out: &mut Markup) {
     ));
     out.put(format_args!(
         "<text class=\"label head\" x=\"{MARGIN}\" y=\"40\">{}</text>\
-         <text class=\"tick\" x=\"{MARGIN}\" y=\"62\">{} from {} · largest tick {} requests = {} \
+         <text class=\"tick\" x=\"{MARGIN}\" y=\"62\">{} from {} · a peak load of {} = {} \
          replicas at full use · overload above {}% CPU · a replica starts in {}</text>\n",
         Escaped(&shortened(&trace.name, 90)),
         Span(comparison.duration()),

@@ -169,7 +169,7 @@ impl std::fmt::Display for Who<'_> {
 pub(super) fn series(comparison: &Comparison, run: &PolicyRun, out: &mut Markup) {
     let headings = [
         "from",
-        "peak requests",
+        "peak load",
         "needed",
         "ready",
         "peak requested replicas",
