@@ -7,15 +7,27 @@ const fields = () =>
     ...document.querySelectorAll("#demo :is(textarea, input:not([type]))"),
   ]);
 
-/** A field in which an input method is composing. It lacks the edits that have arrived since. */
-let composing = /** @type {EventTarget | null} */ (null);
-addEventListener("compositionstart", ({ target }) => (composing = target));
-addEventListener("compositionend", () => (composing = null));
+/** The text in which an input method is composing, and its contents before that. */
+let composing = /** @type {{ field: HTMLTextAreaElement, before: string } | undefined} */ (undefined);
+addEventListener("compositionstart", ({ target }) => {
+  composing = target instanceof HTMLTextAreaElement ? { field: target, before: target.value } : undefined;
+});
+addEventListener("compositionend", () => (composing = undefined));
+
+/** Makes the page merge a composed word with the edits that have arrived since. Returns the field if it could not. */
+function endComposition() {
+  if (!composing) return undefined;
+  const { field, before } = composing;
+  const [composed, isBehind] = [field.value, field.previousElementSibling?.textContent !== before];
+  field.dispatchEvent(new CompositionEvent("compositionend", { bubbles: true }));
+  return isBehind && field.value === composed ? field : undefined;
+}
 
 /** @param {string} value The page's value, to which the drafts belong. */
 export function storeDrafts(value) {
   // Restoring a field that lacks some edits would delete those.
-  const texts = fields().map((field) => (field === composing ? null : field.value));
+  const behind = endComposition();
+  const texts = fields().map((field) => (field === behind ? null : field.value));
   try {
     sessionStorage.setItem(KEY, JSON.stringify({ value, texts }));
   } catch {

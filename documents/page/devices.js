@@ -1,12 +1,11 @@
 // Starts the three devices, and connects them to the browser: files, the address and the service worker.
 import { restoreDrafts, storeDrafts } from "./devices-drafts.js";
-import { keepFiles, keptFiles } from "./devices-files.js";
+import { WITH_FILES, keepFiles, keepSteps, keptVisit } from "./devices-files.js";
+import { keepFocus } from "./devices-focus.js";
 import { routeFromDocuments, takeOver } from "./handover.js";
 import { storeOffline } from "./store-offline.js";
 
 const WORKER = "devices-worker.js";
-/** Starts a value that holds the steps on the visitor's own files. It never enters the address. */
-const WITH_FILES = "f1.";
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -22,7 +21,12 @@ let openFiles = (...early) => worker.addEventListener("message", () => openFiles
 /** The page's value, once the worker has replied. @type {string | undefined} */
 let value;
 
-window.quorate = { attach, download, fail, keepFiles, reveal, setValue, startOver };
+/** How often the visitor has gone to an address. */
+let navigations = 0;
+
+window.quorate = { attach, download, fail, keepFiles: beginVisit, reveal, setValue, startOver };
+
+keepFocus(/** @type {Element} */ (document.querySelector("main")));
 
 addEventListener("pagehide", () => value !== undefined && storeDrafts(value));
 
@@ -55,9 +59,19 @@ try {
  */
 function attach(onStart, onSeen, onTouch, onFiles) {
   /** @param {string} link */
-  const start = (link) => onStart(link || undefined, !matchMedia("(prefers-reduced-motion: reduce)").matches);
-  restore(start, onFiles);
-  addEventListener("hashchange", () => start(location.hash.slice(1)));
+  const show = async (link) => {
+    const navigation = ++navigations;
+    const isVisit = link.startsWith(WITH_FILES);
+    const visit = isVisit ? await keptVisit(link) : undefined;
+    if (navigation !== navigations) return;
+    visit?.resume();
+    const plays = !matchMedia("(prefers-reduced-motion: reduce)").matches;
+    if (visit) onFiles(visit.files, false, visit.value);
+    else onStart(isVisit || link === "" ? undefined : link, plays);
+  };
+  // Another page may have passed on files.
+  show(window.quorateAddress.read()).then(async () => onFiles(await takeOver(), false));
+  window.quorateAddress.follow(show);
   const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && onSeen(), {
     rootMargin: "0px 0px -30%",
   });
@@ -71,18 +85,9 @@ function attach(onStart, onSeen, onTouch, onFiles) {
   return worker;
 }
 
-/**
- * Opens what this tab last showed, or what its address names, and then any files that another page has passed on.
- *
- * @param {(link: string) => void} start
- * @param {(files: File[], isAdded: boolean, value?: string) => void} onFiles
- */
-async function restore(start, onFiles) {
-  const stored = window.quorateAddress.read();
-  const kept = stored.startsWith(WITH_FILES) ? await keptFiles() : [];
-  if (kept.length > 0) onFiles(kept, false, stored);
-  else start(stored.startsWith(WITH_FILES) ? "" : stored);
-  onFiles(await takeOver(), false);
+/** Back returns to what the files have replaced. @param {File[]} files @param {boolean} isAdded */
+function beginVisit(files, isAdded) {
+  window.quorateAddress.push(keepFiles(files, isAdded));
 }
 
 /** Opens documents here, and sends scenarios, recordings and policies to their pages. @param {File[]} files */
@@ -119,11 +124,11 @@ function setValue(latest) {
   // The fields are drawn after this call.
   if (value === undefined) setTimeout(() => restoreDrafts(latest));
   value = latest;
-  window.quorateAddress.write(latest, latest.startsWith(WITH_FILES) ? "" : latest);
+  window.quorateAddress.write(latest.startsWith(WITH_FILES) ? keepSteps(latest) : latest);
 }
 
 /** Opens the original note. The browser's Back button returns to the visitor's edits. */
 function startOver() {
   window.quorateAddress.push("");
-  dispatchEvent(new Event("hashchange"));
+  dispatchEvent(new HashChangeEvent("hashchange", { newURL: new URL("#", location.href).href }));
 }

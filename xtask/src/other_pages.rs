@@ -54,6 +54,7 @@ pub(crate) const WITH_MODULES: [Page; 2] = [
             "devices.js",
             "devices-drafts.js",
             "devices-files.js",
+            "devices-focus.js",
             "devices-worker.js",
         ],
         module: Some(Module {

@@ -181,7 +181,7 @@ pub(crate) struct Inside {
     pub(crate) cells: Vec<Cell>,
     pub(crate) size: String,
     pub(crate) tombstones: usize,
-    /// The devices that have not seen all of its tombstones.
+    /// The devices that have not seen all of its tombstones, including the pruned ones.
     pub(crate) is_behind: [bool; 3],
     pub(crate) pruning: Sentence,
 }

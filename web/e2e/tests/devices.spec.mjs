@@ -7,6 +7,8 @@ import { DIST, serve } from "../serve.mjs";
 import { BOTH, CI } from "./tags.mjs";
 
 const NOTE = "Meet at the lake Friday.";
+/** The address of opened files, which is too short to hold any of their contents. */
+const VISIT = /^#f1\.\w{1,7}$/;
 
 const device = (page, name) => page.getByRole("region", { name, exact: true });
 const note = (page, name) => page.getByLabel(`Text on ${name}`);
@@ -19,6 +21,7 @@ async function openUntouched(page) {
 }
 
 async function typeAt(page, name, offset, text) {
+  await expect(note(page, name)).toBeVisible();
   await note(page, name).focus();
   await note(page, name).evaluate((field, at) => field.setSelectionRange(at, at), offset);
   await page.keyboard.type(text);
@@ -118,7 +121,73 @@ test("a reload keeps an opened file and its edits, which never enter the address
   await page.reload();
   await expect(page.getByText("Opened trip")).toBeVisible();
   await expectEverywhere(page, `Secret. ${NOTE}`);
-  expect(new URL(page.url()).hash).toBe("");
+  expect(new URL(page.url()).hash).toMatch(VISIT);
+});
+
+test("Back undoes opening a file, opening another, and starting over", async ({ page }) => {
+  await openUntouched(page);
+  const file = await save(page, "first");
+  await typeAt(page, "Phone", 0, "Example. ");
+  await expectEverywhere(page, `Example. ${NOTE}`);
+  for (const name of ["first", "second"]) {
+    await choose(page, { ...file, name });
+    await expect(page.getByText(`Opened ${name}`)).toBeVisible();
+    await device(page, "Phone").getByRole("button", { name: "Open text" }).click();
+    await typeAt(page, "Phone", 0, `${name}. `);
+    await expectEverywhere(page, `${name}. ${NOTE}`);
+  }
+  await page.getByRole("button", { name: "Start over" }).click();
+  await expect(page.getByText("Opened second")).toBeHidden();
+  for (const typed of ["second", "first", "Example"]) {
+    await page.goBack();
+    await expectEverywhere(page, `${typed}. ${NOTE}`);
+  }
+  await page.goForward();
+  await expectEverywhere(page, `first. ${NOTE}`);
+});
+
+test("keys that follow a long paste appear in order", async ({ page }) => {
+  const pasted = "A long text. ".repeat(430);
+  await openUntouched(page);
+  await typeAt(page, "Phone", NOTE.length, "");
+  await page.keyboard.insertText(pasted);
+  await page.keyboard.type("END", { delay: 100 });
+  await expectEverywhere(page, `${NOTE}${pasted}END`);
+});
+
+test("a reload keeps a word that is being composed, and what has arrived meanwhile", async ({ page }) => {
+  const keyboard = await page.context().newCDPSession(page);
+  const compose = (text) => keyboard.send("Input.imeSetComposition", { text, selectionStart: 1, selectionEnd: 1 });
+  await page.goto("/documents.html");
+  await expect(note(page, "Phone")).toHaveValue(NOTE);
+  await typeAt(page, "Phone", 0, "");
+  await compose("ほ");
+  await expect(page).toHaveURL(/#d1\./);
+  await page.reload();
+  await expect(note(page, "Laptop")).toHaveValue(/^ほMeet/);
+
+  await openUntouched(page);
+  await page.getByRole("switch", { name: "Laptop is online" }).click();
+  await typeAt(page, "Laptop", 0, "OK. ");
+  await typeAt(page, "Phone", 4, "");
+  await compose("に");
+  await page.getByRole("switch", { name: "Laptop is online" }).dispatchEvent("click");
+  await expect(page.getByText("All devices agree")).toBeVisible();
+  await page.reload();
+  await expectEverywhere(page, "OK. Meetに at the lake Friday.");
+});
+
+test("deleting a row keeps the keyboard's place, and a double click deletes one row", async ({ page }) => {
+  const remove = (item) => device(page, "Phone").getByRole("button", { name: `Delete ${item}` });
+  await openUntouched(page);
+  await remove("Tent").dblclick({ delay: 120 });
+  await expect(page.getByText("All devices agree")).toBeVisible();
+  await expect(device(page, "Tablet").getByRole("checkbox")).toHaveCount(2);
+  await page.keyboard.press("Tab");
+  await remove("Stove").press("Enter");
+  await expect(remove("Coffee")).toBeFocused();
+  await page.keyboard.press("Enter");
+  await expect(device(page, "Phone").getByLabel("Add an item")).toBeFocused();
 });
 
 test("every device shows all of a long list, and Back undoes starting over", async ({ page }) => {
@@ -192,7 +261,7 @@ test("two saved copies are compared, edited and saved, and their contents stay t
   await expect(page.locator(".tree")).toContainText(markup);
   await expect(page.locator("img")).toHaveCount(0);
   expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
-  await expect.poll(() => new URL(page.url()).hash).toBe("");
+  await expect.poll(() => new URL(page.url()).hash).toMatch(VISIT);
 
   const merged = await save(page, "merged");
   await choose(page, { ...merged, name: "cut", buffer: merged.buffer.subarray(0, 60) });

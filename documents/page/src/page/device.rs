@@ -94,6 +94,11 @@ fn note(screen: Memo<Screen>, device: Device) -> AnyView {
             edit(device, edit_of_key);
         }
     };
+    let compose = move |_| {
+        with_field(device, &|it| it.is_composing = true);
+        // This step gives an untouched page a value, without which a reload would play the script and drop the word.
+        act(Action::Deliver);
+    };
     view! {
         <div class="note" hidden=move || screen.read().text.is_none()>
             <div aria-hidden="true" node_ref=marks>{runs}</div>
@@ -102,7 +107,7 @@ fn note(screen: Memo<Screen>, device: Device) -> AnyView {
                 aria-label=format!("Text on {}", DEVICES[device])
                 spellcheck="false"
                 on:input=move |_| with_field(device, &|_| ())
-                on:compositionstart=move |_| with_field(device, &|it| it.is_composing = true)
+                on:compositionstart=compose
                 on:compositionend=move |_| with_field(device, &|it| it.is_composing = false)
                 on:keydown=undo
                 on:scroll=follow_scroll

@@ -12,7 +12,7 @@ use leptos::prelude::*;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{MouseEvent, Worker};
+use web_sys::Worker;
 
 use crate::protocol::{Device, Request, Sentence};
 use client::State;
@@ -108,12 +108,7 @@ fn sentence(read: impl Fn() -> Sentence + Copy + Send + Sync + 'static) -> AnyVi
 /// A button that is hidden while its label is empty.
 fn button(class: &'static str, label: Memo<String>, on_click: Box<dyn Fn()>) -> AnyView {
     let is_hidden = move || label.read().is_empty();
-    // A click can move or relabel the buttons, so the second click of a double click would press another one.
-    let click = move |event: MouseEvent| {
-        if event.detail() <= 1 {
-            on_click();
-        }
-    };
+    let click = move |_| on_click();
     view! { <button class=class type="button" hidden=is_hidden on:click=click>{label}</button> }
         .into_any()
 }

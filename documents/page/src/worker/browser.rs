@@ -11,7 +11,7 @@ use super::writers::Writers;
 use crate::protocol::{Action, Control, Edit, Row, Run, Screen};
 
 const PAGE: usize = 20;
-/// A longer text or value would make typing slow.
+/// How much of an opened document's text is shown. More would make typing slow, and so would a longer value.
 const MOST_UNITS: usize = 5_000;
 const LONGEST_VALUE: usize = 2_000;
 
@@ -153,8 +153,9 @@ impl Browser {
         };
         screen.add.push_str(add);
         if let Some(text) = self.text() {
-            screen.text = Some(runs(doc, &text, writers));
-            if doc.len(&text) > MOST_UNITS {
+            let (runs, is_cut) = runs(doc, &text, writers);
+            screen.text = Some(runs);
+            if is_cut {
                 screen.part = format!("The start of {}", count(doc.len(&text), "character"));
             }
         }
@@ -390,23 +391,28 @@ impl Browser {
     }
 }
 
-/// The start of a text. A text field would drop carriage returns and so move every offset, so each becomes a
-/// zero-width space.
-fn runs(doc: &Doc, text: &Place, writers: &Writers) -> Vec<Run> {
+/// The start of a text, and whether more follows. A text field would drop carriage returns and so move every offset, so
+/// each becomes a zero-width space.
+fn runs(doc: &Doc, text: &Place, writers: &Writers) -> (Vec<Run>, bool) {
     let (mut runs, mut room) = (Vec::<Run>::new(), MOST_UNITS);
     for run in inspect::text_runs(doc, text) {
-        let shown = slice(&run.text, 0, room);
-        room -= shown.encode_utf16().count();
-        let (writer, text) = (writers.editor(run.dot), shown.replace('\r', "\u{200b}"));
+        let writer = writers.editor(run.dot);
+        let mut shown = run.text.as_str();
+        // Typed text is never cut off. The caret would stay before it, and the next key would go there too.
+        if writer.is_none() {
+            shown = slice(shown, 0, room);
+            room -= shown.encode_utf16().count();
+        }
+        let text = shown.replace('\r', "\u{200b}");
         match runs.last_mut() {
             Some(last) if last.writer == writer => last.text.push_str(&text),
             _ => runs.push(Run { text, writer }),
         }
         if shown.len() < run.text.len() {
-            break;
+            return (runs, true);
         }
     }
-    runs
+    (runs, false)
 }
 
 /// The keys of a map or the elements of a set.

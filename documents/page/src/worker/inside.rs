@@ -21,6 +21,7 @@ pub(super) fn describe(session: &Session, screen: &Screen) -> Inside {
         let mut dots = store.tombstones().map(|record| record.dot);
         dots.find(|dot| !session.version(other).contains(*dot))
     });
+    let lacks_pruned = [0, 1, 2].map(|other| !session.version(other).covers(store.horizon()));
     let mut size = count(tombstones, "tombstone");
     if replica.synced.size() < LARGE || session.network.next_due_ms().is_none() {
         size = format!(
@@ -33,18 +34,21 @@ pub(super) fn describe(session: &Session, screen: &Screen) -> Inside {
         cells: cells(session, session.doc(device), screen),
         size,
         tombstones,
-        is_behind: unseen.map(|dot| dot.is_some()),
-        pruning: pruning(session, unseen),
+        is_behind: [0, 1, 2].map(|other| unseen[other].is_some() || lacks_pruned[other]),
+        pruning: pruning(session, unseen, lacks_pruned),
     }
 }
 
 /// `unseen` has, for each device, a tombstone that it has not seen.
-fn pruning(session: &Session, unseen: [Option<Dot>; 3]) -> Sentence {
+fn pruning(session: &Session, unseen: [Option<Dot>; 3], lacks_pruned: [bool; 3]) -> Sentence {
     let store = session.doc(session.inspected).store();
     // An offline device explains more than one whose update is in flight.
     let behind = (0..3).filter_map(|device| Some((device, unseen[device]?)));
     let behind = behind.min_by_key(|(device, _)| session.network.is_online(*device));
-    let below_horizon = (0..3).find(|device| !session.version(*device).covers(store.horizon()));
+    let is_reachable =
+        |device| session.network.is_online(device) && session.network.is_online(session.inspected);
+    let below_horizon = (0..3).filter(|device| lacks_pruned[*device]);
+    let below_horizon = below_horizon.min_by_key(|device| is_reachable(*device));
     let pruned = session.pruned.as_deref().unwrap_or_default();
     let (lead, rest) = match (behind, below_horizon) {
         (Some((device, dot)), _) => {
@@ -59,13 +63,18 @@ fn pruning(session: &Session, unseen: [Option<Dot>; 3]) -> Sentence {
                 ),
             )
         }
+        // The deletion itself may still be in flight.
+        (None, Some(device)) if is_reachable(device) => (
+            format!("{} is catching up.", DEVICES[device]),
+            pruned.to_owned(),
+        ),
         (None, Some(device)) => (
             format!("{} will need the full state.", DEVICES[device]),
             format!("{pruned} Its own edits are safe, and nothing deleted comes back."),
         ),
         (None, None) if store.journal_len() == 0 => (
             "No tombstones.".to_owned(),
-            format!("{pruned} Delete a word to create one."),
+            format!("{pruned} Delete something to create one."),
         ),
         (None, None) => (
             format!("{} can be pruned.", count(store.journal_len(), "tombstone")),

@@ -1,7 +1,7 @@
 //! The page's value: a prefix, and then the visitor's steps in Postcard and URL-safe Base64.
 //!
 //! A value with `d1.` is a link to the example document. One with `f1.` belongs to the visitor's own files, and stays
-//! in the tab's session storage.
+//! in the tab's session storage. The address has only its key there.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

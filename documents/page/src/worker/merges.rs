@@ -100,13 +100,15 @@ pub(super) fn without_conflict([to, from]: [Device; 2]) -> Sentence {
 pub(super) fn what_happened(edit: &Edit) -> String {
     let verb = edit.action.name();
     match edit.action {
-        Action::Typed | Action::Added => {
-            format!("{verb} {}", quote(edit.preview.trim_matches(' ')))
-        }
+        Action::Typed | Action::Added => match edit.preview.trim_matches(' ') {
+            "" => format!("{verb} {}", quote(&edit.preview)),
+            trimmed => format!("{verb} {}", quote(trimmed)),
+        },
         Action::Created => format!("{verb} a {}", edit.preview),
         Action::DeletedText => match usize::try_from(edit.events) {
+            // The number is unknown once the tombstone is pruned.
+            Ok(0) | Err(_) => verb.to_owned(),
             Ok(characters) => format!("deleted {}", count(characters, "character")),
-            Err(_) => verb.to_owned(),
         },
         Action::DeletedMarks => verb.into(),
         _ if edit.preview.is_empty() => format!("{verb} it"),

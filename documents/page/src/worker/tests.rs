@@ -1,7 +1,8 @@
 //! Drives the worker as the page does, and checks what it says against what the devices hold.
 
+mod claims;
+
 use quorate_base::{Micros, Random};
-use quorate_crdt::Replicated;
 use quorate_doc::doc::{Doc, Held, Key, Place, Shape};
 use quorate_doc::sync::{Origin, SyncedDoc};
 
@@ -157,7 +158,7 @@ impl Visit {
                     device,
                     units[..start].iter().sum(),
                     deleted,
-                    ["", "a", "😀", "\n"][below(4)],
+                    ["", "a", "😀", "\n", " "][below(5)],
                 );
             }
             4 => self.edit(device, Edit::Check(row, below(2) == 0)),
@@ -168,42 +169,8 @@ impl Visit {
             9 | 10 => self.act(Action::Connect(device, !self.screen(device).is_online)),
             11 => self.act(Action::Prune(device)),
             12 => self.act(Action::Inspect(device)),
+            13 if below(3) == 0 => self.type_on(device, 0, text.encode_utf16().count(), "New"),
             _ => self.send(Request::Advance),
-        }
-    }
-
-    /// Checks the sentences on the screen against the documents.
-    fn check(&self) {
-        let (view, session) = (&self.reply.view, &self.worker.session);
-        if view.status.contains("All devices agree") {
-            assert!((1..3).all(|device| session.doc(device).to_json() == session.doc(0).to_json()));
-        }
-        let (inside, store) = (&view.inside, session.doc(view.inside.device).store());
-        let bytes = session.replicas[inside.device]
-            .synced
-            .with_hidden_edits()
-            .encode()
-            .len();
-        assert!(
-            inside
-                .size
-                .replace(',', "")
-                .starts_with(&format!("{bytes} bytes"))
-        );
-        assert_eq!(self.tombstones().len(), store.journal_len());
-        let live = inside.cells.iter().filter(|cell| !cell.is_tombstone);
-        let live: String = live.map(|cell| cell.text.replace('↵', "\n")).collect();
-        assert_eq!(live, session.doc(inside.device).read_text(&example::note()));
-        let lacks = |device| {
-            store
-                .tombstones()
-                .any(|record| !session.version(device).contains(record.dot))
-        };
-        match ["Phone", "Laptop", "Tablet"]
-            .map(|name| format!("{name} holds back pruning.") == inside.pruning.lead)
-        {
-            [false, false, false] => assert!(!(0..3).any(lacks)),
-            named => assert!((0..3).any(|device| named[device] && lacks(device))),
         }
     }
 }
@@ -300,6 +267,25 @@ fn every_conflict_is_explained_by_name_also_after_pruning() {
             .iter()
             .all(|row| row.label != "Tent")
     );
+}
+
+#[test]
+fn what_is_typed_after_a_long_text_is_shown() {
+    let (mut visit, long) = (Visit::untouched(), "x".repeat(5_600));
+    visit.type_on(PHONE, 0, 24, &long);
+    visit.type_on(PHONE, 5_600, 0, "END");
+    assert_eq!(visit.text(PHONE), format!("{long}END"));
+    assert_eq!(visit.screen(PHONE).part, "");
+
+    // Only the start of an opened text is shown, and the visitor types at the end of that.
+    let bytes = SyncedDoc::with_doc(visit.save(), 1).encode();
+    visit.open(&[("long", &bytes)], false);
+    visit.act(Action::Enter(visit.row("note")));
+    for key in ["a", "b"] {
+        visit.type_on(PHONE, visit.text(PHONE).len(), 0, key);
+    }
+    assert_eq!(visit.text(PHONE), format!("{}ab", &long[..5_000]));
+    assert_eq!(visit.screen(PHONE).part, "The start of 5,605 characters");
 }
 
 #[test]
