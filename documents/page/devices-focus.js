@@ -12,11 +12,11 @@ const controlsOf = (area) =>
 /** Moves a lost focus to the control that now has its place. @param {Element} root */
 export function keepFocus(root) {
   root.addEventListener("focusin", ({ target }) => {
-    const control = /** @type {Element} */ (target);
+    const control = /** @type {HTMLElement} */ (target);
     const area = control.closest(".screen, #demo, #inside, #report");
     // After a tap, focusing a field would open the phone's keyboard.
     const isByKeyboard = control.matches(":focus-visible");
-    last = area && isByKeyboard ? { control, area, index: controlsOf(area).findIndex((it) => it === control) } : undefined;
+    last = area && isByKeyboard ? { control, area, index: controlsOf(area).indexOf(control) } : undefined;
   });
   addEventListener("pointerdown", () => (last = undefined));
   new MutationObserver(restore).observe(root, { subtree: true, childList: true, attributeFilter: ["hidden"] });

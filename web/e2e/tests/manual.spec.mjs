@@ -22,7 +22,8 @@ test("a question finds other forms of its words, and a short word matches only i
   await page.goto("/manual/index.html");
   await page.keyboard.press("/");
   const dialog = page.getByRole("dialog");
-  for (const query of ["how to prune a set from JavaScript", "prune set javascript", "prune js", "pruned sets in Rust"]) {
+  const queries = ["how to prune a set from JavaScript", "prune set javascript", "prune js", "pruned sets in Rust"];
+  for (const query of queries) {
     await dialog.getByRole("searchbox").fill("");
     await expect(dialog.getByRole("link")).toHaveCount(0);
     await dialog.getByRole("searchbox").fill(query);

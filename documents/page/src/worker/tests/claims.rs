@@ -58,10 +58,8 @@ impl Visit {
             dots.any(|dot| !session.version(device).contains(dot))
         };
         let lacks_pruned = |device| !session.version(device).covers(store.horizon());
-        for device in 0..3 {
-            let is_behind = lacks_kept(device) || lacks_pruned(device);
-            assert_eq!(inside.is_behind[device], is_behind);
-        }
+        let is_behind = [0, 1, 2].map(|device| lacks_kept(device) || lacks_pruned(device));
+        assert_eq!(inside.is_behind, is_behind);
         let are_online =
             |device| self.screen(device).is_online && self.screen(inside.device).is_online;
         let lead = inside.pruning.lead.as_str();
