@@ -6,7 +6,7 @@ import { QuorateError } from "../error.js";
 import { Attempt } from "./attempt.js";
 import { Backoff } from "./backoff.js";
 import { bindPath } from "./bound-names.js";
-import { handled, loggedUnlessAwaited, notify } from "./failures.js";
+import { causedBy, handled, loggedUnlessAwaited, messageOf, notify } from "./failures.js";
 import { shareSocket } from "./shared-socket.js";
 import { UnsavedEdits } from "./unsaved-edits.js";
 import { IDS, LAST_EVENT, READ_ONLY, STABLE_MS } from "./wire.js";
@@ -213,8 +213,8 @@ class ServerConnection {
    * Sends the edits that are still waiting, closes the connection, and does not connect again. No later edit is sent or
    * received.
    *
-   * If the document has no store, the promise resolves when the server has stored its edits. It rejects with `closed`
-   * if the server has not confirmed that, as when the client is offline. If nothing awaits it, the error is logged.
+   * The promise resolves when the document's store has its edits, or else the server. It rejects with `closed` if
+   * they are in neither, as when a client without a store is offline. If nothing awaits it, the error is logged.
    *
    * @returns {Promise<void>}
    */
@@ -224,8 +224,10 @@ class ServerConnection {
 
   async #close() {
     const session = sessionOf(this.#doc);
+    const hasEdits = this.#edits.exist || session.isInStep;
     // A store keeps the edits for the next connection.
-    const isOnlyCopy = !session.hasStore && (this.#edits.exist || session.isInStep);
+    const isOnlyCopy = hasEdits && !session.hasStore;
+    const reason = this.#whyUnconfirmed();
     let isStored = false;
     if (!this.#ended) {
       const advice = "Await `synced` or `saved` before you call close().";
@@ -236,9 +238,19 @@ class ServerConnection {
       if (isOnlyCopy && canAsk) isStored = await attempt.closeWhenStored(session.state.lastProbe());
       else attempt?.close();
     }
-    if (!isOnlyCopy || isStored) return;
+    if (!hasEdits || isStored) return;
     const what = `the connection to ${this.#url} was closed, and the server has not confirmed the latest edits`;
-    throw new QuorateError("closed", `${what}. The document has no store. Connect it again, and await \`saved\`.`);
+    if (isOnlyCopy) throw new QuorateError("closed", `${what}. The document has no store. ${reason}`);
+    await session.whenStored().catch(({ errors: [cause] }) => {
+      throw causedBy("closed", `${what}. The document's store has failed too: ${messageOf(cause)}`, cause);
+    });
+  }
+
+  #whyUnconfirmed() {
+    if (this.#isReadOnly) return "This client may only read. Connect it with write access, and await `saved`.";
+    const error = this.#ended ?? this.#error;
+    const cause = error ? `The last error was "${error.message}". ` : "";
+    return `${cause}Connect it again, and await \`saved\`.`;
   }
 
   /** @type {[string, (event: any) => void][]} */

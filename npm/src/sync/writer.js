@@ -35,9 +35,10 @@ export class Writer {
     this.#session = sessionOf(doc);
     this.#origin = origin;
     this.#id = this.#session.state.attachStore(layout === "log");
-    this.#detach = this.#session.attachStore(() => {
+    const afterStep = () => {
       if (this.#failure === undefined && this.isPending) onPending();
-    });
+    };
+    this.#detach = this.#session.attachStore(afterStep, () => this.saved);
   }
 
   /**

@@ -56,6 +56,40 @@ test("closing before the first sync rejects, unless there is no edit or a store 
   await visit(t, server, "/trip", { doc }).connection.close();
 });
 
+test("closing waits for the store, and rejects if neither it nor the server has the edits", async (t) => {
+  const [server, doc] = [await serve(t), new Doc()];
+  const store = await storeInDirectory(doc, await scratch(t), { onError() {} });
+  defer(t, () => store.close().catch(() => {}));
+  const order = [];
+  doc.map("m").set("tent", 1);
+  store.saved.then(() => order.push("saved"));
+  await visit(t, server, "/trip", { doc }).connection.close();
+  assert.deepEqual(order, ["saved"]);
+
+  await fillDisk(t);
+  doc.map("m").set("stove", 1);
+  const closed = visit(t, server, "/trip", { doc }).connection.close();
+  await assert.rejects(closed, { code: "closed", message: /store has failed too: cannot write/ });
+});
+
+test("closing ends if the document is freed before its store has written", async (t) => {
+  const [server, doc] = [await serve(t), new Doc()];
+  const store = await storeInDirectory(doc, await scratch(t));
+  defer(t, () => store.close().catch(() => {}));
+  doc.map("m").set("tent", 1);
+  const closed = visit(t, server, "/trip", { doc }).connection.close();
+  doc.free();
+  assert.equal(await closed, undefined);
+});
+
+test("the error of closing repeats why the server has refused the client", async (t) => {
+  const doc = new Doc();
+  doc.map("m").set("tent", 1);
+  const { connection } = visit(t, await serve(t), "/trip", { doc, token: "wrong" });
+  const { message } = await connection.synced.catch((error) => error);
+  await assert.rejects(connection.close(), (error) => error.message.includes(message));
+});
+
 test("the error of closing is logged if nothing awaits it, and only then", async (t) => {
   const [server, logged, doc] = [await serve(t), new Recorder(), new Doc()];
   t.mock.method(console, "error", logged.add);
