@@ -9,6 +9,7 @@
 //!
 //! * A guard (called the binding guard): wait until the guard's limit expires, or else relax the guard.
 //! * The threshold strategy: the strategy derives the change from its own thresholds.
+//! * A user's rule: none, because only its one answer is known.
 //! * Any other strategy: wait until the strategy acts, or else change the load as little as possible.
 
 use super::ordered::CurrentSize;
@@ -41,6 +42,8 @@ impl CounterfactualSearch<'_> {
             (Strategy::Threshold(threshold), StrategyRecord::Threshold(record)) => {
                 self.for_threshold(threshold, record)
             }
+            // A rule may keep state, so it must not be called with inputs that never occurred.
+            (Strategy::Custom(_), _) => None,
             _ => self.after_waiting().or_else(|| self.after_load_change()),
         }
     }

@@ -15,7 +15,7 @@ use super::policy::threshold::ThresholdRecord;
 use super::text::{Nodes, Span, Step, StepName, join};
 use super::{
     Action, BindingRule, Change, Counterfactual, Decision, GuardReason, Level, Resource,
-    SampleCount,
+    SampleCount, StrategyRule,
 };
 use crate::Micros;
 
@@ -46,7 +46,12 @@ impl Decision {
     /// Returns a sentence that describes a change that would have led to another target size.
     pub fn what_would_change_it(&self) -> String {
         let Some(Counterfactual { change, target }) = self.counterfactual else {
-            return String::from("No single change was found that would alter this decision.");
+            return String::from(match self.binding {
+                BindingRule::Strategy(StrategyRule::Custom(_)) => {
+                    "Another answer of your rule could alter this decision."
+                }
+                _ => "No single change was found that would alter this decision.",
+            });
         };
         let nodes = Nodes(u64::from(target));
         let outcome = match Action::between(self.current, target) {
@@ -203,7 +208,13 @@ impl Decision {
             BindingRule::Guard(guard) => {
                 let proposed = Nodes(u64::from(self.chain.proposed()));
                 let clause = guard.clause();
-                write!(f, ". The strategy proposed {proposed}, but {clause}")?;
+                match self.chain.strategy {
+                    // The sentence so far has the proposal already.
+                    StrategyRecord::Custom(_) => {
+                        write!(f, ". A guard changed the proposal, because {clause}")?
+                    }
+                    _ => write!(f, ". The strategy proposed {proposed}, but {clause}")?,
+                }
                 if matches!(guard, GuardReason::MinNodes | GuardReason::MaxNodes) {
                     write!(f, " ({target})")?;
                 }

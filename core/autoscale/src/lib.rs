@@ -44,6 +44,7 @@
 //! | choose a scaling algorithm | [`Strategy`]; the default is [`Quorate`](self::quorate::Quorate) |
 //! | limit size, cost or rate of change | [`Guards`], which apply to every strategy |
 //! | make one decision | [`decide`] |
+//! | decide by a rule of your own | [`decide_with`] |
 //! | run a loop with draining, retries and leader changes | [`controller`] |
 //! | keep recent decisions | [`history`] |
 //!
@@ -84,6 +85,7 @@ mod observation;
 mod ordered;
 mod policy;
 mod reasons;
+mod rule;
 #[cfg(feature = "serde")]
 mod saved;
 mod state;
@@ -111,8 +113,9 @@ pub use policy::{
     StrategyRule,
 };
 pub use policy::{
-    application_scaling, hpa, keda, kpa, nomad, quorate, step_scaling, threshold, wpa,
+    application_scaling, custom, hpa, keda, kpa, nomad, quorate, step_scaling, threshold, wpa,
 };
+pub use rule::{Rule, RuleInput, decide_with};
 #[cfg(feature = "serde")]
 pub use saved::{Saved, SavedError};
 pub use state::State;

@@ -10,7 +10,7 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::{Controller, ControllerError, Effect, Event, Input, MetricProvider, ScalingExecutor};
-use crate::Micros;
+use crate::{Micros, Rule};
 
 /// A synchronous loop that runs a [`Controller`] against a [`MetricProvider`] and a [`ScalingExecutor`].
 ///
@@ -50,7 +50,7 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
     /// Returns [`ControllerError::TermIsOver`] if `term` has ended or the controller has led a later term.
     pub fn lead(&mut self, now: Micros, term: u64) -> Result<Vec<Event>, ControllerError> {
         let mut events = Vec::new();
-        self.step(now, Input::Lead { term }, &mut events)?;
+        self.step(now, Input::Lead { term }, None, &mut events)?;
         Ok(events)
     }
 
@@ -61,7 +61,7 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
     /// Never fails: the controller rejects only [`Input::Lead`].
     pub fn depose(&mut self, now: Micros, term: u64) -> Result<Vec<Event>, ControllerError> {
         let mut events = Vec::new();
-        self.step(now, Input::Deposed { term }, &mut events)?;
+        self.step(now, Input::Deposed { term }, None, &mut events)?;
         Ok(events)
     }
 
@@ -74,12 +74,25 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
     /// Never fails: the controller rejects only [`Input::Lead`]. A provider error skips the evaluation, and an executor
     /// error is reported as an [`Event`].
     pub fn turn(&mut self, now: Micros) -> Result<Vec<Event>, ControllerError> {
+        self.turn_with(now, None)
+    }
+
+    /// Like [`Driver::turn`]. If an evaluation is due, `rule` proposes the size, as in [`Controller::step_with`].
+    ///
+    /// # Errors
+    ///
+    /// Never fails, like [`Driver::turn`].
+    pub fn turn_with(
+        &mut self,
+        now: Micros,
+        rule: Option<&mut Rule<'_>>,
+    ) -> Result<Vec<Event>, ControllerError> {
         let mut events = Vec::new();
         if let Some(order) = self.controller.open_order() {
             let waiting = self.controller.draining().to_vec();
             for node in waiting {
                 if self.executor.is_drained(now, node) {
-                    self.step(now, Input::Drained { order, node }, &mut events)?;
+                    self.step(now, Input::Drained { order, node }, None, &mut events)?;
                 }
             }
         }
@@ -90,7 +103,7 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         } else {
             Input::Tick
         };
-        self.step(now, input, &mut events)?;
+        self.step(now, input, rule, &mut events)?;
         Ok(events)
     }
 
@@ -100,11 +113,12 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         &mut self,
         now: Micros,
         input: Input,
+        mut rule: Option<&mut Rule<'_>>,
         events: &mut Vec<Event>,
     ) -> Result<(), ControllerError> {
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
-            let effects = self.controller.step(now, input)?;
+            let effects = self.controller.step_with(now, input, rule.take())?;
             events.extend_from_slice(&effects.events);
             let orders = effects.orders.clone();
             inputs.extend(orders.iter().filter_map(|effect| self.perform(now, effect)));

@@ -77,7 +77,8 @@ use self::order::{OpenOrder, Phase};
 use self::state::Settling;
 use super::history::History;
 use super::{
-    Action, Bug, Decision, Executed, Fleet, NodeState, Observation, Policy, State, clock, decide,
+    Action, Bug, Decision, Executed, Fleet, NodeState, Observation, Policy, Rule, State, clock,
+    decide, decide_with,
 };
 use crate::{Micros, NodeId};
 
@@ -188,16 +189,29 @@ impl Controller {
     /// Returns [`ControllerError::TermIsOver`] for an [`Input::Lead`] whose term has ended, or if this controller has
     /// already led a later term. A rejected input changes nothing.
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&Effects, ControllerError> {
+        self.step_with(now, input, None)
+    }
+
+    /// Like [`Controller::step`]. If an evaluation is due, `rule` proposes the size, as in [`decide_with`]. If the rule
+    /// returns `None`, the controller makes no decision for one evaluation interval.
+    ///
+    /// # Errors
+    ///
+    /// Fails as [`Controller::step`] does.
+    pub fn step_with(
+        &mut self,
+        now: Micros,
+        input: Input,
+        rule: Option<&mut Rule<'_>>,
+    ) -> Result<&Effects, ControllerError> {
         self.check_input(&input)?;
         let now = self.state.follow_clock(now);
         self.effects.clear();
         match input {
             Input::Lead { term } => self.lead(now, term),
             Input::Deposed { term } => self.depose(term),
-            Input::Observed(observation) => self.handle_observed(now, &observation),
-            Input::Unobserved => {
-                self.state.skip_until = now + self.policy.evaluation_interval();
-            }
+            Input::Observed(observation) => self.handle_observed(now, &observation, rule),
+            Input::Unobserved => self.skip_evaluation(now),
             Input::Tick => {}
             Input::Drained { order, node } => self.handle_drained(now, order, node),
             Input::Executed { order } => self.handle_executed(now, order),
@@ -312,7 +326,12 @@ impl Controller {
         self.leader_term = self.leader_term.filter(|term| *term >= self.state.fence);
     }
 
-    fn handle_observed(&mut self, now: Micros, observation: &Observation) {
+    fn handle_observed(
+        &mut self,
+        now: Micros,
+        observation: &Observation,
+        rule: Option<&mut Rule<'_>>,
+    ) {
         if self.leader_term.is_none() {
             return;
         }
@@ -321,7 +340,7 @@ impl Controller {
         cancellations.retain_mut(|it| it.is_pending_in(observation));
         self.mark_gone_nodes_drained(now, observation);
         if now >= self.next_evaluation() {
-            self.evaluate(now, observation);
+            self.evaluate(now, observation, rule);
         }
     }
 
@@ -356,9 +375,20 @@ impl Controller {
         }
     }
 
-    fn evaluate(&mut self, now: Micros, observation: &Observation) {
+    fn skip_evaluation(&mut self, now: Micros) {
+        self.state.skip_until = now + self.policy.evaluation_interval();
+    }
+
+    fn evaluate(&mut self, now: Micros, observation: &Observation, rule: Option<&mut Rule<'_>>) {
         let adjusted = order::with_pending_size(self.state.open.as_ref(), observation);
-        let decision = decide(&self.policy, &mut self.state.autoscaler, &adjusted, now);
+        let (policy, state) = (&self.policy, &mut self.state.autoscaler);
+        let decision = match rule {
+            Some(rule) => decide_with(policy, state, &adjusted, now, rule),
+            None => Some(decide(policy, state, &adjusted, now)),
+        };
+        let Some(decision) = decision else {
+            return self.skip_evaluation(now);
+        };
         self.effects.must_save = true;
         self.effects.events.push(Event::Evaluated {
             decision: decision.clone(),

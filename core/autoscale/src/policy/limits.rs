@@ -15,6 +15,8 @@ impl Strategy {
         };
         match self {
             Self::Quorate(_) | Self::Threshold(_) => {}
+            // The limits of a user's rule are unknown, and an exporter's failure must not look like a low load.
+            Self::Custom(_) => return true,
             Self::Hpa(hpa) => limits.add_targets(&hpa.settings().metrics),
             Self::Keda(keda) => {
                 limits.add_targets(&keda.settings().metrics);

@@ -17,6 +17,7 @@
 //! explain a decision.
 
 pub mod application_scaling;
+pub mod custom;
 #[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
 pub mod hpa;
 pub mod keda;
@@ -49,6 +50,7 @@ pub use strategy::Strategy;
 pub(super) use input::Input;
 pub(super) use state::StrategyState;
 
+use self::custom::Custom;
 use self::quorate::Quorate;
 #[cfg(feature = "mutants")]
 use super::Bug;
@@ -120,6 +122,22 @@ impl Policy {
             guards,
             evaluation_interval,
         })
+    }
+
+    /// Returns a policy with the same guards and interval, whose proposals come from a [rule](crate::decide_with) of
+    /// your own.
+    #[must_use]
+    pub fn for_rule(&self) -> Self {
+        Self {
+            strategy: Strategy::Custom(Custom::default()),
+            guards: self.guards.clone(),
+            evaluation_interval: self.evaluation_interval,
+        }
+    }
+
+    /// Returns whether the proposals come from a [rule](crate::decide_with) of your own.
+    pub const fn needs_rule(&self) -> bool {
+        matches!(self.strategy, Strategy::Custom(_))
     }
 
     /// Returns the strategy, which proposes a fleet size.

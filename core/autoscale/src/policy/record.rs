@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::application_scaling::{ApplicationScalingRecord, ApplicationScalingRule};
+use super::custom::{CustomRecord, CustomRule};
 use super::hpa::{HpaRecord, HpaRule};
 use super::keda::{KedaRecord, KedaRule};
 use super::kpa::{KpaRecord, KpaRule};
@@ -45,6 +46,8 @@ pub enum StrategyRecord {
     Keda(KedaRecord),
     /// An evaluation of the AWS strategy [`ApplicationScaling`](super::application_scaling::ApplicationScaling).
     ApplicationScaling(ApplicationScalingRecord),
+    /// The answer of a [rule](crate::decide_with) of your own.
+    Custom(CustomRecord),
 }
 
 /// A mismatch between the observed node count and the requested fleet size, which leaves the true size in doubt.
@@ -103,6 +106,7 @@ macro_rules! dispatch {
             Self::Size($inner) => $value,
             Self::Keda($inner) => $value,
             Self::ApplicationScaling($inner) => $value,
+            Self::Custom($inner) => $value,
         }
     };
 }
@@ -152,6 +156,7 @@ impl StrategyRecord {
             Self::Size(record) => StrategyRule::Size(record.doubt),
             Self::Keda(record) => record.binding(),
             Self::ApplicationScaling(record) => StrategyRule::ApplicationScaling(record.rule),
+            Self::Custom(record) => StrategyRule::Custom(record.rule),
         }
     }
 
@@ -193,6 +198,8 @@ pub enum StrategyRule {
     Keda(KedaRule),
     /// A rule of the AWS strategy [`ApplicationScaling`](super::application_scaling::ApplicationScaling).
     ApplicationScaling(ApplicationScalingRule),
+    /// A [rule](crate::decide_with) of your own.
+    Custom(CustomRule),
 }
 
 impl fmt::Display for StrategyRule {

@@ -4,6 +4,7 @@
 //! The matching enums for the strategies' state and results are in the modules `state` and `record`.
 
 use super::application_scaling::ApplicationScaling;
+use super::custom::Custom;
 use super::hpa::Hpa;
 use super::input::Input;
 use super::keda::Keda;
@@ -29,13 +30,15 @@ macro_rules! strategies {
         #[non_exhaustive]
         pub enum Strategy {
             $($(#[$doc])* $name($name),)+
+            /// A rule of your own, which a program supplies. In a scenario, `answer` actions hold its proposals.
+            Custom(Custom),
         }
 
         impl Strategy {
-            /// The names of all strategies as written in configuration files, in the order of the variants.
+            /// The names of all built-in strategies as written in configuration files, in the order of the variants.
             pub const ALL_KINDS: &'static [&'static str] = &[$($kind),+];
 
-            /// Returns the strategy named `kind` with its default settings, or `None` if the name is unknown.
+            /// Returns the built-in strategy `kind` with its default settings, or `None` if the name is unknown.
             pub fn of_kind(kind: &str) -> Option<Self> {
                 match kind {
                     $($kind => Some(Self::$name($name::default())),)+
@@ -47,6 +50,7 @@ macro_rules! strategies {
             pub const fn kind(&self) -> &'static str {
                 match self {
                     $(Self::$name(_) => $kind,)+
+                    Self::Custom(_) => "custom",
                 }
             }
         }
@@ -85,9 +89,12 @@ impl Strategy {
     /// interval as the original.
     pub const fn usual_interval(&self) -> Micros {
         match self {
-            Self::Quorate(_) | Self::Threshold(_) | Self::Hpa(_) | Self::Wpa(_) | Self::Keda(_) => {
-                Micros::from_secs(15)
-            }
+            Self::Quorate(_)
+            | Self::Threshold(_)
+            | Self::Hpa(_)
+            | Self::Wpa(_)
+            | Self::Keda(_)
+            | Self::Custom(_) => Micros::from_secs(15),
             Self::Kpa(_) => Micros::from_secs(2),
             Self::Nomad(_) => Micros::from_secs(10),
             Self::StepScaling(_) | Self::ApplicationScaling(_) => Micros::from_secs(60),
@@ -99,7 +106,7 @@ impl Strategy {
         match self {
             Self::Threshold(_) | Self::Wpa(_) => true,
             Self::Hpa(hpa) => hpa.needs_a_node(),
-            Self::Quorate(_) | Self::Kpa(_) => false,
+            Self::Quorate(_) | Self::Kpa(_) | Self::Custom(_) => false,
             Self::Nomad(nomad) => nomad.needs_a_node(),
             Self::StepScaling(scaling) => scaling.needs_a_node(),
             Self::Keda(keda) => keda.needs_a_node(),
@@ -111,9 +118,9 @@ impl Strategy {
     pub(crate) fn executed(&self, state: &mut StrategyState, change: Executed) {
         match self {
             Self::Quorate(quorate) => quorate.executed(state.quorate(), change),
-            // These two have nothing to record. The threshold strategy derives its cooldown from `State::last_action`,
+            // These have nothing to record. The threshold strategy and a user's rule read `State::last_action`,
             // and Knative's autoscaler (`Kpa`) does not track past changes.
-            Self::Threshold(_) | Self::Kpa(_) => {}
+            Self::Threshold(_) | Self::Kpa(_) | Self::Custom(_) => {}
             Self::Hpa(hpa) => state.hpa().executed(hpa, change),
             Self::Nomad(nomad) => state.nomad().executed(nomad, change),
             Self::Wpa(_) => state.wpa().executed(change),
@@ -155,6 +162,7 @@ impl Strategy {
             Self::ApplicationScaling(scaling) => StrategyRecord::ApplicationScaling(
                 scaling.evaluate(state.application_scaling(), input),
             ),
+            Self::Custom(custom) => StrategyRecord::Custom(custom.evaluate(input.current)),
         }
     }
 }

@@ -25,6 +25,8 @@ pub mod laws;
 pub mod nomad;
 #[cfg(feature = "serde")]
 pub mod ordered;
+#[cfg(feature = "serde")]
+pub mod own_rule;
 pub mod quorate_strategy;
 #[cfg(feature = "serde")]
 pub mod rules;
