@@ -58,6 +58,8 @@ export type LaterErrorCode =
   | "unsupported"
   /** The autoscaling policy is invalid. */
   | "bad-policy"
+  /** Your scaling rule threw, or gave no whole number. The fleet is unchanged. */
+  | "bad-rule"
   /** The saved autoscaler state is invalid. */
   | "bad-memory"
   /** The manifest cannot be read as a policy. */

@@ -4,10 +4,11 @@
 
 import type { Scenario as WrittenScenario, ThresholdStrategy } from "./scenario-types.js";
 import type { TraceFile as RecordedLoad } from "./advise/advice-types.js";
+import type { Rule, RuleInput, RuleNode } from "./rule-types.js";
 import type { Micros, Version } from "./types.js";
 
 export type { Action, DiskSettings, LinkSettings, Load, Region, ThresholdStrategy } from "./scenario-types.js";
-export type { Micros, Version };
+export type { Micros, Rule, RuleInput, RuleNode, Version };
 
 /** The description of a run. The laboratory and the CLI use the same format. */
 export interface Scenario extends Omit<WrittenScenario, "autoscale"> {
@@ -22,7 +23,7 @@ export interface Policy {
 }
 
 export interface OtherStrategy {
-  kind: "quorate" | "hpa" | "kpa" | "nomad" | "wpa" | "step_scaling" | "keda" | "application_scaling";
+  kind: "quorate" | "hpa" | "kpa" | "nomad" | "wpa" | "step_scaling" | "keda" | "application_scaling" | "custom";
   [setting: string]: unknown;
 }
 
@@ -76,6 +77,8 @@ export interface MeasureOptions {
   set?: Record<string, unknown>;
   /** Your cluster, in place of a built-in question's own, such as `"paris:2,oslo:1/ping:30/fault:kill"`. */
   cluster?: string;
+  /** A scaling rule of your own, in place of the strategy. Its `state` starts empty for each seed. */
+  rule?: Rule;
   /** Replaces the scenario's load. The subject `"scaling"` refuses it: use `replay` of `quorate/advise`. */
   trace?: TraceFile;
 }

@@ -1,8 +1,10 @@
 // The simulator: the generated class, behind the guards that generated code does not have.
 
 import load, * as generated from "./quorate_simulation.js";
+import { QuorateError } from "./error.js";
 import { refuseFreed } from "./freed.js";
 import { Module } from "./module.js";
+import { RuleRun, refuseReentry } from "./rule.js";
 
 export const module = new Module(load);
 
@@ -21,6 +23,16 @@ export class Simulation extends generated.Simulation {
   constructor(scenario, trace) {
     module.require("new Simulation");
     super(scenario, trace);
+  }
+
+  /**
+   * Scales the fleet with a rule of your own, within the scenario's guards. Call it before the first evaluation. The
+   * scenario records the rule's answers, so it repeats the run without the function.
+   *
+   * @param {import("./rule-types.js").Rule} rule
+   */
+  scaleWith(rule) {
+    super.scaleWith(new RuleRun(rule).ask);
   }
 
   /**
@@ -43,8 +55,14 @@ export class Simulation extends generated.Simulation {
    */
   static measure(scenario, options) {
     module.require("Simulation.measure");
-    return super.measure(scenario, options);
+    if (options?.rule === undefined) return super.measure(scenario, options);
+    const { rule } = options;
+    if (typeof rule !== "function") throw new QuorateError("bad-argument", "options.rule must be a function");
+    /** The binding asks for a new run of the rule for each seed. @type {any} */
+    const forSeed = (/** @type {number} */ seed) => new RuleRun(rule, `the rule, with seed ${seed},`).ask;
+    return super.measure(scenario, { ...options, rule: forSeed });
   }
 }
 
+refuseReentry(generated.Simulation);
 refuseFreed(generated.Simulation, (simulation) => simulation.scenario());

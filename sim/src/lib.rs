@@ -90,8 +90,8 @@ pub use scenario::action::{Action, DiskChange, LinkChange, Target, TimedAction, 
 #[cfg(feature = "schema")]
 pub use scenario::schema::scenario_schema;
 pub use scenario::{
-    ClockSpec, DiskSpec, FaultSpec, NetworkSpec, Opened, PruneSpec, RaftSpec, ReadSpec, Region,
-    Scenario, ScenarioError, ServiceSpec, SetSpec, WorkloadSpec,
+    Answers, ClockSpec, DiskSpec, FaultSpec, NetworkSpec, Opened, PruneSpec, RaftSpec, ReadSpec,
+    Region, Scenario, ScenarioError, ServiceSpec, SetSpec, WorkloadSpec,
 };
 pub use situation::{Situation, Situations};
 pub use snapshot::*;

@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 use quorate_autoscale::quorate::{BACKLOG, Band, SERVED};
 use quorate_autoscale::{
     Decision, Executed, Metric, MetricName, NodeSample, NodeState, Observation, Policy,
-    PolicyError, Signal, State, Strategy, StrategyRecord, decide, evaluate, target,
+    PolicyError, Rule, Signal, State, Strategy, StrategyRecord, decide, decide_with, evaluate,
+    target,
 };
 use quorate_base::{Micros, NodeId};
 use quorate_manifests::unmeasured::{RPS, reads_metric, signals};
@@ -149,6 +150,16 @@ impl PolicyScaler {
         (evaluation.target, band)
     }
 
+    /// Decides as [`Scaler::decide`] does, with the size that `rule` proposes. Without an answer, the size stays.
+    pub(crate) fn decide_by_rule(&mut self, tick: &Tick, rule: &mut Rule<'_>) -> u32 {
+        self.observe(tick);
+        let now = self.now(tick);
+        let decision = decide_with(&self.policy, &mut self.state, &self.observation, now, rule);
+        let target = decision.map_or(tick.nodes, |decision| decision.target);
+        self.execute(tick, target, now);
+        target
+    }
+
     fn execute(&mut self, tick: &Tick, target: u32, now: Micros) {
         if target != tick.nodes {
             let change = Executed {
@@ -222,7 +233,7 @@ fn built_in(policy: &Policy) -> BTreeMap<MetricName, FleetMetric> {
         (SERVED, FleetMetric::Served),
     ];
     for (name, source) in [(RPS, Source::Rate), ("concurrency", Source::Concurrency)] {
-        if reads_metric(policy, name) {
+        if policy.needs_rule() || reads_metric(policy, name) {
             let formula = Formula::new(MetricMapping::new(name, source));
             metrics.push((name, FleetMetric::Mapped(formula)));
         }

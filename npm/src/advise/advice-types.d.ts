@@ -49,10 +49,10 @@ export interface Fleet {
 }
 
 /** The result of replaying one policy. */
-export interface Report {
+export interface Report<Name = StrategyName> {
   /** The strategy; with a number if it is not the first policy with that strategy. */
   name: string;
-  strategy: StrategyName;
+  strategy: Name;
   /** Minutes in which fewer nodes were ready than needed. */
   under_provisioned_min: number;
   node_hours: number;

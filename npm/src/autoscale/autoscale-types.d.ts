@@ -1,9 +1,10 @@
 // The data of autoscaling: plain objects, with the names of the files and of the command line.
 
+import type { Rule, RuleInput, RuleNode } from "../rule-types.js";
 import type { Decision, Micros } from "../simulation-types.js";
 import type { Guards, Strategy, StrategyName } from "./policy-types.js";
 
-export type { Decision, Micros };
+export type { Decision, Micros, Rule, RuleInput, RuleNode };
 export type {
   Clock,
   ControllerEvent,
@@ -23,6 +24,11 @@ export interface Policy {
   guards?: Guards;
   /** How often you call `decide`. Each strategy has its own default. */
   evaluation_interval_micros?: Micros;
+}
+
+/** A policy whose proposals come from a rule of your own. Its default interval is 15 seconds. */
+export interface RulePolicy extends Omit<Policy, "strategy"> {
+  strategy: Rule;
 }
 
 /**

@@ -68,7 +68,7 @@ export interface ControllerOptions {
   /** Receives every evaluation, and the start and the result of every order. */
   onEvent?(event: ControllerEvent): unknown;
   /** Receives the errors and timeouts of your callbacks. By default, they go to `console.error`. */
-  onError?(error: unknown, source: "observe" | "scaleTo" | "drain" | "cancelDrain" | "onEvent"): unknown;
+  onError?(error: unknown, source: "observe" | "rule" | "scaleTo" | "drain" | "cancelDrain" | "onEvent"): unknown;
   settings?: ControllerSettings;
   /** With leader election, the term in which this process leads. 1 by default. */
   term?: number;

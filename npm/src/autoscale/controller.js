@@ -2,6 +2,7 @@
 
 import { QuorateError } from "../error.js";
 import { ControllerCore } from "../quorate_autoscale.js";
+import { RuleRun, refuseReentry } from "../rule.js";
 import { systemClock } from "./clock.js";
 import { checkOptions } from "./controller-options.js";
 import { module } from "./policies.js";
@@ -13,6 +14,8 @@ import { module } from "./policies.js";
 
 /** In microseconds. If the clock has just been set back, the next deadline is wrong until the kernel's next step. */
 const LONGEST_SLEEP = 60_000_000;
+
+refuseReentry(ControllerCore);
 
 /**
  * A control loop that observes a fleet, evaluates a policy and resizes the fleet. It runs one order at a time, drains
@@ -39,6 +42,7 @@ const LONGEST_SLEEP = 60_000_000;
  */
 export class Controller {
   #core;
+  #run;
   #options;
   #clock;
   /** @type {"new" | "running" | "stopping" | "stopped"} */
@@ -69,14 +73,18 @@ export class Controller {
   /**
    * Creates a controller, which does nothing until you call `start`.
    *
-   * @param {import("./policies.js").PolicyOrName} policy A policy, or the name of a strategy.
+   * @param {import("./policies.js").PolicyOrName | import("./policies.js").OwnPolicy} policy A policy, a rule of your
+   *   own, or the name of a strategy.
    * @param {ControllerOptions} options
    */
   constructor(policy, options) {
     module.require("new Controller");
     checkOptions(options);
     const { settings, saved, term, executor, clock = systemClock } = options;
-    this.#core = new ControllerCore(policy, settings, saved, term, executor.drain !== undefined);
+    const [checked, run] = RuleRun.in(policy);
+    this.#core = new ControllerCore(checked, settings, saved, term, executor.drain !== undefined);
+    run?.load(saved);
+    this.#run = run;
     this.#options = { ...options };
     this.#clock = clock;
   }
@@ -123,7 +131,8 @@ export class Controller {
    * @returns {string}
    */
   save() {
-    return this.#phase === "stopped" ? this.#saved : this.#core.save();
+    const text = this.#phase === "stopped" ? this.#saved : this.#core.save();
+    return this.#run?.save(text) ?? text;
   }
 
   /**
@@ -179,7 +188,7 @@ export class Controller {
         return this.#core.observed(now, outcome.value);
       } catch (error) {
         const step = this.#core.unobserved(now);
-        this.#report(error, "observe");
+        this.#report(error, error instanceof QuorateError && error.is("bad-rule") ? "rule" : "observe");
         return step;
       }
     });

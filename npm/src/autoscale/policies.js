@@ -3,10 +3,15 @@
 import load, * as generated from "../quorate_autoscale.js";
 import { refuseFreed } from "../freed.js";
 import { Module } from "../module.js";
+import { RuleRun, refuseReentry } from "../rule.js";
 
 /** @typedef {import("./autoscale-types.js").Policy | import("./autoscale-types.js").StrategyName} PolicyOrName */
+/** @typedef {import("./autoscale-types.js").RulePolicy | import("./autoscale-types.js").Rule} OwnPolicy */
 
 export const module = new Module(load);
+
+/** @type {WeakMap<object, RuleRun | undefined>} */
+const runs = new WeakMap();
 
 /**
  * Decides how many nodes a fleet needs, and explains why. You collect the metrics and resize the fleet, or let a
@@ -29,13 +34,29 @@ export class Autoscaler extends generated.Autoscaler {
   /**
    * Creates an autoscaler, optionally with the state that `save` returned.
    *
-   * @param {PolicyOrName} policy A policy, or the name of a strategy, which selects its default settings.
+   * @param {PolicyOrName | OwnPolicy} policy A policy, a rule of your own, or the name of a strategy, which selects its
+   *   default settings.
    * @param {string | object} [saved] The result of `save`, as text or parsed.
    */
   constructor(policy, saved) {
     module.require("new Autoscaler");
-    super(policy, saved);
+    const [checked, run] = RuleRun.in(policy);
+    super(checked, saved);
+    run?.load(saved);
+    runs.set(this, run);
+  }
+
+  /**
+   * Returns the autoscaler's state as JSON text, with the `state` of its rule. Every version of this package can load
+   * it, and so can `quorate decide --state`. Unknown fields are preserved.
+   *
+   * @returns {string}
+   */
+  save() {
+    const text = super.save();
+    return runs.get(this)?.save(text) ?? text;
   }
 }
 
+refuseReentry(generated.Autoscaler);
 refuseFreed(generated.Autoscaler, (autoscaler) => JSON.parse(autoscaler.save()));

@@ -2,7 +2,7 @@
 //
 // Shares are thousandths unless a name says percent; quantities are thousandths of their unit.
 
-import type { FreezeSchedule, Strategy } from "../scenario-types.js";
+import type { FreezeSchedule, Strategy as AnyStrategy } from "../scenario-types.js";
 
 export type {
   ApplicationScalingStrategy,
@@ -19,10 +19,12 @@ export type {
   QuorateStrategy,
   Signal,
   StepScalingStrategy,
-  Strategy,
   ThresholdStrategy,
   WpaStrategy,
 } from "../scenario-types.js";
+
+/** A built-in strategy with its settings. */
+export type Strategy = Exclude<AnyStrategy, { kind: "custom" }>;
 
 export type StrategyName = Strategy["kind"];
 

@@ -87,6 +87,10 @@ fn strategy(tree: Value) -> Result<Strategy, FieldError> {
         "step_scaling" => Strategy::StepScaling(read(&settings)?),
         "keda" => Strategy::Keda(read(&settings)?),
         "application_scaling" => Strategy::ApplicationScaling(read(&settings)?),
+        "custom" => {
+            let what = "a rule is a function, which a policy in JSON cannot hold; in JavaScript, pass it as `strategy`";
+            return Err(FieldError::at("kind", &what));
+        }
         _ => return Err(wrong(&format!("unknown strategy {kind}"))),
     })
 }

@@ -354,7 +354,8 @@ fn every_strategy_is_judged_alike() {
     }
     assert_eq!(
         taken.len(),
-        quorate_autoscale::Strategy::ALL_KINDS.len(),
+        // The built-in strategies, and `custom`.
+        quorate_autoscale::Strategy::ALL_KINDS.len() + 1,
         "{taken:?}"
     );
 }

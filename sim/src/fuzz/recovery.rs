@@ -275,6 +275,8 @@ fn repairs_every_fault(scenario: &Scenario) -> bool {
             | Action::Write { .. }
             | Action::SetLoad { .. }
             | Action::Spike { .. }
+            | Action::Answer { .. }
+            | Action::EndAnswers { .. }
             | Action::ElectionTimeout { .. }
             | Action::DelaySync { .. } => {}
             _ => is_network_intact = false,

@@ -11,6 +11,7 @@ mod seek;
 
 use std::sync::Arc;
 
+use quorate_autoscale::{Rule, RuleInput};
 use quorate_base::Micros;
 use quorate_traces::Trace;
 
@@ -25,6 +26,7 @@ use crate::history::History;
 use crate::mutant::Mutant;
 use crate::notice::Recording;
 use crate::scenario::action::{self, Action, TimedAction};
+use crate::scenario::answers::record_answer;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::snapshot::Snapshot;
 use crate::view::{self, Focus};
@@ -68,7 +70,7 @@ pub struct Lab {
 pub enum Progress {
     /// The run reached the requested point.
     Reached,
-    /// The event budget is used up. Call again to continue.
+    /// The event budget is used up, or a scaling rule gave no answer. Call again to continue.
     Paused,
     /// An invariant broke just now.
     Violated,
@@ -117,7 +119,7 @@ impl Lab {
     ) -> Result<Self, ScenarioError> {
         let world = World::with_mutant(scenario, trace, Recording::On, mutant)?;
         // The world has drawn the jitter, so its actions have their real times.
-        let scenario = world.scenario().clone();
+        let scenario = world.edited_scenario();
         Ok(Self {
             checkpoints: Checkpoints::new(world.clone(), checkpoint_bytes),
             trail: DigestTrail::default(),
@@ -215,6 +217,19 @@ impl Lab {
 
     /// Runs the simulation up to the simulated time `until`, processing at most `max_events` events.
     pub fn advance(&mut self, until: Micros, max_events: u64) -> Progress {
+        self.advance_with(until, max_events, None)
+    }
+
+    /// Like [`advance`](Self::advance). If the policy [needs a rule](Scenario::for_rule), `rule` answers, and the
+    /// scenario records each answer that differs from the last. The run pauses after the rule has returned `None`.
+    ///
+    /// After a rewind, the known part of the run repeats the recorded answers, and does not call the rule.
+    pub fn advance_with(
+        &mut self,
+        until: Micros,
+        max_events: u64,
+        mut rule: Option<&mut Rule<'_>>,
+    ) -> Progress {
         self.seek = None;
         let was_violated = self.world.is_violated();
         let budget_end = self.world.events().saturating_add(max_events);
@@ -222,9 +237,17 @@ impl Lab {
             if self.world.events() >= budget_end {
                 return Progress::Paused;
             }
-            self.step_once(until);
+            let has_failed = if let Some(rule) = rule.as_deref_mut() {
+                self.step_and_record(until, rule)
+            } else {
+                self.step_once(until);
+                false
+            };
             if self.world.is_violated() && !was_violated {
                 return Progress::Violated;
+            }
+            if has_failed {
+                return Progress::Paused;
             }
         }
         self.world.pass_time(until);
@@ -403,6 +426,22 @@ impl Lab {
 
     /// Processes and records the next event, if it is due by `until`. Returns whether there was one.
     fn step_once(&mut self, until: Micros) -> bool {
+        self.step_with(until, None)
+    }
+
+    /// Processes the next event, and adds the rule's answer to the scenario. Returns whether the rule gave `None`.
+    fn step_and_record(&mut self, until: Micros, rule: &mut Rule<'_>) -> bool {
+        let mut answer = None;
+        let mut ask = |input: &RuleInput<'_>| *answer.insert(rule(input));
+        self.step_with(until, Some(&mut ask));
+        if let Some(nodes) = answer {
+            record_answer(&mut self.scenario.actions, self.world.now(), nodes);
+        }
+        answer == Some(None)
+    }
+
+    /// Like `step_once`. It calls `rule` only for an event that is not in the history yet.
+    fn step_with(&mut self, until: Micros, rule: Option<&mut Rule<'_>>) -> bool {
         // Replay is faster without recording, and the history already has these events.
         let is_known = self.world.events() < self.history.last_event();
         self.world.set_recording(if is_known {
@@ -410,7 +449,7 @@ impl Lab {
         } else {
             Recording::On
         });
-        if !self.world.step_until(until) {
+        if !self.world.step_with(until, rule.filter(|_| !is_known)) {
             return false;
         }
         self.record();

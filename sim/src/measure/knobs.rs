@@ -10,7 +10,8 @@ use crate::scenario::ScenarioError;
 const MAX_VALUE_LENGTH: usize = 24;
 
 /// The strategies whose label is not their name with a capital.
-const STRATEGY_LABELS: [(&str, &str); 6] = [
+const STRATEGY_LABELS: [(&str, &str); 7] = [
+    ("custom", "your rule"),
     ("hpa", "HPA"),
     ("kpa", "Knative"),
     ("wpa", "WPA"),

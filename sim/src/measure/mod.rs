@@ -47,6 +47,7 @@ mod verdict;
 
 use std::sync::Arc;
 
+use quorate_autoscale::Rule;
 use quorate_base::Micros;
 use quorate_traces::Trace;
 
@@ -143,10 +144,25 @@ pub fn run(
     scenario: Scenario,
     trace: Option<&Arc<Trace>>,
 ) -> Result<Run, ScenarioError> {
+    run_with(subject, scenario, trace, None)
+}
+
+/// Like [`run`]. For a scenario from [`Question::prepare_for_rule`], `rule` scales the fleet. If the rule keeps state,
+/// pass a new one for each seed.
+///
+/// # Errors
+///
+/// Fails as [`run`] does.
+pub fn run_with(
+    subject: Subject,
+    scenario: Scenario,
+    trace: Option<&Arc<Trace>>,
+    rule: Option<&mut Rule<'_>>,
+) -> Result<Run, ScenarioError> {
     let mut world = World::new(scenario, trace, Recording::Off)?;
     world.keep_operations(0);
     let patience = subject.patience(world.scenario());
-    Ok(run_world(subject, &mut world, patience, &mut |_| {}))
+    Ok(measure(subject, &mut world, patience, &mut |_| {}, rule))
 }
 
 /// Like [`run`], for a world that has not started. It goes on for at most `patience` after the scenario's end, and
@@ -157,11 +173,21 @@ pub fn run_world(
     patience: Micros,
     observe: &mut dyn FnMut(&World),
 ) -> Run {
+    measure(subject, world, patience, observe, None)
+}
+
+fn measure(
+    subject: Subject,
+    world: &mut World,
+    patience: Micros,
+    observe: &mut dyn FnMut(&World),
+    mut rule: Option<&mut Rule<'_>>,
+) -> Run {
     let mut meter = meters::attach(subject, world);
     let limit = world.scenario().until + patience;
     meter.observe(world);
     let overview = run_to_the_end(world, &mut |world| {
-        while !world.step() {
+        while !world.step_with(Micros::MAX, rule.as_deref_mut()) {
             let until = world.scenario().until;
             if until >= limit || meter.is_answered(world) {
                 return false;

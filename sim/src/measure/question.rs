@@ -82,6 +82,27 @@ impl Question {
     ///
     /// Fails if a change is invalid, or if the resulting run could not answer the question.
     pub fn prepare(&self, changes: &[Change]) -> Result<Prepared, ScenarioError> {
+        self.prepare_as(changes, false)
+    }
+
+    /// Like [`prepare`](Self::prepare), for [`run_with`](super::run_with): a scaling rule replaces the strategy.
+    ///
+    /// # Errors
+    ///
+    /// Fails as `prepare` does, and if a change selects a strategy.
+    pub fn prepare_for_rule(&self, changes: &[Change]) -> Result<Prepared, ScenarioError> {
+        if changes
+            .iter()
+            .any(|change| change.path.starts_with(knobs::STRATEGY.path))
+        {
+            return Err(refused_strategy(
+                "a rule replaces the strategy, so set only one of them",
+            ));
+        }
+        self.prepare_as(changes, true)
+    }
+
+    fn prepare_as(&self, changes: &[Change], has_rule: bool) -> Result<Prepared, ScenarioError> {
         let subject = self.subject;
         let is_set = |path: &str| changes.iter().any(|change| change.sets(path));
         let mut remaining = changes.to_vec();
@@ -97,6 +118,13 @@ impl Question {
             remaining.extend(following_heartbeat(changes));
         }
         let mut scenario = Change::apply_all(&remaining, &base)?;
+        if has_rule {
+            scenario = scenario.for_rule();
+        } else if subject == Subject::Scaling && scenario.autoscale.needs_rule() {
+            return Err(refused_strategy(
+                "recorded answers fit only one run; pass the rule itself to `Simulation.measure`, or choose a strategy",
+            ));
+        }
         let delayed_to = timing::fit(subject, &mut scenario, &is_set);
         posing::check(subject, &scenario)?;
         let facts = assumptions::Facts {
@@ -173,6 +201,13 @@ impl Question {
             Source::Cluster(cluster) => scenario.to_json_with(CLUSTER, &cluster.to_string()),
             _ => scenario.to_json(),
         })
+    }
+}
+
+fn refused_strategy(what: &str) -> ScenarioError {
+    ScenarioError::Setting {
+        path: "autoscale.strategy".into(),
+        what: what.into(),
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! These methods change only the leader's own autoscaler. Every other change goes through the log.
 
+use quorate_autoscale::Rule;
 use quorate_autoscale::controller::{Controller, ControllerSettings, Effects, Input, OrderId};
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{Member, ReplicaId, VersionVector};
@@ -47,8 +48,9 @@ impl Node {
         &mut self,
         env: &mut Environment,
         input: Input,
+        rule: Option<&mut Rule<'_>>,
     ) -> Option<Effects> {
-        let effects = self.controller.as_mut()?.step(env.now, input);
+        let effects = self.controller.as_mut()?.step_with(env.now, input, rule);
         env.accepted(self.id, effects).cloned()
     }
 

@@ -4,6 +4,7 @@
 //! would produce a plausible but different run.
 
 pub(crate) mod action;
+pub(crate) mod answers;
 mod checks;
 mod document;
 mod error;
@@ -27,6 +28,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::action::TimedAction;
 
+pub use answers::Answers;
 pub(crate) use document::CLUSTER;
 pub use document::Opened;
 pub use error::ScenarioError;

@@ -36,6 +36,8 @@ wire_enum!(Action {
     29 ElectionTimeout { node, timeout },
     30 DelaySync { node, by },
     31 Kill { node },
+    32 Answer { nodes },
+    33 EndAnswers { checksum },
 });
 wire_struct!(LinkChange {
     from,

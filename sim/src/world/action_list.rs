@@ -9,6 +9,8 @@ use crate::scenario::action::{Action, Target, TimedAction};
 #[derive(Clone, Debug, Default)]
 pub(super) struct ActionList {
     pub(super) all: Vec<TimedAction>,
+    /// The answers of a user's scaling rule. They are not in `all`, because they are not events.
+    pub(super) answers: Vec<TimedAction>,
     /// How many actions in `all` have been taken.
     pub(super) done: usize,
     /// The actions taken so far, with IDs in place of roles. An action is missing if no node had its role.
@@ -20,11 +22,26 @@ pub(super) struct ActionList {
 }
 
 impl ActionList {
-    pub(super) fn new(all: Vec<TimedAction>) -> Self {
-        Self {
-            all,
-            ..Self::default()
+    /// Replaces the actions and the answers. The cursor stays.
+    pub(super) fn adopt(&mut self, actions: &[TimedAction]) {
+        (self.answers, self.all) = actions
+            .iter()
+            .cloned()
+            .partition(|timed| timed.action.is_answer());
+    }
+
+    /// Returns the actions and the answers together, sorted by time.
+    pub(super) fn with_answers(&self) -> Vec<TimedAction> {
+        let mut answers = self.answers.iter().peekable();
+        let mut merged = Vec::new();
+        for timed in &self.all {
+            while let Some(answer) = answers.next_if(|answer| answer.at < timed.at) {
+                merged.push(answer.clone());
+            }
+            merged.push(timed.clone());
         }
+        merged.extend(answers.cloned());
+        merged
     }
 
     /// Returns the actions that were taken at or after `since`.

@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use quorate_autoscale::Rule;
 use quorate_base::{Micros, NodeId};
 
 use super::{World, reach};
@@ -56,6 +57,13 @@ impl World {
     /// because it may be the time of a cancelled timer.
     #[inline]
     pub fn step_until(&mut self, until: Micros) -> bool {
+        self.step_with(until, None)
+    }
+
+    /// Like [`step_until`](Self::step_until). If the policy [needs a rule](crate::Scenario::for_rule), `rule` answers in
+    /// place of the recorded answers, and is recorded itself.
+    #[inline]
+    pub fn step_with(&mut self, until: Micros, rule: Option<&mut Rule<'_>>) -> bool {
         while let Some(at) = self.next_time().filter(|&at| at <= until) {
             self.env.now = at;
             let event = if self.actions.next_at().is_some_and(|due| due <= at) {
@@ -65,7 +73,7 @@ impl World {
                 next.expect("there is a next time, so there is an event")
             };
             if !self.is_stale(event) {
-                self.process(event);
+                self.process(event, rule);
                 return true;
             }
         }
@@ -73,11 +81,11 @@ impl World {
     }
 
     /// Handles an event, adds it to the digest, and reports any violations that it caused.
-    fn process(&mut self, event: Event) {
+    fn process(&mut self, event: Event, rule: Option<&mut Rule<'_>>) {
         self.env.events += 1;
         self.last_event = self.env.now;
         self.env.observer.advance(self.env.now);
-        let node = self.dispatch(event);
+        let node = self.dispatch(event, rule);
         self.absorb(event, node);
         if let Some(node) = node
             && self.latest_write().is_some()
@@ -102,7 +110,7 @@ impl World {
     }
 
     /// Passes an event to its handler. Returns the affected node, if there is one.
-    fn dispatch(&mut self, event: Event) -> Option<NodeId> {
+    fn dispatch(&mut self, event: Event, rule: Option<&mut Rule<'_>>) -> Option<NodeId> {
         let env = &mut self.env;
         match event {
             Event::Deliver { slot } => return self.deliver(slot),
@@ -121,7 +129,7 @@ impl World {
             }
             Event::Serve => self.serve(),
             Event::Report => self.report(),
-            Event::Evaluate => self.evaluate(),
+            Event::Evaluate => self.evaluate(rule),
             Event::Prune => self.prune_all(),
             Event::ClientOperation => self.clients.begin_random_operation(env),
             Event::ClientTimer(attempt) => self.clients.time_out(env, attempt),

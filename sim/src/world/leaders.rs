@@ -17,7 +17,7 @@ use quorate_autoscale::controller::{
     ControllerSettings, Effect, Effects, Event as ControllerEvent, Failure, Input, OrderId,
 };
 use quorate_autoscale::quorate::SERVED;
-use quorate_autoscale::{Action, Decision, Metric, MetricName, Strategy};
+use quorate_autoscale::{Action, Decision, Metric, MetricName, Rule, Strategy};
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{Entry, Member, ReplicaId};
 use quorate_raft::{MemberChange, MembershipChange};
@@ -59,7 +59,7 @@ impl World {
     }
 
     /// Passes the fleet's metrics to each leader's autoscaler, which decides whether to evaluate them.
-    pub(super) fn evaluate(&mut self) {
+    pub(super) fn evaluate(&mut self, mut rule: Option<&mut Rule<'_>>) {
         let interval = self.env.scenario.autoscale.evaluation_interval();
         self.env
             .schedule_in(interval.max(SERVE_INTERVAL), Event::Evaluate);
@@ -75,7 +75,12 @@ impl World {
             let observation =
                 node.reports
                     .observe(self.env.now, voters, fleet, self.fleet_metrics());
-            self.step_controller(leader, Input::Observed(observation));
+            let observed = Input::Observed(observation);
+            if self.env.scenario.autoscale.needs_rule() {
+                self.evaluate_rule(leader, observed, rule.as_deref_mut());
+            } else {
+                self.step_controller(leader, observed);
+            }
         }
     }
 
@@ -85,6 +90,9 @@ impl World {
     /// for finished work, and would count a growing queue twice.
     fn fleet_metrics(&self) -> BTreeMap<MetricName, Metric> {
         let scenario = &self.env.scenario;
+        if scenario.autoscale.needs_rule() {
+            return self.metrics_for_rule();
+        }
         let is_knative = matches!(scenario.autoscale.strategy(), Strategy::Kpa(_));
         let mut metrics = BTreeMap::new();
         if is_knative && let Some(point) = self.platform.points.back() {
@@ -111,17 +119,22 @@ impl World {
         }
     }
 
-    /// Steps a leader's autoscaler, proposes the resulting orders and state, and records its decisions.
+    /// Steps a leader's autoscaler, and carries out the effects.
     fn step_controller(&mut self, id: NodeId, input: Input) {
         let node = &mut self.nodes[id];
         let open = node.open_order();
-        let Some(effects) = node.step_controller(&mut self.env, input) else {
-            return;
-        };
-        let index = node
-            .scaling(self.env.now, &effects)
+        if let Some(effects) = node.step_controller(&mut self.env, input, None) {
+            self.carry_out(id, open, &effects);
+        }
+    }
+
+    /// Proposes the orders and the state after an autoscaler's step, and records its decisions. `open` is the order
+    /// that was open before the step.
+    pub(super) fn carry_out(&mut self, id: NodeId, open: Option<OrderId>, effects: &Effects) {
+        let index = self.nodes[id]
+            .scaling(self.env.now, effects)
             .and_then(|scaling| self.propose_scaling(id, scaling));
-        self.observe_orders(id, &effects);
+        self.observe_orders(id, effects);
         for event in &effects.events {
             if let ControllerEvent::Evaluated { decision } = event {
                 if open == self.nodes[id].open_order() {

@@ -7,6 +7,7 @@
 //! - `clients`, `platform`, `random_faults`, `activity`, `action_list`: components with their own state.
 //! - `events`, `steps`, `leaders`, `faults`, `writes`, `replacements`: the code that connects the components. An
 //!   event makes a node take a step, whose effects go to other components.
+//! - `rule`: the evaluations of a user's scaling rule.
 //! - `progress`, `reach`: which nodes and orders must make progress, and by when.
 //! - `record`, `outage`, `agreement`, `description`: reports about a run.
 
@@ -27,6 +28,7 @@ mod random_faults;
 mod reach;
 mod record;
 mod replacements;
+mod rule;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -129,7 +131,10 @@ impl World {
         mutant: Mutant,
     ) -> Result<Self, ScenarioError> {
         scenario.check()?;
-        let scenario = scenario.with_jitter_drawn();
+        let mut scenario = scenario.with_jitter_drawn();
+        let mut actions = ActionList::default();
+        actions.adopt(&scenario.actions);
+        scenario.actions.clone_from(&actions.all);
         let load = LoadCurve::build(&scenario.load, trace.cloned()).map_err(ScenarioError::Load)?;
         let scenario = Arc::new(scenario);
         // One generator per purpose, so that a change in one part of a run does not reshuffle the rest.
@@ -146,7 +151,7 @@ impl World {
             nodes: scenario.node_ids().map(node).collect(),
             clients,
             platform: Platform::new(load),
-            actions: ActionList::new(scenario.actions.clone()),
+            actions,
             writes: Writes::default(),
             elements: Elements::default(),
             random_faults: RandomFaults::new(seeds.next_u64()),
@@ -254,7 +259,7 @@ impl World {
         self.clients.history()
     }
 
-    /// Returns the scenario that is being run.
+    /// Returns the scenario that is being run, without the answers of a scaling rule.
     pub fn scenario(&self) -> &Scenario {
         &self.env.scenario
     }
@@ -307,6 +312,10 @@ impl World {
 
     /// Checks that an action is possible now, and returns its time: the first moment after the latest event.
     pub(crate) fn time_for_action(&self, action: &Action<Target>) -> Result<Micros, ActionError> {
+        if action.is_answer() {
+            let what = "only a scaling rule gives answers during a run";
+            return Err(ActionError::Unknown(what.into()));
+        }
         self.check_action(&self.actions.resolve(action.clone(), self.leader())?)?;
         let at = self.env.now.max(self.last_event + Micros(1));
         if at > self.env.scenario.until {
@@ -317,7 +326,7 @@ impl World {
 
     /// Replaces the run's actions. The new ones must be sorted by time, and equal the old ones up to now.
     pub fn adopt_actions(&mut self, actions: &[TimedAction]) {
-        self.actions.all = actions.to_vec();
+        self.actions.adopt(actions);
     }
 
     /// Returns the actions whose time has come, with IDs in place of roles. An action is missing if no node had its
@@ -326,10 +335,10 @@ impl World {
         &self.actions.past
     }
 
-    /// Returns the scenario, including all manual actions.
+    /// Returns the scenario, including all manual actions and the answers of a scaling rule.
     pub fn edited_scenario(&self) -> Scenario {
         Scenario {
-            actions: self.actions.all.clone(),
+            actions: self.actions.with_answers(),
             ..(*self.env.scenario).clone()
         }
     }

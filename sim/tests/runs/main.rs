@@ -21,6 +21,7 @@ mod kills;
 mod operators;
 mod outages;
 mod outside;
+mod own_rule;
 mod paths;
 mod pauses;
 mod scaling;

@@ -2,7 +2,7 @@
 //!
 //! `quorate scale --json` prints them and the npm package returns them; the field names are stable.
 
-use quorate_autoscale::Policy;
+use quorate_autoscale::{Policy, Rule};
 use serde::Serialize;
 
 use super::super::{Model, PolicyScaler, Scaler, Tick};
@@ -57,12 +57,28 @@ impl<'a> Figures<'a> {
         name: &'a str,
         policy: &'a Policy,
     ) -> Result<Self, ComparisonError> {
+        Self::with_rule(recording, model, name, policy, None)
+    }
+
+    /// Like [`Figures::of`]. For a policy from [`Policy::for_rule`], `rule` proposes the size in each tick.
+    ///
+    /// # Errors
+    ///
+    /// Fails as [`Figures::of`] does.
+    pub fn with_rule(
+        recording: &Recording<'_>,
+        model: Model,
+        name: &'a str,
+        policy: &'a Policy,
+        rule: Option<&mut Rule<'_>>,
+    ) -> Result<Self, ComparisonError> {
         let scaler = recording.scaler(name, policy).map_err(|error| {
             let name = name.to_owned();
             ComparisonError::Policy { name, error }
         })?;
         let mut watched = Watched {
             scaler,
+            rule,
             largest_fleet: 0,
         };
         let mut replay = recording.replay(model, policy)?;
@@ -106,14 +122,18 @@ impl PolicyRun {
 }
 
 /// A policy, and the most nodes that were ready.
-struct Watched {
+struct Watched<'a, 'rule> {
     scaler: PolicyScaler,
+    rule: Option<&'a mut Rule<'rule>>,
     largest_fleet: u32,
 }
 
-impl Scaler for Watched {
+impl Scaler for Watched<'_, '_> {
     fn decide(&mut self, tick: &Tick) -> u32 {
         self.largest_fleet = self.largest_fleet.max(tick.ready);
-        self.scaler.decide(tick)
+        match &mut self.rule {
+            Some(rule) => self.scaler.decide_by_rule(tick, rule),
+            None => self.scaler.decide(tick),
+        }
     }
 }

@@ -3,7 +3,7 @@
 use js_sys::Array;
 use quorate_advisor::comparison::{Figures, Recording};
 use quorate_advisor::{Model, unmeasured};
-use quorate_autoscale::Policy;
+use quorate_autoscale::{Policy, RuleInput};
 use quorate_json as json;
 use quorate_traces::Refinement;
 use wasm_bindgen::JsValue;
@@ -13,9 +13,13 @@ use quorate_wasm::argument::{Fields, shown};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::json::stringify;
 use quorate_wasm::plain::plain;
-use quorate_wasm::policy::policy;
+use quorate_wasm::policy::policy_and_rule;
+use quorate_wasm::rule::ScriptRule;
 use quorate_wasm::trace;
 use quorate_wasm::tree::tree;
+
+/// A policy with its name and its rule.
+type Contender = (String, Policy, Option<ScriptRule>);
 
 /// What may be said of the fleet.
 const FLEET: [&str; 6] = [
@@ -30,11 +34,7 @@ const FLEET: [&str; 6] = [
 /// Replays a recorded load against each policy on a simulated fleet. Reports the cost and the time spent
 /// under-provisioned, as `quorate scale --json` does.
 #[wasm_bindgen]
-pub fn replay(
-    file: &JsValue,
-    policies: &JsValue,
-    fleet: &JsValue,
-) -> Result<JsValue, QuorateError> {
+pub fn replay(file: &JsValue, policies: &JsValue, fleet: &JsValue) -> Result<JsValue, JsValue> {
     let mut model = Model::default();
     if !fleet.is_undefined() {
         Fields::of(fleet, "fleet", &FLEET)?;
@@ -48,23 +48,33 @@ pub fn replay(
     let recording = Recording::new(&trace, Refinement::default())
         .map_err(|error| QuorateError::new(Code::BadTrace, error.to_string()))?;
     let reports = Array::new();
-    for (name, policy) in &contenders {
-        let figures = Figures::of(&recording, model, name, policy)
-            .map_err(|error| QuorateError::bad_argument(error.to_string()))?;
+    for (name, policy, mut rule) in contenders {
+        let mut ask = |input: &RuleInput<'_>| rule.as_mut()?.ask(input);
+        let figures = Figures::with_rule(
+            &recording,
+            model,
+            &name,
+            &policy,
+            policy.needs_rule().then_some(&mut ask),
+        )
+        .map_err(|error| QuorateError::bad_argument(error.to_string()))?;
+        if let Some(rule) = &mut rule {
+            rule.take_error()?;
+        }
         reports.push(&plain(&figures)?);
     }
     Ok(reports.into())
 }
 
 /// The policies, named after their strategies: `hpa`, and `hpa 2` for a second one.
-fn contenders(policies: &JsValue, model: Model) -> Result<Vec<(String, Policy)>, QuorateError> {
+fn contenders(policies: &JsValue, model: Model) -> Result<Vec<Contender>, QuorateError> {
     if !Array::is_array(policies) {
         let what = format!("policies must be an array, not {}", shown(policies));
         return Err(QuorateError::bad_argument(what));
     }
-    let mut contenders: Vec<(String, Policy)> = Vec::new();
+    let mut contenders: Vec<Contender> = Vec::new();
     for (at, value) in Array::from(policies).iter().enumerate() {
-        let mut policy = policy(&value, &format!("policies[{at}]"))?;
+        let (mut policy, rule) = policy_and_rule(&value, &format!("policies[{at}]"))?;
         policy = model.with_room(&policy);
         if value.is_string() {
             policy = model.configured(&policy);
@@ -78,12 +88,12 @@ fn contenders(policies: &JsValue, model: Model) -> Result<Vec<(String, Policy)>,
             return Err(QuorateError::new(Code::BadPolicy, what));
         }
         let kind = policy.strategy().kind();
-        let is_alike = |other: &&(String, Policy)| other.1.strategy().kind() == kind;
+        let is_alike = |other: &&Contender| other.1.strategy().kind() == kind;
         let name = match contenders.iter().filter(is_alike).count() {
             0 => kind.to_owned(),
             others => format!("{kind} {}", others + 1),
         };
-        contenders.push((name, policy));
+        contenders.push((name, policy, rule));
     }
     Ok(contenders)
 }

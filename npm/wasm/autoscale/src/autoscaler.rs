@@ -1,7 +1,7 @@
 //! A policy with its state.
 
 use js_sys::{Array, WeakMap};
-use quorate_autoscale::{Decision, Executed, Policy, Saved, State, decide};
+use quorate_autoscale::{Decision, Executed, Policy, Saved, State, decide, decide_with};
 use quorate_base::Micros;
 use quorate_json as json;
 use serde_json::Value;
@@ -14,6 +14,8 @@ use quorate_wasm::clock::{self, moment};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::json::stringify;
 use quorate_wasm::plain::plain;
+use quorate_wasm::policy::policy_and_rule;
+use quorate_wasm::rule::ScriptRule;
 use quorate_wasm::tree::tree;
 
 /// Decides how many nodes a fleet needs, and explains why. You collect the metrics and resize the fleet.
@@ -21,6 +23,7 @@ use quorate_wasm::tree::tree;
 #[derive(Debug)]
 pub struct Autoscaler {
     policy: Policy,
+    rule: Option<ScriptRule>,
     saved: Saved<State>,
     /// What each decision says, as long as the caller has it. To read a decision back from JavaScript takes
     /// as much code as all strategies together.
@@ -32,11 +35,13 @@ impl Autoscaler {
     /// Creates an autoscaler, optionally with the state that `save` returned.
     #[wasm_bindgen(constructor)]
     pub fn new(
-        #[wasm_bindgen(unchecked_param_type = "Policy | StrategyName")] policy: &JsValue,
+        #[wasm_bindgen(unchecked_param_type = "Policy | StrategyName | RulePolicy | Rule")] policy: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "string | object")] saved: &JsValue,
     ) -> Result<Autoscaler, QuorateError> {
+        let (policy, rule) = policy_and_rule(policy, "policy")?;
         Ok(Self {
-            policy: quorate_wasm::policy::policy(policy, "policy")?,
+            policy,
+            rule,
             saved: read_saved(saved)?,
             words: WeakMap::new(),
         })
@@ -50,11 +55,20 @@ impl Autoscaler {
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "Seen")] seen: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
+    ) -> Result<JsValue, JsValue> {
         let now = moment(now, Micros::ZERO)?;
         let seen = observation(seen)?;
         let mut state = self.saved.memory.clone();
-        let decision = decide(&self.policy, &mut state, &seen, now);
+        let decision = match &mut self.rule {
+            Some(rule) => {
+                let decision = decide_with(&self.policy, &mut state, &seen, now, &mut |input| {
+                    rule.ask(input)
+                });
+                rule.take_error()?;
+                decision.expect("a rule answers or throws")
+            }
+            None => decide(&self.policy, &mut state, &seen, now),
+        };
         let answer = plain(&decision)?;
         let lines = explanation(&decision);
         // A decision that cannot be shown was not made.

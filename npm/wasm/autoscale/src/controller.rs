@@ -1,11 +1,11 @@
 //! The kernel's controller, one step at a time. `autoscale/controller.js` supplies the timers and awaits the promises.
 
 use js_sys::{Array, Object, Reflect};
-use quorate_autoscale::Saved;
 use quorate_autoscale::controller::{
     Controller, ControllerSettings, ControllerSettingsError, ControllerState, Effect, Event, Input,
     OrderId,
 };
+use quorate_autoscale::{RuleInput, Saved};
 use quorate_base::{Micros, NodeId};
 use quorate_json as json;
 use serde_json::{Map, Value};
@@ -17,8 +17,9 @@ use super::observation::observation;
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::plain::plain;
-use quorate_wasm::policy::{optional_setting, policy};
+use quorate_wasm::policy::{optional_setting, policy_and_rule};
 use quorate_wasm::record::{record, set};
+use quorate_wasm::rule::ScriptRule;
 
 const SETTINGS: [&str; 7] = [
     "drain_timeout_micros",
@@ -35,6 +36,7 @@ const SETTINGS: [&str; 7] = [
 #[derive(Debug)]
 pub struct ControllerCore {
     controller: Controller,
+    rule: Option<ScriptRule>,
     /// Holds the fields of the loaded state that this version does not know.
     saved: Saved<ControllerState>,
     term: u64,
@@ -52,7 +54,7 @@ impl ControllerCore {
         term: &JsValue,
         drains: bool,
     ) -> Result<ControllerCore, QuorateError> {
-        let policy = policy(policy_or_name, "policy")?;
+        let (policy, rule) = policy_and_rule(policy_or_name, "policy")?;
         let mut settings = read_settings(settings)?;
         settings.drain_timeout = settings.drain_timeout.filter(|_| drains);
         // Decisions reach JavaScript as events, so nothing reads the history.
@@ -66,6 +68,7 @@ impl ControllerCore {
                 }
                 _ => QuorateError::bad_argument(format!("options.settings: {error}")),
             })?,
+            rule,
             saved,
             term: argument::optional_whole(term, "options.term")?.unwrap_or(1),
             report_timeout: settings.report_timeout,
@@ -74,25 +77,25 @@ impl ControllerCore {
 
     /// Starts leading, which repeats or abandons an order that was in flight when the state was saved.
     #[wasm_bindgen(unchecked_return_type = "Step")]
-    pub fn lead(&mut self, now: &JsValue) -> Result<JsValue, QuorateError> {
+    pub fn lead(&mut self, now: &JsValue) -> Result<JsValue, JsValue> {
         self.step(now, Input::Lead { term: self.term })
     }
 
     /// Handles the timeouts that are due.
     #[wasm_bindgen(unchecked_return_type = "Step")]
-    pub fn tick(&mut self, now: &JsValue) -> Result<JsValue, QuorateError> {
+    pub fn tick(&mut self, now: &JsValue) -> Result<JsValue, JsValue> {
         self.step(now, Input::Tick)
     }
 
     /// Evaluates the policy on an observation.
     #[wasm_bindgen(unchecked_return_type = "Step")]
-    pub fn observed(&mut self, now: &JsValue, seen: &JsValue) -> Result<JsValue, QuorateError> {
+    pub fn observed(&mut self, now: &JsValue, seen: &JsValue) -> Result<JsValue, JsValue> {
         self.step(now, Input::Observed(observation(seen)?))
     }
 
     /// Skips an evaluation.
     #[wasm_bindgen(unchecked_return_type = "Step")]
-    pub fn unobserved(&mut self, now: &JsValue) -> Result<JsValue, QuorateError> {
+    pub fn unobserved(&mut self, now: &JsValue) -> Result<JsValue, JsValue> {
         self.step(now, Input::Unobserved)
     }
 
@@ -103,14 +106,14 @@ impl ControllerCore {
         now: &JsValue,
         order: &JsValue,
         node: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
+    ) -> Result<JsValue, JsValue> {
         let (order, node) = (self.order(order)?, NodeId(argument::whole(node, "node")?));
         self.step(now, Input::Drained { order, node })
     }
 
     /// Reports that the order with the number `order` succeeded.
     #[wasm_bindgen(unchecked_return_type = "Step")]
-    pub fn executed(&mut self, now: &JsValue, order: &JsValue) -> Result<JsValue, QuorateError> {
+    pub fn executed(&mut self, now: &JsValue, order: &JsValue) -> Result<JsValue, JsValue> {
         let order = self.order(order)?;
         self.step(now, Input::Executed { order })
     }
@@ -122,7 +125,7 @@ impl ControllerCore {
         now: &JsValue,
         order: &JsValue,
         thrown: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
+    ) -> Result<JsValue, JsValue> {
         let message = Reflect::get(thrown, &"message".into()).unwrap_or_default();
         let error = message.as_string().or_else(|| thrown.as_string());
         let error = error.unwrap_or_else(|| argument::shown(thrown));
@@ -165,12 +168,17 @@ impl ControllerCore {
         })
     }
 
-    fn step(&mut self, now: &JsValue, input: Input) -> Result<JsValue, QuorateError> {
+    fn step(&mut self, now: &JsValue, input: Input) -> Result<JsValue, JsValue> {
         // A step whose numbers JavaScript cannot hold must change nothing.
         let mut next = self.controller.clone();
+        let has_rule = self.rule.is_some();
+        let mut ask = |input: &RuleInput<'_>| self.rule.as_mut()?.ask(input);
         let effects = next
-            .step(time(now)?, input)
+            .step_with(time(now)?, input, has_rule.then_some(&mut ask))
             .map_err(|error| QuorateError::bad_argument(format!("options.term: {error}")))?;
+        if let Some(rule) = &mut self.rule {
+            rule.take_error()?;
+        }
         let events = Array::new();
         for event in &effects.events {
             events.push(&show_event(event)?.into());

@@ -49,6 +49,8 @@ pub enum Code {
     ActionRefused,
     /// A policy does not make sense.
     BadPolicy,
+    /// A user's scaling rule has failed.
+    BadRule,
     /// What should be the memory of an autoscaler is none.
     BadMemory,
     /// A file of another system holds no policy.
@@ -124,6 +126,7 @@ impl Code {
             Self::BadAction => "bad-action",
             Self::ActionRefused => "action-refused",
             Self::BadPolicy => "bad-policy",
+            Self::BadRule => "bad-rule",
             Self::BadMemory => "bad-memory",
             Self::BadManifest => "bad-manifest",
             Self::NumberTooLarge => "number-too-large",

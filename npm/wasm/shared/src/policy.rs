@@ -2,11 +2,13 @@
 
 use quorate_autoscale::{Guards, Policy, Strategy};
 use quorate_json as json;
+use serde_json::Value;
 use wasm_bindgen::JsValue;
 
-use crate::argument::{optional_whole, shown};
+use crate::argument::{field, optional_whole, shown};
 use crate::error::{Code, QuorateError};
 use crate::json::stringify;
+use crate::rule::ScriptRule;
 use crate::tree::tree;
 
 /// Reads a policy. Errors call the argument `name`.
@@ -22,9 +24,36 @@ pub fn policy(value: &JsValue, name: &str) -> Result<Policy, QuorateError> {
         return Policy::new(strategy, Guards::default())
             .map_err(|error| refuse(format!("{name}: {error}")));
     }
+    read(value, name, false)
+}
+
+/// Reads a policy whose `strategy` may be a rule.
+pub fn policy_and_rule(
+    value: &JsValue,
+    name: &str,
+) -> Result<(Policy, Option<ScriptRule>), QuorateError> {
+    let strategy = value
+        .is_object()
+        .then(|| field(value, name, "strategy").ok());
+    Ok(match strategy.flatten().as_ref().and_then(ScriptRule::of) {
+        Some(rule) => (read(value, name, true)?.for_rule(), Some(rule)),
+        None => (policy(value, name)?, None),
+    })
+}
+
+fn read(value: &JsValue, name: &str, has_rule: bool) -> Result<Policy, QuorateError> {
+    let refuse = |what: String| QuorateError::new(Code::BadPolicy, what);
     let text = stringify(value, name).map_err(refuse)?;
+    let read = |mut fields: Value| {
+        if let (true, Value::Object(fields)) = (has_rule, &mut fields) {
+            // JSON has dropped the function. The default strategy has a rule's interval, and can scale from zero too.
+            fields.insert("strategy".into(), tree(r#"{"kind":"quorate"}"#)?);
+        }
+        json::check_units(&fields)?;
+        json::policy(fields)
+    };
     tree(&text)
-        .and_then(|tree| json::check_units(&tree).and_then(|()| json::policy(tree)))
+        .and_then(read)
         .map_err(|error| refuse(error.within(name).to_string()))
 }
 

@@ -6,21 +6,25 @@
 mod input;
 mod measure;
 
+use std::sync::Arc;
+
 use quorate_base::Micros;
 use quorate_sim::{Lab, Scenario, presets};
+use quorate_traces::Trace;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use quorate_wasm::argument;
-use quorate_wasm::error::QuorateError;
+use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::plain::plain;
+use quorate_wasm::rule::ScriptRule;
 
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
 const IMPORTED_TYPES: &str = r#"
 import type {
-  Action, Focus, MeasureOptions, Measurements, Preset, Progress, Scenario, Snapshot, TraceFile,
+  Action, Focus, MeasureOptions, Measurements, Preset, Progress, Rule, Scenario, Snapshot, TraceFile,
 } from "./simulation-types.js";
 "#;
 
@@ -32,6 +36,8 @@ import type {
 #[derive(Debug)]
 pub struct Simulation {
     lab: Lab,
+    trace: Option<Arc<Trace>>,
+    rule: Option<ScriptRule>,
 }
 
 #[wasm_bindgen]
@@ -47,7 +53,37 @@ impl Simulation {
             .then(|| input::trace(trace, &mut scenario))
             .transpose()?;
         let lab = Lab::new(scenario, trace.as_ref())?;
-        Ok(Self { lab })
+        Ok(Self {
+            lab,
+            trace,
+            rule: None,
+        })
+    }
+
+    /// Scales the fleet with a rule of your own, within the scenario's guards.
+    #[wasm_bindgen(js_name = scaleWith)]
+    pub fn scale_with(
+        &mut self,
+        #[wasm_bindgen(unchecked_param_type = "Rule")] rule: &JsValue,
+    ) -> Result<(), QuorateError> {
+        let (scenario, now) = (self.lab.scenario(), self.lab.now());
+        if !scenario.autoscale.needs_rule() {
+            // A scenario has one strategy, so it could not repeat a run in which two have decided.
+            let first = scenario.autoscale.evaluation_interval();
+            if now >= first {
+                let what = format!(
+                    "call scaleWith before the strategy's first decision, which is at {first} s"
+                );
+                return Err(QuorateError::new(Code::ActionRefused, what));
+            }
+            let mut lab = Lab::new(scenario.clone().for_rule(), self.trace.as_ref())?;
+            if self.lab.events() > 0 || now > Micros::ZERO {
+                lab.advance(now, u64::MAX);
+            }
+            self.lab = lab;
+        }
+        self.rule = ScriptRule::of(rule);
+        Ok(())
     }
 
     /// Runs until the simulated time `until`, in microseconds. Pass `maxEvents` to return earlier and keep a
@@ -58,23 +94,28 @@ impl Simulation {
         #[wasm_bindgen(unchecked_param_type = "number")] until: &JsValue,
         #[wasm_bindgen(js_name = maxEvents, unchecked_optional_param_type = "number")]
         max_events: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
+    ) -> Result<JsValue, JsValue> {
         let until = Micros(argument::whole(until, "until")?);
         let max_events = argument::optional_whole(max_events, "maxEvents")?.unwrap_or(u64::MAX);
-        let status = self.lab.advance(until, max_events).into();
-        plain(&Progress {
+        let status = self.advance(until, max_events)?.into();
+        Ok(plain(&Progress {
             status,
             now: self.lab.now(),
             events: self.lab.events(),
-        })
+        })?)
     }
 
     /// Performs an action now, and records it in the scenario.
     pub fn act(
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "Action")] action: &JsValue,
-    ) -> Result<(), QuorateError> {
-        Ok(self.lab.act_on(input::action(action)?)?)
+    ) -> Result<(), JsValue> {
+        let action = input::action(action)?;
+        // After a pause, an evaluation can still be due at this instant. It comes before the action, and needs the rule.
+        if self.rule.is_some() && self.lab.events() > 0 {
+            self.advance(self.lab.now(), u64::MAX)?;
+        }
+        Ok(self.lab.act_on(action).map_err(QuorateError::from)?)
     }
 
     /// Returns a snapshot of the cluster's current state.
@@ -107,7 +148,39 @@ impl Simulation {
     /// Returns the scenario, including the actions performed so far. It reproduces this run.
     #[wasm_bindgen(unchecked_return_type = "Scenario")]
     pub fn scenario(&self) -> Result<JsValue, QuorateError> {
-        plain(self.lab.scenario())
+        plain(&self.recorded())
+    }
+
+    /// Returns a link that opens this run in the laboratory, at the current time. It holds no code. `page` is the
+    /// address of the laboratory, `lab.html` by default.
+    pub fn link(
+        &self,
+        #[wasm_bindgen(unchecked_optional_param_type = "string")] page: &JsValue,
+    ) -> Result<String, QuorateError> {
+        let page = if page.is_undefined() {
+            "lab.html".into()
+        } else {
+            argument::text(page, "page")?
+        };
+        let scenario = self.recorded();
+        let bytes = serde_json::to_string(&scenario).map_or(0, |json| json.len());
+        if bytes > Scenario::MAX_BYTES {
+            let most = Scenario::MAX_BYTES;
+            let what = format!(
+                "the scenario has {bytes} bytes, and a link holds {most}; link to a shorter run"
+            );
+            return Err(QuorateError::new(Code::TooLarge, what));
+        }
+        let moment = match self.lab.now().0 {
+            0 => String::new(),
+            now => format!("&t={}.{:06}", now / 1_000_000, now % 1_000_000),
+        };
+        let view = if scenario.autoscale.needs_rule() {
+            "&subject=scaling&race=1"
+        } else {
+            ""
+        };
+        Ok(format!("{page}#{}{moment}{view}", scenario.to_fragment()))
     }
 
     /// Returns the built-in scenarios.
@@ -122,8 +195,35 @@ impl Simulation {
     pub fn measure(
         #[wasm_bindgen(unchecked_param_type = "Scenario | string")] scenario: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "MeasureOptions")] options: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
+    ) -> Result<JsValue, JsValue> {
         measure::measure(scenario, options)
+    }
+}
+
+impl Simulation {
+    /// Advances the run, and stops just after an evaluation in which the rule has thrown.
+    fn advance(
+        &mut self,
+        until: Micros,
+        max_events: u64,
+    ) -> Result<quorate_sim::Progress, JsValue> {
+        let Some(rule) = &mut self.rule else {
+            return Ok(self.lab.advance(until, max_events));
+        };
+        let progress = self
+            .lab
+            .advance_with(until, max_events, Some(&mut |input| rule.ask(input)));
+        rule.take_error()?;
+        Ok(progress)
+    }
+
+    /// The scenario so far. A rule's answers end at the current time.
+    fn recorded(&self) -> Scenario {
+        let scenario = self.lab.scenario().clone();
+        match self.rule {
+            Some(_) => scenario.with_answers_ended(self.lab.now()),
+            None => scenario,
+        }
     }
 }
 

@@ -1,14 +1,20 @@
 //! `Simulation.measure`: one scenario with many seeds.
 
+use std::sync::Arc;
+
 use quorate_sim::Scenario;
-use quorate_sim::measure::{Change, Prepared, Question, Report, Row, Source, Subject, run};
+use quorate_sim::measure::{
+    Change, Prepared, Question, Report, Row, Run, Source, Subject, run, run_with,
+};
+use quorate_traces::Trace;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 
 use quorate_wasm::argument::{self, Fields, shown};
-use quorate_wasm::error::QuorateError;
+use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::json::stringify;
 use quorate_wasm::plain::plain;
+use quorate_wasm::rule::ScriptRule;
 
 use crate::input;
 
@@ -24,8 +30,16 @@ struct Measurements {
     report: Report,
 }
 
-pub(super) fn measure(source: &JsValue, options: &JsValue) -> Result<JsValue, QuorateError> {
-    let known = ["subject", "seeds", "firstSeed", "set", "trace", "cluster"];
+pub(super) fn measure(source: &JsValue, options: &JsValue) -> Result<JsValue, JsValue> {
+    let known = [
+        "subject",
+        "seeds",
+        "firstSeed",
+        "set",
+        "trace",
+        "cluster",
+        "rule",
+    ];
     let fields = (!options.is_undefined())
         .then(|| Fields::of(options, "options", &known))
         .transpose()?;
@@ -34,7 +48,7 @@ pub(super) fn measure(source: &JsValue, options: &JsValue) -> Result<JsValue, Qu
     let trace = option("trace")?;
     if !trace.is_undefined() && !option("cluster")?.is_undefined() {
         let what = "options.cluster and options.trace exclude each other";
-        return Err(QuorateError::bad_argument(what.to_owned()));
+        return Err(QuorateError::bad_argument(what.to_owned()).into());
     }
     let trace = (!trace.is_undefined())
         .then(|| input::trace(&trace, &mut base))
@@ -51,31 +65,87 @@ pub(super) fn measure(source: &JsValue, options: &JsValue) -> Result<JsValue, Qu
     let seeds = seeds.unwrap_or(question.seeds());
     if !(1..=MAX_SEEDS).contains(&seeds) {
         let what = format!("options.seeds must be from 1 to {MAX_SEEDS}");
-        return Err(QuorateError::bad_argument(what));
+        return Err(QuorateError::bad_argument(what).into());
     }
+    let (changes, rule) = (changes(&option("set")?)?, option("rule")?);
+    let prepared = if rule.is_undefined() {
+        question.prepare(&changes)
+    } else {
+        question.prepare_for_rule(&changes)
+    };
     let Prepared {
         mut scenario,
         assumptions,
-    } = question.prepare(&changes(&option("set")?)?)?;
-    let mut row = Row::new(subject, Vec::new());
-    for seed in first..first + seeds {
-        let seeded = Scenario {
-            seed,
-            ..scenario.clone()
-        };
-        row.add(run(subject, seeded, trace.as_ref())?);
+    } = prepared.map_err(QuorateError::from)?;
+    let row = Trial {
+        subject,
+        scenario: &scenario,
+        trace: trace.as_ref(),
+        rule: &rule,
     }
+    .row(first, seeds)?;
     // The scenario must last until the slowest run has recovered, so that it repeats every run in full.
     let longest = row.runs().iter().map(|run| run.ended_at).max();
     if let Some(end) = longest.filter(|end| *end > scenario.until + scenario.faults.jitter) {
         scenario.until = end;
     }
-    plain(&Measurements {
+    Ok(plain(&Measurements {
         subject: subject.name(),
         scenario,
         assumptions,
         report: row.report(1),
-    })
+    })?)
+}
+
+/// What all seeds have in common.
+struct Trial<'a> {
+    subject: Subject,
+    scenario: &'a Scenario,
+    trace: Option<&'a Arc<Trace>>,
+    /// A function that makes the rule for a seed, with an empty state. It is `undefined` for a built-in strategy.
+    rule: &'a JsValue,
+}
+
+impl Trial<'_> {
+    fn row(&self, first: u64, seeds: u64) -> Result<Row, JsValue> {
+        let mut row = Row::new(self.subject, Vec::new());
+        let (run, answers) = self.run(first)?;
+        row.add(run);
+        for seed in first + 1..first + seeds {
+            row.add(self.run(seed)?.0);
+        }
+        // A variable outside the rule carries each seed's history into the next, which would falsify the result.
+        if seeds > 1 && !answers.is_empty() && self.run(first)?.1 != answers {
+            let what = format!(
+                "the rule gave other answers when seed {first} was repeated. Keep what it remembers in the `state` of \
+                 its input, which starts empty for each seed, and use no clock or randomness"
+            );
+            return Err(QuorateError::new(Code::BadRule, what).into());
+        }
+        Ok(row)
+    }
+
+    /// Measures one seed. Also returns the rule's answers.
+    fn run(&self, seed: u64) -> Result<(Run, Vec<Option<u32>>), JsValue> {
+        let scenario = Scenario {
+            seed,
+            ..self.scenario.clone()
+        };
+        let mut answers = Vec::new();
+        let run = if let Some(mut rule) = ScriptRule::made_by(self.rule, seed) {
+            let run = run_with(
+                self.subject,
+                scenario,
+                self.trace,
+                Some(&mut |input| *answers.push_mut(rule.ask(input))),
+            );
+            rule.take_error()?;
+            run
+        } else {
+            run(self.subject, scenario, self.trace)
+        };
+        Ok((run.map_err(QuorateError::from)?, answers))
+    }
 }
 
 /// Chooses between the description in the options, a built-in question that `source` names, and the scenario `base`.

@@ -227,6 +227,16 @@ pub enum Action<N = NodeId> {
         #[cfg_attr(feature = "schema", schemars(transform = restrictions::within(limits::SPAN)))]
         by: Micros,
     },
+    /// Gives the recorded answer of a scaling rule, which holds until the next one. Only the strategy `custom` reads it.
+    Answer {
+        /// The proposed number of nodes. Without it, the leader makes no decision.
+        nodes: Option<u32>,
+    },
+    /// Ends the recorded answers of a scaling rule. The leader makes no decision after it.
+    EndAnswers {
+        /// A hash of the settings and the other actions at the time of the recording, which shows a later change.
+        checksum: u32,
+    },
 }
 
 /// A fault or an operation in a scenario, with the simulated time at which it is applied to the cluster. In JSON, this
@@ -263,6 +273,11 @@ impl<N: Copy> Action<N> {
     /// Returns whether the action changes the load of the service.
     pub const fn changes_load(&self) -> bool {
         matches!(self, Self::SetLoad { .. } | Self::Spike { .. })
+    }
+
+    /// Returns whether the action belongs to the recording of a scaling rule. Such an action is not an event of the run.
+    pub const fn is_answer(&self) -> bool {
+        matches!(self, Self::Answer { .. } | Self::EndAnswers { .. })
     }
 
     /// Returns whether the action only chooses when a node's timer fires. That is not a fault.
@@ -304,7 +319,9 @@ impl<N: Copy> Action<N> {
             | Self::Heal
             | Self::PruneAll
             | Self::SetLoad { .. }
-            | Self::Spike { .. } => None,
+            | Self::Spike { .. }
+            | Self::Answer { .. }
+            | Self::EndAnswers { .. } => None,
         }
     }
 }

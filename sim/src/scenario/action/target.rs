@@ -134,6 +134,8 @@ impl<N> Action<N> {
             Self::Link(change) => Action::Link(change.try_map(name)?),
             Self::Disk(change) => Action::Disk(change.try_map(name)?),
             Self::Heal => Action::Heal,
+            Self::Answer { nodes } => Action::Answer { nodes },
+            Self::EndAnswers { checksum } => Action::EndAnswers { checksum },
             Self::PruneAll => Action::PruneAll,
             Self::SetLoad {
                 requests_per_second,

@@ -65,6 +65,9 @@ impl<N: Copy + fmt::Display + Into<Target>> fmt::Display for Action<N> {
                 write!(f, "the election timeout of {node} is set to {timeout} s")
             }
             Self::DelaySync { node, by } => write!(f, "{node} starts no sync round for {by} s"),
+            Self::Answer { nodes: Some(nodes) } => write!(f, "the rule proposes a size of {nodes}"),
+            Self::Answer { nodes: None } => f.write_str("the rule gives no answer"),
+            Self::EndAnswers { .. } => f.write_str("the rule's recorded answers end"),
         }
     }
 }

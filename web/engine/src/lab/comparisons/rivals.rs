@@ -6,10 +6,11 @@
 use quorate_autoscale::{Policy, StrategyRecord};
 use quorate_base::Micros;
 use quorate_sim::{
-    DecisionView, FleetSample, Lab, Mutant, Recording, Scenario, Totals, World, load_at,
+    Answers, DecisionView, FleetSample, Lab, Mutant, Recording, Scenario, Totals, World, load_at,
 };
 use quorate_traces::LoadCurve;
 
+use super::answers;
 use crate::lab::driver::{Driver, Mode};
 use crate::lab::protocol::Cadence;
 use crate::lab::protocol::stage::{FleetNote, POLICIES, Score};
@@ -28,6 +29,8 @@ const MAX_AWAITED_LAG: Micros = Micros::from_secs(10);
 #[derive(Debug, Default)]
 pub(crate) struct Rivals {
     all: Vec<Rival>,
+    /// The state of the recorded answers, if one of the policies is a user's rule.
+    answers: Option<Answers>,
     /// Whether the run has changed since they were made.
     pub(crate) are_outdated: bool,
 }
@@ -131,6 +134,7 @@ impl Rivals {
             return;
         }
         let lab = driver.lab();
+        self.answers = answers::of(driver);
         let mut old_rivals = std::mem::take(&mut self.all);
         let rival_for = |kind: &str| {
             let autoscale = policy_of(driver, kind)?;
@@ -218,6 +222,9 @@ impl Rivals {
             scores,
             tuning: tuning_of(lab.scenario()),
             before: None,
+            rule_notice: self
+                .answers
+                .and_then(|answers| answers::notice(answers, lab)),
         }
     }
 }

@@ -32,6 +32,10 @@ impl Script {
     }
 
     pub(crate) fn contains(&self, timed: &TimedAction) -> bool {
+        // A visitor cannot add a rule's answer, whatever preset the scenario is named after.
+        if timed.action.is_answer() {
+            return true;
+        }
         let from = self.0.partition_point(|scripted| scripted.at < timed.at);
         let mut simultaneous = self.0[from..]
             .iter()

@@ -19,12 +19,13 @@ const MAX_NEARBY_ACTIONS: usize = 10;
 /// Whether slow motion is allowed at present. The run slows down only while [`is_due`] holds too.
 pub(crate) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
     let scenario = lab.scenario();
-    // Timers and loads send no messages.
+    // Timers, loads and answers send no messages.
     let actions = || {
         scenario
             .actions
             .iter()
             .filter(|timed| !timed.action.sets_timer() && !timed.action.changes_load())
+            .filter(|timed| !timed.action.is_answer())
     };
     let has_just_acted = || {
         let past = actions().rfind(|timed| timed.at <= lab.now());

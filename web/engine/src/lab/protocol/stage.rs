@@ -19,6 +19,9 @@ pub const POLICIES: [(&str, &str, &str); 4] = [
     ("quorate", "Quorate", "Forecasts from CPU"),
 ];
 
+/// The kind of the strategy that repeats the recorded answers of a user's rule.
+pub const OWN_RULE: &str = "custom";
+
 /// The reasons why a fleet's capacity lags behind the load, each as a key and a label.
 pub const WAITS: [(&str, &str); 7] = [
     ("check", "Next check"),
@@ -32,6 +35,9 @@ pub const WAITS: [(&str, &str); 7] = [
 
 /// Returns the display name of a strategy kind, or the kind itself if it is not in [`POLICIES`].
 pub fn policy_name(kind: &'static str) -> &'static str {
+    if kind == OWN_RULE {
+        return "Your rule";
+    }
     POLICIES
         .iter()
         .find(|(listed, ..)| *listed == kind)
@@ -132,6 +138,8 @@ pub struct FleetNote {
     pub tuning: Tuning,
     /// The settings and the score before the visitor changed the settings at this moment.
     pub before: Option<(Tuning, Score)>,
+    /// Why the recorded answers of a user's rule do not apply now, as a headline and a detail.
+    pub rule_notice: Option<(String, String)>,
 }
 
 /// How a policy did from the start of the run.
@@ -200,6 +208,7 @@ wire_struct!(FleetNote {
     scores,
     tuning,
     before,
+    rule_notice,
 });
 wire_struct!(Score {
     policy,

@@ -37,7 +37,13 @@ pub(super) fn Fleet() -> impl IntoView {
         }
     });
     let has_logs = Memo::new(move |_| state.is_about("logs"));
-    let view_button = move |label: &'static str, shows_race: bool| {
+    let compared = policies::available(state);
+    let view_button = move |shows_race: bool| {
+        let label = move || match (shows_race, compared.read().len()) {
+            (false, _) => "One policy",
+            (true, 4) => "All four",
+            (true, _) => "All policies",
+        };
         view! {
             <button
                 class="btn small"
@@ -55,9 +61,10 @@ pub(super) fn Fleet() -> impl IntoView {
                 <header>
                     {slider(state)}
                     <div class="group" role="group" aria-label="Policies shown" hidden=move || state.is_guided()>
-                        {view_button("One policy", false)}{view_button("All four", true)}
+                        {view_button(false)}{view_button(true)}
                     </div>
                 </header>
+                {policies::rule_notice(state)}
                 {move || (!is_race.get()).then(|| (policies::policies(state), nodes::nodes(state)))}
             </section>
             {move || is_race.get().then(|| race::view(state, plot))}

@@ -6,7 +6,7 @@ use quorate_base::Micros;
 use crate::format::{self, thousands};
 use crate::lab::state::LabState;
 use crate::protocol::RunSource;
-use crate::protocol::stage::{POLICIES, Score, policy_name};
+use crate::protocol::stage::{OWN_RULE, POLICIES, Score, policy_name};
 
 /// A policy that the visitor can select.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +35,11 @@ pub(super) fn available(state: LabState) -> Memo<Vec<Policy>> {
             if policies.iter().all(|policy| policy.kind != score.policy) {
                 policies.push(Policy {
                     kind: score.policy,
-                    about: "From this scenario",
+                    about: if score.policy == OWN_RULE {
+                        "Recorded answers"
+                    } else {
+                        "From this scenario"
+                    },
                 });
             }
         }
@@ -54,6 +58,13 @@ pub(super) fn size(score: &Score, now: Micros) -> Option<String> {
     }
     let &(_, nodes) = score.ready.last()?;
     Some(format::count(nodes.try_into().ok()?, "node", "nodes"))
+}
+
+/// Says that the recorded answers of a user's rule do not apply, for as long as that is so.
+pub(super) fn rule_notice(state: LabState) -> AnyView {
+    let notice = Memo::new(move |_| state.notes.read().stage.fleet.rule_notice.clone());
+    let text = |(headline, detail)| view! { <b>{headline}</b>" "{detail} };
+    view! { <p class="rule-notice" role="status">{move || notice.get().map(text)}</p> }.into_any()
 }
 
 /// The row of tabs.

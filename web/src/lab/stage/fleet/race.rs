@@ -10,7 +10,7 @@ use super::policies::{self, Policy};
 use crate::format;
 use crate::lab::state::LabState;
 use crate::protocol::RunSource;
-use crate::protocol::stage::{Score, policy_name};
+use crate::protocol::stage::{OWN_RULE, Score, policy_name};
 use crate::shared::width;
 
 /// The legend, the rows and the time axis.
@@ -104,11 +104,20 @@ fn scores(plot: &Plot, score: &Score) -> AnyView {
                unit: &'static str| {
         let values = || plot.note.scores.iter().map(value);
         let own = value(score);
-        let lowest = values().min().unwrap_or(0);
+        // Answers that were recorded for another run say nothing about the rule, so they cannot win.
+        let competes = |score: &&Score| score.policy != OWN_RULE || plot.note.rule_notice.is_none();
+        let lowest = plot
+            .note
+            .scores
+            .iter()
+            .filter(competes)
+            .map(value)
+            .min()
+            .unwrap_or(0);
         let highest = values().max().unwrap_or(0);
         // A policy whose simulation is still catching up has only part of its score, so it would win unfairly.
         let are_all_current = plot.note.scores.iter().all(|other| other.behind.is_none());
-        let is_best = own == lowest && lowest < highest && are_all_current;
+        let is_best = own == lowest && lowest < highest && are_all_current && competes(&score);
         view! {
             <p class=class style=format!("--share:{}%", own * 100 / highest.max(1))>
                 <b class:best=is_best>{text(own)}</b>" "<span>{unit}</span>

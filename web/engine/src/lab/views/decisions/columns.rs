@@ -30,6 +30,7 @@ pub(super) fn of(
             knative(record, kpa.settings(), scenario)
         }
         (StrategyRecord::Quorate(record), _) => forecast(record, decision),
+        (StrategyRecord::Custom(record), _) => Some(recorded_answer(record.nodes, decision)),
         _ => None,
     };
     let mut columns = strategy_columns.unwrap_or_else(|| from_steps(strategy));
@@ -47,6 +48,22 @@ pub(super) fn of(
     };
     columns.effect = effect(decision, outcome, scenario.service.startup);
     columns
+}
+
+/// The columns of a user's rule. Which metrics it has read is unknown, so they show the usual ones.
+fn recorded_answer(wanted: u32, decision: &Decision) -> Columns {
+    let fleet = &decision.chain.fleet;
+    let ready = format::count(fleet.ready as usize, "ready node", "ready nodes");
+    let measured = match fleet.cpu.value().and_then(|cpu| cpu.try_into().ok()) {
+        Some(cpu) => format!("CPU at {} on {ready}", format::percent(cpu)),
+        None => format!("No CPU usage from {ready}"),
+    };
+    Columns {
+        measured,
+        wanted,
+        rule: "The rule's recorded answer".into(),
+        ..Columns::default()
+    }
 }
 
 /// An entry of [`Columns::limits`] for a limit that changed the size.

@@ -1,0 +1,158 @@
+// A rule of the user's own, in an autoscaler, a controller and a replay.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+
+import { init as initAdvise, replay } from "quorate/advise";
+import { Autoscaler, Controller, ManualClock, init } from "quorate/autoscale";
+
+import { refusal, without } from "../common.js";
+
+await Promise.all([init(), initAdvise()]);
+
+const proportional = ({ cpu, ready }) => Math.ceil((ready * cpu) / 600);
+const busy = { nodes: [{ count: 4, cpu: 910 }], ordered: 4 };
+const trace = { name: "flash_day.csv", bytes: await readFile(`${process.env.QUORATE_ROOT}/sim/traces/data/flash_day.csv`) };
+
+/** The strategy `threshold`, as the guide describes it. */
+function threshold({ now, current, cpu, memory, queue, last_change }) {
+  if (last_change && now - last_change.at_micros < 60e6) return current;
+  if (cpu >= 800 || memory >= 850 || queue >= 100_000) return current + Math.ceil(current / 2);
+  return cpu <= 300 && memory <= 400 && queue < 11_000 ? current - 1 : current;
+}
+
+/** Counts its calls in its state. */
+const counting = ({ state }) => (state.calls = (state.calls ?? 0) + 1);
+
+test("the explanation says what the rule proposed, and which guard changed that", () => {
+  const autoscaler = new Autoscaler({ strategy: proportional, guards: { bounds: { max_nodes: 5 } } });
+  const decision = autoscaler.decide(busy, 0);
+  assert.deepEqual(decision.chain.strategy, { kind: "custom", nodes: 7, rule: "answer" });
+  assert.deepEqual([decision.target, decision.binding], [5, { guard: "max_nodes" }]);
+  assert.match(autoscaler.explain(decision)[0], /^Your rule proposes 7 nodes: adding 1 node .* max_nodes \(5\)\.$/);
+  assert.equal(new Autoscaler(() => 100_000_000).decide(busy).target, 100);
+  assert.equal(new Autoscaler(() => -0).decide(busy).target, 1);
+});
+
+test("the rule gets every count and every fresh metric", () => {
+  const inputs = [];
+  const autoscaler = new Autoscaler((input) => inputs.push(input));
+  autoscaler.executed({ from: 3, to: 5, at_micros: 1_990e6 });
+  const nodes = [
+    { count: 2, cpu: 800, queue: 3_000, custom: { lag: 7 }, started_at_micros: 1e9 },
+    { cpu: -1, memory: { stale: { value: 5, age: 9e6 } }, custom: { lag: -1 } },
+    { state: "starting" },
+    { state: "unready" },
+    { state: "draining", cpu: 0 },
+  ];
+  autoscaler.decide({ nodes, metrics: { jobs: 0, failed: -1 }, ordered: 5 }, 2_000e6);
+  assert.equal(inputs.length, 1);
+  assert.deepEqual(without("nodes", inputs[0]), {
+    ...{ now: 2_000e6, current: 5, ready: 3, starting: 1, unready: 1, draining: 1 },
+    ...{ cpu: 800, memory: undefined, queue: 3_000, metrics: { failed: undefined, jobs: 0 } },
+    ...{ min_nodes: 1, max_nodes: 100, interval_micros: 15e6, state: {} },
+    last_change: { from: 3, to: 5, at_micros: 1_990e6 },
+  });
+  const [first, second, third] = inputs[0].nodes;
+  assert.deepEqual([first.count, first.custom, first.started_at_micros], [2, { lag: 7 }, 1e9]);
+  assert.deepEqual([second.node, second.cpu, second.custom, third.state], [2, undefined, { lag: undefined }, "starting"]);
+});
+
+test("a rule that fails changes nothing, and the error names the time and the input", () => {
+  const cause = new Error("no forecast");
+  const failures = [
+    [() => assert.fail(cause), /failed: no forecast/],
+    [() => Promise.reject(cause), /returned a promise/],
+    [() => 4.5, /returned 4\.5/],
+    [() => -1, /returned -1/],
+    [() => 1e21, /returned 1e\+21/],
+    [() => "5", /returned "5"/],
+    [() => 5n, /returned 5n/],
+    [() => null, /returned null/],
+    [() => {}, /returned undefined/],
+    [({ memory }) => Math.ceil(memory / 100), /returned NaN.*"memory":undefined/],
+    [({ state }) => (state.seen = new Map()).size, /field `seen` is a Map/],
+    [({ state }) => (state.least = Infinity), /field `least` is Infinity/],
+    [(_, own) => own.save(), /cannot use `save`/],
+    [(_, own) => own.decide(busy), /cannot use `decide`/],
+    [(_, own) => own.free(), /cannot use `free`/],
+  ];
+  for (const [fail, message] of failures) {
+    const autoscaler = new Autoscaler((input) => {
+      const calls = counting(input);
+      return input.now === 30e6 ? fail(input, autoscaler) : calls;
+    });
+    autoscaler.decide(busy, 15e6);
+    const saved = autoscaler.save();
+    const error = refusal(() => autoscaler.decide(busy, 30e6));
+    assert.deepEqual([error.code, error.input.cpu], ["bad-rule", 910]);
+    assert.match(error.message, message);
+    assert.match(error.message, /^at 30 s, .*"cpu":910/);
+    assert.equal(autoscaler.save(), saved);
+    assert.equal(autoscaler.decide(busy, 45e6).target, 2);
+  }
+  assert.equal(refusal(() => new Autoscaler(failures[0][0]).decide(busy)).cause, cause);
+});
+
+test("the rule's state survives a restart, also by way of a program without the rule", () => {
+  const first = new Autoscaler(counting);
+  first.decide(busy, 0);
+  const between = new Autoscaler("hpa", first.save());
+  between.decide(busy, 15e6);
+  for (const saved of [first.save(), first.toJSON(), between.save()]) {
+    assert.equal(new Autoscaler(counting, saved).decide(busy, 30e6).target, 2);
+  }
+  assert.equal(refusal(() => new Autoscaler(counting, "{")).code, "bad-memory");
+});
+
+test("a policy that has lost its function is refused", () => {
+  const stored = JSON.parse(JSON.stringify({ strategy: proportional }));
+  assert.match(refusal(() => new Autoscaler(stored)).message, /missing field `strategy`/);
+  assert.match(refusal(() => new Autoscaler({ strategy: { kind: "custom" } })).message, /a rule is a function/);
+  assert.equal(refusal(() => new Autoscaler({ strategy: proportional, guard: {} })).code, "bad-policy");
+});
+
+test("a controller skips a failed evaluation, and its successor has the rule's state", async () => {
+  const clock = new ManualClock();
+  const [sizes, errors] = [[4], []];
+  let saved;
+  const options = {
+    provider: { observe: () => ({ nodes: [{ count: sizes.at(-1), cpu: 500 }], ordered: sizes.at(-1) }) },
+    executor: { scaleTo: ({ to }) => sizes.push(to) },
+    persist: (state) => (saved = state),
+    onError: (error, source) => errors.push([source, error.code]),
+    clock,
+  };
+  let calls = 0;
+  const first = new Controller((input) => (++calls === 2 ? first.abort() : 10 + counting(input)), options);
+  first.start();
+  await clock.advance(31e6);
+  first.abort();
+  assert.deepEqual([sizes, errors], [[4, 11, 12], [["rule", "bad-rule"]]]);
+
+  const second = new Controller((input) => 10 + counting(input), { ...options, saved, term: 2 });
+  second.start();
+  await clock.advance(15e6);
+  await second.stop();
+  assert.deepEqual([sizes, second.toJSON().rule], [[4, 11, 12, 13], { calls: 3 }]);
+});
+
+test("a replay scores a rule like the strategy that it imitates", () => {
+  const [expected, own, again] = replay(trace, ["threshold", threshold, { strategy: threshold }]);
+  assert.ok(expected.actions > 10);
+  assert.deepEqual(own, { ...expected, name: "custom", strategy: "custom" });
+  assert.deepEqual(again, { ...own, name: "custom 2" });
+});
+
+test("a replay gives each rule the fleet's metrics and its own state, and names the one that fails", () => {
+  const starts = [];
+  const rule = (input) => {
+    if (counting(input) === 1) starts.push(Object.keys(input.metrics));
+    return input.current;
+  };
+  replay(trace, [rule, rule]);
+  const names = ["backlog", "concurrency", "requests", "rps", "served"];
+  assert.deepEqual(starts, [names, names]);
+  assert.match(refusal(() => replay(trace, ["hpa", () => 0.5])).message, /^at \d+ s, the rule in policies\[1\] returned 0\.5/);
+});

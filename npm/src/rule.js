@@ -1,0 +1,124 @@
+// Stands between a user's scaling rule and the kernel: it keeps the rule's state, and checks every answer.
+
+import { QuorateError } from "./error.js";
+
+/** @typedef {import("./rule-types.js").Rule} Rule */
+/** @typedef {import("./rule-types.js").RuleInput} RuleInput */
+
+const MAX_NODES = 100_000_000;
+
+/** One run of a rule, which starts with an empty state. */
+export class RuleRun {
+  #rule;
+  #name;
+  #state = {};
+  /** Whether each call gets a copy of the state, so that a failed call changes nothing. */
+  copiesState = true;
+
+  /** @param {Rule} rule @param {string} name What errors call the rule. */
+  constructor(rule, name = "the rule") {
+    if (typeof rule !== "function") throw new QuorateError("bad-argument", "rule must be a function");
+    this.#rule = rule;
+    this.#name = name;
+  }
+
+  /**
+   * Returns `policy` with `ask` in place of its rule, and the run of that rule. A policy without a rule has no run.
+   *
+   * @param {any} policy
+   * @param {string} [name]
+   * @returns {[any, RuleRun?]}
+   */
+  static in(policy, name) {
+    if (typeof policy === "function") return RuleRun.in({ strategy: policy }, name);
+    if (typeof policy?.strategy !== "function") return [policy];
+    const run = new RuleRun(policy.strategy, name);
+    return [{ ...policy, strategy: run.ask }, run];
+  }
+
+  /** Calls the rule, and throws `bad-rule` unless it gives a size. @param {Omit<RuleInput, "state">} input */
+  ask = (input) => {
+    const rule = this.#rule;
+    let state = this.#state;
+    /** @type {any} */
+    let answer;
+    try {
+      if (this.copiesState) state = JSON.parse(JSON.stringify(state));
+      answer = rule({ ...input, state });
+      if (this.copiesState) JSON.stringify(state, refuseLoss);
+    } catch (cause) {
+      throw this.#error(input, `failed: ${cause instanceof Error ? cause.message : shown(cause)}`, { cause });
+    }
+    if (typeof answer?.then === "function") {
+      // This error reports it. A rejection that nobody handles would end a Node process.
+      answer.then(undefined, () => {});
+      throw this.#error(input, "returned a promise. Fetch what it needs beforehand, and return a number");
+    }
+    if (!Number.isInteger(answer) || answer < 0 || answer > MAX_NODES) {
+      const remedy = `Return a whole number from 0 to ${MAX_NODES}, or \`current\` to keep the size`;
+      throw this.#error(input, `returned ${shown(answer)}. ${remedy}`);
+    }
+    this.#state = state;
+    return answer;
+  };
+
+  /** Takes the rule's state from a valid result of `save`. @param {any} saved */
+  load(saved) {
+    const text = typeof saved === "string" ? saved : JSON.stringify(saved ?? {});
+    this.#state = JSON.parse(text).rule ?? {};
+  }
+
+  /** Adds the rule's state to that of the kernel. @param {string} text */
+  save(text) {
+    return JSON.stringify({ ...JSON.parse(text), rule: this.#state });
+  }
+
+  /** @param {Omit<RuleInput, "state">} input @param {string} what @param {ErrorOptions} [options] */
+  #error(input, what, options) {
+    const summary = JSON.stringify(input, (key, value) => (key === "nodes" ? undefined : (value ?? "undefined")));
+    const text = summary.replaceAll('"undefined"', "undefined");
+    const message = `at ${input.now / 1e6} s, ${this.#name} ${what}. The fleet is unchanged. The input was ${text}`;
+    return Object.assign(new QuorateError("bad-rule", message, undefined, undefined, options), { input });
+  }
+}
+
+/**
+ * Makes a generated class refuse a call from within its own rule, while the kernel is in the middle of a step.
+ *
+ * @param {{ prototype: any }} generated
+ */
+export function refuseReentry({ prototype }) {
+  const busy = new WeakSet();
+  for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
+    if (["constructor", "__destroy_into_raw"].includes(name)) continue;
+    const kind = property.get ? "get" : "value";
+    const original = property[kind];
+    /** @this {object} @param {unknown[]} parameters */
+    property[kind] = function (...parameters) {
+      if (busy.has(this)) throw new QuorateError("bad-rule", `a rule cannot use \`${name}\` of the object that calls it`);
+      busy.add(this);
+      try {
+        return original.apply(this, parameters);
+      } finally {
+        busy.delete(this);
+      }
+    };
+    Object.defineProperty(prototype, name, property);
+  }
+}
+
+/** A replacer that throws for a value that JSON would change. @this {any} @param {string} key @param {unknown} value */
+function refuseLoss(key, value) {
+  const own = this[key];
+  const kind = Object.prototype.toString.call(own).slice(8, -1);
+  const isPlain = ["Object", "Array", "String", "Boolean", "Null", "Undefined"].includes(kind);
+  if (isPlain || Number.isFinite(own)) return value;
+  throw new TypeError(`\`state\` must be JSON data, but its field \`${key}\` is ${kind === "Number" ? own : `a ${kind}`}`);
+}
+
+/** @param {unknown} value */
+function shown(value) {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value === "bigint") return `${value}n`;
+  return Object(value) === value ? "an object" : String(value);
+}
