@@ -95,7 +95,7 @@ export function refuseReentry({ prototype }) {
     const original = property[kind];
     /** @this {object} @param {unknown[]} parameters */
     property[kind] = function (...parameters) {
-      if (busy.has(this)) throw new QuorateError("bad-rule", `a rule cannot use \`${name}\` of the object that calls it`);
+      if (busy.has(this)) throw new QuorateError("bad-rule", `a rule cannot use \`${name}\` of its own caller`);
       busy.add(this);
       try {
         return original.apply(this, parameters);
@@ -113,7 +113,8 @@ function refuseLoss(key, value) {
   const kind = Object.prototype.toString.call(own).slice(8, -1);
   const isPlain = ["Object", "Array", "String", "Boolean", "Null", "Undefined"].includes(kind);
   if (isPlain || Number.isFinite(own)) return value;
-  throw new TypeError(`\`state\` must be JSON data, but its field \`${key}\` is ${kind === "Number" ? own : `a ${kind}`}`);
+  const found = kind === "Number" ? own : `a ${kind}`;
+  throw new TypeError(`\`state\` must be JSON data, but its field \`${key}\` is ${found}`);
 }
 
 /** @param {unknown} value */

@@ -1,7 +1,7 @@
 //! The recorded answers of a user's scaling rule, which let a scenario repeat the rule's run without its code.
 //!
-//! Answers are actions of the scenario, but not events of the run: the leader looks up the latest one when it evaluates.
-//! Recording one therefore changes neither the order of events nor the digest.
+//! Answers are actions of the scenario, but not events of the run: the leader looks up the latest one when it
+//! evaluates. Recording one therefore changes neither the order of events nor the digest.
 
 use quorate_base::Micros;
 use serde_json::Value;

@@ -60,8 +60,8 @@ impl World {
         self.step_with(until, None)
     }
 
-    /// Like [`step_until`](Self::step_until). If the policy [needs a rule](crate::Scenario::for_rule), `rule` answers in
-    /// place of the recorded answers, and is recorded itself.
+    /// Like [`step_until`](Self::step_until). If the policy [needs a rule](crate::Scenario::for_rule), `rule` answers
+    /// in place of the recorded answers, and is recorded itself.
     #[inline]
     pub fn step_with(&mut self, until: Micros, rule: Option<&mut Rule<'_>>) -> bool {
         while let Some(at) = self.next_time().filter(|&at| at <= until) {

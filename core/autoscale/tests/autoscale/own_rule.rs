@@ -75,7 +75,10 @@ fn no_answer_gets_past_a_guard() {
     let guards = json!({
         "bounds": { "min_nodes": 3, "max_nodes": 20 },
         "change_budget": [{ "window_micros": window, "added": { "nodes": 8 }, "removed": { "nodes": 4 } }],
-        "freeze": [{ "direction": "all", "schedule": { "once": { "from_micros": 900_000_000, "to_micros": 1_200_000_000 } } }],
+        "freeze": [{
+            "direction": "all",
+            "schedule": { "once": { "from_micros": 900_000_000, "to_micros": 1_200_000_000 } },
+        }],
         "cost": { "per_day": 1_000_000 },
         "ready_share": { "permille": 500 },
     });

@@ -13,7 +13,8 @@ await Promise.all([init(), initAdvise()]);
 
 const proportional = ({ cpu, ready }) => Math.ceil((ready * cpu) / 600);
 const busy = { nodes: [{ count: 4, cpu: 910 }], ordered: 4 };
-const trace = { name: "flash_day.csv", bytes: await readFile(`${process.env.QUORATE_ROOT}/sim/traces/data/flash_day.csv`) };
+const bytes = await readFile(`${process.env.QUORATE_ROOT}/sim/traces/data/flash_day.csv`);
+const trace = { name: "flash_day.csv", bytes };
 
 /** The strategy `threshold`, as the guide describes it. */
 function threshold({ now, current, cpu, memory, queue, last_change }) {
@@ -56,7 +57,8 @@ test("the rule gets every count and every fresh metric", () => {
   });
   const [first, second, third] = inputs[0].nodes;
   assert.deepEqual([first.count, first.custom, first.started_at_micros], [2, { lag: 7 }, 1e9]);
-  assert.deepEqual([second.node, second.cpu, second.custom, third.state], [2, undefined, { lag: undefined }, "starting"]);
+  assert.deepEqual([second.node, second.cpu, second.custom], [2, undefined, { lag: undefined }]);
+  assert.equal(third.state, "starting");
 });
 
 test("a rule that fails changes nothing, and the error names the time and the input", () => {
@@ -154,5 +156,6 @@ test("a replay gives each rule the fleet's metrics and its own state, and names 
   replay(trace, [rule, rule]);
   const names = ["backlog", "concurrency", "requests", "rps", "served"];
   assert.deepEqual(starts, [names, names]);
-  assert.match(refusal(() => replay(trace, ["hpa", () => 0.5])).message, /^at \d+ s, the rule in policies\[1\] returned 0\.5/);
+  const { message } = refusal(() => replay(trace, ["hpa", () => 0.5]));
+  assert.match(message, /^at \d+ s, the rule in policies\[1\] returned 0\.5/);
 });

@@ -94,3 +94,23 @@ test("a controller's callbacks and events have the declared types", async (t) =>
   assert.equal(await complaints(t, program("to")), "");
   assert.match(await complaints(t, program("size")), /'size' does not exist/);
 });
+
+test("one rule fits every entry point, and a program without a rule keeps its types", async (t) => {
+  const program = `
+    import { replay, type TraceFile } from "quorate/advise";
+    import { Autoscaler, Controller, type ControllerOptions, type Rule, type StrategyName } from "quorate/autoscale";
+    import { Simulation } from "quorate/simulation";
+    declare const trace: TraceFile, options: ControllerOptions;
+    const rule: Rule = ({ cpu, ready, current }) => (cpu === undefined ? current : Math.ceil((ready * cpu) / 600));
+    new Autoscaler({ strategy: ({ current }) => current, guards: { bounds: { max_nodes: 5 } } });
+    new Controller(rule, options);
+    new Simulation("spike").scaleWith(rule);
+    Simulation.measure("spike", { rule });
+    replay(trace, [rule, "hpa", ({ current }) => current]).filter(({ strategy }) => strategy === "custom");
+    export const name: StrategyName | undefined = replay(trace, ["hpa", { strategy: { kind: "kpa" } }])[0]?.strategy;
+    // @ts-expect-error: a rule is synchronous.
+    new Autoscaler(async () => 3);
+    // @ts-expect-error: only a scenario has this strategy.
+    new Autoscaler("custom");`;
+  assert.equal(await complaints(t, program), "");
+});

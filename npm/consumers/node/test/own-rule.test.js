@@ -25,7 +25,7 @@ test("a link holds the rule's answers and no code, and repeats the run", () => {
   simulation.run(50e6);
   simulation.act({ do: "kill", node: "leader" });
   simulation.run(200e6);
-  const [, data, view] = simulation.link("https://localhost/lab.html").match(/^https:\/\/localhost\/lab\.html#v1\.([^&]+)(.*)/);
+  const [, data, view] = simulation.link("/own/lab.html").match(/^\/own\/lab\.html#v1\.([^&]+)(.*)/);
   assert.equal(view, "&t=200.000000&subject=scaling&race=1");
   const text = inflateRawSync(Buffer.from(data, "base64url")).toString();
   assert.doesNotMatch(text, /Math|=>/);
@@ -51,7 +51,8 @@ test("a failure stops the run at its time, changes no fleet, and is repeated by 
   assert.equal(simulation.now, 30e6);
   simulation.scaleWith(() => 4);
   simulation.run(100e6);
-  assert.deepEqual(answers(simulation.scenario()).map(({ at, nodes }) => [at, nodes]), [[15e6, 3], [30e6, null], [45e6, 4]]);
+  const recorded = answers(simulation.scenario()).map(({ at, nodes }) => [at, nodes]);
+  assert.deepEqual(recorded, [[15e6, 3], [30e6, null], [45e6, 4]]);
   assertRepeats(simulation);
 });
 

@@ -111,7 +111,7 @@ impl Simulation {
         #[wasm_bindgen(unchecked_param_type = "Action")] action: &JsValue,
     ) -> Result<(), JsValue> {
         let action = input::action(action)?;
-        // After a pause, an evaluation can still be due at this instant. It comes before the action, and needs the rule.
+        // After a pause, an evaluation can still be due at this instant. It precedes the action, and needs the rule.
         if self.rule.is_some() && self.lab.events() > 0 {
             self.advance(self.lab.now(), u64::MAX)?;
         }

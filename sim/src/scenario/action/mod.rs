@@ -227,7 +227,7 @@ pub enum Action<N = NodeId> {
         #[cfg_attr(feature = "schema", schemars(transform = restrictions::within(limits::SPAN)))]
         by: Micros,
     },
-    /// Gives the recorded answer of a scaling rule, which holds until the next one. Only the strategy `custom` reads it.
+    /// Gives a scaling rule's recorded answer, which holds until the next one. Only the strategy `custom` reads it.
     Answer {
         /// The proposed number of nodes. Without it, the leader makes no decision.
         nodes: Option<u32>,
@@ -275,7 +275,7 @@ impl<N: Copy> Action<N> {
         matches!(self, Self::SetLoad { .. } | Self::Spike { .. })
     }
 
-    /// Returns whether the action belongs to the recording of a scaling rule. Such an action is not an event of the run.
+    /// Returns whether the action is a part of a scaling rule's recording, and so not an event of the run.
     pub const fn is_answer(&self) -> bool {
         matches!(self, Self::Answer { .. } | Self::EndAnswers { .. })
     }
