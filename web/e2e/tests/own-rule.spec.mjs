@@ -8,7 +8,7 @@ const LINK =
   "#v1.hZLdboMwDIVfZfJ1Lggt_eEB9hLThNwkLYiQTDhZNyHefQ4UJk0azZWTfD7OsTMAqtB4R1C-DYABSllk0xKgPZSAju6mBwHOa8NUMYqZ" +
   "O25zh4U7Z5vceeFkti0os5XMtyXl-ka5e6K5vnJx_S95-ktKAao2qqXYsdssOx52ssgf6cbpapYgGN8FYAyeFFoD5QC3iL2mFF18dHPU4Ve1" +
   "lNoL6BpXrQ0fBVDoMZjbd0LbxmkuoSIF30G6tR51usFQpc6zhwsSl8pTeEVr0zF3TUDtrZ42J948hK4Wqa5U7--a_X4YbKehCegbMrMg13DY" +
-  "sSK8JvhlgckYVtiz6-hCY3-Hzdmf7J0_Fqdz7EPqBHv5AQ&t=150.000000&subject=scaling&race=1";
+  "sSK8JvhlgckYVtiz6-hCY3-Hzdmf7J0_Fqdz7EPqBHv5AQ&t=150.000000&speed=7&subject=scaling&race=1";
 
 test("a rule's link opens beside the strategies, and says when its answers do not apply", CI, async ({ lab, page }) => {
   await lab.goto(LINK);

@@ -26,7 +26,7 @@ test("a link holds the rule's answers and no code, and repeats the run", () => {
   simulation.act({ do: "kill", node: "leader" });
   simulation.run(200e6);
   const [, data, view] = simulation.link("/own/lab.html").match(/^\/own\/lab\.html#v1\.([^&]+)(.*)/);
-  assert.equal(view, "&t=200.000000&subject=scaling&race=1");
+  assert.equal(view, "&t=200.000000&speed=7&subject=scaling&race=1");
   const text = inflateRawSync(Buffer.from(data, "base64url")).toString();
   assert.doesNotMatch(text, /Math|=>/);
   assert.deepEqual(answers(JSON.parse(text))[0].nodes, 4);

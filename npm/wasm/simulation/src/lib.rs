@@ -176,7 +176,8 @@ impl Simulation {
             now => format!("&t={}.{:06}", now / 1_000_000, now % 1_000_000),
         };
         let view = if scenario.autoscale.needs_rule() {
-            "&subject=scaling&race=1"
+            // All policies side by side, at ten times real time.
+            "&speed=7&subject=scaling&race=1"
         } else {
             ""
         };

@@ -36,8 +36,7 @@ pub(super) fn notice(answers: Answers, lab: &Lab) -> Option<(String, String)> {
         }
         Answers::Outdated => (
             "The recorded answers no longer apply.".into(),
-            "The run has changed, and your rule only repeats what it answered before. \
-             Undo the change, or record this run.",
+            "They are from a different run. Undo your change, or record this run.",
         ),
         Answers::Missing => (
             "This run has no recorded answers.".into(),
