@@ -211,7 +211,7 @@ impl Decision {
                 match self.chain.strategy {
                     // The sentence so far has the proposal already.
                     StrategyRecord::Custom(_) => {
-                        write!(f, ". A guard changed the proposal, because {clause}")?
+                        write!(f, ". A guard changed the proposal, because {clause}")?;
                     }
                     _ => write!(f, ". The strategy proposed {proposed}, but {clause}")?,
                 }
