@@ -11,6 +11,7 @@ use quorate_lincheck::format::ReadError;
 use quorate_manifests::CloudError;
 use quorate_recordings::OpenError;
 use quorate_sim::ScenarioError;
+use quorate_sim::exercise::AnswerError;
 
 /// Bad input: what it was, where, and what to do.
 #[derive(Debug, thiserror::Error)]
@@ -24,6 +25,9 @@ pub(crate) enum Failure {
     /// A scenario file that is none.
     #[error("{path}: {1}", path = .0.display())]
     Scenario(PathBuf, ScenarioError),
+    /// A link, or a file with a link or a scenario, that is invalid. It comes with its name.
+    #[error("{0}: {1}")]
+    Answer(String, AnswerError),
     /// A file that is not read as a load.
     #[error("{path}: {1}", path = .0.display())]
     Load(PathBuf, OpenError),

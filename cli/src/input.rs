@@ -8,8 +8,9 @@ use std::str::FromStr;
 use jiff::SignedDuration;
 use quorate::Micros;
 use quorate_recordings::{Encoding, decoded};
+use quorate_sim::exercise::{Answer, AnswerError};
 use quorate_sim::measure::{Cluster, Source};
-use quorate_sim::{Opened, Scenario, presets};
+use quorate_sim::{Scenario, presets};
 
 use crate::failure::Failure;
 
@@ -138,34 +139,53 @@ pub(crate) fn standard_input(limit: Limit) -> Result<String, Failure> {
         .map_err(Failure::Stream)
 }
 
-/// Reads a scenario from a file, or takes the built-in one of that name.
+/// Reads a scenario from a file or a link, or takes the built-in one of that name. It leaves out the goal.
 pub(crate) fn scenario(name: &str) -> Result<Scenario, Failure> {
-    described_scenario(name).map(|(scenario, _)| scenario)
+    let (Answer { scenario, .. }, _) = described_scenario(name)?;
+    let goal = None;
+    Ok(Scenario { goal, ..scenario })
 }
 
-/// Like [`scenario`], and also returns the description from which Measure built the file.
-pub(crate) fn described_scenario(name: &str) -> Result<(Scenario, Option<Cluster>), Failure> {
+/// Like [`scenario`], and also returns the goal, the moment of a link, and the description from which Measure built
+/// the file.
+pub(crate) fn described_scenario(name: &str) -> Result<(Answer, Option<Cluster>), Failure> {
     if let Some(preset) = presets::find(name) {
-        return Ok((preset.scenario, None));
+        return Ok((preset.scenario.into(), None));
     }
-    let path = Path::new(name);
-    if !path.exists() {
+    if !Path::new(name).exists() && !Answer::is_link(name) {
         return Err(Failure::UnknownScenario(name.into()));
     }
-    let json = text(path, Limit::SCENARIO)?;
-    let opened = Opened::parse(&json).map_err(|error| Failure::Scenario(path.into(), error))?;
-    if opened
-        .laboratory
-        .is_some_and(|link| link.contains("&rule="))
-    {
+    let (label, text) = link_or_file(name)?;
+    let answer = match Answer::parse(&text) {
+        // The error of the JSON parser has a position.
+        Err(AnswerError::NoLink) => (Scenario::parse(&text).map(Answer::from))
+            .map_err(|error| Failure::Scenario(name.into(), error))?,
+        answer => answer.map_err(|error| Failure::Answer(label.into(), error))?,
+    };
+    if answer.has_bug && answer.scenario.goal.is_none() {
         eprintln!(
             "note: the laboratory saved this file with an injected bug, which this run leaves out"
         );
     }
-    Ok(match Source::parse(&json) {
-        Ok(Source::Cluster(cluster)) => (opened.scenario, Some(cluster)),
-        _ => (opened.scenario, None),
+    Ok(match Source::parse(&text) {
+        Ok(Source::Cluster(cluster)) => (answer, Some(cluster)),
+        _ => (answer, None),
     })
+}
+
+/// Reads an exercise or an answer to one: a link, or a file with a link or a scenario.
+pub(crate) fn answer(name: &str) -> Result<Answer, Failure> {
+    let (label, text) = link_or_file(name)?;
+    Answer::parse(&text).map_err(|error| Failure::Answer(label.into(), error))
+}
+
+/// Returns what an error calls this argument, and its text.
+fn link_or_file(name: &str) -> Result<(&str, String), Failure> {
+    let path = Path::new(name);
+    if Answer::is_link(name) && !path.exists() {
+        return Ok(("the link", name.into()));
+    }
+    Ok((name, text(path, Limit::SCENARIO)?))
 }
 
 #[cfg(test)]

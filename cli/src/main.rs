@@ -12,6 +12,7 @@ mod decide;
 mod export;
 mod failure;
 mod fuzz;
+mod grade;
 mod input;
 mod inspect;
 mod interrupt;
@@ -50,12 +51,13 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Simulate a scenario and check its invariants, or measure it over many seeds and settings.
+    /// Simulate a scenario and check its invariants and its goal, or measure it over many seeds and settings.
     #[command(after_help = "Examples:\n  \
         quorate run leader-cut-off --until 30s\n  \
         quorate run bad-network --seeds 200\n  \
         quorate run failover --sweep /raft/election_timeout=400ms,1s --limit p99=3s\n  \
         quorate run failover --cluster paris:2,oslo:1/ping:30 --sweep /cluster/leader=paris,oslo\n  \
+        quorate run answers --exercise exercise.json\n  \
         quorate run flash-crowd --load requests.csv --load-speed 60")]
     Run(run::RunArguments),
     /// Run random scenarios in parallel and shrink the ones that fail.

@@ -1,6 +1,8 @@
 //! `quorate run`: one run, watched to its end.
 
+use std::fmt::Display;
 use std::io::{IsTerminal, stderr};
+use std::iter::once;
 use std::num::NonZero;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -10,12 +12,14 @@ use std::time::{Duration, Instant};
 use clap::{ArgGroup, Args};
 use indicatif::{ProgressBar, ProgressStyle};
 use quorate::Micros;
+use quorate_sim::exercise::{Answer, Outcome};
 use quorate_sim::measure::{Subject, run_world};
 use quorate_sim::{Recording, Scenario, Verdict, World};
 use quorate_traces::{LoadSpec, TraceSpec};
 
 use crate::failure::Failure;
 use crate::fuzz::cores;
+use crate::grade;
 use crate::input::{self, Span};
 use crate::load::{self, Load, LoadArguments};
 use crate::seeds::{Question, QuestionArguments, Sweep};
@@ -25,8 +29,16 @@ use crate::summary::Summary;
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("many").multiple(true))]
 pub(crate) struct RunArguments {
-    /// A scenario file, or a name from `quorate scenarios`.
+    /// A scenario file, a link from the laboratory, or a name from `quorate scenarios`. With --exercise, an answer or a
+    /// folder of answers.
     scenario: String,
+    /// Further answers for --exercise.
+    #[arg(value_name = "ANSWER", requires = "exercise")]
+    answers: Vec<String>,
+    /// Grade answers to the exercise in this file or link: each must have its start and goal, and only allowed changes.
+    #[arg(long, value_name = "FILE",
+          conflicts_with_all = ["many", "jobs", "seed", "until", "set", "measure", "cluster"])]
+    exercise: Option<String>,
     /// Replace the scenario's load with a trace: a CSV file, a monitoring export or an access log.
     #[arg(long, value_name = "FILE")]
     load: Option<PathBuf>,
@@ -64,8 +76,11 @@ const SLICE: u64 = 50_000;
 
 /// Runs the scenario, prints what happened and says whether anything broke.
 pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
-    let (scenario, described) = input::described_scenario(&arguments.scenario)?;
-    let (scenario, load) = with_load(scenario, arguments)?;
+    if let Some(exercise) = &arguments.exercise {
+        return grade_answers(exercise, arguments);
+    }
+    let (answer, described) = input::described_scenario(&arguments.scenario)?;
+    let (scenario, load) = with_load(answer.scenario.clone(), arguments)?;
     let trace = load.as_ref().map(|load| &load.trace);
     let until = arguments.until.map(|Span(until)| until);
     let question = Question::new(
@@ -74,7 +89,11 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
         (scenario, described),
         until,
     )?;
-    if let Some(count) = arguments.seeds.or(question.default_seeds()) {
+    let seeds = arguments.seeds.or(question.default_seeds());
+    if answer.scenario.goal.is_some() && (seeds.is_some() || question.subject.is_some()) {
+        eprintln!("note: the goal is not judged, because these options measure other runs");
+    }
+    if let Some(count) = seeds {
         if let Some(path) = arguments
             .load
             .as_ref()
@@ -100,6 +119,9 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
         );
     }
     let scenario = question.single_run(arguments.seed)?;
+    if scenario.goal.is_some() {
+        return run_to_goal(Answer { scenario, ..answer }, load.as_ref(), arguments.json);
+    }
     // A run that `--until` ends before its fault has nothing to measure.
     let subject = (question.subject)
         .filter(|subject| subject.pose(scenario.clone()) == scenario || until.is_none());
@@ -123,6 +145,48 @@ pub(crate) fn run(arguments: &RunArguments) -> Result<ExitCode, Failure> {
         Verdict::Clean | Verdict::ExpectedLoss { .. } => ExitCode::SUCCESS,
         Verdict::Violated { .. } => ExitCode::from(1),
     })
+}
+
+/// Runs a scenario up to the moment at which its goal is judged. Only the goal decides the exit code.
+fn run_to_goal(answer: Answer, load: Option<&Load>, as_json: bool) -> Result<ExitCode, Failure> {
+    let trace = load.map(|load| &load.trace);
+    let exercise = answer.exercise().map_err(Failure::SetUp)?;
+    let mut scenario = answer.scenario.clone();
+    let grade = grade::grade(&exercise, answer, trace)?;
+    scenario.until = grade.at;
+    let mut world = World::new(scenario, trace, Recording::Off).map_err(Failure::SetUp)?;
+    let started = Instant::now();
+    let (highest_fleet, _) = run_to_the_end(&mut world, None, Micros::ZERO);
+    let summary = Summary::of(&world, load, highest_fleet, started.elapsed());
+    if as_json {
+        println!("{}", summary.with_goal((&grade).into()).to_json());
+    } else {
+        if grade.outcome != Outcome::Rejected {
+            print!("{summary}");
+        }
+        grade::print(&exercise, &grade);
+    }
+    Ok(ExitCode::from(u8::from(grade.outcome != Outcome::Met)))
+}
+
+/// Grades the answers to the exercise in the file or link `name`.
+fn grade_answers(name: &str, arguments: &RunArguments) -> Result<ExitCode, Failure> {
+    let invalid = |what: &dyn Display| Failure::Options(format!("--exercise: {what}"));
+    let set = input::answer(name).map_err(|failure| invalid(&failure))?;
+    let exercise = set.exercise().map_err(|error| invalid(&error))?;
+    let (scenario, load) = with_load(exercise.scenario().clone(), arguments)?;
+    if scenario != *exercise.scenario() {
+        return Err(invalid(
+            &"the options would change its load; leave them out",
+        ));
+    }
+    let trace = load.as_ref().map(|load| &load.trace);
+    // A wrong trace is the teacher's mistake, and must not make every answer unreadable.
+    World::new(scenario, trace, Recording::Off).map_err(Failure::SetUp)?;
+    let names: Vec<_> = once(&arguments.scenario)
+        .chain(&arguments.answers)
+        .collect();
+    grade::grade_all(&exercise, &names, trace, arguments.json)
 }
 
 /// Gives the scenario the trace of `--load`.

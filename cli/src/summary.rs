@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use crate::grade::GradeFacts;
 use crate::load::Load;
 use crate::output::count;
 use quorate::Micros;
@@ -39,6 +40,9 @@ pub(crate) struct Summary {
     /// The values of the measured subject, if there is one.
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "by_name")]
     values: Vec<(Measure, f64)>,
+    /// The grade, if the scenario has a goal.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    goal: Option<GradeFacts>,
     /// The verdict as a sentence, for people.
     #[serde(skip)]
     reading: String,
@@ -151,6 +155,7 @@ impl Summary {
             scenario: scenario.name.clone(),
             seed: scenario.seed,
             values: Vec::new(),
+            goal: None,
             simulated_s: seconds(world.now()),
             events: world.events(),
             digest: format!("{:016x}", world.digest()),
@@ -191,6 +196,12 @@ impl Summary {
     pub(crate) fn with_measures(self, values: impl Iterator<Item = (Measure, f64)>) -> Self {
         let values = values.collect();
         Self { values, ..self }
+    }
+
+    /// Adds the grade of the scenario's goal.
+    pub(crate) fn with_goal(self, grade: GradeFacts) -> Self {
+        let goal = Some(grade);
+        Self { goal, ..self }
     }
 
     pub(crate) fn to_json(&self) -> String {

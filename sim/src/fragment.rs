@@ -7,6 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
+use quorate_base::Micros;
 
 use crate::scenario::{MAX_BYTES, Opened, Scenario, ScenarioError};
 
@@ -70,6 +71,14 @@ impl Opened {
         let json = String::from_utf8(json).map_err(|_| FragmentError::Damaged)?;
         Self::parse(&json).map_err(FragmentError::Scenario)
     }
+}
+
+/// Parses the moment of a link, which is in decimal seconds. Digits beyond microseconds are dropped.
+#[doc(hidden)]
+pub fn parse_seconds(text: &str) -> Option<Micros> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let micros: u64 = format!("{fraction:0<6}").get(..6)?.parse().ok()?;
+    Some(Micros::from_secs(whole.parse().ok()?) + Micros(micros))
 }
 
 fn encode(json: &str) -> String {

@@ -14,6 +14,7 @@
 //! - [`seeds`]: one scenario with many seeds, and a summary of the results.
 //! - [`measure`]: what a failover, a spike or an absent node costs, over many seeds and for each value of a setting.
 //! - `mutation`, with the feature `mutants`: injected bugs, and the invariant that must detect each.
+//! - [`exercise`]: judges whether a run meets the [`Goal`] of its scenario.
 //! - [`Lab`]: one run with its history, which you can rewind, edit and inspect.
 //! - [`sets`]: the latest edits, merges and prunes of the replicated set.
 //! - [`Snapshot`]: the state of a run at one moment, for display.
@@ -22,6 +23,7 @@
 #![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
+pub mod exercise;
 pub mod fuzz;
 pub mod measure;
 #[cfg(feature = "mutants")]
@@ -75,7 +77,7 @@ pub use action_error::ActionError;
 pub use clients::{Operations, Performed};
 pub use decisions::{DecisionOutcome, ScalingDecision};
 pub use fault_model::{Assumption, Breach, Loss, Verdict};
-pub use fragment::FragmentError;
+pub use fragment::{FragmentError, parse_seconds};
 pub use history::{
     EventRow, FaultBand, History, HistoryCursor, LaneRole, LeaderTerm, Mark, MarkKind,
     MessageTrace, RoleSpan, Update,
@@ -90,8 +92,8 @@ pub use scenario::action::{Action, DiskChange, LinkChange, Target, TimedAction, 
 #[cfg(feature = "schema")]
 pub use scenario::schema::scenario_schema;
 pub use scenario::{
-    ClockSpec, DiskSpec, FaultSpec, NetworkSpec, Opened, PruneSpec, RaftSpec, ReadSpec, Region,
-    Scenario, ScenarioError, ServiceSpec, SetSpec, WorkloadSpec,
+    Bound, ClockSpec, Condition, DiskSpec, FaultSpec, Goal, NetworkSpec, Opened, PruneSpec,
+    RaftSpec, ReadSpec, Region, Scenario, ScenarioError, ServiceSpec, SetSpec, WorkloadSpec,
 };
 pub use situation::{Situation, Situations};
 pub use snapshot::*;

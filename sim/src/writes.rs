@@ -31,3 +31,14 @@ pub struct Write {
 pub fn letter(value: u64) -> char {
     char::from(b'A' + (value.saturating_sub(1) % 26) as u8)
 }
+
+/// The number of writes that have a letter of their own.
+pub(crate) const LETTERS: usize = 26;
+
+/// Returns the position among the writes of a run of the first one with this [`letter`].
+pub(crate) fn position(letter: &str) -> Option<usize> {
+    match letter.as_bytes() {
+        [letter @ b'A'..=b'Z'] => Some(usize::from(letter - b'A')),
+        _ => None,
+    }
+}

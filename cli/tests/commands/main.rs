@@ -10,6 +10,7 @@ mod build_id;
 mod cluster;
 mod common;
 mod decide;
+mod exercise;
 mod export;
 mod files;
 mod fuzz;

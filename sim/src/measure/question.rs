@@ -91,7 +91,12 @@ impl Question {
                 let cluster = cluster.take_changes(subject, &mut remaining)?;
                 (cluster.scenario(subject), Origin::Cluster(cluster))
             }
-            Source::Scenario(own) => (subject.pose((**own).clone()), Origin::Scenario(own)),
+            Source::Scenario(own) => {
+                // A measured run has other faults and settings, so it is no answer to the scenario's goal.
+                let mut base = (**own).clone();
+                base.goal = None;
+                (subject.pose(base), Origin::Scenario(own))
+            }
         };
         if !matches!(origin, Origin::Scenario(_)) && !is_set(knobs::HEARTBEAT.path) {
             remaining.extend(following_heartbeat(changes));

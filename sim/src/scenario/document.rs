@@ -52,6 +52,7 @@ impl Opened {
         let laboratory = tree[LABORATORY].as_str().map(String::from);
         let scenario = Scenario::read(tree)?;
         scenario.check()?;
+        scenario.check_goal()?;
         Ok(Self {
             scenario,
             is_migrated,

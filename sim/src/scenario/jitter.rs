@@ -20,8 +20,8 @@ impl Scenario {
         self
     }
 
-    /// Delays all that is planned at or after `from`: actions, a flash crowd, and the ends of the workload, of the
-    /// random faults and of the run.
+    /// Delays all that is planned at or after `from`: actions, a flash crowd, the start of an exercise, and the
+    /// ends of the workload, of the random faults and of the run.
     pub(crate) fn delay(&mut self, from: Micros, by: Micros) {
         let ends = [
             &mut self.until,
@@ -31,7 +31,12 @@ impl Scenario {
         // An end at zero means that there is none.
         let ends = ends.into_iter().filter(|end| **end > Micros::ZERO);
         let actions = self.actions.iter_mut().map(|timed| &mut timed.at);
-        for time in ends.chain(actions).filter(|time| **time >= from) {
+        let start = self.goal.as_mut().and_then(|goal| goal.from.as_mut());
+        for time in ends
+            .chain(actions)
+            .chain(start)
+            .filter(|time| **time >= from)
+        {
             *time = *time + by;
         }
         if let LoadSpec::FlashCrowd { at_s, .. } = &mut self.load

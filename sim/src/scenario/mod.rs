@@ -8,6 +8,7 @@ mod checks;
 mod document;
 mod error;
 mod format;
+mod goal;
 mod jitter;
 pub(crate) mod limits;
 mod migrations;
@@ -31,6 +32,7 @@ pub(crate) use document::CLUSTER;
 pub use document::Opened;
 pub use error::ScenarioError;
 use format::VERSION;
+pub use goal::{Bound, Condition, Goal};
 pub(crate) use regions::Distances;
 pub use regions::Region;
 pub use specs::{
@@ -95,6 +97,9 @@ pub struct Scenario {
     /// Faults and operations, sorted by time.
     #[serde(default)]
     pub actions: Vec<TimedAction>,
+    /// The goal that makes the scenario an exercise. The run does not depend on it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub goal: Option<Goal>,
 }
 
 impl Scenario {
@@ -131,6 +136,7 @@ impl Scenario {
             },
             autoscale: threshold_policy(voters, voters),
             actions: Vec::new(),
+            goal: None,
         }
     }
 

@@ -6,7 +6,7 @@ use quorate_raft::{Entry, Raft};
 
 use super::World;
 use crate::machine::Command;
-use crate::writes::Write;
+use crate::writes::{LETTERS, Write};
 
 /// How many of the latest writes are followed through the logs.
 const FOLLOWED_WRITES: usize = 2;
@@ -25,7 +25,8 @@ impl World {
         self.writes.all.last()
     }
 
-    /// Returns all such writes, oldest first. Only the last two are kept up to date.
+    /// Returns all such writes, oldest first. The last two are kept up to date, and those from A to Z until they are
+    /// committed or superseded.
     pub fn writes(&self) -> &[Write] {
         &self.writes.all
     }
@@ -69,8 +70,13 @@ impl World {
         let Some(raft) = self.nodes[id].raft() else {
             return;
         };
-        let writes = self.writes.all.iter_mut();
-        for write in writes.rev().take(FOLLOWED_WRITES) {
+        let all = &mut self.writes.all;
+        let first_latest = all.len().saturating_sub(FOLLOWED_WRITES);
+        let (earlier, latest) = all.split_at_mut(first_latest);
+        // A goal can ask for the fate of any write that has a letter of its own.
+        let named = earlier.iter_mut().take(LETTERS);
+        let undecided = named.filter(|write| !write.is_committed && !write.is_superseded);
+        for write in undecided.chain(latest) {
             follow(write, raft, self.env.now);
         }
     }

@@ -14,6 +14,7 @@ mod clocks;
 mod cluster;
 /// Shared: the digest of one fixed scenario.
 pub mod digest;
+mod exercises;
 mod faults;
 mod inside;
 mod joining;

@@ -5,6 +5,7 @@
 
 mod change;
 mod json;
+mod kind;
 mod load;
 #[cfg(feature = "schema")]
 mod schema;

@@ -1,0 +1,119 @@
+//! Reads what a student hands in: a link from the laboratory, or a scenario file.
+
+use quorate_base::Micros;
+
+use super::Exercise;
+use crate::fragment::{FragmentError, parse_seconds};
+use crate::scenario::{Opened, Scenario, ScenarioError};
+
+/// A scenario from a link or a file, with the parts of the link that matter to its grade.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Answer {
+    /// The scenario.
+    pub scenario: Scenario,
+    /// The moment of a link. A file has none, and is judged at the end of its run.
+    pub moment: Option<Micros>,
+    /// Whether the laboratory runs it with an injected bug.
+    pub has_bug: bool,
+    /// The exercise from which the laboratory says that it began. Its sender can have changed that.
+    pub origin: Option<Scenario>,
+}
+
+/// The reason why a text cannot be read as an [`Answer`].
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum AnswerError {
+    /// The text is neither JSON nor contains a link.
+    #[error("expected a scenario in JSON, or a link from the laboratory")]
+    NoLink,
+    /// The text contains different links.
+    #[error("there are several links; keep only one")]
+    SeveralLinks,
+    /// The link has actions outside its scenario, as releases up to 0.7.0 wrote them.
+    #[error("the link is from an earlier release; open it in the laboratory, and share it again")]
+    EarlierRelease,
+    /// The link's moment is not a time.
+    #[error("the link's `t` is not a time in seconds")]
+    Moment,
+    /// The link is invalid.
+    #[error(transparent)]
+    Link(#[from] FragmentError),
+    /// The scenario is invalid.
+    #[error(transparent)]
+    Scenario(#[from] ScenarioError),
+}
+
+impl Answer {
+    /// Reads a scenario in JSON, or a text with one link. The link may be only the part after `#`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text has no scenario or several, or if the scenario is invalid.
+    pub fn parse(text: &str) -> Result<Self, AnswerError> {
+        if text.trim_start().starts_with('{') {
+            let opened = Opened::parse(text)?;
+            let answer = Self::with(opened.scenario, &opened.laboratory.unwrap_or_default())?;
+            let moment = None;
+            return Ok(Self { moment, ..answer });
+        }
+        let mut links = text.split_whitespace().filter_map(fragment);
+        let link = links.next().ok_or(AnswerError::NoLink)?;
+        if links.any(|other| other != link) {
+            return Err(AnswerError::SeveralLinks);
+        }
+        let (scenario, parameters) = link.split_once('&').unwrap_or((link, ""));
+        Self::with(Scenario::from_fragment(scenario)?, parameters)
+    }
+
+    /// Returns whether a word is a link, as opposed to the name of a file.
+    pub fn is_link(word: &str) -> bool {
+        fragment(word).is_some()
+    }
+
+    /// Returns the exercise that the laboratory shows for this link or file.
+    ///
+    /// # Errors
+    ///
+    /// Fails if it has no goal.
+    pub fn exercise(&self) -> Result<Exercise, ScenarioError> {
+        Exercise::new(self.origin.as_ref().unwrap_or(&self.scenario).clone())
+    }
+
+    fn with(scenario: Scenario, parameters: &str) -> Result<Self, AnswerError> {
+        let mut answer = Self::from(scenario);
+        for (name, value) in parameters
+            .split('&')
+            .filter_map(|part| part.split_once('='))
+        {
+            match name {
+                "t" => answer.moment = Some(parse_seconds(value).ok_or(AnswerError::Moment)?),
+                "rule" => answer.has_bug = true,
+                "exercise" => answer.origin = Some(Scenario::from_fragment(value)?),
+                "do" => return Err(AnswerError::EarlierRelease),
+                _ => {}
+            }
+        }
+        Ok(answer)
+    }
+}
+
+impl From<Scenario> for Answer {
+    fn from(scenario: Scenario) -> Self {
+        Self {
+            scenario,
+            moment: None,
+            has_bug: false,
+            origin: None,
+        }
+    }
+}
+
+/// Returns the fragment of a word that is a link, without the brackets and quotes that mail programs put around it.
+fn fragment(word: &str) -> Option<&str> {
+    /// Every encoded scenario is longer. A word such as `v1.json` is not.
+    const SHORTEST: usize = 32;
+    let word = word.trim_end_matches(['>', ')', '"', '\'', ',', '.']);
+    match word.find("#v1.") {
+        Some(at) => Some(&word[at + 1..]),
+        None => Some(word).filter(|word| word.starts_with("v1.") && word.len() > SHORTEST),
+    }
+}
