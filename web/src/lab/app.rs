@@ -11,14 +11,14 @@ use crate::lab::help::HelpDialog;
 use crate::lab::lead::Lead;
 use crate::lab::live::LiveRegion;
 use crate::lab::notice_bar::NoticeBar;
-use crate::lab::panel::{Completed, Side, Story};
+use crate::lab::panel::{Completed, Side, story_or_exercise};
 use crate::lab::repaint;
 use crate::lab::share::{Caption, IsShareFormOpen};
 use crate::lab::stage::Stage;
 use crate::lab::state::LabState;
 use crate::lab::timeline::Timeline;
 use crate::lab::tip::Tip;
-use crate::lab::{animation, builder, keys};
+use crate::lab::{animation, builder, exercise, keys};
 use crate::protocol::RunSource;
 use crate::shared::address;
 use crate::shared::masthead::{Page, masthead};
@@ -34,6 +34,7 @@ pub fn App() -> impl IntoView {
     animation::start(state);
     provide_context(Completed::load());
     provide_context(IsShareFormOpen(RwSignal::new(false)));
+    provide_context(exercise::IsFormOpen(RwSignal::new(false)));
     let (_, moment) = requested_run();
     state.set_pending_moment(moment);
     // The fragment changes when the user presses Back or edits the URL.
@@ -70,6 +71,7 @@ pub fn App() -> impl IntoView {
             class:embed=is_embedded
             class:plain=move || !state.is_advanced.get()
             class:turn=move || state.is_turn()
+            class:in-exercise=move || state.is_exercise()
             class:guided=move || state.is_guided()
             data-parts=move || state.story.get().map(|story| story.parts)
             data-focus=move || state.story.get().map(|story| story.focus)
@@ -80,7 +82,7 @@ pub fn App() -> impl IntoView {
             </div>
             <main class="page lab" id=MAIN_ID tabindex="-1">
                 {Step::Lead.makes(Lead)}
-                {Step::Side.makes(Story)}
+                {Step::Side.makes(story_or_exercise)}
                 {Step::Stage.makes(Stage)}
                 {(!is_embedded).then(|| Step::Side.makes(Side))}
                 {Step::Timeline.makes(|| view! { <Tip /> })}
@@ -89,6 +91,7 @@ pub fn App() -> impl IntoView {
         </div>
         {Step::Side.makes(|| view! { <LiveRegion /><FileInput /><HelpDialog /> })}
         {Step::Side.makes(builder::dialog)}
+        {Step::Side.makes(exercise::dialog)}
     }
 }
 

@@ -4,7 +4,8 @@ use leptos::prelude::*;
 
 use crate::lab::state::LabState;
 use crate::protocol::stories::{Listing, Phase, StoryView};
-use crate::protocol::{Direction, Request, RunSource};
+use crate::protocol::{Direction, Origin, Request, RunSource};
+use crate::shared::moment::Moment;
 use crate::shared::url;
 
 impl LabState {
@@ -30,13 +31,43 @@ impl LabState {
         self.open(RunSource::Chapter((chapter.slug, done)));
     }
 
-    /// Whether another run would discard actions that the visitor chose. Those of a story's steps do not count.
+    /// Whether another run would discard actions or settings that the visitor chose. Those of a story's steps do not
+    /// count.
     pub fn has_own_edits(self) -> bool {
-        untrack(|| (!self.is_guided() || self.is_turn()) && self.run.read().is_edited)
+        let run = self.run.read_untracked();
+        untrack(|| !self.is_guided() || self.is_turn())
+            && (run.is_edited || run.origin == Origin::Own)
+    }
+
+    /// Whether [`Self::start_over`] would discard anything that the visitor chose.
+    pub fn loses_by_starting_over(self) -> bool {
+        if self.has_own_start() {
+            return self.run.read_untracked().is_edited;
+        }
+        self.has_own_edits()
+    }
+
+    /// Whether the run is an exercise, a cluster with settings of its own, or a moment that somebody has shared.
+    fn has_own_start(self) -> bool {
+        let is_own = self.run.read_untracked().origin == Origin::Own;
+        let has_caption = !self.caption.read_untracked().is_empty();
+        self.story.read_untracked().is_none() && (is_own || has_caption)
+    }
+
+    /// Returns to the run's own start if it has one, and otherwise to its story.
+    pub fn start_over(self) {
+        if !self.has_own_start() {
+            return self.start_story();
+        }
+        self.open(RunSource::Start);
+        self.set_pending_moment(Moment {
+            caption: self.caption.get_untracked(),
+            ..Moment::default()
+        });
     }
 
     /// Restarts the visitor's turn or the open chapter. If no chapter is open, starts the subject's first chapter.
-    pub fn start_over(self) {
+    pub fn start_story(self) {
         let story = self.story.get_untracked();
         if let Some(story) = story.as_ref().filter(|story| story.phase == Phase::Turn) {
             return self.open_chapter(story.listing, story.done);

@@ -6,6 +6,7 @@
 //! - `app`, `lead`, `runbar`, `help` and `live` are the page's outer layout. `deferred`, `turns` and `paged` spread
 //!   the building of views over several animation frames.
 //! - `stage` and `timeline` draw the cluster and its history, and `why` explains a part of them.
+//! - `exercise` limits the controls to those that a goal allows, and has the form that sets one.
 //! - `panel` has the story and the cards beside the stage, and `builder` has the settings form.
 //! - `keys`, `arrows` and `tip` handle the keyboard, and `clicks` double clicks.
 
@@ -19,6 +20,7 @@ mod costs;
 mod course;
 mod deferred;
 mod embed;
+mod exercise;
 mod file_cache;
 mod files;
 mod first_pause;

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::lab::embed;
 use crate::lab::state::LabState;
+use crate::lab::{embed, exercise};
 use crate::notice::Notice;
 use crate::protocol::Request;
 use crate::shared::address::{self, Entry};
@@ -21,11 +21,7 @@ pub fn ShareButton() -> impl IntoView {
     let state = expect_context::<LabState>();
     let IsShareFormOpen(is_form_open) = expect_context();
     let share = move |_| {
-        // Pause, so that the link, the caption and the embed code all describe the same moment.
-        if state.running.get_untracked() {
-            state.ask(&Request::ToggleRunning);
-        }
-        copy_link(state);
+        pause_and_copy_link(state);
         is_form_open.set(true);
     };
     view! {
@@ -39,6 +35,14 @@ pub fn ShareButton() -> impl IntoView {
             "Share"
         </button>
     }
+}
+
+/// Pauses, so that the link, the caption and the embed code all describe the same moment, and copies the link.
+pub fn pause_and_copy_link(state: LabState) {
+    if state.running.get_untracked() {
+        state.ask(&Request::ToggleRunning);
+    }
+    copy_link(state);
 }
 
 fn copy_link(state: LabState) {
@@ -105,6 +109,8 @@ fn ShareForm() -> impl IntoView {
         state.caption.set(event_target_value(&event));
         state.write_url(Entry::Same);
     };
+    let exercise::IsFormOpen(is_exercise_form_open) = expect_context();
+    let set_exercise = move |_| is_exercise_form_open.set(true);
     let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         copy_link(state);
@@ -128,6 +134,7 @@ fn ShareForm() -> impl IntoView {
             <button class="btn small" type="button" on:click=move |_| copy_embed_code(state)>
                 "Copy embed code"
             </button>
+            <button class="btn small" type="button" on:click=set_exercise>"Set an exercise…"</button>
             <button
                 class="btn ghost icon small"
                 type="button"

@@ -151,6 +151,8 @@ pub struct Notes {
     pub tombstones: Option<Arc<crate::protocol::tombstones::Report>>,
     /// The tombstone that the headline is about.
     pub featured: Option<crate::protocol::tombstones::Featured>,
+    /// The state of the goal, if the run is an exercise.
+    pub standing: Option<crate::protocol::exercise::Standing>,
     /// The details of the stage.
     pub stage: StageNotes,
 }
@@ -428,7 +430,7 @@ impl LabState {
             .scores
             .iter()
             .any(|score| score.behind.is_some());
-        if (is_moving || is_comparing) && self.is_answered() {
+        if (is_moving || is_comparing || self.is_grading()) && self.is_answered() {
             self.ask(&Request::Turn { cadence, wall_ms });
         }
     }
@@ -604,6 +606,7 @@ impl LabState {
             classic: picture.classic,
             tombstones: picture.tombstones,
             featured: picture.featured,
+            standing: picture.standing,
             stage: picture.stage,
         };
         self.engine

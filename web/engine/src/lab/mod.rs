@@ -7,7 +7,8 @@
 //! - `views` describes a moment of a run: its replicas, logs, ballots and scaling decisions.
 //! - `scenarios` has the runs that the page offers, such as the chapters of the course.
 //! - `driver` plays a run in step with the wall clock, and `status` writes its headline.
-//! - `bugs`, `course` and `comparisons` each keep their own state beside the driver's run. So do `files` and `queue`.
+//! - `bugs`, `course`, `comparisons` and `exercise` each keep their own state beside the driver's run. So do `files`
+//!   and `queue`.
 //! - `engine` hands each request to them, and collects the reply.
 
 #[cfg(feature = "mutants")]
@@ -17,6 +18,7 @@ mod comparisons;
 mod course;
 mod driver;
 mod engine;
+mod exercise;
 mod files;
 mod gestures;
 pub mod notice;

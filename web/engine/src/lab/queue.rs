@@ -85,6 +85,7 @@ impl Queue {
             | Request::ToTheEnd
             | Request::GoToMerge(_)
             | Request::ShowBallot(_)
+            | Request::SetExercise(_)
             | Request::SwapBranches
             | Request::CompareBranches => {
                 is_behind_others || seeks.of_run || seeks.of_replay || seeks.of_branch

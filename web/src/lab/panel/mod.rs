@@ -33,7 +33,7 @@ use merge::MergeCard;
 use raft::RaftPanel;
 use scaling::ScalingPanel;
 use scenario::ScenarioPanel;
-pub use story::{Completed, Story};
+pub use story::{Completed, story_or_exercise};
 use tombstones::{TombstoneCard, TombstonesPanel};
 
 /// The panels that every subject has, after its own.
@@ -94,10 +94,13 @@ pub fn Side() -> impl IntoView {
 /// Draws the subject's card, unless a story replaces it. Elections has no card, because its stage shows everything.
 fn card(state: LabState) -> AnyView {
     let subject = Memo::new(move |_| (!state.is_guided()).then(|| state.subject.get()));
+    let is_exercise = Memo::new(move |_| state.is_exercise());
     let card = move || {
         let content = match subject.get()? {
             Subject::Merges => MergeCard().into_any(),
             Subject::Tombstones => TombstoneCard().into_any(),
+            // The card of an exercise has the sliders that it allows.
+            Subject::Scaling if is_exercise.get() => return None,
             Subject::Scaling => scaling::card(state),
             Subject::Elections => return None,
         };

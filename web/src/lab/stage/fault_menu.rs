@@ -136,6 +136,11 @@ pub(super) fn FaultMenu(
     choices: Signal<Vec<(String, Action)>>,
 ) -> impl IntoView {
     let state = expect_context::<LabState>();
+    let choices = Memo::new(move |_| {
+        let mut offered = choices.get();
+        offered.retain(|(_, action)| state.offers(action.kind()));
+        offered
+    });
     let chosen = RwSignal::new(String::new());
     let choose = move |value: String| {
         let index = value.parse::<usize>().ok();
@@ -158,6 +163,7 @@ pub(super) fn FaultMenu(
         <select
             class="input small"
             aria-label=label
+            hidden=move || choices.read().is_empty()
             prop:value=chosen
             on:change=move |event| choose(event_target_value(&event))
         >

@@ -44,7 +44,7 @@ pub(super) fn menu(state: LabState) -> AnyView {
         };
         view! {
             <div role="alert">
-                <p><b>"Another size starts a new run, without your edits and faults."</b></p>
+                <p><b>"Another size starts a new run, without your settings, edits and faults."</b></p>
                 <p>"Share keeps a link to them."</p>
                 <button class="btn small" type="button" on:click=start>{format!("Start with {count} nodes")}</button>
                 <button class="btn small" type="button" on:click=move |_| close()>"Keep this run"</button>

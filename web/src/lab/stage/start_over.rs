@@ -1,5 +1,6 @@
-//! The button that starts the chapter or the subject again.
+//! The button that starts the exercise, the visitor's own run, the chapter or the subject again.
 
+use leptos::ev::KeyboardEvent;
 use leptos::html::Button;
 use leptos::prelude::*;
 
@@ -14,7 +15,7 @@ pub(super) fn button(state: LabState) -> AnyView {
         is_asking.set(false);
     });
     let press = move |_| {
-        if state.has_own_edits() {
+        if state.loses_by_starting_over() {
             is_asking.set(true);
         } else {
             state.start_over();
@@ -32,15 +33,20 @@ pub(super) fn button(state: LabState) -> AnyView {
         };
         view! {
             <div role="alert">
-                <p><b>"Starting over discards your edits and faults."</b></p>
+                <p><b>"Starting over discards your changes to this run."</b></p>
                 <p>"Share keeps a link to them."</p>
                 <button class="btn small" type="button" on:click=discard>"Discard them"</button>
                 <button class="btn small" type="button" on:click=move |_| close()>"Keep this run"</button>
             </div>
         }
     };
+    let on_key = move |event: KeyboardEvent| {
+        if event.key() == "Escape" && is_asking.get_untracked() {
+            close();
+        }
+    };
     view! {
-        <div class="start-over">
+        <div class="start-over" on:keydown=on_key>
             <button class="btn small" type="button" node_ref=button on:click=press>"Start over"</button>
             {move || is_asking.get().then(confirmation)}
         </div>

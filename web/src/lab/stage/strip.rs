@@ -134,7 +134,8 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
             .then(|| action_button(state, IconName::Cross, "Prune", Action::Prune { node }));
         let write = (is_leader && !is_down && subject == Subject::Elections).then(|| {
             let write = move |_| state.gesture(Gesture::Write(Some(node)));
-            view! { <button class="btn small" type="button" on:click=write>"Write here"</button> }
+            let is_hidden = move || !state.offers("write");
+            view! { <button class="btn small" type="button" hidden=is_hidden on:click=write>"Write here"</button> }
         });
         Some(view! { {write} {isolate} {campaign} {more} {prune} })
     };
@@ -183,6 +184,7 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
             <button
                 class="btn small"
                 type="button"
+                hidden=move || !state.offers("cut")
                 disabled=move || fault.get() == Some(LinkState::Cut)
                 on:click=move |_| state.act(Action::Cut { a, b })
             >
@@ -192,6 +194,7 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
             <button
                 class="btn small"
                 type="button"
+                hidden=move || !state.offers("mend")
                 disabled=move || fault.get().is_none()
                 on:click=move |_| state.act(Action::Mend { a, b })
             >
@@ -201,6 +204,7 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
             <button
                 class="btn small"
                 type="button"
+                hidden=move || !state.offers("lossy")
                 on:click=move |_| state.act(lossy.clone())
             >
                 <Icon name=IconName::Lossy />
@@ -218,8 +222,10 @@ fn action_button(
     label: &'static str,
     action: Action,
 ) -> impl IntoView + use<> {
+    let kind = action.kind();
+    let is_hidden = move || !state.offers(kind);
     view! {
-        <button class="btn small" type="button" on:click=move |_| state.act(action.clone())>
+        <button class="btn small" type="button" hidden=is_hidden on:click=move |_| state.act(action.clone())>
             <Icon name=icon />
             {label}
         </button>

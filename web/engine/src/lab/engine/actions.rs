@@ -14,6 +14,7 @@ use crate::lab::protocol::Direction;
 use crate::lab::protocol::scaling::Tuning;
 use crate::lab::protocol::stage::Gesture;
 use crate::lab::protocol::stories::Phase;
+use crate::lab::scenarios::policies;
 
 impl Engine {
     /// Applies the gesture, and lets a paused run show its effect.
@@ -44,6 +45,9 @@ impl Engine {
     /// Applies an action, and starts a new branch if the run is in its past. A refused action is reported, has no
     /// effect, and returns false.
     pub(super) fn apply(&mut self, action: &Action) -> bool {
+        if !self.admits_action(action) {
+            return false;
+        }
         let lab = self.driver.lab();
         let replaced = (lab.now() < self.driver.visited_until()).then(|| lab.fork());
         if let Err(error) = self.driver.act(action.clone()) {
@@ -133,6 +137,10 @@ impl Engine {
 
     /// Starts to replay the run with these settings.
     pub(super) fn tune(&mut self, tuning: Tuning, is_dragging: bool) {
+        let tuned = policies::tuned(self.driver.lab().scenario(), tuning);
+        if tuned.is_some_and(|tuned| !self.admits(&tuned)) {
+            return;
+        }
         if let Err(notice) = self.tuner.tune(&mut self.driver, tuning, is_dragging) {
             self.notify(notice);
         }

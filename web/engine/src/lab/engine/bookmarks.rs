@@ -4,6 +4,7 @@
 //! random requests.
 
 use quorate_base::Micros;
+use quorate_sim::exercise::Exercise;
 use quorate_sim::{Mutant, Scenario};
 
 use super::Engine;
@@ -46,8 +47,12 @@ impl Engine {
             };
             carrier.to_fragment()
         };
+        let exercise = self.driver.script.exercise().map(Exercise::scenario);
         View {
             own_actions: (!is_implied).then_some(own),
+            exercise: exercise
+                .filter(|it| *it != scenario)
+                .map(Scenario::to_fragment),
             policies: earlier
                 .filter(|policy| !policies::is_standard(policy, scenario))
                 .map(encode)
@@ -70,7 +75,7 @@ impl Engine {
         u32::try_from(world.events() - lab.events()).unwrap_or(0)
     }
 
-    /// Takes a run that has just been opened to the link's moment and view. Without a time, the run starts to play.
+    /// Takes a run that has just been opened to the link's moment and view. Without a time, the run begins.
     pub(super) fn restore(&mut self, link: &Link) {
         let Bookmark { at, decision, view } = &link.bookmark;
         if let Some(speed) = link.speed {
@@ -82,6 +87,14 @@ impl Engine {
         if let Some(own) = &view.own_actions {
             self.driver.script = Script::without(self.driver.lab().scenario(), own);
         }
+        let exercise = view.exercise.as_deref().map(Scenario::from_fragment);
+        if let Some(Ok(exercise)) = &exercise {
+            self.driver.script = Script::without(exercise, &[]);
+        }
+        if link.has_caption {
+            let scenario = self.driver.lab().scenario().clone();
+            self.driver.script.start_at(&scenario, *at);
+        }
         let carriers = view
             .policies
             .iter()
@@ -90,7 +103,8 @@ impl Engine {
             .flatten()
             .map(|carrier| carrier.autoscale)
             .collect();
-        let mut is_whole = policies.len() == view.policies.len();
+        let mut is_whole =
+            policies.len() == view.policies.len() && !matches!(exercise, Some(Err(_)));
         self.driver.earlier_policies = policies;
         if let Some(branch) = &view.other {
             self.other = Other::restore(branch, &self.driver);
@@ -109,10 +123,11 @@ impl Engine {
                 is_whole &= self.tuner.restore_baseline(&self.driver, before);
             }
         } else {
-            self.driver.set_mode(Mode::Running);
+            self.begin();
         }
         if !is_whole {
-            let detail = "Its run has opened, but a branch or a policy to compare it with is missing. \
+            let detail = "Its run has opened, but a branch, a policy to compare it with or the start of its \
+                          exercise is missing. \
                           Ask for the whole link.";
             self.notify(Notice::told("A part of this link is damaged.", detail));
         }

@@ -97,6 +97,7 @@ impl Engine {
         };
         Picture {
             story,
+            standing: self.judge.standing(&self.driver),
             merge,
             ballot,
             snapshot: Arc::new(snapshot),

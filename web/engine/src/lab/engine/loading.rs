@@ -63,7 +63,7 @@ impl Engine {
         }
         self.driver.script = script;
         self.driver.set_speed(Speed::REAL_TIME);
-        self.driver.set_mode(Mode::Running);
+        self.begin();
         self.unsent.subject = Some(subject);
         if opened.is_migrated {
             let title = format!("{name} is from an earlier release.");
@@ -118,6 +118,10 @@ impl Engine {
                 link: None,
             }
         });
+        let exercise = script.as_ref().and_then(Script::exercise);
+        if exercise.is_some_and(|exercise| exercise.departure(&scenario).is_some()) {
+            return Err("The exercise does not allow another load. Leave it first.".into());
+        }
         let mutant = link.as_ref().map_or(self.driver.mutant, mutant_of);
         let lab = Lab::with_mutant(scenario, Some(&trace), COPIES, mutant)
             .map_err(|error| error.to_string())?;

@@ -3,11 +3,12 @@
 //! The parts own their state, and do not know the engine. This folder has only the steps that involve several of them:
 //!
 //! - `opening`, `lessons` and `loading` open a run, and `switching` puts it in the place of the previous one.
-//! - `actions` changes the run.
+//! - `actions` changes the run, and `exercises` keeps it within the rules of its goal.
 //! - `frame` and `bookmarks` describe it to the page and in a link.
 
 mod actions;
 mod bookmarks;
+mod exercises;
 mod frame;
 mod lessons;
 mod loading;
@@ -24,6 +25,7 @@ use crate::lab::comparisons::rivals::Rivals;
 use crate::lab::comparisons::tuning::Tuner;
 use crate::lab::course::{Due, Pacing};
 use crate::lab::driver::{COPIES, Driver, Mode, Stop};
+use crate::lab::exercise::Judge;
 use crate::lab::files::Files;
 use crate::lab::gestures;
 use crate::lab::notice::{Notice, Offer};
@@ -62,6 +64,7 @@ pub struct Engine {
     /// This run under the other scaling policies.
     rivals: Rivals,
     tuner: Tuner,
+    judge: Judge,
     cards: Cards,
     pacing: Pacing,
     postponed: Queue,
@@ -110,6 +113,7 @@ impl Default for Engine {
             parked: Default::default(),
             rivals: Rivals::default(),
             tuner: Tuner::default(),
+            judge: Judge::default(),
             cards: Cards::default(),
             pacing: Pacing::default(),
             postponed: Queue::default(),
@@ -145,7 +149,7 @@ impl Engine {
     fn carry_out(&mut self, request: Request, clock: &dyn Fn() -> f64) {
         match request {
             Request::Turn { cadence, wall_ms } => self.turn(cadence, wall_ms, clock),
-            Request::Open(source @ RunSource::Chapter(_)) => {
+            Request::Open(source @ (RunSource::Chapter(_) | RunSource::Start)) => {
                 self.enter(source);
                 self.start_seek(clock);
             }
@@ -214,12 +218,13 @@ impl Engine {
             #[cfg(not(feature = "mutants"))]
             Request::RemoveBug => {}
             Request::Build(submission) => self.submit_form(&submission),
+            Request::SetExercise(draft) => self.set_exercise(&draft),
             Request::Write(parameters) => self.write_file(&parameters),
         }
     }
 
-    /// Spends one turn's time budget: first on a replay with new settings or on the run, then on the other scaling
-    /// policies.
+    /// Spends one turn's time budget: first on a replay with new settings or on the run, then on the goal and the
+    /// other scaling policies.
     pub(super) fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
         self.driver.set_slow_motion_subject(self.subject);
         let started_ms = clock();
@@ -240,6 +245,9 @@ impl Engine {
                 self.pacing
                     .pass_pause(&mut self.driver, self.subject, wall_ms);
             }
+        }
+        if self.tuner.is_idle() && self.judge.advance(&in_time) {
+            self.driver.request_frame();
         }
         if self.subject == Subject::Scaling && self.tuner.is_idle() {
             self.rivals.update(&self.driver, self.unsent.of_run);

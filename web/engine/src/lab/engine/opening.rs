@@ -51,6 +51,8 @@ impl Engine {
             RunSource::Bug(_) => {}
             RunSource::Tombstones(experiment) => self.enter_experiment(experiment),
             RunSource::Link(link) => self.enter_link(&link),
+            RunSource::Start => self.restart(),
+            RunSource::WithoutGoal => self.leave_exercise(),
             RunSource::Seed(seed) => self.reopen(|scenario| Scenario {
                 seed,
                 ..scenario.clone()
@@ -220,6 +222,9 @@ impl Engine {
 
     /// Like [`Self::open`], for a changed copy of the current scenario. The visitor's actions in it stay their own.
     pub(super) fn open_variation(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
+        if !self.admits(&scenario) {
+            return false;
+        }
         let script = self.driver.script.clone();
         // If the run does not open, its error replaces this warning.
         self.warn_of_closing_other();

@@ -8,8 +8,9 @@ use crate::lab::bugs::{self, Trial};
 use crate::lab::comparisons::branches::Other;
 use crate::lab::comparisons::tuning::Tuner;
 use crate::lab::driver::{Driver, Mode};
-use crate::lab::protocol::{Link, Run, TracePlay};
-use crate::lab::scenarios::{chapters, load};
+use crate::lab::exercise::{self, Judge};
+use crate::lab::protocol::{Link, Origin, Run, TracePlay};
+use crate::lab::scenarios::{chapters, load, stock};
 use crate::shared::linked_load;
 use crate::shared::subject::Subject;
 
@@ -105,6 +106,11 @@ impl Engine {
             presets: std::mem::take(&mut self.run.presets),
             bugs: std::mem::take(&mut self.run.bugs),
             broken: (self.driver.mutant != Mutant::NONE).then(|| self.driver.mutant.name()),
+            origin: if stock::has_own_settings(scenario) {
+                Origin::Own
+            } else {
+                Origin::Stock
+            },
             seed: scenario.seed,
             end: scenario.until,
             patience: scenario.raft.election_timeout,
@@ -139,7 +145,11 @@ impl Engine {
         }
         self.run.chapters = chapters::listings();
         self.run.is_kept = self.is_worth_keeping();
-        self.run.is_edited = !self.driver.script.own_actions(lab.scenario()).is_empty();
+        let exercise = self.driver.script.exercise();
+        self.run.is_edited = !self.driver.script.own_actions(lab.scenario()).is_empty()
+            || exercise.is_some_and(|exercise| exercise.scenario() != lab.scenario());
+        self.run.exercise = exercise.map(|exercise| exercise::describe(exercise, lab.scenario()));
+        self.judge = Judge::of(&self.driver);
         self.run_view = self.encode_run_view();
         self.rivals.are_outdated = true;
         #[cfg(feature = "mutants")]

@@ -6,7 +6,7 @@
 use std::fmt::{self, Display};
 
 use quorate_base::Micros;
-use quorate_sim::wire_struct;
+use quorate_sim::{parse_seconds, wire_struct};
 
 use super::scaling::{Setting, Tuning};
 use crate::shared::speed::Speed;
@@ -26,6 +26,8 @@ pub struct Link {
     pub load: Option<String>,
     /// The `&do=` of a link from a release up to 0.7.0.
     pub old_actions: Option<String>,
+    /// Whether the link has a caption, which makes its moment the one that "Start over" returns to.
+    pub has_caption: bool,
 }
 
 /// The part of a link that changes while the visitor looks at a run.
@@ -60,6 +62,8 @@ pub struct View {
     pub policies: Vec<String>,
     /// The other branch.
     pub other: Option<Branch>,
+    /// The encoded exercise that the run began as, once the two differ.
+    pub exercise: Option<String>,
 }
 
 /// The branch that is not shown.
@@ -93,6 +97,7 @@ impl Link {
                 "rule" => link.bug = Some(value.to_owned()),
                 "load" => link.load = Some(value.to_owned()),
                 "do" => link.old_actions = Some(value.to_owned()),
+                "say" => link.has_caption = true,
                 _ => link.bookmark.view.read(name, value),
             }
         }
@@ -115,6 +120,7 @@ impl View {
                 self.own_actions = positions.collect();
             }
             "policy" => self.policies.push(value.to_owned()),
+            "exercise" => self.exercise = Some(value.to_owned()),
             "other" => self.other = parse_branch(value),
             _ => {}
         }
@@ -150,6 +156,9 @@ impl Display for View {
             let positions: Vec<_> = positions.iter().map(ToString::to_string).collect();
             write!(f, "&own={}", positions.join("."))?;
         }
+        if let Some(exercise) = &self.exercise {
+            write!(f, "&exercise={exercise}")?;
+        }
         for policy in &self.policies {
             write!(f, "&policy={policy}")?;
         }
@@ -164,13 +173,6 @@ impl Display for View {
 pub fn seconds(Micros(at): Micros) -> String {
     let exact = format!("{}.{:06}", at / 1_000_000, at % 1_000_000);
     exact.trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
-/// Parses decimal seconds. Digits beyond microseconds are dropped.
-fn parse_seconds(text: &str) -> Option<Micros> {
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let micros: u64 = format!("{fraction:0<6}").get(..6)?.parse().ok()?;
-    Some(Micros::from_secs(whole.parse().ok()?) + Micros(micros))
 }
 
 /// Parses the time to boot a node and the policy's setting, such as `20000000.target.70`.
@@ -201,7 +203,8 @@ wire_struct!(Link {
     speed,
     bug,
     load,
-    old_actions
+    old_actions,
+    has_caption
 });
 wire_struct!(Bookmark { at, decision, view });
 wire_struct!(View {
@@ -213,7 +216,8 @@ wire_struct!(View {
     before,
     own_actions,
     policies,
-    other
+    other,
+    exercise
 });
 wire_struct!(Branch { from, to, scenario });
 
@@ -227,7 +231,7 @@ mod tests {
         for text in [
             "&left=2&explore=1&waiting=1&ballot=7&before=20000000.cooldown.60000000&own=1.4&policy=v1.a&policy=v1.b\
              &other=5.9.v1.c",
-            "&before=5000000.target.70&own=",
+            "&before=5000000.target.70&own=&exercise=v1.d",
             "&stop=21300000&before=5000000",
         ] {
             assert_eq!(Link::parse(text).bookmark.view.to_string(), text);

@@ -7,6 +7,7 @@
 pub mod ballots;
 pub mod bugs;
 pub mod builder;
+pub mod exercise;
 pub mod lanes;
 pub mod link;
 pub mod logs;
@@ -94,6 +95,8 @@ pub enum Request {
     ShowBallot(u64),
     /// Apply the entries of the cluster builder's form.
     Build(builder::Submission),
+    /// Make an exercise that starts at the present moment.
+    SetExercise(exercise::Draft),
     /// Return the scenario as JSON, in [`Reply::text`], together with these parameters of its link.
     Write(String),
     /// Replay the current run without its injected bug.
@@ -129,6 +132,10 @@ pub enum RunSource {
     Load(LoadKind),
     /// The current scenario with the loaded trace, replayed from a different start or at a different speed.
     Trace(TracePlay),
+    /// The start of the current exercise or shared link, or else the current scenario without the visitor's actions.
+    Start,
+    /// The current moment without the goal of its exercise.
+    WithoutGoal,
     /// An experiment with tombstones.
     Tombstones(tombstones::Experiment),
 }
@@ -250,8 +257,12 @@ pub struct Run {
     pub chapters: Vec<stories::Listing>,
     /// Whether the engine keeps the run while the visitor looks at another subject.
     pub is_kept: bool,
-    /// Whether it has actions that its chapter or preset does not script.
+    /// Whether it has actions that its chapter or preset does not script, or differs from its exercise.
     pub is_edited: bool,
+    /// Whose settings it has.
+    pub origin: Origin,
+    /// Its exercise, if it has a goal.
+    pub exercise: Option<exercise::ExerciseView>,
     /// Its seed.
     pub seed: u64,
     /// When it ends.
@@ -278,6 +289,16 @@ pub struct Run {
     pub redo: Option<String>,
 }
 
+/// Where the settings of a run come from.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Origin {
+    /// A chapter, a preset or a standard size.
+    #[default]
+    Stock,
+    /// The visitor, a file or a link. No button brings them back.
+    Own,
+}
+
 /// A summary of the branch of the run that is not shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OtherBranch {
@@ -302,6 +323,8 @@ pub struct Picture {
     pub history: Update,
     /// The chapter that the run belongs to.
     pub story: Option<stories::StoryView>,
+    /// The state of the goal, if the run is an exercise.
+    pub standing: Option<exercise::Standing>,
     /// The last checks of the autoscaler, and its last decisions to resize the fleet, oldest first.
     pub decisions: Vec<DecisionMark>,
     /// The selected scaling decision, as text.
@@ -342,6 +365,7 @@ wire_enum!(Request {
     80 ShowBallot(number),
     15 Write(parameters),
     65 Build(submission),
+    90 SetExercise(draft),
     16 RemoveBug,
     17 SwapBranches,
     18 CompareBranches,
@@ -365,7 +389,10 @@ wire_enum!(RunSource {
     10 Policy(kind),
     60 Bug(name),
     45 Tombstones(experiment),
+    90 Start,
+    91 WithoutGoal,
 });
+wire_enum!(Origin { 0 Stock, 1 Own });
 wire_struct!(Fleet {
     capacity,
     least,
@@ -418,6 +445,8 @@ wire_struct!(Run {
     chapters,
     is_kept,
     is_edited,
+    origin,
+    exercise,
     seed,
     end,
     patience,
@@ -434,6 +463,7 @@ wire_struct!(Run {
 wire_struct!(OtherBranch { from, to, leaders });
 wire_struct!(Picture {
     story,
+    standing,
     snapshot,
     merge,
     ballot,

@@ -52,7 +52,9 @@ pub(crate) fn subject_of(scenario: &Scenario) -> Subject {
             .any(|timed| is_wanted(&timed.action))
     };
     let mut presets = presets::all().into_iter();
-    if let Some(subject) = chapters::subject_of(scenario) {
+    let condition = scenario.goal.as_ref().and_then(|goal| goal.all.first());
+    let of_goal = condition.and_then(|condition| Subject::named(condition.subject().name()));
+    if let Some(subject) = of_goal.or_else(|| chapters::subject_of(scenario)) {
         subject
     } else if let Some(preset) = presets.find(|preset| preset.scenario.name == scenario.name) {
         Opening::of(preset.slug).subject

@@ -7,3 +7,4 @@ pub(super) mod load;
 pub(super) mod migrations;
 pub(super) mod policies;
 pub(super) mod sizes;
+pub(super) mod stock;

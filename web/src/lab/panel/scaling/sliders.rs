@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use quorate_base::Micros;
 
 use crate::lab::state::LabState;
-use crate::protocol::Request;
 use crate::protocol::scaling::{Setting, Tuning};
+use crate::protocol::{Request, exercise};
 
 /// The step of both sliders, in their own units.
 const STEP: u64 = 5;
@@ -37,11 +37,14 @@ struct Pending {
 /// How a slider reads its value from the settings, and writes it back.
 #[derive(Clone, Copy)]
 struct Slider {
+    /// The name under which an exercise offers it.
+    name: &'static str,
     read: fn(Tuning) -> Option<Reading>,
     write: fn(&mut Tuning, u32),
 }
 
 const SETTING: Slider = Slider {
+    name: exercise::POLICY_SLIDER,
     read: |tuning| {
         Some(match tuning.setting? {
             Setting::Cooldown(length) => Reading {
@@ -67,6 +70,7 @@ const SETTING: Slider = Slider {
 };
 
 const STARTUP: Slider = Slider {
+    name: exercise::STARTUP,
     read: |tuning| {
         Some(Reading {
             label: "Time to boot a node",
@@ -103,7 +107,7 @@ pub(in crate::lab::panel) fn view(state: LabState) -> AnyView {
 /// Draws one slider. It shows its value in `tuning`, and records the visitor's choice in `pending`.
 fn slider_view(
     state: LabState,
-    Slider { read, write }: Slider,
+    Slider { name, read, write }: Slider,
     tuning: Memo<Tuning>,
     pending: RwSignal<Option<Pending>>,
 ) -> impl IntoView {
@@ -131,7 +135,7 @@ fn slider_view(
         }
     };
     view! {
-        <label class="setting" hidden=move || reading.read().is_none()>
+        <label class="setting" hidden=move || reading.read().is_none() || !state.offers(name)>
             <b>{text(|reading| reading.label.into())}</b>
             <span aria-hidden="true">{previous_value}<b>{text(value_with_unit)}</b></span>
             <input

@@ -286,7 +286,7 @@ fn actions(state: LabState, reader: Memo<ReaderState>) -> AnyView {
 fn advance(state: LabState, story: &StoryView) {
     match story.phase {
         Phase::Waiting | Phase::Playing => state.ask(&Request::Continue),
-        Phase::Aside if story.steps.is_empty() => state.start_over(),
+        Phase::Aside if story.steps.is_empty() => state.start_story(),
         Phase::Aside => state.open_chapter(story.listing, story.done),
         Phase::Ended | Phase::Turn if url::is_embedded() => state.start_over(),
         Phase::Ended if ends_course(state, story) => {

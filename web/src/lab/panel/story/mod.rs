@@ -5,6 +5,7 @@
 
 mod card;
 mod catalogue;
+mod exercise;
 mod goal;
 mod parts;
 
@@ -12,7 +13,7 @@ use leptos::prelude::*;
 
 use crate::shared::preferences;
 
-pub use card::Story;
+pub use exercise::story_or_exercise;
 
 const STORAGE_KEY: &str = "quorate.lessons";
 

@@ -92,6 +92,7 @@ fn slider(state: LabState) -> AnyView {
                 min="0"
                 max=move || max_load.get().to_string()
                 step=step
+                hidden=move || !state.offers("set_load")
                 aria-label="Load in requests a second"
                 style=move || format!("--p:{}%", value.get() * 100 / max_load.get())
                 prop:value=move || value.get().to_string()
@@ -108,6 +109,7 @@ fn slider(state: LabState) -> AnyView {
         <button
             class="btn"
             type="button"
+            hidden=move || !state.offers("spike")
             title="Add more requests than the smallest fleet can serve, for two minutes"
             on:click=move |_| state.gesture(Gesture::Spike)
         >

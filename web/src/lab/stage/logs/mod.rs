@@ -166,7 +166,12 @@ fn header(state: LabState) -> AnyView {
             <h2>"Logs and votes"</h2>
             <span class="sub">{legend}</span>
             <span class="end">
-                <button class="btn small" type="button" on:click=move |_| state.gesture(Gesture::Write(None))>
+                <button
+                    class="btn small"
+                    type="button"
+                    hidden=move || !state.offers("write")
+                    on:click=move |_| state.gesture(Gesture::Write(None))
+                >
                     "Write a value"
                 </button>
                 {ballot_button("Earlier", |ballot| ballot.earlier)}

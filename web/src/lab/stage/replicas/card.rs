@@ -78,7 +78,7 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
                     role="switch"
                     aria-label=format!("{node} is online")
                     aria-checked=move || (!is_offline.get() && !is_down()).to_string()
-                    disabled=is_down
+                    disabled=move || is_down() || !state.offers(if is_offline.get() { "heal" } else { "partition" })
                     on:click=move |_| state.gesture(Gesture::SetOnline { node, is_online: is_offline.get_untracked() })
                 ></button>
             </header>
@@ -174,6 +174,7 @@ fn elements(
                     type="button"
                     aria-label=label
                     disabled=move || !is_running.get()
+                    hidden=move || !state.offers("remove")
                     on:click=remove
                 >
                     <Icon name=IconName::Cross />
@@ -250,7 +251,7 @@ fn add_form(state: LabState, node: NodeId, input: NodeRef<Input>) -> AnyView {
         state.gesture(Gesture::Act(Action::Add { node, element }));
     };
     view! {
-        <form on:submit=add>
+        <form hidden=move || !state.offers("add") on:submit=add>
             <input
                 class="input"
                 node_ref=input

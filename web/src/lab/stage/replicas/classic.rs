@@ -19,6 +19,7 @@ pub(super) fn heading() -> AnyView {
                 class="btn small"
                 type="button"
                 title="Make both kinds of set drop all tombstones, even those that a node has not seen"
+                hidden=move || !state.offers("prune_all")
                 disabled=move || !state.notes.read().stage.has_tombstones()
                 on:click=move |_| state.gesture(Gesture::PruneAll)
             >

@@ -58,7 +58,9 @@ pub(crate) fn chapter_of(scenario: &Scenario) -> Option<&'static Chapter> {
     let has_name = |chapter: &&Chapter| {
         chapter.slug == slug || chapter.turn.is_some_and(|turn| turn.name == slug)
     };
-    all().map(|(_, chapter)| chapter).find(has_name)
+    let chapter = all().map(|(_, chapter)| chapter).find(has_name);
+    // An exercise that was made from a chapter has a card of its own.
+    chapter.filter(|_| scenario.goal.is_none())
 }
 
 /// The subject of the chapter that a run began as.
