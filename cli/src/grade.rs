@@ -73,7 +73,7 @@ pub(crate) fn print(exercise: &Exercise, grade: &Grade) {
     }
 }
 
-/// Grades files, links and the files in folders, and prints a line for each. An unreadable one does not stop the others.
+/// Grades files, links and the files in folders, and prints a line for each. An unreadable one stops no other.
 pub(crate) fn grade_all(
     exercise: &Exercise,
     names: &[&String],

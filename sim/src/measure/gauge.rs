@@ -51,7 +51,7 @@ impl Gauge {
         true
     }
 
-    /// Returns the subject's measures at the end of the run. A measure has no value if nothing happened that it is about.
+    /// Returns the subject's measures at the end of the run. One has no value if nothing that it is about happened.
     pub(crate) fn read(mut self) -> Vec<(Measure, Option<f64>)> {
         let reading = self.meter.read(&mut self.world);
         let value = |(&measure, value): (&Measure, f64)| {

@@ -64,7 +64,9 @@ test("a teacher sets an exercise, and a student solves it from its link and star
   await expect(card).toContainText("Solve <b>this</b> *now*.");
   await expect(card.getByRole("listitem")).toHaveText("Open n3 leads. n1 leads.");
   await lab.node("n3").click();
-  for (const name of ["Crash", "Partition", "Campaign", "Write a value"]) await expect(button(student, name)).toBeHidden();
+  for (const name of ["Crash", "Partition", "Campaign", "Write a value"]) {
+    await expect(button(student, name)).toBeHidden();
+  }
   await student.keyboard.press("c");
   await expect(student.getByText("the exercise does not allow crash")).toBeVisible();
   await student.getByLabel("More faults for n3").selectOption("Transfer leadership to this node");

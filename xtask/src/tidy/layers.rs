@@ -32,7 +32,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("web/engine/src", "shared dashboard|lab|measure worker.rs"),
     (
         "web/engine/src/lab",
-        "protocol builder views scenarios driver status bugs|course|comparisons|files.rs|gestures.rs|queue.rs engine visits",
+        "protocol builder views scenarios driver status bugs|course|comparisons|exercise|files.rs|gestures.rs|queue.rs engine visits",
     ),
     (
         "npm/src",
@@ -43,13 +43,16 @@ const LAYERS: &[(&str, &str)] = &[
     ("advisor/core/src", "comparison sweep study report"),
     (
         "sim/src",
-        "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab measure presets fuzz shrink mutation",
+        "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab measure exercise presets fuzz shrink mutation",
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("tags/src", "json http commands"),
     ("tags/store/src", "index store"),
     ("web/src", "shared dashboard lab measure"),
-    ("web/src/lab", "styles runbar stage timeline panel builder"),
+    (
+        "web/src/lab",
+        "styles runbar stage timeline panel builder exercise",
+    ),
     ("xtask/src", "tools tidy api bench test"),
 ];
 

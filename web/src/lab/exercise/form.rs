@@ -1,6 +1,7 @@
 //! The form of the dialog "Set an exercise". It holds only what was typed, and the engine validates that.
 
 use leptos::prelude::*;
+use quorate_base::Micros;
 use quorate_sim::Goal;
 use quorate_sim::observer::Invariant;
 
@@ -12,13 +13,23 @@ use crate::protocol::link::seconds;
 use crate::shared::icon::{Icon, IconName};
 use crate::subject::Subject;
 
+/// The longest exercise that the form suggests. A limit on a measure simulates the whole run after every change.
+const SUGGESTED_LENGTH: Micros = Micros::from_secs(300);
+
 /// The fields, and the footer with the engine's objection.
 pub(super) fn content(state: LabState, is_open: RwSignal<bool>) -> AnyView {
     let draft = RwSignal::new(Draft {
         conditions: vec![new_condition(state.subject.get_untracked())],
         ..Draft::default()
     });
-    let end = state.of_run(|run| run.end);
+    let end = Memo::new(move |before: Option<&Micros>| match before {
+        Some(before) if !is_open.get() => *before,
+        _ => {
+            is_open.track();
+            let now = Micros::from_secs(state.reading.read().now.as_secs());
+            state.run.read().end.min(now + SUGGESTED_LENGTH)
+        }
+    });
     Effect::new(move |_| draft.write().until = seconds(end.get()));
     Effect::new(move |_| {
         if is_open.get() {
