@@ -149,6 +149,20 @@ impl History {
         self.close_faults(notice.at, |cause| cause == Cause::Crash(node));
     }
 
+    /// Ends the faults that were aimed at a worker that is switched off.
+    pub(super) fn end_faults_of_stopped(&mut self, notice: &Notice) {
+        let Some(worker) = notice.node else { return };
+        for fault in self.faults.iter_mut().filter(|fault| fault.to.is_none()) {
+            let ends = match fault.cause {
+                Cause::Crash(node) | Cause::Pause(node) | Cause::Disk(node) => node == worker,
+                Cause::Link((a, b)) => a == worker || b == worker,
+                Cause::Cut => fault.nodes == [worker],
+                Cause::Clock(_) | Cause::Summary => false,
+            };
+            fault.to = ends.then_some(notice.at);
+        }
+    }
+
     fn network_changed(&mut self, at: Micros, action: &Action) {
         match action {
             Action::Isolate { node } => {

@@ -360,6 +360,7 @@ impl History {
             NoticeKind::Draining => self.row(notice, "fleet", "starts draining".into()),
             NoticeKind::Stopped => {
                 self.start_role_span(notice, LaneRole::Off, 0);
+                self.end_faults_of_stopped(notice);
                 self.row(notice, "fleet", "is switched off".into());
             }
             NoticeKind::Acted { action } => self.acted(notice, action),

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use quorate_autoscale::controller::{Effect, OrderId};
 use quorate_base::NodeId;
 use quorate_base::codec::{DecodeError, Reader, put_varint};
+use quorate_crdt::ReplicaId;
 
 /// The stage that the log assigns to a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +35,8 @@ pub(crate) struct Fleet {
     workers: BTreeMap<NodeId, WorkerState>,
     /// The last order that changed the size.
     last_order: Option<OrderId>,
+    /// How many workers of each name have been stopped.
+    stopped: BTreeMap<NodeId, u64>,
 }
 
 impl Fleet {
@@ -79,6 +82,7 @@ impl Fleet {
         let is_leaving = matches!(self.workers.get(&worker), Some(WorkerState::Leaving { .. }));
         if is_leaving {
             self.workers.remove(&worker);
+            *self.stopped.entry(worker).or_default() += 1;
         }
         is_leaving
     }
@@ -91,6 +95,18 @@ impl Fleet {
     /// Returns the state of a worker, or `None` if it is not part of the fleet.
     pub(crate) fn state(&self, worker: NodeId) -> Option<WorkerState> {
         self.workers.get(&worker).copied()
+    }
+
+    /// Returns the replica ID of the current or next node with this name. No two workers share one.
+    pub(crate) fn replica(&self, node: NodeId) -> ReplicaId {
+        let incarnation = self.stopped.get(&node).copied().unwrap_or(0);
+        ReplicaId { node, incarnation }
+    }
+
+    /// Returns whether a replica belongs to a worker that is leaving or has stopped.
+    pub(crate) fn is_dismissed(&self, replica: ReplicaId) -> bool {
+        replica != self.replica(replica.node)
+            || matches!(self.state(replica.node), Some(WorkerState::Leaving { .. }))
     }
 
     /// Returns whether `order` was the last to change the size, and all workers that it removes are gone.
@@ -113,6 +129,11 @@ impl Fleet {
             put_varint(out, tag);
             put_order(out, order);
         }
+        put_varint(out, self.stopped.len() as u64);
+        for (worker, count) in &self.stopped {
+            put_varint(out, worker.0);
+            put_varint(out, *count);
+        }
     }
 
     /// Reads what [`encode_into`](Self::encode_into) wrote.
@@ -131,9 +152,14 @@ impl Fleet {
             };
             workers.insert(worker, state);
         }
+        let mut stopped = BTreeMap::new();
+        for _ in 0..reader.count(2)? {
+            stopped.insert(NodeId(reader.varint()?), reader.varint()?);
+        }
         Ok(Self {
             workers,
             last_order,
+            stopped,
         })
     }
 
@@ -200,6 +226,22 @@ mod tests {
         assert_eq!(started, [NodeId(6), NodeId(7)]);
         assert_eq!(fleet.apply(&order, FREE.into_iter()), None);
         assert_eq!(fleet.workers().count(), 2);
+    }
+
+    #[test]
+    fn a_successor_has_another_replica_id_also_after_a_snapshot() {
+        let (mut fleet, worker) = (Fleet::default(), NodeId(6));
+        fleet.apply(&scale(1, 5, 6, &[]), FREE.into_iter());
+        let first = fleet.replica(worker);
+        assert!(!fleet.is_dismissed(first));
+        fleet.apply(&scale(2, 6, 5, &[worker]), FREE.into_iter());
+        assert!(fleet.is_dismissed(first));
+        fleet.stop(worker);
+        fleet.apply(&scale(3, 5, 6, &[]), FREE.into_iter());
+        let mut bytes = Vec::new();
+        fleet.encode_into(&mut bytes);
+        let fleet = Fleet::read(&mut Reader::new(&bytes)).unwrap();
+        assert!(fleet.is_dismissed(first) && !fleet.is_dismissed(fleet.replica(worker)));
     }
 
     #[test]

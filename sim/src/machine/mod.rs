@@ -231,6 +231,13 @@ impl StateMachine {
     }
 
     fn apply_membership_entry(&mut self, index: Epoch, entry: quorate_crdt::Entry) -> Applied {
+        // A late request must not admit a replica whose disk is about to go. Nothing would answer for it again, and it
+        // would hold up all pruning.
+        if let quorate_crdt::Entry::Readmit { replica, .. } = entry
+            && self.fleet.is_dismissed(replica)
+        {
+            return Applied::Nothing;
+        }
         // Every node refuses the same entries, so their tables stay equal.
         let Ok(table) = self.table.apply(index, &entry) else {
             return Applied::Nothing;

@@ -2,6 +2,9 @@
 //!
 //! Every message is checked twice, so the lookup must be fast. Links between nodes are stored in a bit matrix, which
 //! takes one lookup to read and 16 bytes per node to clone. Links to clients are rarely cut, and are stored in a set.
+//!
+//! A cut is *aimed* at a node if that node is alone on its side. It ends when that node is scaled in. Any other cut
+//! also applies to the next worker of the same name.
 
 use std::collections::BTreeSet;
 
@@ -12,8 +15,19 @@ use quorate_base::NodeId;
 pub(super) struct Cuts {
     /// One row per sender. Bit `i` is set if the link to node `i + 1` is cut.
     rows: Vec<u128>,
+    /// Why the links of each node are cut. A cut of a single link has no entry, because it ends with either node.
+    reasons: Vec<Reasons>,
     /// The cut links that have an end outside the fleet, such as a client.
     outside: BTreeSet<(NodeId, NodeId)>,
+}
+
+/// Two sets of the nodes from which one node is cut, in either direction.
+#[derive(Clone, Copy, Debug, Default)]
+struct Reasons {
+    /// Those from which it is cut by a cut that is aimed at it.
+    aimed: u128,
+    /// Those from which its whole side is cut.
+    standing: u128,
 }
 
 impl Cuts {
@@ -21,6 +35,7 @@ impl Cuts {
     pub(super) fn none(fleet: u32) -> Self {
         Self {
             rows: vec![0; fleet as usize],
+            reasons: vec![Reasons::default(); fleet as usize],
             outside: BTreeSet::new(),
         }
     }
@@ -43,10 +58,53 @@ impl Cuts {
         }
     }
 
+    /// Cuts the direction from each of `from` to each of `to`.
+    pub(super) fn insert_between(&mut self, from: &[NodeId], to: &[NodeId]) {
+        for &sender in from {
+            for &receiver in to.iter().filter(|&&receiver| receiver != sender) {
+                self.insert(sender, receiver);
+            }
+        }
+        for (own, other) in [(from, to), (to, from)] {
+            let others = self.mask_of(other);
+            let positions: Vec<usize> = own.iter().filter_map(|&id| self.position(id)).collect();
+            for position in positions {
+                let reasons = &mut self.reasons[position];
+                match (own, other) {
+                    (_, [_]) => {}
+                    ([_], _) => reasons.aimed |= others,
+                    _ => reasons.standing |= others,
+                }
+            }
+        }
+    }
+
+    /// Restores the links of a stopped worker, except those that are cut because of its side or of their other end.
+    pub(super) fn end_those_aimed_at(&mut self, worker: NodeId) {
+        let Some(own) = self.position(worker) else {
+            return;
+        };
+        self.reasons[own].aimed = 0;
+        for other in 0..self.rows.len() {
+            let is_kept = has_bit(self.reasons[own].standing, other)
+                || has_bit(self.reasons[other].aimed, own);
+            if !is_kept {
+                self.remove(worker, id(other));
+                self.remove(id(other), worker);
+            }
+        }
+        self.outside
+            .retain(|&(from, to)| from != worker && to != worker);
+    }
+
     /// Restores one direction of a link.
     pub(super) fn remove(&mut self, from: NodeId, to: NodeId) {
         match (self.position(from), self.position(to)) {
-            (Some(from), Some(to)) => self.rows[from] &= !(1 << to),
+            (Some(from), Some(to)) => {
+                self.rows[from] &= !(1 << to);
+                self.reasons[from].aimed &= !(1 << to);
+                self.reasons[from].standing &= !(1 << to);
+            }
             _ => {
                 self.outside.remove(&(from, to));
             }
@@ -56,28 +114,36 @@ impl Cuts {
     /// Restores all links.
     pub(super) fn clear(&mut self) {
         self.rows.fill(0);
+        self.reasons.fill(Reasons::default());
         self.outside.clear();
     }
 
     /// Cuts the links between nodes that share no group, and restores all other links between nodes. A node in several
     /// groups is a bridge. A node in no group belongs to the first.
     pub(super) fn partition(&mut self, groups: &[Vec<NodeId>]) {
-        // Each set of nodes is a bit mask, like a row.
-        let mask_of = |group: &Vec<NodeId>| {
-            let positions = group.iter().filter_map(|&node| self.position(node));
-            positions.fold(0_u128, |mask, position| mask | 1 << position)
-        };
-        let mut masks: Vec<u128> = groups.iter().map(mask_of).collect();
+        let mut masks: Vec<u128> = groups.iter().map(|group| self.mask_of(group)).collect();
         let all = (0..self.rows.len()).fold(0_u128, |mask, position| mask | 1 << position);
         let listed = masks.iter().fold(0, |union, mask| union | mask);
         match masks.first_mut() {
             Some(first) => *first |= all & !listed,
             None => masks.push(all),
         }
+        // The successor of a node that is alone joins the first group with several nodes, or else the first group.
+        let home = masks.iter().find(|mask| mask.count_ones() > 1);
+        let home = *home.unwrap_or(&masks[0]);
+        let alone = masks.iter().filter(|mask| mask.is_power_of_two());
+        let alone = alone.fold(0, |union, mask| union | mask) & !home;
         for (position, row) in self.rows.iter_mut().enumerate() {
             let own_groups = masks.iter().filter(|&&mask| has_bit(mask, position));
             let reachable = own_groups.fold(0, |union, mask| union | mask);
             *row = all & !reachable;
+            let (aimed, cut_from_side) = if has_bit(alone, position) {
+                (*row, all & !home)
+            } else {
+                (0, *row)
+            };
+            let standing = cut_from_side & !alone;
+            self.reasons[position] = Reasons { aimed, standing };
         }
     }
 
@@ -88,6 +154,12 @@ impl Cuts {
             cut.map(move |to| (id(from), id(to)))
         });
         within.chain(self.outside.iter().copied())
+    }
+
+    /// Returns a set of nodes as a bit mask, like a row.
+    fn mask_of(&self, nodes: &[NodeId]) -> u128 {
+        let positions = nodes.iter().filter_map(|&node| self.position(node));
+        positions.fold(0, |mask, position| mask | 1 << position)
     }
 
     /// Returns the row and bit number of a node, or `None` if it is outside the fleet.
@@ -139,6 +211,51 @@ mod tests {
         assert_eq!(cuts.iter().count(), 1);
         cuts.clear();
         assert_eq!(cuts.iter().count(), 0);
+    }
+
+    /// The nodes that node 6 cannot reach, or that cannot reach it, once it has been replaced.
+    fn cut_from_successor(prepare: impl Fn(&mut Cuts)) -> Vec<u64> {
+        let mut cuts = Cuts::none(6);
+        prepare(&mut cuts);
+        cuts.end_those_aimed_at(n(6));
+        let is_cut = |id: &u64| cuts.contains(n(6), n(*id)) || cuts.contains(n(*id), n(6));
+        (1..=5).chain([1001]).filter(is_cut).collect()
+    }
+
+    #[test]
+    fn a_successor_inherits_only_the_cuts_that_were_not_aimed_at_its_predecessor() {
+        let partitions: [(&[&[u64]], &[u64]); 6] = [
+            (&[&[], &[6]], &[]),
+            (&[&[6], &[1, 2, 3, 4, 5]], &[]),
+            (&[&[], &[3], &[6]], &[3]),
+            (&[&[1, 2, 3], &[4, 5], &[6]], &[4, 5]),
+            (&[&[1, 2, 3], &[4, 5, 6]], &[1, 2, 3]),
+            (&[&[1], &[2], &[3], &[4], &[5], &[6]], &[2, 3, 4, 5]),
+        ];
+        for (sides, expected) in partitions {
+            let found = cut_from_successor(|cuts| cuts.partition(&groups(sides)));
+            assert_eq!(found, expected, "{sides:?}");
+        }
+        let all = [1, 2, 3, 4, 5, 6];
+        let directions: [([&[u64]; 2], &[u64]); 6] = [
+            ([&[6], &all], &[]),
+            ([&all, &[6]], &[]),
+            ([&[3], &[6]], &[]),
+            ([&[1001], &[6]], &[]),
+            ([&[3], &all], &[3]),
+            ([&[1, 2], &[5, 6]], &[1, 2]),
+        ];
+        for (ends, expected) in directions {
+            let sides = groups(&ends);
+            let found = cut_from_successor(|cuts| cuts.insert_between(&sides[0], &sides[1]));
+            assert_eq!(found, expected, "{ends:?}");
+        }
+        let both_replaced = cut_from_successor(|cuts| {
+            cuts.partition(&groups(&[&[], &[5], &[6]]));
+            cuts.end_those_aimed_at(n(5));
+            assert!(cuts.contains(n(5), n(6)) && !cuts.contains(n(5), n(1)));
+        });
+        assert_eq!(both_replaced, [0; 0]);
     }
 
     #[test]

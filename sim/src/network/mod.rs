@@ -169,6 +169,21 @@ impl Network {
         self.cuts.insert(from, to);
     }
 
+    /// Cuts the direction from each of `from` to each of `to`.
+    pub(crate) fn cut_between(&mut self, from: &[NodeId], to: &[NodeId]) {
+        self.cuts.insert_between(from, to);
+    }
+
+    /// Ends the cuts and the changed settings that were aimed at a stopped worker. Returns whether there were any.
+    pub(crate) fn end_faults_of(&mut self, worker: NodeId) -> bool {
+        let count = |network: &Self| network.cuts.iter().count() + network.changed.len();
+        let before = count(self);
+        self.cuts.end_those_aimed_at(worker);
+        self.changed
+            .retain(|&(from, to), _| from != worker && to != worker);
+        count(self) < before
+    }
+
     /// Cuts the links between nodes that share no group, and restores the other links between nodes. Links keep their
     /// settings, and the links of clients are not affected.
     pub(crate) fn partition(&mut self, groups: &[Vec<NodeId>]) {

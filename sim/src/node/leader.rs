@@ -4,7 +4,7 @@
 
 use quorate_autoscale::controller::{Controller, ControllerSettings, Effects, Input, OrderId};
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{Member, ReplicaId, VersionVector};
+use quorate_crdt::{Member, VersionVector};
 use quorate_raft::{MemberChange, Standing};
 
 use super::Node;
@@ -142,7 +142,7 @@ impl Node {
             return false;
         };
         let table = replica.table();
-        let id = ReplicaId::first(worker);
+        let id = self.machine.fleet().replica(worker);
         replica.store().retired().is_none()
             && table.active().filter(|other| *other != id).all(|other| {
                 let row = replica.acks().row(other);
@@ -152,17 +152,17 @@ impl Node {
 
     /// Returns the leaving workers, each with its status in the membership of the sets.
     pub(crate) fn leaving(&self) -> Vec<(NodeId, Option<Member>)> {
-        let table = self.machine.table();
-        let workers = self.machine.fleet().workers();
+        let (table, fleet) = (self.machine.table(), self.machine.fleet());
         // Only a leader with the injected bug skips the removals that an earlier leader ordered.
         let finishes = |order: OrderId| {
             order.term == self.last.term || !self.mutant.injects(HostBug::SuccessorAbandonsRemovals)
         };
-        workers
+        fleet
+            .workers()
             .filter(
                 |(_, state)| matches!(state, WorkerState::Leaving { order } if finishes(*order)),
             )
-            .map(|(worker, _)| (worker, table.member(ReplicaId::first(worker))))
+            .map(|(worker, _)| (worker, table.member(fleet.replica(worker))))
             .collect()
     }
 
@@ -181,7 +181,7 @@ impl Node {
         let fleet = self.machine.fleet();
         let is_eligible = |worker: NodeId| {
             fleet.state(worker) == Some(WorkerState::Active)
-                && self.machine.table().is_active(ReplicaId::first(worker))
+                && self.machine.table().is_active(fleet.replica(worker))
                 && self.reports.fresh(now, worker).is_some()
         };
         let max_voters = scenario.raft.max_voters.max(scenario.voters) as usize;
@@ -220,6 +220,8 @@ impl Node {
 
 #[cfg(test)]
 mod tests {
+    use quorate_crdt::ReplicaId;
+
     use super::*;
     use crate::mutant::Mutant;
     use crate::reports::Report;

@@ -103,9 +103,11 @@ pub(crate) struct Node {
     pub(crate) duty_sent: Micros,
     /// The last order for which the node was asked to hand over its data.
     pub(crate) handover: Option<OrderId>,
-    /// How many times this worker has been scaled in.
+    /// How many workers of this name have been scaled in.
     pub(crate) times_scaled_in: u32,
-    /// Whether it was scaled in and no leader has added it to the group since. This is stored on its disk.
+    /// When the last of them was switched off.
+    pub(crate) last_scaled_in: Option<Micros>,
+    /// Whether it was scaled in and no leader has added it to the group since. This is stored with its Raft journal.
     pub(crate) has_left_group: bool,
     pub(crate) service: Service,
     /// When the armed timers fire, or `Micros::MAX` for a timer that is not armed.
@@ -137,8 +139,7 @@ pub(crate) const FRESH: Micros = Micros::from_millis(600);
 impl Node {
     /// Creates a node that does not run yet.
     pub(crate) fn absent(id: NodeId, scenario: &Scenario, mutant: Mutant) -> Self {
-        let table = Table::initial(scenario.voter_ids().map(ReplicaId::first));
-        let store = mutant.store(Store::member(ReplicaId::first(id), Arc::new(table)));
+        let store = empty_store(ReplicaId::first(id), scenario, mutant);
         Self {
             id,
             process: Process::Absent,
@@ -162,6 +163,7 @@ impl Node {
             duty_sent: Micros::ZERO,
             handover: None,
             times_scaled_in: 0,
+            last_scaled_in: None,
             has_left_group: false,
             service: Service::IDLE,
             raft_timer: Micros::MAX,
@@ -169,6 +171,14 @@ impl Node {
             no_sync_before: Micros::ZERO,
             last: LastSeen::default(),
             mutant,
+        }
+    }
+
+    /// Returns the ID under which the node's replica is a member of the sets.
+    pub(crate) fn replica_id(&self) -> ReplicaId {
+        ReplicaId {
+            node: self.id,
+            incarnation: self.times_scaled_in.into(),
         }
     }
 
@@ -279,4 +289,10 @@ impl Node {
         let term = raft.term();
         (raft.log().term_at(raft.applied_index()) == Some(term)).then_some(term)
     }
+}
+
+/// Returns what a new replica disk holds. A worker's store waits to be admitted.
+fn empty_store(id: ReplicaId, scenario: &Scenario, mutant: Mutant) -> Store {
+    let table = Table::initial(scenario.voter_ids().map(ReplicaId::first));
+    mutant.store(Store::member(id, Arc::new(table)))
 }

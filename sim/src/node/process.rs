@@ -10,9 +10,9 @@ use quorate_host::OpenError;
 use quorate_raft::ConfigError;
 use quorate_replica::{Replica, ReplicaConfig};
 
-use super::{Node, Process};
+use super::{Node, Process, empty_store};
 use crate::action_error::ActionError;
-use crate::disk::{Remains, Tearing, VoterImage};
+use crate::disk::{Remains, ReplicaDisk, Tearing, VoterImage};
 use crate::environment::Environment;
 use crate::fault_model::{Assumption, Loss};
 use crate::pause::Pause;
@@ -129,7 +129,10 @@ impl Node {
         self.last.fresh.clear();
     }
 
-    /// Switches off a worker that has left the cluster. It keeps its disks.
+    /// Switches off a worker that has left the cluster. The next one with its name is a new replica, with an empty disk.
+    ///
+    /// The Raft journal stays, because the name is also the Raft ID. A node that has missed the removal still counts
+    /// that ID as a voter, and could win an election with the vote of an empty log.
     pub(crate) fn scale_in(&mut self, env: &mut Environment) {
         self.halt(Process::Absent);
         env.report(RaftEvent::Stopped(self.id));
@@ -137,6 +140,10 @@ impl Node {
         // Its next term is then reported as new, which tells the history that it has joined the group.
         self.last = super::LastSeen::default();
         self.times_scaled_in += 1;
+        self.last_scaled_in = Some(env.now);
+        let store = empty_store(self.replica_id(), &env.scenario, self.mutant);
+        self.replica_disk = ReplicaDisk::new(store);
+        self.disk = env.scenario.disk;
         env.situations.insert(Situation::WorkerStopped);
         if self.times_scaled_in == 3 {
             env.situations.insert(Situation::ThirdCycle);
@@ -195,14 +202,14 @@ impl Node {
 
     /// Replaces both disks with empty ones.
     pub(crate) fn replace_disks(&mut self, env: &mut Environment) {
-        let empty = Self::absent(self.id, &env.scenario, self.mutant);
         self.forget_duty();
         // A worker that has not joined the group has no log to lose.
         if !self.raft_disk.durable().is_blank() {
-            self.raft_disk.replace(empty.raft_disk.durable().clone());
+            self.raft_disk
+                .replace(VoterImage::fresh(env.scenario.group()));
             self.read_stored();
         }
-        let sets = empty.replica_disk.durable().clone();
+        let sets = empty_store(self.replica_id(), &env.scenario, self.mutant);
         self.replica_disk.replace(sets);
         let voters = env.scenario.voters;
         if self.id.0 <= u64::from(voters) && env.faults.lost_disk(self.id, voters) {

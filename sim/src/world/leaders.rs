@@ -19,7 +19,7 @@ use quorate_autoscale::controller::{
 use quorate_autoscale::quorate::SERVED;
 use quorate_autoscale::{Action, Decision, Metric, MetricName, Strategy};
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{Entry, Member, ReplicaId};
+use quorate_crdt::{Entry, Member};
 use quorate_raft::{MemberChange, MembershipChange};
 
 use super::World;
@@ -298,13 +298,13 @@ impl World {
         let (scenario, node) = (&self.env.scenario, &self.nodes[leader]);
         let table = node.machine.table();
         let mut replicas = table.active();
-        let mut workers = node.machine.fleet().workers();
+        let fleet = node.machine.fleet();
         let is_joining = |(worker, state)| {
-            state == WorkerState::Active && !table.is_active(ReplicaId::first(worker))
+            state == WorkerState::Active && !table.is_active(fleet.replica(worker))
         };
         scenario.sets.is_fencing()
             || replicas.all(|replica| node.reports.fresh(self.env.now, replica.node).is_some())
-                && !workers.any(is_joining)
+                && !fleet.workers().any(is_joining)
     }
 
     /// Whether the leader has stopped waiting for a fenced worker to be closed.
@@ -357,7 +357,7 @@ impl World {
     }
 
     fn fence(&mut self, leader: NodeId, node: NodeId) {
-        let replica = ReplicaId::first(node);
+        let replica = self.nodes[leader].machine.fleet().replica(node);
         let fence = Entry::Fence { replica };
         if self.nodes[leader].may_append(&fence) {
             self.propose(leader, &Command::Replicas(fence));

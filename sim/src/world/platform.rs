@@ -13,6 +13,7 @@ use quorate_base::{Micros, NodeId, Random};
 use quorate_traces::LoadCurve;
 
 use super::nodes::Nodes;
+use super::reach;
 use crate::environment::Environment;
 use crate::machine::Sizing;
 use crate::node::{DECISIONS, Process};
@@ -264,9 +265,13 @@ impl Platform {
         let others: Vec<NodeId> = table.active().map(|replica| replica.node).collect();
         let (sets, ledger) = env.sets();
         sets.switched_off(ledger, worker, others);
+        sets.discarded(nodes[worker].replica_id());
         nodes[worker].scale_in(env);
         let (consensus, ledger) = env.consensus();
         consensus.crashed(ledger, worker);
+        if env.network.end_faults_of(worker) {
+            reach::note_disturbance(env, nodes);
+        }
         env.notice(Some(worker), NoticeKind::Stopped);
     }
 }

@@ -5,7 +5,7 @@
 
 use quorate_autoscale::controller::ControllerSettings;
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{ReplicaId, Store, VersionVector};
+use quorate_crdt::{Store, VersionVector};
 use quorate_raft::{Raft, Standing};
 use quorate_testkit::Finding;
 
@@ -198,7 +198,7 @@ impl<'a> Healthy<'a> {
     fn replicas(&self) -> impl Iterator<Item = &'a Node> {
         let table = self.leader.machine.table();
         let is_admitted = |node: &Node| {
-            table.is_active(ReplicaId::first(node.id))
+            table.is_active(node.replica_id())
                 && store(node).is_some_and(|store| store.retired().is_none())
         };
         let connected = self.connected.iter().copied();

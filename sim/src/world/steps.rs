@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{Entry, Epoch, ReplicaId};
+use quorate_crdt::{Entry, Epoch};
 use quorate_host as host;
 use quorate_host::Report;
 use quorate_raft::{Input, Message, SnapshotOutcome};
@@ -75,9 +75,11 @@ impl World {
                     self.drive(to);
                 }
             }
+            // The message of a stopped worker must not pass for one of its successor.
+            Parcel::Sync(_) if Some(sent) <= self.nodes[from].last_scaled_in => {}
             Parcel::Sync(message) => {
                 self.env.sync_sent_at = sent;
-                let (from, message) = (ReplicaId::first(from), *message);
+                let (from, message) = (self.nodes[from].replica_id(), *message);
                 self.step_replica(to, quorate_replica::Input::Receive { from, message });
             }
             Parcel::Report(report) => {

@@ -1,6 +1,7 @@
 //! Several waves of load: workers leave and return, and every scaling order comes to an end.
 
 use quorate_base::{Micros, NodeId};
+use quorate_sim::watch::Cluster;
 use quorate_sim::{
     Action, Lab, LaneRole, NoticeKind, Recording, Scenario, Situation, Verdict, World, presets,
 };
@@ -51,6 +52,38 @@ fn workers_that_return_have_the_log_and_the_sets_and_can_leave_again() {
         let row = world.invariants().into_iter().find(|row| row.name == name);
         assert!(row.unwrap().checks > 0, "{name}");
     }
+}
+
+/// Steps the world until a condition holds.
+fn run_until(world: &mut World, condition: impl Fn(&World) -> bool) {
+    while !condition(world) {
+        assert!(world.step(), "the run ended first");
+    }
+}
+
+#[test]
+fn a_new_worker_boots_empty_and_without_the_cuts_of_its_predecessor() {
+    let mut world = World::new(waves(1_500), None, Recording::Off).unwrap();
+    run_until(&mut world, |world| world.scalings().draining > 0);
+    let (node, away) = (NodeId(world.running() as u64), NodeId(3));
+    let old = world.stored_set(node).0.clone();
+    assert!(!old.context().is_empty());
+    let is_leaving = |world: &World| world.stored_set(node).0.retired().is_some();
+    run_until(&mut world, is_leaving);
+    world.act(Action::Isolate { node }).unwrap();
+    world.act(Action::Isolate { node: away }).unwrap();
+    run_until(&mut world, |world| {
+        world.stored_set(node).0.replica() != old.replica()
+    });
+    assert!(world.stored_set(node).0.context().is_empty());
+    let links = Cluster(&world).faulty_links();
+    assert!(links.iter().all(|link| link.a == away || link.b == away));
+    assert!(links.iter().any(|link| (link.a, link.b) == (away, node)));
+    world.act(Action::Heal).unwrap();
+    while world.step() {}
+    assert_eq!(world.verdict(), Verdict::Clean);
+    assert!(world.stored_set(node).0.retired().is_none());
+    assert_eq!(world.agreement().distinct_sets, 1);
 }
 
 #[test]

@@ -278,23 +278,16 @@ fn change_network(env: &mut Environment, action: &Action) {
     let network = &mut env.network;
     match action {
         Action::Isolate { node } => {
-            for other in env.scenario.node_ids().filter(|other| other != node) {
-                network.cut(*node, other);
-                network.cut(other, *node);
-            }
+            let all: Vec<NodeId> = env.scenario.node_ids().collect();
+            network.cut_between(&[*node], &all);
+            network.cut_between(&all, &[*node]);
         }
         Action::Partition { groups } => network.partition(groups),
         Action::Cut { a, b } => {
             network.cut(*a, *b);
             network.cut(*b, *a);
         }
-        Action::CutOneWay { from, to } => {
-            for &from in from {
-                for &to in to.iter().filter(|&&to| to != from) {
-                    network.cut(from, to);
-                }
-            }
-        }
+        Action::CutOneWay { from, to } => network.cut_between(from, to),
         Action::Mend { a, b } => network.mend(*a, *b),
         Action::Lossy { a, b, permille } => {
             for (from, to) in [(*a, *b), (*b, *a)] {

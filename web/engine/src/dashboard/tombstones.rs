@@ -66,7 +66,7 @@ fn awaited(
     // for it.
     let is_admitted = |node: NodeId| {
         let mut holding = replicas.iter().filter(|(id, _)| holders.contains(id));
-        holding.any(|(_, holder)| holder.table().is_active(ReplicaId::first(node)))
+        holding.any(|(_, holder)| member_of(holder, node).is_some())
     };
     let is_unconfirmed = |node: &Node| {
         replicas.iter().any(|(id, replica)| {
@@ -117,9 +117,15 @@ fn creation_order(record: &quorate_crdt::Tombstone) -> (Micros, Dot) {
 
 /// Whether `holder` needs a confirmation of the removal from `node`, and has none.
 fn lacks_confirmation(holder: &Replica, node: NodeId, removal: Dot) -> bool {
-    let (table, peer) = (holder.table(), ReplicaId::first(node));
-    let confirmed = holder.acks().row(peer);
-    table.is_active(peer) && !confirmed.is_some_and(|context| table.seen(removal, context))
+    member_of(holder, node).is_some_and(|peer| {
+        let confirmed = holder.acks().row(peer);
+        !confirmed.is_some_and(|context| holder.table().seen(removal, context))
+    })
+}
+
+/// The ID under which `holder` counts a node as a member, if it does.
+fn member_of(holder: &Replica, node: NodeId) -> Option<ReplicaId> {
+    holder.table().active().find(|member| member.node == node)
 }
 
 /// Whether a replica has seen an event. Its version vector leaves out the replicas that have been retired.
