@@ -37,7 +37,7 @@ impl Verdict {
 
     /// The traffic on return may not show the price, so the headline always names it.
     fn add_price_of_pruning(&mut self, rows: &[Row]) {
-        self.headline += " Early pruning has a price: a returning node needs a full or partial state, not just the changes.";
+        self.headline += " After early pruning, a returning node needs more than the changes.";
         let runs = || rows.iter().flat_map(Row::runs);
         // An element that came back would have broken an invariant.
         if runs().all(|run| run.overview.finding.is_none()) {
