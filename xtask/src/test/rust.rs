@@ -198,7 +198,7 @@ pub(super) fn wasm_in_node(context: &Context) -> Ran {
         cargo.args(["--no-default-features", "--features=wasm-tests/serde"]);
         // The three devices' tests have their released links.
         cargo.args(["--test=shared", "--bin=quorate-devices"]);
-        return counted(cargo.arg("--test=dashboard"));
+        return counted(cargo.args(["--test=dashboard", "--test=laboratory"]));
     }
     counted(cargo.arg("--tests"))
 }

@@ -2,6 +2,7 @@
 //! detected in the same way.
 
 use quorate_base::{Micros, NodeId};
+use quorate_crdt::Dot;
 use quorate_sim::ProcessState;
 
 use super::facts::{Conflict, Facts, Leader};
@@ -16,7 +17,7 @@ pub(super) enum Event {
     Reconnected(NodeId),
     AddWon(Conflict),
     Removed(NodeId, Element),
-    Pruned(Element),
+    Pruned(Pruning),
     Crashed {
         node: NodeId,
         was_leader: bool,
@@ -42,6 +43,15 @@ pub(super) enum Event {
     Booted(Vec<NodeId>),
     Draining(NodeId),
     Stopped(NodeId),
+}
+
+/// The pruning of the last copy of a tombstone.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Pruning {
+    pub(super) element: Element,
+    pub(super) removal: Dot,
+    /// The draining workers that had not seen the removal. No tombstone waits for one that has left the set.
+    pub(super) leavers: Vec<NodeId>,
 }
 
 /// The events between two readings. The most notable one comes last.
@@ -71,7 +81,15 @@ fn push_set_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
         for tombstone in &before.tombstones {
             let mut remaining = after.tombstones.iter();
             if remaining.all(|other| other.dot != tombstone.dot) {
-                events.push(Event::Pruned(tombstone.element));
+                let (element, removal) = (tombstone.element, tombstone.dot);
+                let leavers = after.ids(|node| {
+                    node.process == ProcessState::Draining && !node.seen.contains(removal)
+                });
+                events.push(Event::Pruned(Pruning {
+                    element,
+                    removal,
+                    leavers,
+                }));
             }
         }
     }

@@ -4,7 +4,7 @@ use quorate_base::{Micros, NodeId};
 use quorate_raft::Role;
 use quorate_sim::{DecisionOutcome, ProcessState};
 
-use super::events::Event;
+use super::events::{Event, Pruning};
 use super::facts::{Conflict, Facts, Leader};
 use super::node::Node;
 use super::protocol::{Element, Sentence};
@@ -59,7 +59,7 @@ pub(super) fn of(event: &Event, facts: &Facts) -> Option<Sentence> {
         Event::Reconnected(node) => (Subject::Merges, reconnected(facts, node)?),
         Event::AddWon(conflict) => (Subject::Merges, add_won(facts, conflict)?),
         Event::Removed(node, element) => (Subject::Tombstones, removed(facts, node, element)?),
-        Event::Pruned(element) => (Subject::Tombstones, pruned(facts, element)?),
+        Event::Pruned(ref pruning) => (Subject::Tombstones, pruned(facts, pruning)?),
         Event::Crashed { node, was_leader } => {
             (Subject::Elections, crashed(facts, node, was_leader))
         }
@@ -169,7 +169,9 @@ fn removed(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
         .rfind(|tombstone| tombstone.element == element && tombstone.dot.replica.node == id);
     let awaited = tombstone.map_or(&[][..], |tombstone| &tombstone.awaited);
     let away = facts.ids(|node| node.is_away() && awaited.contains(&node.id));
+    let has_outsider = (facts.nodes.iter()).any(|node| node.is_up() && !node.is_admitted());
     let who = match away.len() {
+        0 if has_outsider => "every member has".into(),
         0 => "every node has".into(),
         _ => with_verb(&away, "has", "have"),
     };
@@ -183,16 +185,24 @@ fn removed(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
     ))
 }
 
-fn pruned(facts: &Facts, element: Element) -> Option<Sentence> {
+fn pruned(facts: &Facts, pruning: &Pruning) -> Option<Sentence> {
+    let element = pruning.element;
     let is_kept = |node: &Node| node.is_up() && node.tombstones.contains(&element);
     let is_gone = !facts.nodes.iter().any(is_kept);
     let mut replicas = facts.nodes.iter().filter(|node| node.is_connected());
-    let detail = if replicas.all(|node| node.holds(element)) {
-        "Every node has confirmed that removal. Another add keeps the element."
+    let is_unaware = |node: &Node| node.is_up() && !node.seen.contains(pruning.removal);
+    let detail = if !pruning.leavers.is_empty() {
+        let leavers = names(&pruning.leavers);
+        format!("Every member has confirmed the removal. {leavers} had already left the set.")
+    } else if facts.nodes.iter().any(is_unaware) {
+        // A new worker is no member until a leader has admitted it.
+        "Every member has confirmed the removal, so it is no longer needed.".into()
+    } else if replicas.all(|node| node.holds(element)) {
+        "Every node has confirmed that removal. Another add keeps the element.".into()
     } else {
-        "Every node has confirmed the removal, so it is no longer needed."
+        "Every node has confirmed the removal, so it is no longer needed.".into()
     };
-    is_gone.then(|| say_with_element("The tombstone of ", element, " is pruned.", detail))
+    is_gone.then(|| say_with_element("The tombstone of ", element, " is pruned.", &detail))
 }
 
 fn crashed(facts: &Facts, id: NodeId, was_leader: bool) -> Sentence {

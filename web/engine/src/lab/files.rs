@@ -171,3 +171,8 @@ pub(super) fn scenario_text(file: &mut TextFile<'_>) -> Option<String> {
     let text = file.read_to_string().ok()?;
     text.trim_start().starts_with('{').then_some(text)
 }
+
+/// Whether JSON has a key that every scenario needs, and so was meant as one.
+pub(super) fn has_scenario_keys(text: &str) -> bool {
+    text.contains("\"seed\"") || text.contains("\"voters\"")
+}

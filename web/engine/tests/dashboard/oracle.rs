@@ -3,9 +3,11 @@
 //! It shares no code with the dashboard. It reads the texts as a visitor does, and takes the truth from snapshots.
 
 use quorate_base::{Micros, NodeId};
+use quorate_crdt::Dot;
 use quorate_engine::dashboard::protocol::{Address, Condition, Rank, View};
 use quorate_raft::Role;
-use quorate_sim::{Focus, Lab, NodeView, ProcessState, Scenario, Snapshot};
+use quorate_sim::watch::Cluster;
+use quorate_sim::{Focus, Lab, NodeView, ProcessState, ReplicaView, Scenario, Snapshot};
 
 use crate::visit::{headline, summary};
 
@@ -24,7 +26,9 @@ pub(crate) fn check(address: &Address, views: &[View]) {
     for (number, view) in views.iter().enumerate() {
         lab.advance(view.at, u64::MAX);
         assert!(!lab.world().is_violated(), "{:?}", lab.world().verdict());
-        let truth = Truth(lab.snapshot(&Focus::default()));
+        let replicas = Cluster(lab.world()).replicas();
+        let members = replicas.filter(|(_, it)| it.store().retired().is_none());
+        let truth = Truth(lab.snapshot(&Focus::default()), members.count());
         let require = |holds: bool, what: &str| {
             let before = &views[number.saturating_sub(1)];
             assert!(holds, "{what}\n{}\n{}", summary(before), summary(view));
@@ -127,7 +131,13 @@ fn numbers_in(text: &str) -> Vec<usize> {
     words(text).filter_map(|it| it.parse().ok()).collect()
 }
 
-struct Truth(Snapshot);
+/// Whether a text that has no check of its own needs none. A new sentence with a count must get one.
+fn has_no_count(text: &str) -> bool {
+    numbers_in(text).is_empty() && !text.to_lowercase().contains("every node")
+}
+
+/// The snapshot, and the number of running replicas that are members of the set.
+struct Truth(Snapshot, usize);
 
 impl Truth {
     fn node(&self, id: NodeId) -> Option<&NodeView> {
@@ -219,7 +229,18 @@ impl Truth {
                 let element = words(text).next().unwrap_or_default();
                 self.count(|it| self.elements(it).contains(&element)) > 0
             }
-            _ => true,
+            _ if text.contains("replicate one set") => {
+                let has_booted = |it| self.is_up(it) || self.is(it, ProcessState::Crashed);
+                numbers_in(text) == [self.count(has_booted)]
+            }
+            _ if text.contains("booted") || text.contains("merged the set") => {
+                numbers_in(text)[0] <= self.count(|it| it.0 > 5 && self.is_up(it))
+            }
+            _ if text.contains(" orders ") => self.0.scaling.decisions.iter().any(|it| {
+                let added = it.decision.target.saturating_sub(it.decision.current);
+                nodes == [it.by] && numbers_in(text) == [added as usize]
+            }),
+            _ => has_no_count(text),
         }
     }
 
@@ -233,6 +254,12 @@ impl Truth {
         let serving = self.count(|it| self.is(it, ProcessState::Running));
         match text {
             _ if text.contains("cut off") => self.is_alone(it),
+            _ if text.starts_with("Every other node is away") => !self.has_running_peer(it),
+            _ if text.starts_with("Every ") => self.has_reached_all_but(view, &named),
+            _ if text.contains("until every node") => self.count(|it| self.is_up(it)) == self.1,
+            _ if text.starts_with("It stops once") => named.iter().all(|it| self.is_away(*it)),
+            _ if text.starts_with("Any node") && serving != self.0.nodes.len() => false,
+            _ if text.contains("3 of 5") => self.0.log.voters.len() == 5,
             _ if text.contains("straight to its peers") || text.contains("Both sides merge") => {
                 self.has_running_peer(it)
             }
@@ -257,8 +284,30 @@ impl Truth {
                     && numbers[1] == (serving * 100).min(numbers[numbers.len() - 1])
             }
             _ if text.contains("their queues") => self.0.nodes.iter().any(|it| it.queue > 0),
-            _ => true,
+            _ => has_no_count(text),
         }
+    }
+
+    /// Whether only the `excepted` nodes still show an add of the sentence's element, although another node has seen
+    /// it and keeps neither it nor a tombstone.
+    fn has_reached_all_but(&self, view: &View, excepted: &[NodeId]) -> bool {
+        let (element, _) = view.sentence.rest.as_ref().expect("it names an element");
+        let replicas = &self.0.sets.replicas;
+        let adds = |replica: &ReplicaView| -> Vec<Dot> {
+            let held = replica
+                .elements
+                .iter()
+                .filter(|it| it.name == element.name());
+            held.flat_map(|it| it.dots.clone()).collect()
+        };
+        let is_pruned = |add: &Dot| {
+            replicas.iter().any(|it| {
+                let has_tombstone = it.tombstones.iter().any(|it| it.name == element.name());
+                it.context.contains(*add) && !adds(it).contains(add) && !has_tombstone
+            })
+        };
+        let mut stale = replicas.iter().filter(|it| adds(it).iter().any(is_pruned));
+        stale.all(|it| excepted.contains(&it.node)) && excepted.iter().all(|it| it.0 > 5)
     }
 
     fn supports_merges(&self, view: &View) -> bool {

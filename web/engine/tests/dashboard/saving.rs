@@ -73,6 +73,32 @@ fn a_released_link_opens_with_all_of_its_steps() {
 }
 
 #[test]
+fn a_worker_that_boots_after_a_pruning_never_shows_the_removed_element() {
+    let link = "c1.31000000.load.520,55000000.load.140,100000000.remove.5.apple,110000000.load.520&t=110100000";
+    let mut visit = Visit::restored(link);
+    assert_eq!(
+        (visit.view.value.as_str(), visit.view.nodes.len()),
+        (link, 5)
+    );
+    visit.views.clear();
+    visit.wait_for(|view| view.merges.text == "All 8 running replicas agree");
+    let nodes = visit.views.iter().flat_map(|view| &view.nodes);
+    let mut items = nodes.flat_map(|node| &node.items);
+    assert!(items.all(|(item, _)| item.element.name() != "apple"));
+}
+
+#[test]
+fn the_successor_of_a_worker_that_stopped_while_cut_off_is_connected() {
+    // In the tour, n6 is about to stop.
+    let mut visit = Visit::restored("c1.112500000.cut.6,112600000.cut.3&t=112700000");
+    visit.wait_for(|view| view.nodes.len() == 5);
+    visit.act(Control::SetLoad(520));
+    visit.wait_for(|view| view.nodes.len() > 5);
+    visit.wait_for(|view| view.nodes[5].condition == Condition::Worker);
+    assert_eq!(visit.node(3).condition, Condition::CutOffServing);
+}
+
+#[test]
 fn a_damaged_link_opens_the_tour_and_says_so() {
     let too_many = format!("c1.{}&t=31000000", "31000000.cut.3,".repeat(2_001));
     let truncated = (1..RELEASED.len()).map(|length| &RELEASED[..length]);

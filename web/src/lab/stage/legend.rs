@@ -146,7 +146,10 @@ fn link_faults(snapshot: &Snapshot) -> Option<String> {
     };
     let mut named: Vec<_> = faulty.clone().take(MAX_LINKS).map(describe).collect();
     let more = faulty.count() - named.len();
-    named.extend((more > 0).then(|| format!("{more} more links are faulty.")));
+    named.extend(
+        (more > 0)
+            .then(|| crate::format::count(more, "more link is faulty.", "more links are faulty.")),
+    );
     (!named.is_empty()).then(|| named.join(" "))
 }
 

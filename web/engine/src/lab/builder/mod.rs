@@ -222,10 +222,11 @@ impl Editor {
             return Err(error);
         };
         let mut actions = std::mem::take(&mut scenario.actions);
-        let before = actions.len();
-        actions.retain(|timed| scenario.check_action(&timed.action).is_ok());
-        if actions.len() < before {
-            let dropped = format::count(before - actions.len(), "action", "actions");
+        let unfit = actions.extract_if(.., |timed| scenario.check_action(&timed.action).is_err());
+        // A chapter's timers are not shown anywhere, and also go when the election timeout changes.
+        let removed = unfit.filter(|timed| !timed.action.sets_timer()).count();
+        if removed > 0 {
+            let dropped = format::count(removed, "action", "actions");
             let note = format!(
                 "Removed {dropped} from the script for nodes or voters that no longer exist."
             );

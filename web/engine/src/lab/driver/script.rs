@@ -2,7 +2,8 @@
 //!
 //! A new branch keeps the later actions of the script, which are a part of the scenario, but not the visitor's.
 
-use quorate_sim::{Scenario, TimedAction, presets};
+use quorate_base::NodeId;
+use quorate_sim::{Action, Scenario, TimedAction, presets};
 
 use crate::lab::scenarios::chapters;
 
@@ -45,5 +46,16 @@ impl Script {
         positions
             .filter(|index| !self.contains(&scenario.actions[*index]))
             .collect()
+    }
+
+    /// The nodes that the visitor has crashed or killed, the latest first.
+    pub(crate) fn victims(&self, scenario: &Scenario) -> Vec<NodeId> {
+        let actions = scenario.actions.iter().rev();
+        let own = actions.filter(|timed| !self.contains(timed));
+        own.filter_map(|timed| match timed.action {
+            Action::Crash { node } | Action::Kill { node } => node.id(),
+            _ => None,
+        })
+        .collect()
     }
 }

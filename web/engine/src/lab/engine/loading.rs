@@ -34,8 +34,8 @@ impl Engine {
         let text = files::scenario_text(&mut file);
         match text.as_deref().map(Opened::parse) {
             Some(Ok(opened)) => self.open_scenario_file(name, opened),
-            // JSON with a seed was meant as a scenario. Any other JSON may be a trace from a monitoring system.
-            Some(Err(error)) if text.is_some_and(|text| text.contains("\"seed\"")) => {
+            // Any other JSON may be a trace from a monitoring system.
+            Some(Err(error)) if text.as_deref().is_some_and(files::has_scenario_keys) => {
                 self.notify(files::refusal(name, error.to_string()));
             }
             _ => {

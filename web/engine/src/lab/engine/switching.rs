@@ -140,6 +140,7 @@ impl Engine {
         self.run.chapters = chapters::listings();
         self.run.is_kept = self.is_worth_keeping();
         self.run.is_edited = !self.driver.script.own_actions(lab.scenario()).is_empty();
+        self.run.victims = self.driver.script.victims(lab.scenario());
         self.run_view = self.encode_run_view();
         self.rivals.are_outdated = true;
         #[cfg(feature = "mutants")]

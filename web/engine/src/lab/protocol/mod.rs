@@ -252,6 +252,8 @@ pub struct Run {
     pub is_kept: bool,
     /// Whether it has actions that its chapter or preset does not script.
     pub is_edited: bool,
+    /// The nodes that the visitor has crashed or killed, the latest first.
+    pub victims: Vec<NodeId>,
     /// Its seed.
     pub seed: u64,
     /// When it ends.
@@ -418,6 +420,7 @@ wire_struct!(Run {
     chapters,
     is_kept,
     is_edited,
+    victims,
     seed,
     end,
     patience,

@@ -67,8 +67,8 @@ impl Visit {
         vec![
             picture.snapshot.status.clone(),
             format!(
-                "{} {:?} {:?} {}",
-                run.name, run.broken, run.other, run.is_edited
+                "{} {:?} {:?} {} {:?}",
+                run.name, run.broken, run.other, run.is_edited, run.victims
             ),
             format!("{:?} {}", picture.snapshot.now, picture.snapshot.digest),
             format!("{:?}", picture.story),

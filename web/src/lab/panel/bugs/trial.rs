@@ -34,7 +34,7 @@ pub(super) fn view(state: LabState, bug: &Bug, show_list: Callback<()>) -> AnyVi
             callout("callout accent", text, Some(skip))
         }
         (None, None) => {
-            let text = "After your change, the bug does no harm in this run.";
+            let text = "After your change, this run no longer shows the bug’s example. Invariants may still break.";
             let replay = request_button(
                 state,
                 "Start over",

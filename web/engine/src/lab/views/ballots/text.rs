@@ -229,7 +229,7 @@ pub(super) fn reason(ballot: &Ballot, vote: &Vote, written: &[(u64, u64)]) -> St
     let candidate = ballot.candidate;
     if vote.voter == candidate {
         if let Some(rival) = ballot.rival() {
-            return format!("It was a pre-candidate, and yielded to {rival}.");
+            return format!("It yielded to {rival}.");
         }
         return match vote.reply.state {
             DeliveryState::Unsent => "It is the candidate, and is saving its own vote.",

@@ -73,10 +73,9 @@ pub(crate) fn cause(view: &DecisionView, end: Micros) -> String {
             Reading::of_threshold(record).map(|reading| reading.sentence(&at))
         }
         StrategyRecord::Hpa(record) => Reading::of_hpa(record).map(|reading| reading.sentence(&at)),
-        StrategyRecord::Quorate(record) => record.measured_band().map(|band| {
-            let size = record.current.clamp(band.lower, band.upper);
-            format!("At {at}, the forecast needed {}.", nodes(size))
-        }),
+        StrategyRecord::Quorate(record) => record
+            .measured_band()
+            .map(|band| format!("At {at}, the forecast needed {}.", nodes(band.lower))),
         StrategyRecord::Kpa(record) => record.reading.map(|reading| {
             format!(
                 "At {at}, the load needed {}.",

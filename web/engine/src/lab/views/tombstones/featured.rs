@@ -100,13 +100,12 @@ impl Tombstone<'_> {
     /// The tombstone's state and the reason for it, both without a full stop.
     fn headline(&self) -> (&'static str, String) {
         let sets = &self.snapshot.sets;
-        let confirmed = "Every node has confirmed the removal";
         match self.life.pruned.map(|pruned| pruned.reason) {
             Some(_) if !self.life.holders.is_empty() => {
                 let why = format!("It is still on {}", format::names(&self.life.holders));
                 ("is partly pruned", why)
             }
-            Some(Reason::Stable) => ("was pruned", confirmed.into()),
+            Some(Reason::Stable) => ("was pruned", self.confirmation()),
             Some(Reason::Age) => {
                 let limit = format::setting(sets.stability_threshold);
                 let why = format!("It reached the age limit, {limit}, before all had confirmed it");
@@ -122,7 +121,9 @@ impl Tombstone<'_> {
                 "You pruned it before all nodes had confirmed it".into(),
             ),
             Some(Reason::Forced) => ("was pruned early", self.obstacle()),
-            None if self.status.stage == Stage::Safe => ("is no longer needed", confirmed.into()),
+            None if self.status.stage == Stage::Safe => {
+                ("is no longer needed", self.confirmation())
+            }
             None if self.life.holders.is_empty() => {
                 let why = "Every node that had it is down or has dropped it";
                 ("is on no running node", why.into())
@@ -133,6 +134,25 @@ impl Tombstone<'_> {
             }
             None if self.is_over_a_limit() => ("may be pruned early", self.obstacle()),
             None => ("is kept for now", self.obstacle()),
+        }
+    }
+
+    /// Says who has confirmed a tombstone that waits for nobody. A replica that leaves, joins or is fenced need not.
+    fn confirmation(&self) -> String {
+        let waiting = self.status.waiting_for.iter().copied();
+        let (unaware, down): (Vec<_>, Vec<_>) =
+            waiting.partition(|node| self.replica(*node).is_some());
+        let nodes = if down.is_empty() {
+            "node"
+        } else {
+            "running node"
+        };
+        match unaware[..] {
+            [] => format!("Every {nodes} has confirmed the removal"),
+            _ => format!(
+                "Every {nodes} but {} has confirmed it",
+                format::names(&unaware)
+            ),
         }
     }
 
