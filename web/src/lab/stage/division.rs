@@ -132,7 +132,7 @@ impl Division {
                 total: voters,
             };
             if let Some(border) = border(&nodes, ring.radius, counts) {
-                let caption = caption(&border, ring, extent);
+                let caption = caption(&border, ring, &[], extent);
                 return Self::Border(Border { caption, ..border });
             }
         }
@@ -140,6 +140,17 @@ impl Division {
         let minorities = sides.iter().filter(|side| side.len() < quorum);
         let hulls = minorities.map(|side| hull(ring, side));
         Self::Hulls(hulls.filter(|hull| hull.len() > 2).collect())
+    }
+
+    /// Moves a border's caption if it lies on one of `messages`, or omits it if it fits nowhere else.
+    pub(super) fn move_caption_off(&mut self, messages: &[Rect], ring: &Ring, extent: Extent) {
+        if let Self::Border(border) = self
+            && border
+                .caption
+                .is_some_and(|at| free_space(at, border, messages, extent) <= 0.0)
+        {
+            border.caption = caption(border, ring, messages, extent);
+        }
     }
 }
 
@@ -222,7 +233,9 @@ fn ring_crossings(nodes: &[SidedNode]) -> Option<(Point, Point)> {
     Some((middle(first), middle(second)))
 }
 
-/// Half the length of a border's caption.
+/// The mean width of a character in a border's caption.
+const CAPTION_CHARACTER_WIDTH: f64 = 5.1;
+/// Half the length of the longest caption.
 const CAPTION_HALF_WIDTH: f64 = 84.0;
 
 /// Squares that cover the caption of a partition, if there is one.
@@ -245,9 +258,9 @@ pub(super) fn caption_area(division: &Division) -> Vec<Rect> {
         .collect()
 }
 
-/// The point on the border where the caption is clearest of nodes and labels, or `None` if it fits nowhere.
-fn caption(border: &Border, ring: &Ring, extent: Extent) -> Option<Point> {
-    let obstacles: Vec<Rect> = ring.obstacles().collect();
+/// The point on the border where the caption is clearest of nodes, labels and messages, or `None` if it fits nowhere.
+fn caption(border: &Border, ring: &Ring, messages: &[Rect], extent: Extent) -> Option<Point> {
+    let obstacles: Vec<Rect> = ring.obstacles().chain(messages.iter().copied()).collect();
 
     let candidates = (-60..=60_i32).filter_map(|step| {
         let middle = border.origin.moved(border.along, f64::from(step) * 10.0);
@@ -264,15 +277,22 @@ fn caption(border: &Border, ring: &Ring, extent: Extent) -> Option<Point> {
 }
 
 /// The distance from a caption centred at `middle` to the nearest obstacle or edge of the stage, sampled on a grid of
-/// points.
+/// points. It is zero or less if the caption does not fit.
 fn free_space(middle: Point, border: &Border, obstacles: &[Rect], extent: Extent) -> f64 {
     /// More space than this does not make a position better.
     const AMPLE_SPACE: f64 = 14.0;
     let mut space = f64::INFINITY;
-    for step in -4..=4_i32 {
-        for away in [-16.0, 0.0, 16.0] {
+    // The points are closer together than a message is wide.
+    for step in -7..=7_i32 {
+        for away in [-16.0, -5.0, 5.0, 16.0] {
+            let text = if away < 0.0 {
+                &border.majority
+            } else {
+                &border.minority
+            };
+            let half_width = CAPTION_CHARACTER_WIDTH * real(text.len() as u64) / 2.0;
             let at = middle
-                .moved(border.along, CAPTION_HALF_WIDTH * f64::from(step) / 4.0)
+                .moved(border.along, half_width * f64::from(step) / 7.0)
                 .moved(border.beyond, away);
             let to_stage_edge =
                 at.x.min(extent.width - at.x)
@@ -283,6 +303,9 @@ fn free_space(middle: Point, border: &Border, obstacles: &[Rect], extent: Extent
                 .map(|rect| clearance(*rect, at))
                 .fold(to_stage_edge - 4.0, f64::min);
             space = space.min(nearest);
+            if space <= 0.0 {
+                return space;
+            }
         }
     }
     space.min(AMPLE_SPACE)

@@ -3,10 +3,12 @@
 use quorate_base::Micros;
 use quorate_sim::{FlightKind, FlightView, Snapshot};
 
+use super::arrows;
 use super::ring::Density;
 use super::scene::Scene;
 use super::static_layer::{timer_radius, timer_width};
 use super::trip::{Motion, Position, Trip};
+use crate::protocol::logs::Arrow;
 use crate::shared::canvas::{Align, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, real};
 
 /// The maximum length of the trail behind a message.
@@ -27,11 +29,12 @@ pub(super) struct Captions {
     min_flight_time: Micros,
 }
 
-/// Draws the timers and messages of `snapshot` over `scene`.
+/// Draws the timers and messages of `snapshot` over `scene`. The labels of messages avoid those of `arrows`.
 pub(super) fn draw(
     pen: &mut Pen<'_>,
     scene: &Scene,
     snapshot: &Snapshot,
+    arrows: &[Arrow],
     motion: Motion,
     captions: Captions,
 ) {
@@ -43,13 +46,14 @@ pub(super) fn draw(
         Density::Stacked | Density::Full | Density::Brief | Density::Narrow
     );
     draw_busy_links(pen, scene, snapshot);
-    let mut labelled = Vec::new();
+    let (mut labelled, mut occupied) = (Vec::new(), Vec::new());
     for flight in &snapshot.flights {
         let Some(trip) = Trip::between(&scene.ring, flight.from, flight.to) else {
             continue;
         };
         let position = trip.position(flight, snapshot.now, &scene.division, motion);
         draw_flight(pen, flight, &trip, position);
+        occupied.push(position.area());
         if has_room && is_readable(flight) {
             labelled.push((flight, trip, position));
         }
@@ -58,10 +62,12 @@ pub(super) fn draw(
         return;
     }
     // The labels come last and avoid the messages, so that neither covers the other.
-    let messages = labelled
-        .iter()
-        .map(|(.., position)| Rect::around(position.at, 4.0));
-    let mut occupied: Vec<_> = scene.ring.obstacles().chain(messages).collect();
+    occupied.extend(scene.obstacles());
+    occupied.extend(
+        arrows::labels(scene, arrows)
+            .into_iter()
+            .map(|(area, _)| area),
+    );
     let max_occupied = occupied.len() + MAX_LABELS;
     for (flight, trip, position) in labelled {
         if occupied.len() < max_occupied {
@@ -77,8 +83,8 @@ fn draw_busy_links(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot) {
     pen.lines(stroke, |lines| {
         for flight in snapshot.flights.iter().filter(|flight| !flight.lost) {
             if let (Some(from), Some(to)) = (ring.place(flight.from), ring.place(flight.to)) {
-                let (along, gap) = (from.at.direction(to.at), ring.clearance());
-                lines.add(from.at.moved(along, gap), to.at.moved(along, -gap));
+                let (along, (start, end)) = (from.at.direction(to.at), ring.gaps(from, to));
+                lines.add(from.at.moved(along, start), to.at.moved(along, -end));
             }
         }
     });
@@ -176,7 +182,7 @@ fn draw_caption(
         return;
     }
     let right = trip.direction.right();
-    let anchor = position.at.moved(right, 12.0);
+    let anchor = position.at.moved(right, 16.0);
     let (align, nudge) = match right.x {
         x if x > 0.35 => (Align::Start, 0.0),
         x if x < -0.35 => (Align::End, 0.0),

@@ -53,6 +53,12 @@ const TALL_STAGE_RATIO: f64 = 1.4;
 const MAX_AT_EQUAL_ANGLES: usize = 5;
 /// Up to this many nodes, voters and workers share a ring.
 const MAX_ON_ONE_RING: usize = 16;
+/// How far a message reaches to the side of its link.
+const LANE_WIDTH: f64 = 10.0;
+/// How far a label can reach beyond the rim of its node.
+const LABEL_REACH: u64 = 100;
+/// The least length of a message's path.
+const SHORTEST_LINE: f64 = 8.0;
 
 /// The part of the stage that is available for nodes and labels.
 pub(super) fn usable_area(extent: Extent) -> Rect {
@@ -194,6 +200,24 @@ impl Ring {
     /// The distance from a node's centre at which its messages start and end.
     pub(super) fn clearance(&self) -> f64 {
         self.radius * 1.3
+    }
+
+    /// The distances from the centres of two nodes at which a line between them starts and ends. Where a label lies
+    /// across the line, the line starts beyond it, unless too little of it would remain.
+    pub(super) fn gaps(&self, from: &Place, to: &Place) -> (f64, f64) {
+        let (usual, length) = (self.clearance(), from.at.distance(to.at));
+        let gap = |own: &Place, other: &Place| {
+            let (label, along) = (self.label_box(own), own.at.direction(other.at));
+            let is_covered = |distance: &f64| {
+                Rect::around(own.at.moved(along, *distance), LANE_WIDTH).overlaps(label)
+            };
+            let steps = (0..LABEL_REACH).step_by(2).map(|step| usual + real(step));
+            steps.filter(is_covered).fold(usual, f64::max)
+        };
+        // Only these labels lie inside the ring.
+        let gaps = (self.density == Density::Narrow).then(|| (gap(from, to), gap(to, from)));
+        gaps.filter(|(start, end)| start + end + SHORTEST_LINE <= length)
+            .unwrap_or((usual, usual))
     }
 
     /// The radius around a node's centre within which a click selects the node.

@@ -47,10 +47,15 @@ pub(super) fn RingView() -> impl IntoView {
         let Members { nodes, voters } = &*members.read();
         Arc::new(Ring::new(nodes, voters, extent.get()))
     });
+    let reduced_motion = ReducedMotion::query();
     let sized_scene = Memo::new(move |_| {
         let (extent, ring) = (extent.get(), ring.get());
         extent.is_visible().then(|| {
-            let scene = Scene::new(&state.frame.read(), ring, extent, state.selection.get());
+            let snapshot = state.frame.read();
+            let mut scene = Scene::new(&snapshot, ring, extent, state.selection.get());
+            if !state.running.get() {
+                scene.avoid_messages(&snapshot, Motion::of(reduced_motion), extent);
+            }
             SizedScene {
                 scene: Arc::new(scene),
                 extent,
@@ -64,7 +69,6 @@ pub(super) fn RingView() -> impl IntoView {
         Point::new(x / extent.unit, y / extent.unit)
     };
     let tooltip = RwSignal::new(String::new());
-    let reduced_motion = ReducedMotion::query();
     let update_tooltip = move |event: MouseEvent| {
         let text = sized_scene.with_untracked(|sized_scene| {
             let SizedScene { scene, extent } = sized_scene.as_ref()?;
@@ -140,7 +144,7 @@ fn create_layers(
     Effect::new(move |previous_time: Option<Micros>| {
         let snapshot = state.frame.read();
         let palette = palette.read();
-        let sized_scene = sized_scene.read();
+        let (sized_scene, arrows) = (sized_scene.read(), arrows.read());
         let pace = previous_time.map_or(Micros::ZERO, |previous_time| {
             snapshot.now.since(previous_time)
         });
@@ -148,7 +152,7 @@ fn create_layers(
         let motion = Motion::of(reduced_motion);
         if let (Some(palette), Some(SizedScene { scene, extent })) = (&*palette, &*sized_scene) {
             animated_sheet.draw(palette, *extent, palette.page, &|pen| {
-                motion::draw(pen, scene, &snapshot, motion, captions);
+                motion::draw(pen, scene, &snapshot, &arrows, motion, captions);
             });
         }
         snapshot.now

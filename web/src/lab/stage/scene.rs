@@ -7,13 +7,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use quorate_base::NodeId;
-use quorate_sim::{LinkState, Snapshot};
+use quorate_sim::{FlightView, LinkState, Snapshot};
 
-use super::division::Division;
+use super::division::{self, Division};
 use super::figure::{Cluster, Figure};
 use super::ring::Ring;
+use super::trip::{Motion, Trip};
 use crate::lab::state::Selection;
-use crate::shared::canvas::{Extent, Point};
+use crate::shared::canvas::{Extent, Point, Rect};
 
 /// A link as it is drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -56,6 +57,8 @@ pub(super) struct Scene {
     pub(super) selected_link: Option<(Point, Point)>,
     /// The positions that link buttons may take for the current selection. Arrow labels avoid them.
     pub(super) link_buttons: Vec<Point>,
+    /// The areas of the messages of a paused run, which labels avoid. Moving messages pass over everything.
+    pub(super) resting_messages: Vec<Rect>,
 }
 
 impl Scene {
@@ -98,7 +101,29 @@ impl Scene {
             links,
             selected_link,
             link_buttons,
+            resting_messages: Vec::new(),
         }
+    }
+
+    /// Makes room for the messages of a paused run.
+    pub(super) fn avoid_messages(&mut self, snapshot: &Snapshot, motion: Motion, extent: Extent) {
+        let area = |flight: &FlightView| {
+            let trip = Trip::between(&self.ring, flight.from, flight.to)?;
+            Some(
+                trip.position(flight, snapshot.now, &self.division, motion)
+                    .area(),
+            )
+        };
+        self.resting_messages = snapshot.flights.iter().filter_map(area).collect();
+        self.division
+            .move_caption_off(&self.resting_messages, &self.ring, extent);
+    }
+
+    /// The areas of the nodes, their labels and the partition's caption.
+    pub(super) fn obstacles(&self) -> impl Iterator<Item = Rect> {
+        self.ring
+            .obstacles()
+            .chain(division::caption_area(&self.division))
     }
 }
 

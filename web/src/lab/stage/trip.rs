@@ -8,7 +8,7 @@ use quorate_sim::FlightView;
 
 use super::division::Division;
 use super::ring::Ring;
-use crate::shared::canvas::{Point, ReducedMotion, progress};
+use crate::shared::canvas::{Point, Rect, ReducedMotion, progress};
 
 /// How far to the right of its link a message travels.
 const LANE_OFFSET: f64 = 6.0;
@@ -57,18 +57,26 @@ pub(super) struct Position {
     pub(super) is_lost: bool,
 }
 
+impl Position {
+    /// The square that the message's glyph covers.
+    pub(super) fn area(self) -> Rect {
+        Rect::around(self.at, 7.0)
+    }
+}
+
 impl Trip {
     /// The path from one node to another, or `None` if either has left the cluster.
     pub(super) fn between(ring: &Ring, from: NodeId, to: NodeId) -> Option<Self> {
-        let (a, b) = (ring.place(from)?.at, ring.place(to)?.at);
+        let (sender, receiver) = (ring.place(from)?, ring.place(to)?);
+        let (a, b) = (sender.at, receiver.at);
         let direction = a.direction(b);
-        let gap = ring.clearance();
+        let (start_gap, end_gap) = ring.gaps(sender, receiver);
         Some(Self {
             start: a
-                .moved(direction, gap)
+                .moved(direction, start_gap)
                 .moved(direction.right(), LANE_OFFSET),
             direction,
-            length: (a.distance(b) - 2.0 * gap).max(1.0),
+            length: (a.distance(b) - start_gap - end_gap).max(1.0),
         })
     }
 
