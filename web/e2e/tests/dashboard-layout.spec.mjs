@@ -4,7 +4,9 @@ import { boxesOf, overlap, overlapsCircle, pairs, textLinesOf } from "./boxes.mj
 import { Dashboard } from "./dashboard.mjs";
 import { CI } from "./tags.mjs";
 
-const SIZES = [[360, 740], [390, 844], [719, 900], [720, 900], [1000, 650], [1250, 650], [1366, 650], [1440, 900]];
+const SIZES = [
+  [320, 640], [360, 740], [390, 844], [719, 900], [720, 900], [1000, 650], [1250, 650], [1366, 650], [1440, 900],
+];
 /** Messages pass over the nodes, the log ends in an ellipsis, and the rest is for screen readers. */
 const IGNORED = ".flight, .journal ol, .sr, .wide";
 
@@ -50,7 +52,7 @@ test("the fullest moment fits the smallest laptop and phone", CI, async ({ page 
   await dashboard.open();
   await dashboard.advanceTo(120);
   await dashboard.advanceTo(64.1);
-  await expectCalm(dashboard, [[360, 740], [1366, 650]]);
+  await expectCalm(dashboard, [[320, 640], [1366, 650]]);
 });
 
 test("the tour fits every size", async ({ page }) => {

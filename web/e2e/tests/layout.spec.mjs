@@ -127,6 +127,9 @@ test("the cards of free exploration show their last row, also in the classic set
   await lab.follow("Explore freely");
   const hidden = (cards) => cards.map((it) => it.scrollHeight - it.clientHeight);
   await expect.poll(() => page.locator(".replica-card").evaluateAll(hidden)).toEqual([0, 0, 0, 0, 0, 0]);
+  await page.getByLabel("Cluster size").selectOption("9");
+  await expect(lab.headline).toContainText("n9 is cut off");
+  expect(await page.locator(".replica-stage, .replica-card").evaluateAll(hidden)).toEqual(Array(7).fill(0));
 });
 
 test("on a phone the lane of another branch takes nothing from the track", async ({ page }) => {

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use quorate_engine::dashboard::protocol::{Progress, Sentence};
 use quorate_sim::EventRow;
 
-use super::parts::{fruit, on_single_click, redrawn, text};
+use super::parts::{fruit, redrawn, text};
 use super::session::Session;
 use crate::shared::icon::{Icon, IconName};
 
@@ -43,7 +43,7 @@ pub(super) fn sentence(session: Session) -> AnyView {
         let _ = pause.get_untracked().map(|button| button.focus());
         session.replay();
     };
-    let toggle = move || {
+    let toggle = move |_| {
         if progress() != Progress::Ended {
             session.toggle_playing();
         }
@@ -62,7 +62,7 @@ pub(super) fn sentence(session: Session) -> AnyView {
                 type="button"
                 aria-disabled=move || (progress() == Progress::Ended).then_some("true")
                 node_ref=pause
-                on:click=on_single_click(toggle)
+                on:click=toggle
             >
                 <Icon name=icon />
                 {label}

@@ -5,7 +5,7 @@ use quorate_base::NodeId;
 use quorate_engine::dashboard::protocol::{Condition, Control, Element, Item, Node, Rank, View};
 
 use super::cursor::Stop;
-use super::parts::{icon, on_single_click, redrawn, text};
+use super::parts::{icon, redrawn, text};
 use super::session::Session;
 use crate::format;
 
@@ -146,7 +146,7 @@ fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
             aria-disabled=move || tooltip.read().is_empty().then_some("true")
             hidden=move || label.read().is_empty()
             on:focus=move |_| session.cursor.set(stop)
-            on:click=on_single_click(move || session.act(control()))
+            on:click=move |_| session.act(control())
         >
             {content}
         </button>

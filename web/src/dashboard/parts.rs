@@ -1,6 +1,5 @@
 //! Small views and reactive helpers that several parts of the dashboard use.
 
-use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 use quorate_engine::dashboard::protocol::{Element, Item, Purpose, View};
 
@@ -31,20 +30,6 @@ pub(super) fn redrawn<T: PartialEq + Send + Sync + 'static>(
 /// The closure is boxed, so that the binary has one copy of this code for all such views.
 pub(super) fn dynamic(draw: Box<dyn FnMut() -> AnyView + Send>) -> AnyView {
     draw.into_any()
-}
-
-/// Returns a click handler that ignores the second click of a double click, which would undo the first.
-pub(super) fn on_single_click(handle: impl Fn() + 'static) -> impl Fn(MouseEvent) + 'static {
-    move |event| {
-        if !is_repeated(&event) {
-            handle();
-        }
-    }
-}
-
-/// Whether a click is a later part of a double click. A key press has a count of zero.
-fn is_repeated(event: &MouseEvent) -> bool {
-    event.detail() > 1
 }
 
 /// Draws the icon of an element or of its tombstone. `index.html` defines the SVG symbols.
@@ -78,19 +63,12 @@ pub(super) fn buttons(session: Session, purposes: &[Purpose]) -> AnyView {
     let button = |&purpose: &Purpose| {
         let control = move || session.with(|view| view.buttons[purpose as usize].control);
         let label = text(move || session.with(|view| view.buttons[purpose as usize].label.clone()));
-        // Quick clicks on the other buttons add up, as when they add several elements.
-        let is_toggle = matches!(purpose, Purpose::Connection | Purpose::Load);
-        let on_click = move |event: MouseEvent| {
-            if !(is_toggle && is_repeated(&event)) {
-                session.act(control());
-            }
-        };
         view! {
             <button
                 class="btn"
                 type="button"
                 aria-disabled=move || control().is_none().then_some("true")
-                on:click=on_click
+                on:click=move |_| session.act(control())
             >
                 {label}
             </button>

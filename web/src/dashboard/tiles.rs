@@ -87,7 +87,7 @@ pub(super) fn view(session: Session, subject: Subject) -> AnyView {
     });
     view! {
         <a class="closer" href=text(move || link(session, subject))>
-            <span class="wide">"Look closer"<span class="sr">" at "{subject.title()}</span></span>
+            "Look closer"<span class="sr">" at "{subject.title()}</span>
             <span aria-hidden="true">" →"</span>
         </a>
         <p class=class>{summary}</p>

@@ -7,14 +7,13 @@
 //!   the building of views over several animation frames.
 //! - `stage` and `timeline` draw the cluster and its history, and `why` explains a part of them.
 //! - `panel` has the story and the cards beside the stage, and `builder` has the settings form.
-//! - `keys`, `arrows` and `tip` handle the keyboard, and `clicks` double clicks.
+//! - `keys`, `arrows` and `tip` handle the keyboard.
 
 mod animation;
 mod app;
 mod arrows;
 mod bug_badge;
 mod builder;
-mod clicks;
 mod costs;
 mod course;
 mod deferred;

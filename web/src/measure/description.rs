@@ -4,7 +4,7 @@ use leptos::html::Dialog;
 use leptos::prelude::*;
 use quorate_engine::measure::protocol::form::{Describe, Form, Input};
 use quorate_sim::measure::Field;
-use web_sys::{Event, MouseEvent, SubmitEvent};
+use web_sys::{Event, SubmitEvent};
 
 use super::focus;
 use super::state::MeasureState;
@@ -98,13 +98,10 @@ fn region(state: MeasureState, form: Memo<Form>, index: usize) -> AnyView {
         let field = (other < index).then(|| text_field(state, form, Field::Ping(other, index)));
         view! { <td>{field}</td> }
     };
-    let remove = move |event: MouseEvent| {
-        // The second click of a double click lands on the next region's button.
-        if event.detail() <= 1 {
-            state.describe(Describe::RemoveRegion(index));
-            // The button is about to disappear.
-            focus(ADD_REGION);
-        }
+    let remove = move |_| {
+        state.describe(Describe::RemoveRegion(index));
+        // The button is about to disappear.
+        focus(ADD_REGION);
     };
     view! {
         <tr>

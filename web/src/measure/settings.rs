@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use quorate_engine::measure::protocol::{Edit, MenuKind};
 use quorate_sim::Scenario;
 use wasm_bindgen::JsCast as _;
-use web_sys::{Event, HtmlElement, HtmlInputElement, HtmlSelectElement, MouseEvent};
+use web_sys::{Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
 
 use super::state::MeasureState;
 use super::{alert, description, exports, focus};
@@ -162,11 +162,7 @@ fn chip(state: MeasureState, index: usize) -> AnyView {
     let row = state.row(index);
     let label = Memo::new(move |_| row.read().label.clone());
     let is_last = state.part(|view| view.rows.len() == 1);
-    let remove = move |event: MouseEvent| {
-        // The second click of a double click lands on the next value's button.
-        if event.detail() > 1 {
-            return;
-        }
+    let remove = move |_| {
         state.edit(Edit::RemoveValue(index));
         // The button is about to disappear.
         focus(NEW_VALUE);
@@ -212,13 +208,10 @@ fn held(state: MeasureState) -> AnyView {
             let text = take_typed(&event, &value());
             state.edit(Edit::SetHeld { index, text });
         };
-        let remove = move |event: MouseEvent| {
-            // The second click of a double click lands on the next setting's button.
-            if event.detail() <= 1 {
-                state.edit(Edit::RemoveHeld(index));
-                // The button is about to disappear.
-                focus(NEW_VALUE);
-            }
+        let remove = move |_| {
+            state.edit(Edit::RemoveHeld(index));
+            // The button is about to disappear.
+            focus(NEW_VALUE);
         };
         view! {
             <div>

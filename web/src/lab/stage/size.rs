@@ -1,5 +1,6 @@
 //! The menu that changes the size of the cluster.
 
+use leptos::ev::KeyboardEvent;
 use leptos::html::Select;
 use leptos::prelude::*;
 
@@ -62,8 +63,13 @@ pub(super) fn menu(state: LabState) -> AnyView {
         (1..=current_size.get().max(50))
             .filter(move |size| SIZES.contains(size) || *size == current_size.get())
     };
+    let on_key = move |event: KeyboardEvent| {
+        if event.key() == "Escape" && pending_size.get_untracked().is_some() {
+            close();
+        }
+    };
     view! {
-        <div class="size">
+        <div class="size" on:keydown=on_key>
             <select class="input small" aria-label="Cluster size" node_ref=menu on:change=choose>
                 {move || sizes().map(option).collect_view()}
             </select>

@@ -7,7 +7,6 @@ use leptos::prelude::*;
 use quorate_base::NodeId;
 use quorate_sim::{Action, ProcessState, Snapshot};
 
-use crate::lab::clicks;
 use crate::lab::state::{LabState, Selection};
 use crate::partition;
 use crate::shared::icon::{Icon, IconName};
@@ -20,13 +19,9 @@ struct Target {
     is_down: bool,
 }
 
-/// Chooses the target. In order of preference, it is the selected node, the `last_crashed` node while it is still down,
-/// the leader, or the first node.
-fn target(
-    snapshot: &Snapshot,
-    selection: Selection,
-    last_crashed: Option<NodeId>,
-) -> Option<Target> {
+/// Chooses the target. In order of preference, it is the selected node, the first of the visitor's `victims` that is
+/// down, the leader, or the first node.
+fn target(snapshot: &Snapshot, selection: Selection, victims: &[NodeId]) -> Option<Target> {
     let is_down = |node: &NodeId| {
         let mut nodes = snapshot.nodes.iter();
         nodes.any(|view| view.id == *node && view.process == ProcessState::Crashed)
@@ -34,7 +29,7 @@ fn target(
     let wanted = match selection {
         Selection::Node(node) | Selection::Link(node, _) => Some(node),
         // Stay on the crashed node, so that a second click restarts it instead of crashing the next leader.
-        _ => last_crashed.filter(is_down).or(snapshot.leader),
+        _ => victims.iter().copied().find(is_down).or(snapshot.leader),
     };
     let nodes = &snapshot.nodes;
     let view = nodes
@@ -68,19 +63,18 @@ fn link_of(snapshot: &Snapshot, target: NodeId) -> Option<(NodeId, NodeId)> {
 #[component]
 pub(super) fn Tools() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let last_crashed = RwSignal::new(None);
     let target = Memo::new(move |_| {
         target(
             &state.reading.read(),
             state.selection.get(),
-            last_crashed.get(),
+            &state.run.read().victims,
         )
     });
     view! {
         <div class="faults" role="group" aria-label="Faults" data-part="faults">
             <PartitionTool state target />
-            <CrashTool state target last_crashed />
-            <KillTool state target last_crashed />
+            <CrashTool state target />
+            <KillTool state target />
             <LinkTool state target />
         </div>
     }
@@ -104,7 +98,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
             format!("Partition {} into a minority (P)", name(target))
         }
     };
-    let split = move || {
+    let split = move |_| {
         if is_cut.get_untracked() {
             state.act(Action::Heal);
         } else if let Some(Target { node, .. }) = target.get_untracked() {
@@ -119,7 +113,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
             class:advanced=move || state.subject.get() != Subject::Elections && (!is_cut.get() || state.is_guided())
             type="button"
             title=tip
-            on:click=clicks::single(split)
+            on:click=split
         >
             <Icon name=IconName::Cut />
             {move || if is_cut.get() { "Heal" } else { "Partition" }}
@@ -129,11 +123,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
 
 /// Crashes the target, or restarts it if it is down.
 #[component]
-fn CrashTool(
-    state: LabState,
-    target: Memo<Option<Target>>,
-    last_crashed: RwSignal<Option<NodeId>>,
-) -> impl IntoView {
+fn CrashTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
     let is_down = Memo::new(move |_| target.get().is_some_and(|target| target.is_down));
     let label = move || if is_down.get() { "Restart" } else { "Crash" };
     let tip = move || {
@@ -143,12 +133,11 @@ fn CrashTool(
             format!("Crash {}: its machine goes silent (C)", name(target))
         }
     };
-    let crash = move || {
+    let crash = move |_| {
         if let Some(Target { node, is_down }) = target.get_untracked() {
             let action = if is_down {
                 Action::Restart { node }
             } else {
-                last_crashed.set(Some(node));
                 Action::Crash { node }
             };
             state.act(action);
@@ -159,7 +148,7 @@ fn CrashTool(
             class="btn small"
             type="button"
             title=tip
-            on:click=clicks::single(crash)
+            on:click=crash
         >
             <Icon name=IconName::Bolt />
             {label}
@@ -169,15 +158,10 @@ fn CrashTool(
 
 /// Kills the target's process. [`CrashTool`] then restarts it.
 #[component]
-fn KillTool(
-    state: LabState,
-    target: Memo<Option<Target>>,
-    last_crashed: RwSignal<Option<NodeId>>,
-) -> impl IntoView {
+fn KillTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
     let running = move || target.get().filter(|target| !target.is_down);
-    let kill = move || {
+    let kill = move |_| {
         if let Some(Target { node, .. }) = untrack(running) {
-            last_crashed.set(Some(node));
             state.act(Action::Kill { node });
         }
     };
@@ -189,7 +173,7 @@ fn KillTool(
             type="button"
             aria-disabled=move || running().is_none().then_some("true")
             title=move || format!("Kill {}: its process ends, and its connections close (K)", name(target))
-            on:click=clicks::single(kill)
+            on:click=kill
         >
             <Icon name=IconName::Cross />
             "Kill"
@@ -233,7 +217,7 @@ mod tests {
     fn tools_act_on_the_selection_else_on_the_leader() {
         let mut snapshot = fresh();
         snapshot.leader = Some(NodeId(4));
-        let node = |selection| target(&snapshot, selection, None).unwrap().node;
+        let node = |selection| target(&snapshot, selection, &[]).unwrap().node;
         assert_eq!(node(Selection::None), NodeId(4));
         assert_eq!(node(Selection::Node(NodeId(2))), NodeId(2));
         assert_eq!(
@@ -247,7 +231,7 @@ mod tests {
     fn the_crash_button_keeps_its_victim_until_that_runs_again() {
         let mut snapshot = fresh();
         snapshot.leader = Some(NodeId(4));
-        let (victim, none) = (Some(NodeId(2)), Selection::None);
+        let (victim, none) = (&[NodeId(2)], Selection::None);
         assert_eq!(target(&snapshot, none, victim).unwrap().node, NodeId(4));
         snapshot.nodes[1].process = ProcessState::Crashed;
         let kept = target(&snapshot, none, victim).unwrap();

@@ -3,7 +3,6 @@
 use leptos::prelude::*;
 
 use super::{Completed, catalogue, goal, parts};
-use crate::lab::clicks;
 use crate::lab::play_button::PlayButton;
 use crate::lab::state::LabState;
 use crate::protocol::stories::{Goal, Listing, Phase, StoryView};
@@ -269,7 +268,7 @@ fn actions(state: LabState, reader: Memo<ReaderState>) -> AnyView {
                 class:primary=move || !is_aside() && reader.read().is_ready_to_advance()
                 type="button"
                 aria-disabled=move || is_playing().to_string()
-                on:click=clicks::single(move || untrack(|| advance(state, &reader.get().story)))
+                on:click=move |_| untrack(|| advance(state, &reader.get().story))
             >
                 {label}
             </button>

@@ -86,9 +86,14 @@ fn lines(plot: &Plot) -> AnyView {
             nodes * plot.node_capacity,
         ));
     }
-    if let Some((_, (lower, upper))) = plot.note.band.last() {
-        legend.push(entry("band", format!("Band {lower} to {upper} nodes")));
-    }
+    let band = plot.note.band.last().map(|&(_, (lower, upper))| {
+        let nodes = format::count(upper as usize, "node", "nodes");
+        if lower == upper {
+            entry("band", format!("Band {nodes}"))
+        } else {
+            entry("band", format!("Band {lower} to {nodes}"))
+        }
+    });
     let tick = |quarter: u64| {
         let rate = format::exact_rate(plot.top / 4 * quarter);
         view! { <i class="tick" style=format!("bottom:{}%", 25 * quarter)>{rate}</i> }
@@ -112,6 +117,7 @@ fn lines(plot: &Plot) -> AnyView {
             {legend}
             {previous_score(plot).map(|_| view! { <b data-part="before">"Before"</b> })}
             <span>"requests/s"</span>
+            {band}
         </p>
     }
     .into_any()
