@@ -41,6 +41,8 @@ test("each step of a chapter is clear", async ({ page }) => {
   for (let step = 1; step <= 8; step += 1) {
     await lab.story.getByRole("button", { name: `Step ${step}:` }).click();
     await expect(lab.story.locator("[aria-current=step]")).toHaveText(String(step));
+    // This step has the arrows of a ballot, and the new leader's messages on the same links.
+    if (step === 7) await expect(page.locator(".message-hit")).toHaveCount(4);
     await expectClear(page, `step ${step}`);
   }
 });

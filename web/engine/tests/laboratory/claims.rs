@@ -161,7 +161,7 @@ impl Claim<'_> {
             _ if self.says(&["” reaches", "” stays on", "keeps it once", " added “"]) => {
                 holds(named?)
             }
-            _ if self.says(&["removed on", "absent on", " removed “"]) => !holds(named?),
+            _ if self.says(&["removed on", "absent on"]) => !holds(named?),
             _ if self.says(&["” survives"]) => replicas.any(holds),
             _ if self.says(&["is back in the classic"]) => (self.picture.classic.iter())
                 .any(|(_, names)| names.iter().any(|name| name == element)),
@@ -229,7 +229,7 @@ impl Claim<'_> {
             _ if self.says(&[" votes."]) && self.says(&[" with "]) => {
                 self.numbers.last() == Some(&log.voters.len())
             }
-            _ if self.says(&["crashes."]) => self.is_down(self.nodes[0]),
+            _ if self.says(&["crashes."]) => self.replica(self.nodes[0]).is_none(),
             _ if self.says(&["restarts."]) => !self.is_down(self.nodes[0]),
             _ => return None,
         })
@@ -240,7 +240,9 @@ impl Claim<'_> {
         let (least, most) = scaling.bounds;
         Some(match self.text {
             _ if self.says(&["node serves", "nodes serve"]) => {
-                *self.numbers.first()? == self.count(ProcessState::Running)
+                // A chapter spells its numbers out.
+                let (before, _) = self.text.split_once(" node")?;
+                numbers_in(before).pop()? == self.count(ProcessState::Running)
             }
             _ if self.says(&["Ready in", "are ready in"]) => {
                 (nodes.iter()).any(|it| matches!(it.process, ProcessState::Starting { .. }))

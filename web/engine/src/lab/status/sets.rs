@@ -37,8 +37,11 @@ pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
             format::sentence(&describe_fault(lab, mark))
         );
     }
+    // A later merge of the same burst can undo the result of the most informative one.
+    let latest = activity.and_then(|activity| activity.merge.as_deref());
+    let mut candidates = merges::shown(lab).into_iter().chain(latest);
     if merged_at > edited_at
-        && let Some(merge) = merges::shown(lab)
+        && let Some(merge) = candidates.find(|merge| !is_undone(merge, snapshot))
         // During a partition, it matters more that the edit cannot reach every replica, unless there was a conflict.
         && (!is_partitioned || merge.conflict().is_some())
     {
@@ -54,6 +57,26 @@ pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
         Some(edit) => describe_edit(edit, is_partitioned),
         None => "The set is empty.\nAdd an element to any replica.".into(),
     }
+}
+
+/// Whether the node of a merge no longer shows that merge's most informative outcome.
+fn is_undone(merge: &Merge, snapshot: &Snapshot) -> bool {
+    let mut replicas = snapshot.sets.replicas.iter();
+    let replica = replicas.find(|replica| replica.node == merge.node);
+    replica
+        .zip(merge.outcomes.first())
+        .is_some_and(|(replica, outcome)| {
+            let held = replica
+                .elements
+                .iter()
+                .find(|it| it.name == outcome.element);
+            match outcome.rule {
+                Rule::StaysRemoved | Rule::Removed { .. } | Rule::AlreadyAbsent { .. } => {
+                    held.is_some()
+                }
+                _ => held.is_none_or(|element| !element.dots.contains(&outcome.add)),
+            }
+        })
 }
 
 /// Announces that the replicas have converged, and what became of the most informative element.
