@@ -44,6 +44,17 @@ test.describe("on a phone of 320 pixels", () => {
     });
   }
 
+  test("the laboratory is usable with a fleet of 14 nodes", async ({ page }) => {
+    const lab = new Lab(page, { isAdvanced: false });
+    await lab.open("#scaling");
+    await lab.follow("Explore freely");
+    await page.getByRole("button", { name: /^Quorate/ }).click();
+    await expect(lab.headline).toContainText("Quorate");
+    await page.getByRole("button", { name: "Spike" }).click();
+    await expect(lab.nodes).toHaveCount(14);
+    await expectUsable(page, "the fleet");
+  });
+
   test("Measure is usable", async ({ page }) => {
     const measure = new Measure(page);
     await measure.open();
