@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
-use quorate_base::Micros;
+use quorate_base::{Micros, NodeId};
 use quorate_sim::exercise::Exercise;
-use quorate_sim::{Scenario, TimedAction, presets};
+use quorate_sim::{Action, Scenario, TimedAction, presets};
 
 use crate::lab::scenarios::chapters;
 
@@ -111,5 +111,16 @@ impl Script {
         positions
             .filter(|index| !self.contains(&scenario.actions[*index]))
             .collect()
+    }
+
+    /// The nodes that the visitor has crashed or killed, the latest first.
+    pub(crate) fn victims(&self, scenario: &Scenario) -> Vec<NodeId> {
+        let actions = scenario.actions.iter().rev();
+        let own = actions.filter(|timed| !self.contains(timed));
+        own.filter_map(|timed| match timed.action {
+            Action::Crash { node } | Action::Kill { node } => node.id(),
+            _ => None,
+        })
+        .collect()
     }
 }

@@ -149,6 +149,7 @@ impl Engine {
         self.run.is_edited = !self.driver.script.own_actions(lab.scenario()).is_empty()
             || exercise.is_some_and(|exercise| exercise.scenario() != lab.scenario());
         self.run.exercise = exercise.map(|exercise| exercise::describe(exercise, lab.scenario()));
+        self.run.victims = self.driver.script.victims(lab.scenario());
         self.judge = Judge::of(&self.driver);
         self.run_view = self.encode_run_view();
         self.rivals.are_outdated = true;

@@ -263,6 +263,8 @@ pub struct Run {
     pub origin: Origin,
     /// Its exercise, if it has a goal.
     pub exercise: Option<exercise::ExerciseView>,
+    /// The nodes that the visitor has crashed or killed, the latest first.
+    pub victims: Vec<NodeId>,
     /// Its seed.
     pub seed: u64,
     /// When it ends.
@@ -447,6 +449,7 @@ wire_struct!(Run {
     is_edited,
     origin,
     exercise,
+    victims,
     seed,
     end,
     patience,
