@@ -1,15 +1,13 @@
 //! The copies and updates that a program asks for, and passes on by itself.
 //!
 //! A copy cannot leave out a live event and still merge: the receiver would either take the event for removed, or never
-//! ask for it. So [hidden edits](super::hidden) are swept from the document itself before it is copied. Sweeping only
-//! the copy would not do, because merging that copy later would delete edits that an undo has shown in the meantime.
+//! ask for it. So [hidden edits](super::hidden) are swept from the document itself before it is copied, which lets its
+//! undo histories keep them.
 
 use alloc::vec::Vec;
 
-use quorate_base::Micros;
 use quorate_crdt::{Greeting, Replicated, VersionVector};
 
-use super::hidden::is_new_reader;
 use super::{FEW_TOMBSTONES, SyncError, SyncedDoc, copies};
 use crate::doc::Doc;
 
@@ -62,18 +60,22 @@ impl SyncedDoc {
 
     /// Returns the update that a replica at this [`version`](Self::version) lacks, or `None` if it lacks nothing.
     ///
-    /// It has no key that was both added and removed since that version. If that replica has none of this document's
-    /// edits, hidden edits are deleted first, as by [`encode`](Self::encode).
+    /// It has no key that was both added and removed since that version. If that replica lacks hidden edits, they
+    /// are deleted first, as by [`encode`](Self::encode).
     ///
     /// # Errors
     ///
     /// Fails if `version` cannot be decoded.
     pub fn update_for(&mut self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
         let (theirs, flags) = Greeting::decode_with_features(version)?;
-        if is_new_reader(&self.doc, &theirs.context) {
-            self.sweep_for_copy();
-        }
-        Ok(self.with_hidden_edits().response(&theirs, flags))
+        let nothing = VersionVector::new();
+        // A hidden edit can replace an event of that version, which is no proof that its replica has seen the key.
+        let known = if self.sweep_for_program(&theirs.context) {
+            &nothing
+        } else {
+            &theirs.context
+        };
+        Ok(self.with_hidden_edits().response(&theirs, known, flags))
     }
 
     /// Returns the same encodings without deleting hidden edits first. They make no edit, and suit a backup.
@@ -84,9 +86,7 @@ impl SyncedDoc {
     /// Deletes every hidden edit, as [`encode`](Self::encode) does. For a binding that may reuse the loaded bytes.
     #[doc(hidden)]
     pub fn sweep_for_copy(&mut self) {
-        let places = self.doc.places_hiding_from(&VersionVector::new());
-        // No history records a sweep, so its step needs no time.
-        self.sweep(Micros::ZERO, &places);
+        self.sweep_for_program(&VersionVector::new());
     }
 }
 
@@ -113,7 +113,7 @@ impl WithHiddenEdits<'_> {
     /// Fails if `version` cannot be decoded.
     pub fn update_for(self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
         let (theirs, flags) = Greeting::decode_with_features(version)?;
-        Ok(self.response(&theirs, flags))
+        Ok(self.response(&theirs, &theirs.context, flags))
     }
 
     /// Returns whether [`encode`](Self::encode) keeps every tombstone, so that a binding may reuse the loaded bytes.
@@ -122,9 +122,9 @@ impl WithHiddenEdits<'_> {
         self.horizon_for_saving() == *self.0.store().horizon()
     }
 
-    fn response(self, theirs: &Greeting, flags: u64) -> Option<Vec<u8>> {
+    fn response(self, theirs: &Greeting, known: &VersionVector, flags: u64) -> Option<Vec<u8>> {
         let accepts_partial = flags & ACCEPTS_PARTIAL != 0;
-        copies::response(self.0, theirs, &theirs.context, accepts_partial, &|it| it)
+        copies::response(self.0, theirs, known, accepts_partial, &|it| it)
     }
 
     /// Tombstones make a delta smaller than the full state, and tell an inspection who deleted a value. They are not

@@ -1,8 +1,10 @@
 //! Keeping hidden edits from the replicas that never saw their container.
 //!
 //! An edit is *hidden* if its container was deleted concurrently. It stays live, so that an undo of the deletion shows
-//! it. An update cannot leave out a live event, so before one would reach a new reader, this replica sweeps it. This
-//! replica's undo histories keep what it sweeps.
+//! it. An update cannot leave out a live event, so this replica sweeps the edit before it would reach a reader, unless
+//! that reader has been following since before the deletion. This replica's undo histories keep what it sweeps.
+//!
+//! A version is no evidence. A reader that has just copied the deleter's document has the same version as the deleter.
 //!
 //! Invariant: no tombstone decides whether an edit is swept. A sweep changes what an undo restores, and pruning must
 //! not.
@@ -10,72 +12,104 @@
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::{Greeting, Live, Replicated, Update, VersionVector};
+use quorate_crdt::{Live, Replicated, Update, VersionVector};
 
 use super::link::{Link, Role};
-use super::{Origin, SyncedDoc};
-use crate::doc::template::is_template_node;
-use crate::doc::{Doc, Moment, Place, Swept};
+use super::{Event, Origin, SyncedDoc, copies};
+use crate::doc::{Moment, Place};
 
-/// What a link knows about the deletions that the other side has seen happen.
+/// What this replica knows about the deletions that the other side of a link has seen happen.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
-    /// The moment of the first handshake. `None` for a replica of the same user or an equal peer.
+    /// The moment since which the same program has been at the other side. `None` until that is heard from.
     met_at: Option<Moment>,
     /// The version after which updates are held back, until their hidden edits are swept.
     pub(super) held_since: Option<VersionVector>,
 }
 
+/// The same for the readers to whom a program may pass its [`Event::Update`]s.
+#[derive(Debug, Default)]
+pub(super) struct Listeners {
+    /// The moment at which the program last took a copy, with which such a reader may have joined.
+    copied_at: Option<Moment>,
+    /// Whether events are held back, until their hidden edits are swept.
+    pub(super) is_held: bool,
+}
+
+/// Whether a reader that has been following since one moment saw a deletion happen, if both moments are known.
+fn has_seen(met_at: Option<Moment>, deleted_at: Option<Moment>) -> bool {
+    met_at.is_some() && met_at <= deleted_at
+}
+
 impl Link {
+    /// Whether the other side is a reader. A client's server and the tabs of one user get everything.
+    fn is_guarded(&self) -> bool {
+        !matches!(self.options.role, Role::Client | Role::Broadcast)
+    }
+
     /// Whether the other side may get the edits in a container that was deleted at this moment, if that is known.
-    ///
-    /// Its version cannot tell: that of a reader who joined after the deletion covers the container's events too.
     fn may_see(&self, deleted_at: Option<Moment>) -> bool {
-        let Some(met_at) = self.reader.met_at else {
-            return true;
-        };
         // A read-only client would sweep the edits when it encodes its copy. The server would ignore that, and after an
         // undo the two would differ.
-        !self.options.is_read_only && deleted_at.is_some_and(|deleted_at| met_at <= deleted_at)
+        !self.is_guarded() || !self.options.is_read_only && has_seen(self.reader.met_at, deleted_at)
+    }
+
+    /// Call this for a sync request in either direction. After one, a peer may be another program than before.
+    pub(super) fn forget_peer(&mut self) {
+        if !self.options.role.is_reliable() {
+            self.reader.met_at = None;
+        }
     }
 }
 
 impl SyncedDoc {
-    /// Call this before answering a version. Sweeps the hidden edits that its sender must not get, and returns whether
-    /// there were any.
-    pub(super) fn sweep_for_request(
-        &mut self,
-        now: Micros,
-        index: usize,
-        theirs: &Greeting,
-    ) -> bool {
-        let (doc, link) = (&mut self.doc, &mut self.links[index]);
-        if link.reader.met_at.is_none() && is_guarded(link.options.role, doc, &theirs.context) {
-            link.reader.met_at = Some(doc.deletions.follow());
+    /// Call this before handling a message. Its sender could have asked for every container that exists now.
+    pub(super) fn hear_from(&mut self, index: usize, is_request: bool) {
+        let link = &mut self.links[index];
+        if is_request {
+            link.forget_peer();
         }
-        if link.reader.met_at.is_none() || theirs.context.covers(doc.context()) {
+        if link.is_guarded() && link.reader.met_at.is_none() {
+            link.reader.met_at = Some(self.doc.deletions.follow());
+        }
+    }
+
+    /// Call this before sending a link everything beyond a version. Sweeps the hidden edits that the link must not get,
+    /// and returns whether there were any.
+    pub(super) fn sweep_for_link(&mut self, index: usize, theirs: &VersionVector) -> bool {
+        let (doc, link) = (&self.doc, &mut self.links[index]);
+        if !link.is_guarded() || theirs.covers(doc.context()) {
             return false;
         }
-        let mut places = doc.places_hiding_from(&theirs.context);
+        let mut places = doc.places_hiding_from(theirs);
         places.retain(|place| !link.may_see(doc.deletions.latest(place)));
         if places.is_empty() {
             return false;
         }
         // The response includes the sweep, whose own update would name the deleted keys.
-        link.reader.held_since = Some(theirs.context.clone());
-        self.sweep(now, &places);
+        link.reader.held_since = Some(theirs.clone());
+        self.sweep(&places);
         self.links[index].reader.held_since = None;
         true
     }
 
-    /// Returns the deleted containers in which the edits since `earlier` are hidden, if any link has to ask. `update`
+    /// Call this before giving the program everything beyond a version. Sweeps the hidden edits in that, and returns
+    /// whether there were any.
+    pub(super) fn sweep_for_program(&mut self, theirs: &VersionVector) -> bool {
+        self.listeners.copied_at = Some(self.doc.deletions.follow());
+        let places = self.doc.places_hiding_from(theirs);
+        self.sweep(&places);
+        !places.is_empty()
+    }
+
+    /// Returns the deleted containers in which the edits since `earlier` are hidden, if any reader may be sent them. `update`
     /// has those edits, if it was made already.
     pub(super) fn places_hiding_since(
         &self,
         earlier: &VersionVector,
         update: Option<&Update>,
     ) -> Vec<Place> {
-        if self.links.iter().all(|link| link.reader.met_at.is_none()) {
+        if !self.guards_listeners() && !self.links.iter().any(Link::is_guarded) {
             return Vec::new();
         }
         match update {
@@ -87,17 +121,22 @@ impl SyncedDoc {
     }
 
     /// Sends an update with edits in these deleted containers to the links that may get them, and holds it back from
-    /// the others. Returns the containers to sweep.
+    /// the other links, and from listeners if needed. Returns the containers to sweep.
     pub(super) fn relay_hidden(
         &mut self,
         earlier: &VersionVector,
         mut places: Vec<Place>,
         is_target: &dyn Fn(&Link) -> bool,
     ) -> Vec<Place> {
-        let doc = &self.doc;
+        let (doc, guards_listeners) = (&self.doc, self.guards_listeners());
+        // A server relays nothing to a client before the handshake, which does its own sweep.
+        let is_target =
+            |link: &Link| is_target(link) && (link.has_met || link.options.role != Role::Server);
         places.retain(|place| {
             let deleted_at = doc.deletions.latest(place);
-            let mut is_withheld = false;
+            let mut is_withheld =
+                guards_listeners && !has_seen(self.listeners.copied_at, deleted_at);
+            self.listeners.is_held |= is_withheld;
             for link in self.links.iter_mut().filter(|link| is_target(link)) {
                 if !link.may_see(deleted_at) {
                     link.reader
@@ -120,44 +159,40 @@ impl SyncedDoc {
 
     /// Sweeps the containers that [`relay_hidden`](Self::relay_hidden) has returned, and sends the rest of what
     /// it has held back.
-    pub(super) fn release_held(&mut self, now: Micros, places: &[Place]) {
-        self.sweep(now, places);
+    pub(super) fn release_held(&mut self, places: &[Place]) {
+        self.sweep(places);
         for link in &mut self.links {
             if let Some(since) = link.reader.held_since.take() {
                 link.send_without_keys(&self.doc, since);
             }
         }
-    }
-
-    /// Deletes the edits in these deleted containers, as a step of its own unless one is open.
-    pub(super) fn sweep(&mut self, now: Micros, places: &[Place]) {
-        if !places.is_empty() {
-            let swept = self.sweep_within_step(places);
-            self.keep_swept(&swept);
-            self.end_step(now, Origin::NONE.into());
+        if core::mem::take(&mut self.listeners.is_held) {
+            // A delta would name the deleted keys. The origin is local, because the edit's sender needs the sweep too.
+            self.events.push_back(Event::Update {
+                bytes: copies::full_update(&self.doc),
+                origin: Origin::NONE,
+            });
         }
     }
 
-    /// Deletes them as part of a step that the caller ends, and returns them.
-    pub(super) fn sweep_within_step(&mut self, places: &[Place]) -> Swept {
+    fn guards_listeners(&self) -> bool {
+        self.reports.updates && self.listeners.copied_at.is_some()
+    }
+
+    /// Deletes the edits in these deleted containers, as a step of its own unless one is open.
+    fn sweep(&mut self, places: &[Place]) {
+        if places.is_empty() {
+            return;
+        }
         let start = self.doc.note_count();
         // Only a disputed replica ID cannot write, and the edits must not leave because of that.
         if self.doc.sweep_hidden(places).is_err() {
             self.renew_id(&VersionVector::new());
             let _ = self.doc.sweep_hidden(places);
         }
-        self.doc.swept_since(start)
+        let swept = self.doc.swept_since(start);
+        self.keep_swept(&swept);
+        // No history records a sweep, so its step needs no time.
+        self.end_step(Micros::ZERO, Origin::NONE.into());
     }
-}
-
-/// Whether a replica with this version has none of the document's edits. It may have edits of its own, or the same
-/// template. Any other replica may have deleted a container, or be the only way to the one that has.
-pub(super) fn is_new_reader(doc: &Doc, theirs: &VersionVector) -> bool {
-    let mut authors = theirs.iter().map(|(replica, _)| replica);
-    authors.all(|replica| is_template_node(replica.node) || doc.context().get(replica) == 0)
-}
-
-/// Whether the other side of a link must not get the edits of containers that were deleted before the two met.
-fn is_guarded(role: Role, doc: &Doc, theirs: &VersionVector) -> bool {
-    role == Role::Server || matches!(role, Role::Peer | Role::Leader) && is_new_reader(doc, theirs)
 }

@@ -141,17 +141,6 @@ impl SyncedDoc {
         let Some(group) = self.histories[index].stacks[from].last() else {
             return Ok(false);
         };
-        // Suppose that Bob's hidden edit has replaced a card's title, and this undo merely showed it again. Another
-        // replica may be sweeping it at this moment, and the card would then lose its title altogether. So the steps
-        // take the hidden edits over, and restore them as new events, which no earlier sweep can remove.
-        let places = self.doc.places_to_uncover(group);
-        let swept = self.sweep_within_step(&places);
-        let stack = &mut self.histories[index].stacks[from];
-        let top = stack.len() - 1;
-        let group = &mut stack[top];
-        if !places.is_empty() {
-            swept.add_to(&mut group.iter_mut().collect::<Vec<_>>());
-        }
         let mut back = Undo::default();
         let result = self.doc.revert(now, group, &mut back);
         self.end_step(now, origin.into());

@@ -88,6 +88,7 @@ use quorate_crdt::{
 
 use super::doc::{Doc, Place};
 use event::Source;
+use hidden::Listeners;
 use history::History;
 use link::Link;
 use pending::Pending;
@@ -140,6 +141,7 @@ pub struct SyncedDoc {
     is_in_step: bool,
     tombstones: usize,
     reports: Subscriptions,
+    listeners: Listeners,
     events: VecDeque<Event>,
     pending: Pending,
     presence: Presence,
@@ -204,6 +206,7 @@ impl SyncedDoc {
             is_in_step: false,
             tombstones: TOMBSTONES,
             reports: Subscriptions::default(),
+            listeners: Listeners::default(),
             events: VecDeque::new(),
             pending: Pending::default(),
             deleted: VersionVector::new(),
@@ -339,7 +342,7 @@ impl SyncedDoc {
             self.remember(now, origin, &undo);
         }
         if !hidden.is_empty() {
-            self.release_held(now, &hidden);
+            self.release_held(&hidden);
         }
         self.prune();
     }
@@ -362,7 +365,7 @@ impl SyncedDoc {
     }
 
     /// Passes what is new to listeners and to every link except its source. Returns the deleted containers that must
-    /// be swept before some of the links get it.
+    /// be swept before some of them get it.
     fn publish(&mut self, source: Source) -> Vec<Place> {
         let mut earlier = core::mem::take(&mut self.published.0);
         if earlier.is_empty() {
@@ -384,15 +387,19 @@ impl SyncedDoc {
         // Below the pruning horizon, each link works out what to send.
         let is_needed = is_reported || earlier.covers(self.doc.store().horizon());
         let update = is_needed.then(|| self.doc.update_since(earlier));
-        if is_reported && let Some(update) = &update {
+        let places = self.places_hiding_since(earlier, update.as_ref());
+        let to_sweep = (!places.is_empty()).then(|| self.relay_hidden(earlier, places, &is_target));
+        if is_reported
+            && !self.listeners.is_held
+            && let Some(update) = &update
+        {
             self.events.push_back(Event::Update {
                 bytes: message::encode_update(update),
                 origin: source.origin,
             });
         }
-        let places = self.places_hiding_since(earlier, update.as_ref());
-        if !places.is_empty() {
-            return self.relay_hidden(earlier, places, &is_target);
+        if let Some(places) = to_sweep {
+            return places;
         }
         let mut targets = self.links.iter().filter(|link| is_target(link));
         let texts = targets

@@ -45,7 +45,9 @@ pub(super) fn encode(doc: &Doc, theirs: &VersionVector, known: &VersionVector) -
     }
     let shared = store.live_spans().within(theirs);
     let (hash, bytes) = store.summarize(&shared);
-    if bytes < FEWEST_BYTES {
+    // The receiver's version also covers the hidden edits that were swept before they reached it. A full state would
+    // show it those.
+    if bytes < FEWEST_BYTES && doc.places_hiding_from(&VersionVector::new()).is_empty() {
         return None;
     }
     let mut delta = store.events_since(theirs);

@@ -8,7 +8,7 @@ use core::mem;
 
 use quorate_base::Micros;
 use quorate_base::codec::{DecodeError, hash};
-use quorate_crdt::{Greeting, Replicated, Update};
+use quorate_crdt::{Greeting, Replicated, Update, VersionVector};
 
 use super::limits::check_named_replicas;
 use super::link::{Awaits, Link};
@@ -161,6 +161,7 @@ impl SyncedDoc {
         let (&kind, content) = message
             .split_first()
             .ok_or(DecodeError::Truncated { offset: 0 })?;
+        self.hear_from(index, kind == HELLO);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let (role, offered) = (link.options.role, link.offered.take());
         if role == Role::Server {
@@ -172,8 +173,8 @@ impl SyncedDoc {
             link.outbox.uses_stream = offered == Some(true);
         }
         match kind {
-            HELLO => self.on_request(now, index, content)?,
-            VERSION => self.on_version(now, index, content)?,
+            HELLO => self.on_request(index, content)?,
+            VERSION => self.on_version(index, content)?,
             // It is not even decoded, so its size costs nothing.
             UPDATE if link.ignores_updates(doc) => link.note_update(Received::is_answer(content)),
             UPDATE => {
@@ -225,9 +226,9 @@ impl SyncedDoc {
         Ok(theirs)
     }
 
-    fn on_request(&mut self, now: Micros, index: usize, version: &[u8]) -> Result<(), SyncError> {
+    fn on_request(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
         let theirs = self.read_version(version)?;
-        let has_swept = self.sweep_for_request(now, index, &theirs);
+        let has_swept = self.sweep_for_link(index, &theirs.context);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
@@ -246,9 +247,9 @@ impl SyncedDoc {
         Ok(())
     }
 
-    fn on_version(&mut self, now: Micros, index: usize, version: &[u8]) -> Result<(), SyncError> {
+    fn on_version(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
         let theirs = self.read_version(version)?;
-        let has_swept = self.sweep_for_request(now, index, &theirs);
+        let has_swept = self.sweep_for_link(index, &theirs.context);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let is_shared = link.options.role == Role::Broadcast;
         // When both sides start at once, this version was just answered. A peer notices if that was lost. On a shared
@@ -375,6 +376,7 @@ impl SyncedDoc {
     }
 
     fn send_everything(&mut self, index: usize) {
+        self.sweep_for_link(index, &VersionVector::new());
         let (revision, link) = (Some(self.doc.revision()), &mut self.links[index]);
         // Several members of a channel can ask for the same copy. Two peers that both keep their state would never
         // stop.

@@ -201,7 +201,7 @@ fn check_inspection(doc: &Doc, file_bytes: Option<usize>) {
     assert_eq!(tree, (json(doc), summary.content_bytes));
 
     let owned = summary.content_bytes + summary.hidden_bytes + summary.tombstone_bytes;
-    let size = file_bytes.unwrap_or_else(|| doc.encode().len());
+    let size = file_bytes.unwrap_or_else(|| doc.store().encode().len());
     assert_eq!((owned + summary.other_bytes, summary.bytes), (size, size));
     assert_eq!(
         summary.writers.iter().map(|it| it.bytes).sum::<usize>(),

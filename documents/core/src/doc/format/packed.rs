@@ -39,9 +39,11 @@ impl Doc {
     ///
     /// Long lists of plain values take less than half the space that they take with
     /// [`encode_compact`](quorate_crdt::Replicated::encode_compact). [`load`](Self::load) reads the result, and
-    /// releases without this method reject it.
+    /// releases without this method reject it. Like [`encode`](quorate_crdt::Replicated::encode), it leaves out the
+    /// edits that are hidden in deleted containers.
     pub fn encode_packed(&self) -> Vec<u8> {
-        self.encode_packed_above(self.store.horizon())
+        let swept = self.without_hidden_edits();
+        swept.encode_packed_above(swept.store.horizon())
     }
 
     /// The packed image without the tombstones within `horizon`.

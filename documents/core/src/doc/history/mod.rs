@@ -5,5 +5,6 @@ mod drafts;
 pub(super) mod patch;
 pub(super) mod scopes;
 pub(super) mod swept;
+mod uncover;
 pub(super) mod undo;
 pub(super) mod undone;

@@ -9,14 +9,14 @@
 
 use alloc::vec::Vec;
 
-use quorate_crdt::{Live, Path};
+use quorate_crdt::Live;
 
 use super::undo::Undo;
 use crate::doc::containers::counter::label::is_row;
 use crate::doc::migrations::is_repair;
 use crate::doc::notes::{Note, net};
 use crate::doc::paths::layout::{is_container, parent};
-use crate::doc::{Doc, Held, Place, RegisterWrite as _, Shape};
+use crate::doc::{Doc, Held, Place, RegisterWrite as _};
 
 /// The hidden edits that one sweep has removed, in the order of their paths.
 pub(crate) struct Swept(Vec<Note>);
@@ -35,30 +35,6 @@ impl Doc {
             }
         }
         Swept(swept)
-    }
-
-    /// Returns the containers that these steps have deleted, if they have hidden edits that an undo would all show.
-    ///
-    /// An edit in an inner container that another user has deleted stays hidden, and waits for that user's undo. A
-    /// sweep would lose it, so such a container is left out.
-    pub(crate) fn places_to_uncover(&self, steps: &[Undo]) -> Vec<Place> {
-        let deleted: Vec<Place> = steps.iter().flat_map(Undo::deleted_containers).collect();
-        let will_exist = |(entry, shape): (Path, Shape)| match self.held(&entry) {
-            Some(held) => held == Held::Container(shape),
-            None => deleted.contains(&Place::in_entry(&entry, shape)),
-        };
-        let will_show =
-            |live: Live<'_>| Place::of(live).is_none_or(|it| it.enclosing().all(will_exist));
-        let mut places = Vec::new();
-        for place in &deleted {
-            let entry = parent(place.path.as_ref(), 1).to_path();
-            let hiding = self.places_hiding(&mut self.contents(&entry));
-            let mut edits = self.contents(&entry).filter(|&live| place.owns(live));
-            if hiding.contains(place) && edits.all(will_show) {
-                places.push(place.clone());
-            }
-        }
-        places
     }
 }
 

@@ -104,6 +104,12 @@ impl Doc {
     ///
     /// Fails if the replica ID is in use elsewhere or exhausted.
     pub fn undo(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
+        let covered = self.covered_by(&undo.notes);
+        self.revert_notes(now, undo)?;
+        self.untracked(|doc| doc.renew_uncovered(now, &covered))
+    }
+
+    fn revert_notes(&mut self, now: Micros, undo: &Undo) -> Result<(), DocError> {
         debug_assert!(undo.notes.is_sorted_by_key(|note| &note.event.path));
         // The value of a counter depends on several of its rows at once, so they form one unit.
         let paths = || {

@@ -1,6 +1,6 @@
 //! The containers whose deletion this replica has recently seen happen.
 //!
-//! A server asks this to learn whether a client had a container before it was deleted. Tombstones could tell it too,
+//! A replica asks this to learn whether a reader had a container before it was deleted. Tombstones could tell it too,
 //! but then pruning would decide which hidden edits are swept, and so what an undo restores. This list is derived from
 //! the live events that disappear, which pruning does not affect.
 

@@ -11,8 +11,9 @@ use quorate_crdt::internal::path::common_prefix;
 use quorate_crdt::internal::store::CounterRules;
 use quorate_crdt::text::{Listener, Spans, distinct};
 use quorate_crdt::{
-    Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
-    Path, ReconcileError, ReplicaId, Replicated, Store, Update, VersionVector, store_accessors,
+    Answer, AnswerError, ApplyError, Delta, Dot, FullState, Greeting, Layout, Live, LiveEvent,
+    MergeReport, Path, ReconcileError, ReplicaId, Replicated, Store, Update, UpdateBytes,
+    VersionVector, store_accessors,
 };
 
 use crate::doc::containers::counter::label::{Label, is_row};
@@ -33,6 +34,28 @@ impl Replicated for Doc {
 
     fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         self.merge_full(full)
+    }
+
+    /// Creates the response to a sync request. It first deletes the edits that are hidden in deleted containers, if
+    /// the other replica lacks any.
+    fn answer(&mut self, greeting: &Greeting) -> Option<Answer> {
+        self.swept_for(&greeting.context).store.answer(greeting)
+    }
+
+    fn answer_bytes(&mut self, greeting: &Greeting) -> Option<UpdateBytes> {
+        self.swept_for(&greeting.context)
+            .store
+            .answer_bytes(greeting)
+    }
+
+    /// Encodes the document without the edits that are hidden in deleted containers. The result has a deletion of
+    /// those, which reaches this document if the two merge. For an exact backup, encode its [`store`](Self::store).
+    fn encode(&self) -> Vec<u8> {
+        self.without_hidden_edits().store.encode()
+    }
+
+    fn encode_compact(&self) -> Vec<u8> {
+        self.without_hidden_edits().store.encode_compact()
     }
 
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {

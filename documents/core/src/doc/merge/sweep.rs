@@ -1,9 +1,11 @@
 //! Deleting the edits that are hidden in deleted containers.
 
+use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
-use quorate_crdt::{Live, Path, PathRef, VersionVector};
+use quorate_base::codec::hash;
+use quorate_crdt::{Dot, Live, Path, PathRef, ReplicaId, VersionVector};
 
 use crate::doc::containers::counter::label::Label;
 use crate::doc::migrations::is_repair;
@@ -55,8 +57,7 @@ impl Doc {
             };
             ancestors.first_failing(&place, &mut |entry, shape| {
                 let container = || Place::in_entry(entry, shape);
-                // A container whose creation was undone waits for edits that show it again.
-                let is_kept = self.names_container(entry, shape) || self.is_undone(entry, shape);
+                let is_kept = !self.is_deleted(entry, shape);
                 if !is_kept && places.last() != Some(&container()) {
                     places.push(container());
                 }
@@ -91,6 +92,49 @@ impl Doc {
         });
         self.deletions = deletions;
         result
+    }
+
+    /// Whether the edits in this container of an entry are hidden edits.
+    pub(in crate::doc) fn is_deleted(&self, entry: &Path, shape: Shape) -> bool {
+        // A container whose creation was undone waits for edits that show it again.
+        !self.names_container(entry, shape) && !self.is_undone(entry, shape)
+    }
+
+    /// Returns the document as it will be after another replica has swept it, for those who cannot edit this one.
+    ///
+    /// The sweep must be an event, or one version would have two contents. It gets a replica ID of its own, because
+    /// this document's next event will take the next dot. That ID is a hash of the state, which determines the sweep.
+    pub(in crate::doc) fn without_hidden_edits(&self) -> Cow<'_, Self> {
+        let places = self.places_hiding_from(&VersionVector::new());
+        // A managed membership table refuses the events of an ID that it has not admitted.
+        if places.is_empty() || self.store.table().is_managed() {
+            return Cow::Borrowed(self);
+        }
+        let (own, state) = (self.store.replica(), hash(&self.store.greeting().encode()));
+        let sweeper = ReplicaId::fresh(own.node, state.to_le_bytes());
+        let mut copy = self.clone();
+        let is_swept =
+            copy.store.reincarnate(sweeper).is_ok() && copy.sweep_hidden(&places).is_ok();
+        debug_assert!(is_swept, "no state has the ID that is its own hash");
+        // The sweep's tombstones would name keys that pruning has erased.
+        let mut horizon = VersionVector::new();
+        horizon.raise(sweeper, copy.store.context().get(sweeper));
+        copy.store.raise_horizon(&horizon);
+        copy.store
+            .take_over(Dot::new(own, self.store.context().get(own)));
+        if self.store.is_superseded() {
+            copy.store.mark_id_reused();
+        }
+        Cow::Owned(copy)
+    }
+
+    /// Sweeps the hidden edits that a replica with this version lacks, and returns the document to answer it from.
+    pub(super) fn swept_for(&mut self, version: &VersionVector) -> Cow<'_, Self> {
+        let places = self.places_hiding_from(version);
+        match self.sweep_hidden(&places) {
+            Ok(()) => Cow::Borrowed(self),
+            Err(_) => self.without_hidden_edits(),
+        }
     }
 
     /// The outermost containers that have events, but that their entries no longer name.

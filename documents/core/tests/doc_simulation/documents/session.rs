@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use quorate::crdt::Replicated;
 use quorate::crdt::doc::{Doc, DocBug, DocError, FormattedOp, Place, Preview, TextOp};
-use quorate::crdt::sync::{Event, HistoryId, HistoryOptions, LinkId, Origin, SyncError, SyncedDoc};
+use quorate::crdt::sync::{
+    Event, HistoryId, HistoryOptions, LinkId, LinkOptions, Origin, Role, SyncError, SyncedDoc,
+};
 use quorate::{Micros, Random};
 use quorate_testing::op;
 use serde_json::{Value, json};
@@ -15,7 +17,7 @@ use super::marks::model::Model;
 use super::mirror;
 use super::network::{ALL, CHUNK, LAST_CHUNK};
 use super::oracle::{Call, Oracle, Property, Verdict, Witness};
-use super::peers::Wire;
+use super::peers::{Steps, Wire};
 use super::users::Users;
 
 pub(super) struct Session {
@@ -192,6 +194,21 @@ impl Session {
         self.observe(oracle, Call::UndoOrRedo)
     }
 
+    /// Answers a version by hand: as a backup does, or as a reader is answered, after a sweep.
+    pub(super) fn update_for(
+        &mut self,
+        oracle: &mut Oracle,
+        version: &[u8],
+    ) -> Verdict<Option<Vec<u8>>> {
+        let update = if self.doc.doc().revision().is_multiple_of(2) {
+            self.doc.with_hidden_edits().update_for(version)
+        } else {
+            op!(self.doc, update_for(version))
+        };
+        self.observe(oracle, Call::Other)?;
+        Ok(update.expect("a version"))
+    }
+
     pub(super) fn next_message(&mut self, link: LinkId) -> Option<Vec<u8>> {
         op!(self.doc, next_message(link))
     }
@@ -331,17 +348,23 @@ impl Session {
     }
 }
 
-/// Checks that one of the three images loads as the same document, and previews as the same contents.
+/// Checks that one of the three images loads as the same document without its hidden edits, and previews
+/// as the same contents.
 fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
     let bytes = [Doc::encode, Doc::encode_compact, Doc::encode_packed][image](doc);
-    let (reloaded, json) = (
-        Doc::load_as_saved(&bytes).expect("its own bytes"),
-        doc.to_json(),
-    );
+    let reloaded = Doc::load_as_saved(&bytes).expect("its own bytes");
     reloaded.check_invariants();
+    oracle.check_new_reader(&reloaded)?;
+    // If the image has left out hidden edits, merging it sweeps the document in the same way.
+    let mut swept = doc.clone();
+    if reloaded.context() != doc.context() {
+        swept.merge(&reloaded).expect("a later version");
+    }
+    let json = swept.to_json();
     let preview = Preview::open(&bytes).inspect(|_| _ = oracle.reached.insert("preview"));
-    let is_same = reloaded == *doc
+    let is_same = reloaded == swept
         && reloaded.to_json() == json
+        && visible(&reloaded) == visible(doc)
         && preview.is_none_or(|preview| preview.to_json() == json);
     Property::Convergence.require(is_same, || {
         format!(
@@ -352,19 +375,34 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
     })
 }
 
-/// Gives a copy of a document to an empty replica, in one of the possible ways. That replica must get its contents
+/// The contents without empty top-level containers, which are listed while they have hidden edits.
+fn visible(doc: &Doc) -> Value {
+    mirror::normalized(&mirror::parse(&doc.to_json()))
+}
+
+/// Gives a copy of a document to a new replica, in one of the possible ways. That replica must get its contents
 /// and none of its hidden edits.
 fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     let mut server =
         SyncedDoc::load(&synced.with_hidden_edits().encode(), 1).expect("its own bytes");
     let mut reader = SyncedDoc::new(2);
-    let copy = match synced.doc().revision() % 8 {
+    let mut random = Random::new(synced.doc().revision());
+    if random.chance(500) {
+        // The two then share edits. These leave nothing that the ledger would have to know.
+        reader.set(1, "visit", "1");
+        reader.delete(2, "visit");
+        let own = reader.full_update();
+        let merged = server.apply(Micros::ZERO, &own, Origin::REMOTE);
+        merged.expect("a whole document");
+    }
+    let copy = match random.below(8) {
         0 => Some(op!(server, encode())),
         1 => Some(op!(server, encode_packed())),
         2 => Some(op!(server, full_update())),
-        3 => op!(server, update_for(&reader.version())).expect("a version"),
-        _ => {
-            let wire = Wire::to_server(&mut reader, &mut server);
+        3 | 4 => op!(server, update_for(&reader.version())).expect("a version"),
+        way => {
+            let roles = [[Role::Client, Role::Server], [Role::Peer; 2]][usize::from(way > 5)];
+            let wire = Wire::new(&mut reader, &mut server, roles.map(LinkOptions::new));
             wire.run(&mut reader, &mut server).expect("valid messages");
             None
         }
@@ -374,10 +412,7 @@ fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
             .apply(Micros::ZERO, &copy, Origin::REMOTE)
             .expect("a whole document");
     }
-    // A top-level container is listed while it has hidden edits.
-    let [shown, expected] =
-        [&reader, synced].map(|it| mirror::normalized(&mirror::parse(&it.doc().to_json())));
-    Property::Convergence.require(shown == expected, || {
+    Property::Convergence.require(visible(reader.doc()) == visible(synced.doc()), || {
         "a new reader has other contents".into()
     })?;
     oracle.check_new_reader(reader.doc())

@@ -46,7 +46,13 @@ fn edit_record(doc: &mut SyncedDoc, time: u64, random: &mut Random) {
 }
 
 fn has_secret(doc: &SyncedDoc) -> bool {
-    String::from_utf8_lossy(&doc.doc().encode()).contains(SECRET)
+    String::from_utf8_lossy(&doc.doc().store().encode()).contains(SECRET)
+}
+
+/// Gives a replica all that another has, as its backup would.
+fn send_hidden(from: &SyncedDoc, to: &mut SyncedDoc) {
+    let update = from.with_hidden_edits().full_update();
+    assert_eq!(to.apply(at(0), &update, Origin::REMOTE), Ok(true));
 }
 
 struct Client {
@@ -125,11 +131,11 @@ impl Scene {
 fn check_undo(seed: u64, mut deleter: Client, server: &mut SyncedDoc) {
     let Scene {
         deleter: Client { doc: mut twin, .. },
-        mut offline,
+        offline,
         history,
         ..
     } = Scene::new(seed);
-    sync(&mut twin, &mut offline);
+    send_hidden(&offline, &mut twin);
     for revert in [SyncedDoc::undo, SyncedDoc::redo, SyncedDoc::undo] {
         for doc in [&mut twin, &mut deleter.doc] {
             assert_eq!(revert(doc, at(50), history, Origin::NONE), Ok(true));
@@ -261,10 +267,10 @@ fn no_copy_has_a_hidden_edit_and_the_undo_of_its_source_keeps_all() {
         let Scene {
             mut server,
             mut deleter,
-            mut offline,
+            offline,
             ..
         } = Scene::new(seed);
-        sync(&mut deleter.doc, &mut offline);
+        send_hidden(&offline, &mut deleter.doc);
         assert!(has_secret(&deleter.doc));
         let mut reader = SyncedDoc::new(4);
         if seed % 2 == 0 {
@@ -277,7 +283,7 @@ fn no_copy_has_a_hidden_edit_and_the_undo_of_its_source_keeps_all() {
         // The copy is merged back after the undo, and takes nothing away.
         let history = Scene::new(seed).history;
         let mut twin = Scene::new(seed).deleter.doc;
-        sync(&mut twin, &mut Scene::new(seed).offline);
+        send_hidden(&Scene::new(seed).offline, &mut twin);
         for doc in [&mut twin, &mut deleter.doc] {
             assert_eq!(doc.undo(at(50), history, Origin::NONE), Ok(true));
         }
@@ -298,7 +304,8 @@ fn a_sweep_that_crosses_an_undo_takes_nothing_away() {
             ..
         } = Scene::new(seed);
         let mut deleter = deleter.doc;
-        sync(&mut deleter, &mut offline);
+        send_hidden(&offline, &mut deleter);
+        send_hidden(&deleter, &mut offline);
         offline.encode();
         assert_eq!(deleter.undo(at(50), history, Origin::NONE), Ok(true));
         let undone = (shown(&deleter), deltas(deleter.doc()));
@@ -311,12 +318,10 @@ fn a_sweep_that_crosses_an_undo_takes_nothing_away() {
 #[test]
 fn a_backup_has_the_hidden_edits() {
     let Scene {
-        deleter,
-        mut offline,
-        ..
+        deleter, offline, ..
     } = Scene::new(1);
     let mut doc = deleter.doc;
-    sync(&mut doc, &mut offline);
+    send_hidden(&offline, &mut doc);
     let backup = SyncedDoc::load(&doc.with_hidden_edits().encode(), 4).unwrap();
     assert!(has_secret(&backup));
     assert_eq!(backup.doc().context(), doc.doc().context());
@@ -373,7 +378,7 @@ fn a_reader_that_has_only_the_same_template_gets_nothing() {
         sync(&mut deleter, &mut offline);
         offline.set_in(2, SECRET, "role", &format!("\"{SECRET}\""));
         deleter.delete(3, SECRET);
-        sync(&mut deleter, &mut offline);
+        send_hidden(&offline, &mut deleter);
         assert!(has_secret(&deleter));
         copy_to(&mut reader, &mut deleter, way);
         assert!(!has_secret(&reader), "way {way}");
@@ -400,14 +405,14 @@ fn undoing_an_outer_deletion_leaves_a_hidden_edit_for_the_undo_of_the_inner_one(
     });
     sync(&mut outer_deleter, &mut inner_deleter);
     outer_deleter.delete(4, SECRET);
-    sync(&mut outer_deleter, &mut offline);
+    send_hidden(&offline, &mut outer_deleter);
 
     assert_eq!(
         outer_deleter.undo(at(5), outer_history, Origin::NONE),
         Ok(true)
     );
     assert_eq!(shown(&outer_deleter)["map"][SECRET], serde_json::json!({}));
-    sync(&mut outer_deleter, &mut inner_deleter);
+    send_hidden(&outer_deleter, &mut inner_deleter);
     assert_eq!(
         inner_deleter.undo(at(6), inner_history, Origin::NONE),
         Ok(true)
@@ -418,5 +423,37 @@ fn undoing_an_outer_deletion_leaves_a_hidden_edit_for_the_undo_of_the_inner_one(
             json_at(doc.doc(), &inner),
             serde_json::json!({ "a": 1, "b": 2 })
         );
+    }
+}
+
+#[test]
+fn a_sweep_that_crosses_an_undo_takes_nothing_away_beside_an_inner_deletion() {
+    for is_replaced in [false, true] {
+        let [mut deleter, mut offline] = [1, 2].map(SyncedDoc::new);
+        let inner = within(&record(), "inner", Shape::Map);
+        let write = |doc: &mut SyncedDoc, time, json| {
+            doc.set_in(time, SECRET, "role", json);
+            doc.step(time, |doc, now| {
+                doc.put(now, &inner, Key::Name("a"), Held::Json(json))
+            });
+        };
+        write(&mut deleter, 1, "1");
+        sync(&mut deleter, &mut offline);
+        write(&mut offline, 2, "2");
+        deleter.step(3, |doc, now| doc.remove(now, &record(), Key::Name("inner")));
+        let history = deleter.keep_history(HistoryOptions::default());
+        if is_replaced {
+            deleter.set(4, SECRET, "null");
+        } else {
+            deleter.delete(4, SECRET);
+        }
+        send_hidden(&offline, &mut deleter);
+        send_hidden(&deleter, &mut offline);
+        offline.encode();
+
+        assert_eq!(deleter.undo(at(5), history, Origin::NONE), Ok(true));
+        sync(&mut offline, &mut deleter);
+        let expected = serde_json::json!({ "role": 2 });
+        assert_eq!(shown(&deleter)["map"][SECRET], expected);
     }
 }

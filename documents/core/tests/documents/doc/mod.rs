@@ -15,6 +15,7 @@ mod counter_restores;
 mod counters;
 mod exact_events;
 mod hidden_edits;
+mod hidden_readers;
 mod histories;
 mod link_limits;
 mod links;
@@ -107,7 +108,7 @@ fn exchange(left: &mut Doc, right: &mut Doc) {
 
 /// The state goes through bytes, as from a page to a disk and back, and loses nothing that is kept beside it.
 fn reopen(doc: &Doc) -> Doc {
-    let read = Doc::load_as_saved(&doc.encode()).expect("its own bytes");
+    let read = Doc::load_as_saved(&doc.store().encode()).expect("its own bytes");
     assert_eq!(read.to_json(), doc.to_json());
     read
 }

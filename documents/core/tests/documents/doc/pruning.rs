@@ -2,7 +2,7 @@
 //!
 //! Each seeded history runs twice, with the same calls, replica IDs and clocks. One run keeps every tombstone in
 //! memory. The other prunes, saves and loads at random points. Every replica must show the same in both runs after
-//! every step.
+//! every step. No sweep that crosses an undo may change its result.
 
 use quorate::crdt::doc::{DocError, FormattedOp};
 use quorate::crdt::sync::{
@@ -92,8 +92,14 @@ impl Run {
             _ if index == WRITERS => self.pull(index, other),
             2 => self.skews[index] = [0, 60_000, 86_400_000][self.users.index(3)],
             3..13 => self.pull(index, other),
-            13..20 => _ = doc.undo(now, *history, Origin::NONE).unwrap(),
-            20..23 => _ = doc.redo(now, *history, Origin::NONE).unwrap(),
+            13..23 => {
+                let before = self.pruning.is_none().then(|| doc.doc().clone());
+                let revert = [SyncedDoc::undo, SyncedDoc::redo][usize::from(choice >= 20)];
+                revert(doc, now, *history, Origin::NONE).unwrap();
+                if let Some(before) = before {
+                    check_crossing_sweep(before, doc.doc().clone());
+                }
+            }
             _ => doc.transact(now, origin, |doc| {
                 for _ in 0..[1, 1, 1, 3][self.users.index(4)] {
                     match edit(doc, &mut self.users, &self.shapes, now) {
@@ -199,6 +205,24 @@ impl Run {
 
 fn shown(synced: &SyncedDoc) -> Shown {
     (synced.doc().to_json().text, deltas(synced.doc()))
+}
+
+/// Checks that the result of an undo stays if another replica has swept the document as it was before.
+fn check_crossing_sweep(before: Doc, after: Doc) {
+    let mut sweeper = SyncedDoc::with_fresh_id(before, !1);
+    let revision = sweeper.doc().revision();
+    let swept = sweeper.full_update();
+    if sweeper.doc().revision() == revision {
+        return;
+    }
+    let mut undoer = SyncedDoc::with_fresh_id(after, !2);
+    let mut crossed = SyncedDoc::with_fresh_id(undoer.doc().clone(), !3);
+    assert_eq!(crossed.apply(at(0), &swept, Origin::REMOTE), Ok(true));
+    // An empty top-level container is listed while it has hidden edits.
+    for doc in [&mut undoer, &mut crossed] {
+        doc.encode();
+    }
+    assert_eq!(shown(&crossed), shown(&undoer));
 }
 
 /// Edits a random container, up to three levels deep.

@@ -190,3 +190,24 @@ fn a_deletion_that_is_saved_undone_and_redone_removes_exactly_what_it_has_seen_o
     user.step(4, |doc, now| doc.increment(now, &votes(), 50_000));
     assert_eq!(receive(user.begin(), &updates[2..]), 50_100);
 }
+
+#[test]
+fn a_late_undo_adds_nothing_that_a_swept_deletion_has_seen_of_a_sum() {
+    // The last update undoes the addition of 100, by putting the version before it back.
+    let mut updates = old_updates(&[1, 10, 100, 1_000]);
+    let put_back = &mut updates[3].live[0];
+    put_back.at = Micros(0x22 << 56 | 12_345 << 16 | 1);
+    put_back.payload = 10_i64.to_le_bytes().into();
+    for seen in [2, 3] {
+        let [mut user, ..] = users();
+        receive(&mut user, &updates[..seen]);
+        assert_eq!(receive(&mut user.clone(), &updates[seen..]), 11);
+        delete(&mut user);
+        let mut synced = SyncedDoc::with_fresh_id(user, 1);
+        synced.encode();
+        let user = synced.begin();
+        assert_eq!(cutoffs(user), 0);
+        add(user, 50_000);
+        assert_eq!(receive(user, &updates[seen..]), 50_000);
+    }
+}

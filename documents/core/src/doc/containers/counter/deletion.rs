@@ -4,6 +4,9 @@
 //! version of a running sum that this replica deletes. That version includes the deleted amounts, and shows if the
 //! counter is created again. So the deletion of such a sum leaves a *cutoff*, which says how much of it was seen. A
 //! tombstone cannot say that, because it may be pruned.
+//!
+//! A cutoff names the deleted key and its total, so a sweep removes it with the hidden edits. A late version that may
+//! include deleted amounts is then ignored, as a hidden edit would have been.
 
 use alloc::vec::Vec;
 use core::cell::RefCell;

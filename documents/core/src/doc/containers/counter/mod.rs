@@ -154,7 +154,12 @@ impl Doc {
 
     /// Removes live events of a counter, which may be listed twice. Unlike [`record`](Self::record), this does not read
     /// its other events.
-    fn remove_rows(&mut self, now: Micros, counter: &Path, dots: Vec<Dot>) -> Result<(), DocError> {
+    pub(in crate::doc) fn remove_rows(
+        &mut self,
+        now: Micros,
+        counter: &Path,
+        dots: Vec<Dot>,
+    ) -> Result<(), DocError> {
         let mut dots = sorted_dots(dots);
         dots.dedup();
         let removed = self.copies(&dots);

@@ -34,6 +34,8 @@ pub(in crate::doc) struct Sum {
     /// Whether the first addition is the original event, and no copy.
     pub(in crate::doc) is_original: bool,
     pub(in crate::doc) rest: Versioned,
+    /// Whether some version after the first addition is the original event, and no copy.
+    has_original_rest: bool,
     pub(in crate::doc) baseline: Option<Versioned>,
     /// The most that a deletion has seen, and the first addition within that.
     pub(super) cutoff: Option<Versioned>,
@@ -70,9 +72,9 @@ impl Sum {
         match (self.first, self.rest.version) {
             (Some(first), _) => Some(first + rest - i128::from(cleared)),
             (None, 0) => None,
-            // An older release has deleted the sum, or its cutoff was erased. Stored documents keep their values, so
-            // these are the rules of release 0.3.0. The deleter cannot have seen any of this amount.
-            (None, 1) => Some(rest),
+            // An older release has deleted the sum, or its cutoff was swept. The deleter cannot have seen any of this
+            // amount, unless an undo has written it again.
+            (None, 1) if self.has_original_rest => Some(rest),
             // This one may include deleted additions, so it goes with its container. A top-level counter has none: an
             // older release has cleared it, and that must not discard an addition.
             (None, _) => counter.as_ref().below(3).is_none().then_some(rest),
@@ -151,7 +153,12 @@ impl Sum {
                     self.first = self.first.max(Some(amount.into()));
                 }
             }
-            Label::Rest { version, .. } => self.rest = self.rest.max(Versioned { version, amount }),
+            Label::Rest {
+                version, session, ..
+            } => {
+                self.rest = self.rest.max(Versioned { version, amount });
+                self.has_original_rest |= session.is_some();
+            }
             Label::Baseline { version, .. } => {
                 let amount = amount.wrapping_neg();
                 self.baseline = self.baseline.max(Some(Versioned { version, amount }));

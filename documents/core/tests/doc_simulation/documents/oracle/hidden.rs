@@ -1,4 +1,4 @@
-//! Hidden edits: a replica sweeps nothing else by itself, and a new reader gets none.
+//! Hidden edits: a replica sweeps nothing else by itself, and a new reader gets none, and an undo shows only copies.
 
 use quorate::crdt::doc::Doc;
 
@@ -25,6 +25,20 @@ impl Ledger {
         Property::Intention.require(!is_needless, || "a merge has made an event".into())
     }
 
+    /// Checks that an undo shows no event that was hidden, which a concurrent sweep could remove.
+    pub(super) fn check_uncovered(&self, before: &View, after: &View) -> Verdict {
+        let is_uncovered = |&id: &WriteId| {
+            after.holds(id)
+                && !self.write(id).is_marker()
+                && self.is_in_deleted_container(before, id)
+                && !self.is_in_deleted_container(after, id)
+        };
+        let uncovered = before.writes().find(is_uncovered);
+        Property::OwnUndo.require(uncovered.is_none(), || {
+            format!("a sweep can undo {:?}", uncovered.map(|id| self.write(id)))
+        })
+    }
+
     /// A container that has lost a conflict, or whose creation was undone, is not deleted.
     fn is_in_deleted_container(&self, view: &View, id: WriteId) -> bool {
         self.write(id).enclosing.iter().any(|&(entry, shape)| {
@@ -44,7 +58,7 @@ impl Ledger {
 }
 
 impl Oracle {
-    /// Checks a replica that was empty, and has synced with a server.
+    /// Checks a replica that has never had a deleted container, and has synced with another.
     pub(in super::super) fn check_new_reader(&mut self, reader: &Doc) -> Verdict {
         let view = self.ledger.read(reader, None)?;
         let ledger = &self.ledger;

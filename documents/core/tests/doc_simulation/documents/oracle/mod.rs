@@ -164,6 +164,7 @@ impl Oracle {
             }
             Call::UndoOrRedo => {
                 ledger.check_undo(before, &after, own)?;
+                ledger.check_uncovered(before, &after)?;
                 if let Some(own) = own
                     && ledger.enter_corrections(doc, &after, own)
                 {

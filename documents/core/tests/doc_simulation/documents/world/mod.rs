@@ -470,14 +470,11 @@ impl World {
             self.random.index(self.processes.len()),
             self.session(process).doc.version(),
         );
-        let update = match &self.processes[other] {
-            Some(other) if self.random.chance(200) => other
-                .session
-                .doc
-                .with_hidden_edits()
-                .update_for(&version)
-                .expect("a version"),
-            _ => Some(self.carried[self.random.index(self.carried.len())].clone()),
+        let update = if self.processes[other].is_some() && self.random.chance(200) {
+            let (_, sender, oracle) = self.call(other);
+            sender.update_for(oracle, &version)?
+        } else {
+            Some(self.carried[self.random.index(self.carried.len())].clone())
         };
         let (now, session, oracle) = self.call(process);
         match update.map(|update| op!(session.doc, apply(now, &update, Origin::REMOTE))) {
