@@ -22,7 +22,7 @@ use crate::doc::{Moment, Place};
 #[derive(Debug, Default)]
 pub(super) struct Reader {
     /// The moment since which the same program has been at the other side. `None` until that is heard from.
-    met_at: Option<Moment>,
+    pub(super) met_at: Option<Moment>,
     /// The version after which updates are held back, until their hidden edits are swept.
     pub(super) held_since: Option<VersionVector>,
 }
@@ -53,22 +53,12 @@ impl Link {
         // undo the two would differ.
         !self.is_guarded() || !self.options.is_read_only && has_seen(self.reader.met_at, deleted_at)
     }
-
-    /// Call this for a sync request in either direction. After one, a peer may be another program than before.
-    pub(super) fn forget_peer(&mut self) {
-        if !self.options.role.is_reliable() {
-            self.reader.met_at = None;
-        }
-    }
 }
 
 impl SyncedDoc {
     /// Call this before handling a message. Its sender could have asked for every container that exists now.
-    pub(super) fn hear_from(&mut self, index: usize, is_request: bool) {
+    pub(super) fn hear_from(&mut self, index: usize) {
         let link = &mut self.links[index];
-        if is_request {
-            link.forget_peer();
-        }
         if link.is_guarded() && link.reader.met_at.is_none() {
             link.reader.met_at = Some(self.doc.deletions.follow());
         }
@@ -77,9 +67,13 @@ impl SyncedDoc {
     /// Call this before sending a link everything beyond a version. Sweeps the hidden edits that the link must not get,
     /// and returns whether there were any.
     pub(super) fn sweep_for_link(&mut self, index: usize, theirs: &VersionVector) -> bool {
-        let (doc, link) = (&self.doc, &mut self.links[index]);
+        let (doc, link) = (&mut self.doc, &mut self.links[index]);
         if !link.is_guarded() || theirs.covers(doc.context()) {
             return false;
+        }
+        // A replica that starts from nothing has seen no deletion, whoever had the link before it.
+        if theirs.is_empty() {
+            link.reader.met_at = Some(doc.deletions.follow());
         }
         let mut places = doc.places_hiding_from(theirs);
         places.retain(|place| !link.may_see(doc.deletions.latest(place)));
@@ -102,8 +96,8 @@ impl SyncedDoc {
         !places.is_empty()
     }
 
-    /// Returns the deleted containers in which the edits since `earlier` are hidden, if any reader may be sent them. `update`
-    /// has those edits, if it was made already.
+    /// Returns the deleted containers in which the edits since `earlier` are hidden, if any reader may be sent them.
+    /// `update` has those edits, if it was made already.
     pub(super) fn places_hiding_since(
         &self,
         earlier: &VersionVector,

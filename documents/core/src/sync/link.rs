@@ -213,7 +213,6 @@ impl Link {
 
     /// Sends a sync request.
     pub(super) fn request(&mut self, doc: &Doc) {
-        self.forget_peer();
         self.offer(doc);
         self.outbox.push(doc, HELLO, doc.greeting().encode());
         if self.awaits != Awaits::VersionAfterReconcile {

@@ -47,9 +47,11 @@ impl SyncedDoc {
         if link.options.role == Role::Server {
             return;
         }
-        // The other side of an interrupted connection may be another program now, which has not made an offer.
+        // The other side of an interrupted connection may be another program now, which has made no offer and has
+        // seen no deletion.
         if !link.options.role.is_reliable() {
             link.outbox.uses_stream = false;
+            link.reader.met_at = None;
         }
         link.has_left = false;
         link.request(&self.doc);
@@ -161,7 +163,7 @@ impl SyncedDoc {
         let (&kind, content) = message
             .split_first()
             .ok_or(DecodeError::Truncated { offset: 0 })?;
-        self.hear_from(index, kind == HELLO);
+        self.hear_from(index);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let (role, offered) = (link.options.role, link.offered.take());
         if role == Role::Server {
