@@ -63,7 +63,7 @@ fn bytes_above(records: usize) -> usize {
     median(|| {
         let region = Region::new(GLOBAL);
         doc.shift(now, &pages, 0, 1).unwrap();
-        assert_eq!(doc.len(&book), 1);
+        assert_eq!(doc.entry_count(&book), 1);
         region.change().bytes_allocated
     })
 }
@@ -100,10 +100,10 @@ fn bytes_of_marks(count: usize, layout: Layout) -> [usize; 3] {
             let with = |value| Attributes::new().with(&format!("n{index}"), value).unwrap();
             let op = match layout {
                 Layout::Appended => TextOp::Insert("w".into()),
-                _ => TextOp::Retain(count - index),
+                _ => TextOp::RetainUtf16(count - index),
             };
             let ops = [
-                TextOp::Retain(index).into(),
+                TextOp::RetainUtf16(index).into(),
                 FormattedOp::new(op, with("1")),
             ];
             doc.apply_text_delta_utf16(now, text, &ops).unwrap();

@@ -46,9 +46,9 @@
 //!
 //! # Text offsets
 //!
-//! Every method that takes an offset names its unit. Those that end in `_utf8`, such as [`Doc::insert_text_utf8`],
-//! count bytes like [`str`]. Those that end in `_utf16` count UTF-16 code units like JavaScript, as do [`Doc::len`] and
-//! [`TextOp`].
+//! Every method that takes or returns an offset names its unit. Those that end in `_utf8`, such as
+//! [`Doc::insert_text_utf8`], count bytes like [`str`]. Those that end in `_utf16` count UTF-16 code units like
+//! JavaScript, as does a [`TextOp`].
 
 mod api;
 mod bugs;

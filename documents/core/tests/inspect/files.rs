@@ -57,7 +57,10 @@ fn log(writes: &[usize]) -> Vec<Vec<u8>> {
 
 fn items(bytes: &[u8]) -> (usize, Vec<Warning>) {
     let opened = open(bytes, id(1)).unwrap();
-    (opened.doc.len(&place("l", Shape::List)), opened.warnings)
+    (
+        opened.doc.entry_count(&place("l", Shape::List)),
+        opened.warnings,
+    )
 }
 
 #[test]
@@ -113,7 +116,7 @@ fn a_packed_update_opens_if_it_holds_the_whole_document() {
     let start = log(&[300]).remove(0);
     let opened = open(&start[9..start.len() - 11], id(1)).unwrap();
     assert_eq!(opened.encoding, Encoding::PackedUpdate);
-    assert_eq!(opened.doc.len(&place("l", Shape::List)), 300);
+    assert_eq!(opened.doc.entry_count(&place("l", Shape::List)), 300);
 }
 
 #[test]

@@ -66,7 +66,12 @@ impl Users {
         depth: u8,
     ) -> Result<(), DocError> {
         self.number += 1;
-        let (number, len) = (self.number.to_string(), doc.len(at));
+        let number = self.number.to_string();
+        let len = match at.shape() {
+            Shape::Text => doc.text_len_utf16(at),
+            Shape::Counter | Shape::Flag => doc.exists(at).into(),
+            _ => doc.entry_count(at),
+        };
         let (name, index) = (
             ["x", "~y"][self.random.index(2)],
             self.random.index(len + 1),

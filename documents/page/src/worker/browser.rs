@@ -154,8 +154,11 @@ impl Browser {
         screen.add.push_str(add);
         if let Some(text) = self.text() {
             screen.text = Some(runs(doc, &text, writers));
-            if doc.len(&text) > MOST_UNITS {
-                screen.part = format!("The start of {}", count(doc.len(&text), "character"));
+            if doc.text_len_utf16(&text) > MOST_UNITS {
+                screen.part = format!(
+                    "The start of {}",
+                    count(doc.text_len_utf16(&text), "character")
+                );
             }
         }
         screen
@@ -337,7 +340,7 @@ impl Browser {
                 let names = names(doc, parent).into_iter().skip(offset).take(PAGE);
                 (
                     names.map(|name| entry(name.as_bytes())).collect(),
-                    doc.len(parent),
+                    doc.entry_count(parent),
                 )
             }
             _ => (Vec::new(), 0),

@@ -377,12 +377,12 @@ impl Session {
             let mut start = 0;
             for op in ops.into_iter().filter(|_| shown.as_ref() == Some(&place)) {
                 let (deleted, inserted) = match op {
-                    TextOp::Retain(length) => {
+                    TextOp::RetainUtf16(length) => {
                         start += length;
                         continue;
                     }
                     TextOp::Insert(text) => (0, text),
-                    TextOp::Delete(length) => (length, String::new()),
+                    TextOp::DeleteUtf16(length) => (length, String::new()),
                 };
                 let splice = Splice {
                     start,

@@ -118,7 +118,9 @@ impl<'a> Map<'a> {
 
     /// Returns the number of keys. O(n).
     pub fn len(&self) -> usize {
-        self.place.as_ref().map_or(0, |place| self.doc.len(place))
+        self.place
+            .as_ref()
+            .map_or(0, |place| self.doc.entry_count(place))
     }
 
     /// Returns whether the map has no keys.

@@ -35,9 +35,11 @@ pub(super) enum Difference {
 }
 
 impl Doc {
-    /// Returns the size of the map, list or set at `place`, or the length of a text in UTF-16 code units. O(n) for a
-    /// map and a set, otherwise O(1).
-    pub fn len(&self, place: &Place) -> usize {
+    /// Returns the number of keys in a map, items in a list or elements in a set. O(n) for a map and a set.
+    ///
+    /// Other containers have no entries. For a text, use [`text_len_utf8`](Self::text_len_utf8) or
+    /// [`text_len_utf16`](Self::text_len_utf16).
+    pub fn entry_count(&self, place: &Place) -> usize {
         if !self.exists(place) {
             return 0;
         }
@@ -45,14 +47,17 @@ impl Doc {
             Shape::Map => self.entries(place).count(),
             Shape::List => self.length(place),
             Shape::Set => self.elements(place).count(),
-            Shape::Text => self.characters(place).len(),
-            Shape::Counter | Shape::Flag => 1,
+            Shape::Text | Shape::Counter | Shape::Flag => 0,
         }
     }
 
     /// Returns whether a container is empty or does not exist. An existing counter or flag is never empty.
     pub fn is_empty(&self, place: &Place) -> bool {
-        self.len(place) == 0
+        match place.shape {
+            Shape::Map | Shape::List | Shape::Set => self.entry_count(place) == 0,
+            Shape::Text => self.text_len_utf16(place) == 0,
+            Shape::Counter | Shape::Flag => !self.exists(place),
+        }
     }
 
     /// Returns the keys of a map or the elements of a set, each preceded by a zero character, which is fast to split.

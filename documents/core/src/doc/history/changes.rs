@@ -405,7 +405,7 @@ impl<'a> Diff<'a> {
         let formatted = self.doc.formatted_ops(text, notes, &plain);
         // A program that knows no formatting would take a patch without operations for a deletion.
         if plain.is_empty() && !formatted.is_empty() {
-            plain.push(TextOp::Retain(self.text_len(text, Side::After)));
+            plain.push(TextOp::RetainUtf16(self.text_len(text, Side::After)));
         }
         (!plain.is_empty()).then_some(TextEdits { plain, formatted })
     }

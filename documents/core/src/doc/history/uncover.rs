@@ -51,7 +51,7 @@ impl Doc {
         covered
     }
 
-    /// Replaces those of the edits that the undo has shown by copies. That changes nothing that the document shows.
+    /// Replaces those of the edits that the undo has shown by copies, which keep their times.
     pub(super) fn renew_uncovered(
         &mut self,
         now: Micros,

@@ -170,10 +170,10 @@ impl Editor<'_> {
             .collect();
         let (typed, style) = (typed.as_str(), random_attributes(random));
         let delta = [
-            TextOp::Retain(at).into(),
+            TextOp::RetainUtf16(at).into(),
             FormattedOp::new(TextOp::Insert(typed.into()), style.clone()),
         ];
-        let end = twin.len(place);
+        let end = twin.text_len_utf16(place);
         match random.below(12) {
             0 => [op!(text, clear()), twin.clear(now, place)],
             1 => [

@@ -284,8 +284,8 @@ impl Session {
         // Editors refuse or misread an empty operation.
         let is_empty = |op: &FormattedOp| {
             [
-                TextOp::Retain(0),
-                TextOp::Delete(0),
+                TextOp::RetainUtf16(0),
+                TextOp::DeleteUtf16(0),
                 TextOp::Insert(String::new()),
             ]
             .contains(&op.op)

@@ -40,9 +40,11 @@ fn containers_of_one_name_are_read_and_cleared_separately() {
         fill(&mut doc, place, "y\0");
     }
     assert_eq!(
-        places.each_ref().map(|place| doc.len(place)),
-        [2, 2, 2, 1, 1, 3]
+        places.each_ref().map(|place| doc.entry_count(place)),
+        [2, 2, 2, 0, 0, 0]
     );
+    assert_eq!(doc.text_len_utf16(&places[5]), 3);
+    assert!(!places.iter().any(|place| doc.is_empty(place)));
     assert_eq!(doc.keys(&places[0]).text, r#"["x","y\u0000"]"#);
     assert_eq!(doc.elements(&places[2]).collect::<Vec<_>>(), ["x", "y\0"]);
     let expected = serde_json::json!({

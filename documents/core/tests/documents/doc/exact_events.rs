@@ -151,7 +151,7 @@ fn an_undone_container_returns_for_any_number_of_concurrent_edits() {
         undoer.undo(NOW, &undo).unwrap();
         (0..edits).for_each(|key| set(&mut writer, &inner, &key.to_string()));
         undoer.merge(&writer).unwrap();
-        assert_eq!(undoer.len(&inner), edits);
+        assert_eq!(undoer.entry_count(&inner), edits);
     }
 }
 
@@ -224,7 +224,7 @@ fn an_update_within_an_undone_container_depends_on_its_marker() {
 fn edit(doc: &mut Doc, random: &mut Random, now: Micros) {
     let shape = [Shape::Counter, Shape::Text, Shape::Map][random.index(3)];
     let place = [place("votes", shape), within(&map(), "a", shape)][random.index(2)].clone();
-    let index = random.index(doc.len(&place) + 1);
+    let index = random.index(extent(doc, &place) + 1);
     // An edit is refused if another type of container is in the way.
     let _ = match (random.below(12), shape) {
         (0..4, _) => return act(doc, random, now),
@@ -284,8 +284,8 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (627_184, 0xa748_c2f5_b8d8_c08e),
-            (9_550, 0x25bc_c727_de27_7016)
+            (627_794, 0x6f62_d684_1854_f29b),
+            (9_550, 0x8b2e_376f_1afa_76fb)
         ]
     );
 }

@@ -5,7 +5,7 @@ use quorate_testing::sweep;
 
 use super::marks::deltas;
 use super::marks::model::attribute;
-use super::peers::{Steps, Wire, at, shown, sync};
+use super::peers::{Steps, Wire, at, send_hidden, shown, sync};
 use super::{test, *};
 
 const SECRET: &str = "~secret~";
@@ -27,7 +27,7 @@ fn edit_record(doc: &mut SyncedDoc, time: u64, random: &mut Random) {
     let json = format!("\"{SECRET}{time}\"");
     let (key, value) = (Key::Name(["a", "b"][random.index(2)]), Held::Json(&json));
     doc.step(time, |doc, now| {
-        let length = doc.len(&text);
+        let length = doc.text_len_utf16(&text);
         let index = random.index(length + 1);
         match random.below(10) {
             0 => doc.put(now, &record(), key, value),
@@ -47,12 +47,6 @@ fn edit_record(doc: &mut SyncedDoc, time: u64, random: &mut Random) {
 
 fn has_secret(doc: &SyncedDoc) -> bool {
     String::from_utf8_lossy(&doc.doc().store().encode()).contains(SECRET)
-}
-
-/// Gives a replica all that another has, as its backup would.
-fn send_hidden(from: &SyncedDoc, to: &mut SyncedDoc) {
-    let update = from.with_hidden_edits().full_update();
-    assert_eq!(to.apply(at(0), &update, Origin::REMOTE), Ok(true));
 }
 
 struct Client {

@@ -91,6 +91,24 @@ fn a_reader_that_replaces_a_peer_on_its_link_gets_no_hidden_edit() {
 }
 
 #[test]
+fn a_peer_gets_no_hidden_edit_of_a_deletion_before_its_link_was_started_again() {
+    let ((mut deleter, edit), [mut hub, mut reader]) =
+        (deletion_and_edit(), [3, 4].map(SyncedDoc::new));
+    hub.set_in(1, "record", "role", "0");
+    let wire = Wire::new(&mut hub, &mut deleter, PEERS);
+    wire.run(&mut hub, &mut deleter).unwrap();
+    hub.delete(2, "record");
+    merge(&mut reader, &hub.full_update());
+    hub.start(wire.left);
+    merge(&mut hub, &edit);
+
+    let right = reader.connect(PEERS[1]);
+    Wire { right, ..wire }.run(&mut hub, &mut reader).unwrap();
+    assert!(!has_secret(reader.doc()));
+    assert_eq!(reader.doc().context(), hub.doc().context());
+}
+
+#[test]
 fn a_client_that_asks_for_the_full_state_gets_no_hidden_edit() {
     const ASK_ALL: u8 = 4;
     let (mut server, _) = source_and_reader(false);
@@ -112,7 +130,7 @@ fn a_state_for_a_reader_that_knows_of_the_sweep_has_no_hidden_edit() {
     let update = source.update_for(&reader.version()).unwrap().unwrap();
     merge(&mut reader, &update);
     assert!(!reveals(&update));
-    assert_eq!(shown(&reader), shown(&source));
+    assert_eq!(shown(&reader), serde_json::json!({ "votes": 1 }));
 }
 
 #[test]

@@ -80,7 +80,7 @@ fn what_is_changed_in_something_deleted_does_not_come_back() {
     right
         .put(Micros(3), &tent, Key::Name("done"), Held::Json("true"))
         .expect("there");
-    exchange(&mut left, &mut right);
+    merge_both(&mut left, &mut right);
     for doc in [&left, &right] {
         assert_eq!(json_at(doc, &todos), serde_json::json!({}));
         assert_eq!(doc.get(&tent, Key::Name("done")), None);
@@ -177,7 +177,7 @@ fn an_id_that_was_used_twice_loses_nothing() {
     }
     assert_eq!(json(&left), json(&right));
     assert_eq!(left.count(&votes), 8);
-    assert_eq!(left.len(&todos), 2);
+    assert_eq!(left.entry_count(&todos), 2);
 }
 
 #[test]

@@ -163,7 +163,7 @@ fn revived_as_counter() -> Doc {
 #[test]
 fn every_way_of_loading_corrects_a_container_that_was_revived_as_a_counter() {
     let stored = revived_as_counter();
-    let (image, update) = (stored.encode(), stored.full_state().encode());
+    let (image, update) = (stored.store().encode(), stored.full_state().encode());
     let [mut applied, mut from_records, mut from_rows] = [1, 2, 3].map(SyncedDoc::new);
     applied.apply(NOW, &update, Origin::NONE).unwrap();
 

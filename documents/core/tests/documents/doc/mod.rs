@@ -87,6 +87,15 @@ fn within(place: &Place, key: &str, shape: Shape) -> Place {
     place.within(Key::Name(key), shape).expect("not deep")
 }
 
+/// The number of indices in a container. A counter or a flag has one if it exists.
+fn extent(doc: &Doc, place: &Place) -> usize {
+    match place.shape() {
+        Shape::Text => doc.text_len_utf16(place),
+        Shape::Counter | Shape::Flag => doc.exists(place).into(),
+        _ => doc.entry_count(place),
+    }
+}
+
 fn json(doc: &Doc) -> Value {
     let text = doc.to_json().text;
     serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"))
@@ -104,6 +113,12 @@ fn exchange(left: &mut Doc, right: &mut Doc) {
         }
         std::mem::swap(left, right);
     }
+}
+
+/// The same with the hidden edits, which a sync response would sweep.
+fn merge_both(left: &mut Doc, right: &mut Doc) {
+    left.merge(right).expect("a document");
+    right.merge(left).expect("a document");
 }
 
 /// The state goes through bytes, as from a page to a disk and back, and loses nothing that is kept beside it.
@@ -128,7 +143,7 @@ fn act(doc: &mut Doc, random: &mut Random, now: Micros) {
     let people = place("people", Shape::Map);
     let name = ["ada", "bob", "cy"][random.index(3)];
     let person = within(&people, name, Shape::Map);
-    let len = doc.len(&todos);
+    let len = doc.entry_count(&todos);
     let number = random.below(100).to_string();
     let value = Held::Json(&number);
     let done = match random.below(16) {

@@ -48,7 +48,7 @@ fn a_nested_map_has_exactly_the_keys_that_the_json_shows() {
             for _ in 0..5 {
                 let (map, pointer) = any_map(&mut random);
                 let shown = whole.pointer(&pointer).and_then(Value::as_object);
-                let found = doc.exists(&map).then(|| doc.len(&map));
+                let found = doc.exists(&map).then(|| doc.entry_count(&map));
                 assert_eq!(
                     found,
                     shown.map(serde_json::Map::len),

@@ -104,6 +104,13 @@ pub(super) fn sync(left: &mut SyncedDoc, right: &mut SyncedDoc) {
     assert_eq!(shown(left), shown(right));
 }
 
+/// Gives a replica all that it lacks of another, with the hidden edits.
+pub(super) fn send_hidden(from: &SyncedDoc, to: &mut SyncedDoc) {
+    if let Some(update) = from.with_hidden_edits().update_for(&to.version()).unwrap() {
+        assert_eq!(to.apply(at(0), &update, Origin::REMOTE), Ok(true));
+    }
+}
+
 /// A connection between two documents, which loses nothing.
 #[derive(Clone, Copy)]
 pub(super) struct Wire {

@@ -231,7 +231,7 @@ fn edit(doc: &mut Doc, random: &mut Random, shapes: &[Shape], now: Micros) -> Re
     let mut container = place(&top.to_string(), top);
     let number = random.below(1_000).to_string();
     for depth in 0.. {
-        let len = doc.len(&container);
+        let len = extent(doc, &container);
         let index = random.index(len.max(1));
         let shape = shapes[random.index(shapes.len())];
         let value = [Held::Json(&number), Held::Container(shape)][random.index(2)];

@@ -18,14 +18,14 @@ fn work(docs: &mut [Doc; 2], random: &mut Random, now: Micros) {
     for step in 0..random.below(60) {
         let now = now + Micros(step);
         let (doc, text) = (&mut docs[random.index(2)], &texts[random.index(2)]);
-        let index = random.index(doc.len(text) + 1);
+        let index = random.index(doc.text_len_utf16(text) + 1);
         doc.changes();
         match random.below(12) {
             0 | 1 => _ = doc.insert_text_utf16(now, text, index, "wörd"),
             2 => _ = doc.delete_text_utf16(now, text, index, 3),
             3 => _ = doc.increment(now, &place("visits", Shape::Counter), i64::MAX / 3),
             4 | 5 => {
-                let length = random.index(doc.len(text) - index + 1);
+                let length = random.index(doc.text_len_utf16(text) - index + 1);
                 doc.format_text_utf16(now, text, index, length, &random_attributes(random))
                     .unwrap();
             }

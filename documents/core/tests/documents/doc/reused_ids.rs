@@ -152,7 +152,7 @@ fn compaction_with_a_reused_id_keeps_what_later_records_build_on() {
         doc.load_records(at(21), store, &[&compacted[0], &later], Origin::NONE)
             .unwrap();
         assert!(!doc.has_waiting_updates(), "{first} {second}");
-        let keys = doc.doc().len(&place("map", Shape::Map)) as u64;
+        let keys = doc.doc().entry_count(&place("map", Shape::Map)) as u64;
         assert_eq!(keys, first + second + 1, "{}", shown(&doc));
     }
 }

@@ -29,7 +29,7 @@ fn a_bad_index_is_refused_and_changes_nothing() {
     let (mut doc, text, now) = (doc(1), text(), Micros(1));
     doc.insert_text_utf16(now, &text, 0, "a😀é").unwrap();
     let before = doc.clone();
-    assert_eq!(doc.len(&text), 4);
+    assert_eq!(doc.text_len_utf16(&text), 4);
     let inside = Err(DocError::InsidePair { index: 2 });
     assert_eq!(doc.insert_text_utf16(now, &text, 2, "x"), inside);
     assert_eq!(doc.delete_text_utf16(now, &text, 0, 2), inside);
@@ -104,10 +104,10 @@ fn a_step_is_reported_as_one_list_of_operations() {
     });
     let insert = |string: &str| TextOp::Insert(string.into());
     let ops = vec![
-        TextOp::Retain(4),
-        TextOp::Delete(2),
+        TextOp::RetainUtf16(4),
+        TextOp::DeleteUtf16(2),
         insert("two"),
-        TextOp::Retain(6),
+        TextOp::RetainUtf16(6),
         insert("!"),
     ];
     assert_eq!(

@@ -33,7 +33,7 @@ fn a_run_holds_up_to_255_bytes_of_whole_characters() {
             backwards.insert_text_utf16(NOW, &text(), 0, ".").unwrap();
             for character in string.chars().map(String::from) {
                 typed
-                    .insert_text_utf16(NOW, &text(), typed.len(&text()), &character)
+                    .insert_text_utf16(NOW, &text(), typed.text_len_utf16(&text()), &character)
                     .unwrap();
                 backwards
                     .insert_text_utf16(NOW, &text(), 0, &character)
@@ -108,7 +108,7 @@ fn session(seed: u64) -> Vec<u8> {
         own.changes();
         for _ in 0..=random.below(8) {
             let (text, before) = (&texts[*which], own.context().clone());
-            let len = own.len(text);
+            let len = own.text_len_utf16(text);
             *caret = len.min(*caret);
             match random.below(16) {
                 0 => *which = random.index(2),

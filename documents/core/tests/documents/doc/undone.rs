@@ -3,7 +3,7 @@
 use quorate::crdt::sync::{HistoryId, HistoryOptions, Origin, SyncedDoc};
 use serde_json::json;
 
-use super::peers::{Steps, at, shown, sync};
+use super::peers::{Steps, at, send_hidden, shown};
 use super::{test, *};
 
 pub(super) struct User {
@@ -35,9 +35,11 @@ impl User {
         assert_eq!(self.doc.redo(at(50), self.history, Origin::NONE), Ok(true));
     }
 
-    /// Syncs, and returns what both show under the key `card`.
+    /// Syncs with hidden edits, and returns what both show under the key `card`.
     pub(super) fn sync(&mut self, other: &mut Self) -> Value {
-        sync(&mut self.doc, &mut other.doc);
+        send_hidden(&self.doc, &mut other.doc);
+        send_hidden(&other.doc, &mut self.doc);
+        assert_eq!(shown(&self.doc), shown(&other.doc));
         shown(&self.doc)["map"]["card"].clone()
     }
 }

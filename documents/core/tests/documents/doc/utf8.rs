@@ -83,7 +83,7 @@ fn what_does_not_fit_a_text_is_refused() {
         (usize::MAX, beyond(usize::MAX)),
     ] {
         assert_eq!(doc.utf16_to_utf8(&text, index), Err(error));
-        let ops = [TextOp::Insert("a".into()), TextOp::Delete(index)];
+        let ops = [TextOp::Insert("a".into()), TextOp::DeleteUtf16(index)];
         assert_eq!(TextOp::apply(&ops, &mut copy), Err(error));
     }
     assert!(doc.delete_text_utf8(NOW, &text, 2, usize::MAX).is_err());

@@ -71,7 +71,11 @@ impl DocState {
 
     /// The length of a list or a text.
     pub fn length(&self, place: &[u8]) -> Result<usize, QuorateError> {
-        Ok(self.doc().len(&read_place(place)?))
+        let place = read_place(place)?;
+        Ok(match place.shape() {
+            Shape::Text => self.doc().text_len_utf16(&place),
+            _ => self.doc().entry_count(&place),
+        })
     }
 
     /// Whether a map has the key, or a set the element.

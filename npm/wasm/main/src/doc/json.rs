@@ -90,7 +90,7 @@ pub(super) fn text_change(place: &Place, plain: &[TextOp], formatted: &[Formatte
 
 /// Writes a plain insertion as its index and its string, because objects are slow to parse.
 fn put_short_delta(json: &mut Json, plain: &[TextOp], formatted: &[FormattedOp]) {
-    let ([TextOp::Retain(index), TextOp::Insert(string)], []) = (plain, formatted) else {
+    let ([TextOp::RetainUtf16(index), TextOp::Insert(string)], []) = (plain, formatted) else {
         return put_delta(json, plain, formatted);
     };
     put_digits(&mut json.text, *index);
@@ -131,8 +131,8 @@ fn open_op(json: &mut Json, index: usize, op: &TextOp) {
         json.text.push(',');
     }
     match op {
-        TextOp::Retain(length) => put_number(json, "{\"retain\":", Some(*length)),
-        TextOp::Delete(length) => put_number(json, "{\"delete\":", Some(*length)),
+        TextOp::RetainUtf16(length) => put_number(json, "{\"retain\":", Some(*length)),
+        TextOp::DeleteUtf16(length) => put_number(json, "{\"delete\":", Some(*length)),
         TextOp::Insert(string) => {
             json.text.push_str("{\"insert\":");
             json.push_text(string);

@@ -118,8 +118,8 @@ fn read_op(part: &Array) -> Result<FormattedOp, QuorateError> {
     };
     let op = match &*string(0) {
         "insert" => TextOp::Insert(string(1)),
-        "retain" => TextOp::Retain(length()?),
-        _ => TextOp::Delete(length()?),
+        "retain" => TextOp::RetainUtf16(length()?),
+        _ => TextOp::DeleteUtf16(length()?),
     };
     let mut attributes = Attributes::new();
     for pair in 1..part.length() / 2 {

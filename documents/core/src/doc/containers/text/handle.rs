@@ -65,8 +65,9 @@ impl TextMut<'_> {
     ///
     /// Fails if the text [is not writable](crate::doc::Edit#errors).
     pub fn push_str(&mut self, string: &str) -> Result<(), DocError> {
-        self.0
-            .with(|doc, now, text| doc.insert_text_utf16(now, text, doc.len(text), string))
+        self.0.with(|doc, now, text| {
+            doc.insert_text_utf16(now, text, doc.text_len_utf16(text), string)
+        })
     }
 
     /// Deletes `length` UTF-16 code units, starting at an index. For bytes, use [`delete_utf8`](Self::delete_utf8).

@@ -13,11 +13,11 @@ use crate::doc::notes::Note;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextOp {
     /// Keeps this many UTF-16 code units unchanged.
-    Retain(usize),
+    RetainUtf16(usize),
     /// Inserts this string at the current position.
     Insert(String),
     /// Deletes this many UTF-16 code units at the current position.
-    Delete(usize),
+    DeleteUtf16(usize),
 }
 
 /// The characters that appeared and disappeared, without those that did both.
@@ -91,7 +91,7 @@ impl TextDiff {
 pub(in crate::doc) fn replacement(deleted: usize, inserted: String) -> Vec<TextOp> {
     let mut ops = Vec::new();
     if deleted > 0 {
-        ops.push(TextOp::Delete(deleted));
+        ops.push(TextOp::DeleteUtf16(deleted));
     }
     if !inserted.is_empty() {
         ops.push(TextOp::Insert(inserted));
@@ -137,7 +137,7 @@ fn ops_of(mut added: &[Located<'_>], mut removed: &[Located<'_>]) -> Vec<TextOp>
     while !added.is_empty() || !removed.is_empty() {
         let start = first(added).min(first(removed));
         if start > done {
-            ops.push(TextOp::Retain(start - done));
+            ops.push(TextOp::RetainUtf16(start - done));
         }
         done = start;
         let (mut inserted, mut deleted) = (String::new(), 0);

@@ -70,6 +70,11 @@ impl Doc {
         self.characters(text).totals().content
     }
 
+    /// Returns the length of a text in UTF-16 code units.
+    pub fn text_len_utf16(&self, text: &Place) -> usize {
+        self.characters(text).len()
+    }
+
     /// Returns a cursor at a UTF-8 offset of a text. A cursor has no unit, so JavaScript replicas can resolve it.
     ///
     /// # Errors
@@ -129,7 +134,7 @@ impl TextOp {
     /// ```
     /// use quorate::crdt::doc::TextOp;
     ///
-    /// let ops = [TextOp::Retain(2), TextOp::Delete(1), TextOp::Insert("ine".into())];
+    /// let ops = [TextOp::RetainUtf16(2), TextOp::DeleteUtf16(1), TextOp::Insert("ine".into())];
     /// let mut copy = String::from("thé!");
     /// assert_eq!(TextOp::to_utf8(&ops, &copy)?, [(2..4, ""), (2..2, "ine")]);
     ///
@@ -182,8 +187,8 @@ impl TextOp {
         };
         for op in ops {
             match op {
-                Self::Retain(units) => offset += pass(*units)?,
-                Self::Delete(units) => replacements.push((offset..offset + pass(*units)?, "")),
+                Self::RetainUtf16(units) => offset += pass(*units)?,
+                Self::DeleteUtf16(units) => replacements.push((offset..offset + pass(*units)?, "")),
                 Self::Insert(string) => {
                     replacements.push((offset..offset, string.as_str()));
                     offset += string.len();

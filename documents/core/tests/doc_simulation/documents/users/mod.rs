@@ -226,7 +226,7 @@ impl Users {
             return apply_formatted(doc, now, text, index..index + count, op);
         }
         let range = self.random.index(index)..index;
-        let kept = TextOp::Retain(model.units(range.clone()));
+        let kept = TextOp::RetainUtf16(model.units(range.clone()));
         let op = FormattedOp::new(kept, random_attributes(&mut self.random));
         apply_formatted(doc, now, text, range, op)
     }
@@ -473,12 +473,15 @@ fn apply_formatted(
         TextOp::Insert(typed) => typed.clone(),
         _ => String::new(),
     };
-    let ops = [TextOp::Retain(expected.units(0..range.start)).into(), op];
+    let ops = [
+        TextOp::RetainUtf16(expected.units(0..range.start)).into(),
+        op,
+    ];
     match &ops {
         [
             _,
             FormattedOp {
-                op: TextOp::Retain(units),
+                op: TextOp::RetainUtf16(units),
                 attributes,
                 ..
             },

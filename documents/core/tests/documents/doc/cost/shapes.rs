@@ -518,7 +518,7 @@ pub(super) fn concurrent_values_of_a_long_key(n: usize) -> Case {
 /// Gives every other character a mark.
 fn color(doc: &mut Doc, value: &str) {
     let text = top("t", Shape::Text);
-    for index in (0..doc.len(&text)).step_by(2).rev() {
+    for index in (0..doc.text_len_utf16(&text)).step_by(2).rev() {
         doc.format_text_utf16(NOW, &text, index, 1, &attribute("color", value))
             .unwrap();
     }

@@ -39,7 +39,7 @@ impl User {
 
     fn apply(&mut self, index: usize, ops: &[FormattedOp]) {
         self.now = Micros(self.now.0 + 1);
-        let ops = [&[TextOp::Retain(index).into()], ops].concat();
+        let ops = [&[TextOp::RetainUtf16(index).into()], ops].concat();
         self.doc
             .apply_text_delta_utf16(self.now, &text(), &ops)
             .unwrap();
@@ -50,7 +50,10 @@ impl User {
     }
 
     fn append(&mut self, string: &str, attributes: Attributes) {
-        self.apply(self.doc.len(&text()), &[insert(string, attributes)]);
+        self.apply(
+            self.doc.text_len_utf16(&text()),
+            &[insert(string, attributes)],
+        );
     }
 
     fn merge(&mut self, other: &Self) -> &Self {
@@ -89,7 +92,7 @@ fn insert(string: &str, attributes: Attributes) -> FormattedOp {
 }
 
 fn retain(length: usize, attributes: Attributes) -> FormattedOp {
-    FormattedOp::new(TextOp::Retain(length), attributes)
+    FormattedOp::new(TextOp::RetainUtf16(length), attributes)
 }
 
 fn link() -> Attributes {
@@ -159,7 +162,12 @@ fn spans_share_a_mark_unless_a_gap_or_the_value_of_a_line_is_between_them() {
     let mut user = User::new("abc\n");
     user.apply(
         0,
-        &[bold("1"), TextOp::Retain(1).into(), bold("1"), bold("1")],
+        &[
+            bold("1"),
+            TextOp::RetainUtf16(1).into(),
+            bold("1"),
+            bold("1"),
+        ],
     );
     user.type_text(4, "d");
     assert_eq!(user.values("bold"), "1.11.");
@@ -249,7 +257,7 @@ fn undo_brings_back_a_mark_unless_its_replacement_was_removed() {
     };
     assert_eq!(undone(other_name, 1..3, "bold"), ".11.");
     let deletion = |it: &mut User| {
-        it.apply(1, &[TextOp::Delete(2).into()]);
+        it.apply(1, &[TextOp::DeleteUtf16(2).into()]);
         it.format(0..2, "color", "2");
     };
     assert_eq!(undone(deletion, 0..2, "color"), ".11.");

@@ -65,7 +65,7 @@ impl Editor {
                     let is_plain = |it: &FormattedOp| it.attributes.is_empty();
                     assert!(!ops.iter().all(is_plain), "{ops:?}");
                     let last = ops.last().unwrap();
-                    assert!(!is_plain(last) || !matches!(last.op, TextOp::Retain(_)));
+                    assert!(!is_plain(last) || !matches!(last.op, TextOp::RetainUtf16(_)));
                     by_events.apply(&ops).unwrap();
                 }
                 Event::Changes { patches, .. } => {
@@ -103,19 +103,19 @@ impl Editor {
             doc.apply_text_delta_utf16(now, &self.text, ops)
         });
         assert_eq!(self.shown(), expected, "{ops:?}");
-        if expected == before && ops.iter().all(|it| matches!(it.op, TextOp::Retain(_))) {
+        if expected == before && ops.iter().all(|it| matches!(it.op, TextOp::RetainUtf16(_))) {
             assert_eq!(self.synced.doc().revision(), revision, "{ops:?}");
         }
     }
 
     fn format(&mut self, time: u64, range: Range<usize>, attributes: Attributes) {
         let model = self.model();
-        let [skip, op] = [0..range.start, range].map(|part| TextOp::Retain(model.units(part)));
+        let [skip, op] = [0..range.start, range].map(|part| TextOp::RetainUtf16(model.units(part)));
         self.apply(time, &[skip.into(), FormattedOp::new(op, attributes)]);
     }
 
     fn insert(&mut self, time: u64, index: usize, string: &str, attributes: Attributes) {
-        let skip = TextOp::Retain(self.model().units(0..index));
+        let skip = TextOp::RetainUtf16(self.model().units(0..index));
         self.apply(
             time,
             &[
@@ -148,13 +148,13 @@ impl Editor {
             };
             return self.splice(time, range.start..end, random_string(random));
         }
-        let mut ops = vec![TextOp::Retain(model.units(0..range.start)).into()];
+        let mut ops = vec![TextOp::RetainUtf16(model.units(0..range.start)).into()];
         for _ in 0..[1, 1, 4][random.index(3)] {
             let units = model.units(range.clone());
             let (op, string) = match (random.below(8), random_string(random)) {
-                (0, _) => (TextOp::Delete(units), String::new()),
+                (0, _) => (TextOp::DeleteUtf16(units), String::new()),
                 (1 | 2, string) => (TextOp::Insert(string.into()), string.into()),
-                _ => (TextOp::Retain(units), model.string(range.clone())),
+                _ => (TextOp::RetainUtf16(units), model.string(range.clone())),
             };
             if !matches!(op, TextOp::Insert(_)) {
                 range = range.end..model.0.len().min(range.end + random.index(4));

@@ -14,11 +14,11 @@ fn edit_before(doc: &mut Doc, text: &Place, cursor: usize, random: &mut Random) 
     let length = 1 + random.index(cursor - start);
     let (op, moved) = match random.below(4) {
         0 => (TextOp::Insert("R".into()), cursor + 1),
-        1 => (TextOp::Delete(length), cursor - length),
-        _ => (TextOp::Retain(length), cursor),
+        1 => (TextOp::DeleteUtf16(length), cursor - length),
+        _ => (TextOp::RetainUtf16(length), cursor),
     };
     let ops = [
-        TextOp::Retain(start).into(),
+        TextOp::RetainUtf16(start).into(),
         FormattedOp::new(op, random_attributes(random)),
     ];
     doc.apply_text_delta_utf16(NOW, text, &ops).unwrap();
@@ -38,7 +38,7 @@ fn a_keystroke_after_a_remote_edit_changes_only_its_own_character() {
             // An editor passes the attributes of each keystroke, and a plain insertion inherits them.
             if random.chance(800) {
                 let keystroke = FormattedOp::new(TextOp::Insert(letter.into()), attributes.clone());
-                let ops = [TextOp::Retain(cursor).into(), keystroke];
+                let ops = [TextOp::RetainUtf16(cursor).into(), keystroke];
                 typist.apply_text_delta_utf16(NOW, text, &ops).unwrap();
                 expected.apply(&ops).unwrap();
             } else {

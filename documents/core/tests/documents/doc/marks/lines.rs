@@ -8,7 +8,7 @@ use quorate::crdt::doc::TextOp;
 use super::{test, *};
 
 fn insert(doc: &mut Doc, text: &Place, index: usize, string: String) {
-    let ops = [TextOp::Retain(index), TextOp::Insert(string)].map(FormattedOp::from);
+    let ops = [TextOp::RetainUtf16(index), TextOp::Insert(string)].map(FormattedOp::from);
     doc.apply_text_delta_utf16(NOW, text, &ops).unwrap();
 }
 

@@ -29,7 +29,10 @@ pub(super) fn deltas(doc: &Doc) -> Vec<Vec<FormattedOp>> {
     paths
         .iter()
         .map(|path| Place::from_bytes(path.as_bytes(), Shape::Text).unwrap())
-        .map(|text| doc.text_delta_utf16(&text, 0, doc.len(&text)).unwrap())
+        .map(|text| {
+            doc.text_delta_utf16(&text, 0, doc.text_len_utf16(&text))
+                .unwrap()
+        })
         .filter(|delta| !delta.is_empty())
         .collect()
 }
@@ -43,7 +46,7 @@ fn texts() -> [Place; 2] {
 }
 
 fn append_bold(doc: &mut Doc, text: &Place, string: &str) {
-    let index = doc.len(text);
+    let index = doc.text_len_utf16(text);
     doc.insert_text_utf16(NOW, text, index, &format!("({string})"))
         .unwrap();
     doc.format_text_utf16(
@@ -127,7 +130,7 @@ fn a_map_under_the_key_of_a_text_neither_shows_nor_deletes_its_marks() {
     exchange(&mut writer, &mut other);
     assert_eq!(other.patches(), []);
     assert_eq!(other.json(&map).text, r#"{"key":1}"#);
-    assert_eq!((other.len(&map), &*other.names(&map)), (1, "\0key"));
+    assert_eq!((other.entry_count(&map), &*other.names(&map)), (1, "\0key"));
     other.clear(Micros(3), &map).unwrap();
     assert!(other.is_empty(&map));
     other.sweep(Micros(3)).unwrap();
@@ -200,7 +203,7 @@ fn a_handle_formats_by_bytes_or_units_and_a_bad_range_writes_nothing() {
     assert!(text.format_utf16(0, 2, &on).is_err());
     assert!(text.format_utf16(3, usize::MAX, &on).is_err());
     assert!(
-        text.apply_delta_utf16(&[insertion.clone(), TextOp::Delete(6).into()])
+        text.apply_delta_utf16(&[insertion.clone(), TextOp::DeleteUtf16(6).into()])
             .is_err()
     );
     text.apply_delta_utf16(&[insertion]).unwrap();

@@ -19,7 +19,7 @@ pub(in super::super) struct Model(pub(in super::super) Vec<(char, Style)>);
 impl Model {
     pub(in super::super) fn of(doc: &Doc, text: &Place) -> Self {
         let ops = doc
-            .text_delta_utf16(text, 0, doc.len(text))
+            .text_delta_utf16(text, 0, doc.text_len_utf16(text))
             .expect("a text");
         assert!(ops.is_sorted_by(|one, next| one.attributes != next.attributes));
         let mut model = Self::default();
@@ -37,8 +37,8 @@ impl Model {
                     self.insert(index, string, &changed(&Style::default(), attributes));
                     index += string.chars().count();
                 }
-                TextOp::Delete(units) => drop(self.0.drain(index..self.skip(index, *units)?)),
-                TextOp::Retain(units) => {
+                TextOp::DeleteUtf16(units) => drop(self.0.drain(index..self.skip(index, *units)?)),
+                TextOp::RetainUtf16(units) => {
                     let end = self.skip(index, *units)?;
                     for (_, style) in &mut self.0[index..end] {
                         *style = changed(style, attributes);
@@ -110,9 +110,9 @@ pub(in super::super) fn edited(text: &str, ops: &[TextOp]) -> Option<String> {
     let (mut rest, mut new) = (&old[..], Vec::new());
     for op in ops {
         match op {
-            TextOp::Retain(length) => new.extend(rest.split_off(..*length)?),
+            TextOp::RetainUtf16(length) => new.extend(rest.split_off(..*length)?),
             TextOp::Insert(string) => new.extend(string.encode_utf16()),
-            TextOp::Delete(length) => rest = rest.get(*length..)?,
+            TextOp::DeleteUtf16(length) => rest = rest.get(*length..)?,
         }
     }
     String::from_utf16(&[&new, rest].concat()).ok()

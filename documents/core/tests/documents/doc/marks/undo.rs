@@ -59,13 +59,13 @@ fn format(doc: &mut Doc, text: &Place, time: u64, random: &mut Random) -> BTreeS
 
 /// Types a new character with its own attributes, or deletes one.
 fn edit_text(doc: &mut Doc, text: &Place, time: u64, random: &mut Random) {
-    let length = doc.len(text);
+    let length = doc.text_len_utf16(text);
     let op = match u8::try_from(time % 26).unwrap() {
         letter if time < 26 => TextOp::Insert(char::from(b'a' + letter).into()),
-        _ if length > 4 => TextOp::Delete(1),
+        _ if length > 4 => TextOp::DeleteUtf16(1),
         _ => return,
     };
-    let ops = [TextOp::Retain(random.index(length)).into(), op.into()];
+    let ops = [TextOp::RetainUtf16(random.index(length)).into(), op.into()];
     doc.apply_text_delta_utf16(at(time), text, &ops).unwrap();
 }
 

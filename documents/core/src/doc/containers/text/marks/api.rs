@@ -33,7 +33,7 @@ impl Doc {
     /// phone.format_text_utf16(Micros(2), &note, 0, 8, &bold)?;
     /// laptop.insert_text_utf16(Micros(2), &note, 4, "oat ")?;
     /// phone.merge(&laptop)?;
-    /// assert_eq!(phone.text_delta_utf16(&note, 0, phone.len(&note))?, [
+    /// assert_eq!(phone.text_delta_utf16(&note, 0, phone.text_len_utf16(&note))?, [
     ///     FormattedOp::new(TextOp::Insert("Buy oat milk".into()), bold),
     ///     TextOp::Insert(" today".into()).into(),
     /// ]);
@@ -51,8 +51,8 @@ impl Doc {
         length: usize,
         attributes: &Attributes,
     ) -> Result<(), DocError> {
-        let format = FormattedOp::new(TextOp::Retain(length), attributes.clone());
-        self.apply_text_delta_utf16(now, text, &[TextOp::Retain(index).into(), format])
+        let format = FormattedOp::new(TextOp::RetainUtf16(length), attributes.clone());
+        self.apply_text_delta_utf16(now, text, &[TextOp::RetainUtf16(index).into(), format])
     }
 
     /// Inserts, deletes and formats text. Insertions get exactly their attributes, and inherit none.
@@ -70,7 +70,7 @@ impl Doc {
         // Every operation is validated before the first one writes. `end` is an index into the text as it is now.
         let mut end = 0_usize;
         for part in ops {
-            if let TextOp::Retain(length) | TextOp::Delete(length) = part.op {
+            if let TextOp::RetainUtf16(length) | TextOp::DeleteUtf16(length) = part.op {
                 end = end.saturating_add(length);
             }
             self.gap(text, end)?;
@@ -81,8 +81,8 @@ impl Doc {
         for (number, FormattedOp { op, attributes }) in ops.iter().enumerate() {
             let start = index;
             match op {
-                TextOp::Retain(length) => index += length,
-                TextOp::Delete(length) => self.delete_text_utf16(now, text, index, *length)?,
+                TextOp::RetainUtf16(length) => index += length,
+                TextOp::DeleteUtf16(length) => self.delete_text_utf16(now, text, index, *length)?,
                 TextOp::Insert(string) => {
                     // `placement` has decided for all adjacent insertions at the first one. The others follow it.
                     let placement = if is_inserted {

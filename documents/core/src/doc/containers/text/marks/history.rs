@@ -42,7 +42,7 @@ impl Doc {
         for op in plain {
             let start = index;
             match op {
-                TextOp::Retain(length) => {
+                TextOp::RetainUtf16(length) => {
                     index += length;
                     diff.retain(after, &(start..index), &mut ops);
                 }
@@ -50,8 +50,8 @@ impl Doc {
                     index += units(string);
                     after.read(&(start..index), &mut ops);
                 }
-                TextOp::Delete(length) => {
-                    push(&mut ops, TextOp::Delete(*length), Attributes::new());
+                TextOp::DeleteUtf16(length) => {
+                    push(&mut ops, TextOp::DeleteUtf16(*length), Attributes::new());
                 }
             }
         }
@@ -59,7 +59,7 @@ impl Doc {
         if ops.iter().all(|op| op.attributes.is_empty()) {
             return Vec::new();
         }
-        ops.pop_if(|last| matches!(last.op, TextOp::Retain(_)) && last.attributes.is_empty());
+        ops.pop_if(|last| matches!(last.op, TextOp::RetainUtf16(_)) && last.attributes.is_empty());
         ops
     }
 
@@ -163,7 +163,11 @@ impl MarkDiff {
                     earlier.insert(mark);
                 }
             }
-            push(ops, TextOp::Retain(changed.start - done), Attributes::new());
+            push(
+                ops,
+                TextOp::RetainUtf16(changed.start - done),
+                Attributes::new(),
+            );
             done = changed.start;
             // Both sets divide the same range, at different indices. Each operation ends where either segment does.
             let old_segments = after.with(&earlier).segments(&changed);
@@ -173,13 +177,17 @@ impl MarkDiff {
                     let old = &old_segments[next_old];
                     let end = old.range.end.min(new.range.end);
                     let change = old.attributes().change_to(&new.attributes());
-                    push(ops, TextOp::Retain(end - done), change);
+                    push(ops, TextOp::RetainUtf16(end - done), change);
                     next_old += usize::from(end == old.range.end);
                     done = end;
                 }
             }
         }
-        push(ops, TextOp::Retain(range.end - done), Attributes::new());
+        push(
+            ops,
+            TextOp::RetainUtf16(range.end - done),
+            Attributes::new(),
+        );
     }
 
     /// Returns the part of a range from the first to the last character that an added or removed mark covers. The

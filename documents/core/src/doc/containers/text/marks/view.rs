@@ -312,8 +312,8 @@ fn cancel(covering: &mut Vec<(&Arc<Mark>, usize)>, null: &Mark, end: usize) -> b
 pub(super) fn push(ops: &mut Vec<FormattedOp>, op: TextOp, attributes: Attributes) {
     let last = ops.last_mut().filter(|last| last.attributes == attributes);
     match (last.map(|last| &mut last.op), &op) {
-        (_, TextOp::Retain(0)) => {}
-        (Some(TextOp::Retain(length)), TextOp::Retain(more)) => *length += more,
+        (_, TextOp::RetainUtf16(0)) => {}
+        (Some(TextOp::RetainUtf16(length)), TextOp::RetainUtf16(more)) => *length += more,
         (Some(TextOp::Insert(string)), TextOp::Insert(more)) => string.push_str(more),
         _ => ops.push(FormattedOp::new(op, attributes)),
     }
