@@ -66,7 +66,12 @@ impl Users {
         depth: u8,
     ) -> Result<(), DocError> {
         self.number += 1;
-        let (number, len) = (self.number.to_string(), doc.len(at));
+        let number = self.number.to_string();
+        let len = match at.shape() {
+            Shape::Text => doc.text_len_utf16(at),
+            Shape::Counter | Shape::Flag => doc.exists(at).into(),
+            _ => doc.entry_count(at),
+        };
         let (name, index) = (
             ["x", "~y"][self.random.index(2)],
             self.random.index(len + 1),
@@ -201,7 +206,7 @@ fn check_inspection(doc: &Doc, file_bytes: Option<usize>) {
     assert_eq!(tree, (json(doc), summary.content_bytes));
 
     let owned = summary.content_bytes + summary.hidden_bytes + summary.tombstone_bytes;
-    let size = file_bytes.unwrap_or_else(|| doc.encode().len());
+    let size = file_bytes.unwrap_or_else(|| doc.store().encode().len());
     assert_eq!((owned + summary.other_bytes, summary.bytes), (size, size));
     assert_eq!(
         summary.writers.iter().map(|it| it.bytes).sum::<usize>(),

@@ -156,7 +156,10 @@ impl Browser {
             let (runs, is_cut) = runs(doc, &text, writers);
             screen.text = Some(runs);
             if is_cut {
-                screen.part = format!("The start of {}", count(doc.len(&text), "character"));
+                screen.part = format!(
+                    "The start of {}",
+                    count(doc.text_len_utf16(&text), "character")
+                );
             }
         }
         screen
@@ -338,7 +341,7 @@ impl Browser {
                 let names = names(doc, parent).into_iter().skip(offset).take(PAGE);
                 (
                     names.map(|name| entry(name.as_bytes())).collect(),
-                    doc.len(parent),
+                    doc.entry_count(parent),
                 )
             }
             _ => (Vec::new(), 0),

@@ -38,6 +38,8 @@ impl<N> Action<N> {
             Self::Spike { .. } => "spike",
             Self::ElectionTimeout { .. } => "election_timeout",
             Self::DelaySync { .. } => "delay_sync",
+            Self::Answer { .. } => "answer",
+            Self::EndAnswers { .. } => "end_answers",
         }
     }
 }
