@@ -213,6 +213,37 @@ test("a changed field beside `state` keeps the log", LIMIT, async (t) => {
   assert.equal(await (await startHost(t, "open", { machine: machine(), storage: first.storage })).propose("bob"), 2);
 });
 
+test("a field beside `state` counts as changed if it is deleted or gains an instance of a class", LIMIT, async (t) => {
+  class User {}
+  for (const apply of [
+    (machine) => machine.users.set("ann", new User()),
+    (machine) => (machine.owner = new User()),
+    (machine) => (machine.added = new User()),
+    (machine) => delete machine.owner,
+  ]) {
+    const connection = new URL("ws://127.0.0.1");
+    const machine = { state: {}, users: new Map(), owner: null, connection, apply: () => void apply(machine) };
+    const host = await startHost(t, "create", { machine, warn() {} });
+    await host.checkpoint();
+    await host.propose(1);
+    await assert.rejects(host.checkpoint(), { code: "snapshot-failed", message: /its field `(users|owner|added)`/ });
+  }
+});
+
+test("a change before `apply` throws is kept, by a replay and by a snapshot", LIMIT, async (t) => {
+  const state = () => ({ attempts: 0 });
+  function apply() {
+    throw new Error(`attempt ${++this.state.attempts}`);
+  }
+  let host = await startHost(t, "create", { machine: { state: state(), apply } });
+  for (const attempt of [1, 2, 3]) {
+    await assert.rejects(host.propose(1), { code: "command-refused", message: new RegExp(`attempt ${attempt}`) });
+    if (attempt === 2) await host.checkpoint();
+    await host.close();
+    host = await startHost(t, "open", { machine: { state: state(), apply }, storage: host.storage });
+  }
+});
+
 test("a machine that gives up its own format reads its old snapshot with `restore`", LIMIT, async (t) => {
   let host = await startHost(t, "create", { machine: counter() });
   await host.propose(5);

@@ -2,9 +2,11 @@
 
 import { QuorateError } from "../../error.js";
 import { parseInto, put, textOf } from "./state-text.js";
-import { requireStorable, typeOf } from "./storable.js";
+import { holdsFunction, requireStorable, typeOf } from "./storable.js";
 
 const HEADER = "quorate-state/1\n";
+/** Stands for the contents of a field that no snapshot could hold. No encoded value is empty. */
+const UNSTORABLE = "";
 /** The types that can be refilled in place. */
 const ROOTS = ["Object", "Array", "Map", "Set"];
 
@@ -55,10 +57,13 @@ export function noteInitial(machine) {
 export function requireNothingUnsaved(machine) {
   const others = initials.get(machine)?.others;
   if (!others) return;
-  for (const [name, text] of otherFields(machine)) {
-    if (text === others.get(name)) continue;
+  const fields = otherFields(machine);
+  for (const name of new Set([...fields.keys(), ...others.keys()])) {
+    // Listeners are not data.
+    if (fields.get(name) === others.get(name) || holdsFunction(Object(machine)[name])) continue;
     const fault = `the machine has changed its field \`${name}\`, which no snapshot restores`;
-    throw new QuorateError("bad-argument", `${fault}: keep it only in \`state\``);
+    const advice = "keep it only in `state`, or outside the machine if it is not data";
+    throw new QuorateError("bad-argument", `${fault}: ${advice}`);
   }
 }
 
@@ -107,7 +112,8 @@ function addNewKeys(state, initial, deleted) {
 }
 
 /**
- * Encodes the data in the fields beside `state`. What a snapshot could not hold, such as a connection, is not data.
+ * Encodes the data in the fields beside `state`. A field that has never been storable, such as a connection, does not
+ * count as changed.
  *
  * @param {object} machine
  */
@@ -120,7 +126,7 @@ function otherFields(machine) {
     try {
       fields.set(name, textOf(value));
     } catch {
-      // It is left out.
+      fields.set(name, UNSTORABLE);
     }
   }
   return fields;

@@ -13,6 +13,17 @@ export function requireStorable(state) {
   new Walk().visit(state);
 }
 
+/** Returns whether a function is the first part that a snapshot cannot keep. @param {unknown} value */
+export function holdsFunction(value) {
+  const walk = new Walk();
+  try {
+    walk.visit(value);
+  } catch {
+    // The walk ends at that part.
+  }
+  return walk.hasMetFunction;
+}
+
 /** Returns the objects in a storable `state` that can change. @param {unknown} state */
 export function changeablePartsOf(state) {
   const walk = new Walk();
@@ -30,6 +41,7 @@ export function typeOf(value) {
 class Walk {
   /** @type {Set<object>} */
   seen = new Set();
+  hasMetFunction = false;
   /** Keys, indices, and the steps into a `Map` or a `Set`. @type {(string | number | { step(): string })[]} */
   #path = [];
   /** For each buffer, which of its bytes belong to a visited value. @type {Map<ArrayBufferLike, Uint8Array>} */
@@ -37,6 +49,7 @@ class Walk {
 
   /** @param {any} value */
   visit(value) {
+    if (typeof value === "function") this.hasMetFunction = true;
     if (typeof value === "function" || typeof value === "symbol") this.#refuse(`is a ${typeof value}`, PLAIN);
     if (typeof value !== "object" || value === null || this.seen.has(value)) return;
     this.seen.add(value);
