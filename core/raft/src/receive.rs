@@ -166,9 +166,13 @@ impl Raft {
         };
         if term > self.term && !matches!(body, Body::PreVote { .. }) {
             self.enter_term(term);
-            if !body.is_from_leader() {
-                self.step_down(RoleChangeReason::HigherTermSeen);
-            }
+            // Even a read reply can be the first message of a term. A leader or a candidate that kept its role would
+            // act in that term with the votes of an earlier one.
+            self.step_down(if body.is_from_leader() {
+                RoleChangeReason::LeaderHeard
+            } else {
+                RoleChangeReason::HigherTermSeen
+            });
         }
         if let Some(verdict) = verdict {
             self.answer_candidate(message, verdict);

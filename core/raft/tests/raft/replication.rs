@@ -1,7 +1,7 @@
 //! How entries travel and become durable, as far as no script shows it.
 
 use quorate_raft::{Body, Boundary, Entries, HardState, Input, ProgressState, Role, StepError};
-use quorate_testkit::{Cluster, n};
+use quorate_testkit::{Cluster, Selector, n};
 
 use super::messages::{append, disk, heartbeat, log_of};
 
@@ -183,4 +183,33 @@ fn a_heartbeat_of_an_earlier_term_confirms_no_read() {
     cluster.deliver(answer);
     let reads = &cluster.nodes[&n(1)].reads;
     assert_eq!(*reads, [], "3 has committed what these would not see");
+}
+
+/// A leader answers a read that was forwarded in any earlier term, so its reply can be the first message of its term.
+#[test]
+fn a_read_reply_of_a_higher_term_deposes_a_leader() {
+    let mut cluster = Cluster::new(3);
+    cluster.elect(n(1));
+    cluster.input(n(2), Input::Read { id: 7 }).unwrap();
+    let read = cluster.take(|_| true).remove(0);
+    cluster
+        .input(n(1), Input::TransferLeadership { to: n(2) })
+        .unwrap();
+    cluster.settle();
+    assert_eq!(cluster.leaders(), [n(2)]);
+    cluster.isolate(n(2));
+    cluster.elect(n(1));
+
+    let kind = Some("read-reply".into());
+    cluster.hold(Selector {
+        kind,
+        ..Selector::default()
+    });
+    cluster.input(n(1), Input::Receive(read)).unwrap();
+    cluster.settle();
+    cluster.release();
+    let reply = cluster.take(|_| true).remove(0);
+    cluster.input(n(2), Input::Receive(reply)).unwrap();
+    assert_eq!(cluster.raft(n(2)).term(), cluster.raft(n(1)).term());
+    assert_eq!(cluster.leaders(), [n(1)]);
 }
