@@ -56,6 +56,10 @@ impl Stored {
         snapshots: impl IntoIterator<Item = u64>,
     ) -> Result<Self, OpenError> {
         let stored = Self::read_log(journal, roster, index_set(snapshots))?;
+        // A new node would delete the snapshot, which may be all that is left of the data.
+        if !stored.is_created && stored.roster.is_none() && !stored.snapshots.is_empty() {
+            return Err(OpenError::EmptyJournal);
+        }
         match stored.missing_snapshot() {
             Some(index) if !stored.has_durable_state() => Err(OpenError::MissingSnapshot(index)),
             _ => Ok(stored),

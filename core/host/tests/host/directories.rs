@@ -69,6 +69,70 @@ fn a_directory_that_has_lost_something_is_refused() {
     );
 }
 
+/// Returns each way to keep, to empty or to lose each file. A snapshot has its own hash, which the driver checks.
+fn remains(files: &Files) -> Vec<Files> {
+    let mut all = vec![Files::new()];
+    for (file, bytes) in files {
+        let mut contents = vec![bytes.clone()];
+        if !matches!(file, File::Snapshot(_)) {
+            contents.extend([Vec::new(), bytes[..3].to_vec()]);
+        }
+        for others in all.clone() {
+            let with = |bytes: &Vec<u8>| others.clone().into_iter().chain([(*file, bytes.clone())]);
+            all.extend(contents.iter().map(|bytes| with(bytes).collect::<Files>()));
+        }
+    }
+    all
+}
+
+#[test]
+fn whatever_is_left_of_a_directory_opens_whole_or_is_refused() {
+    for checkpoints in 0..3 {
+        let mut old = Driver::leader(options(1));
+        for _ in 0..checkpoints {
+            // A crash can leave the earlier snapshot behind.
+            let mut earlier = old.files.clone();
+            old.request(Request::Checkpoint);
+            earlier.append(&mut old.files);
+            old.files = earlier;
+        }
+        old.write(1);
+        let (log, snapshot) = (old.node.raft().log(), old.node.status().snapshot_index);
+        for files in remains(&old.files) {
+            let names: Vec<_> = files.iter().map(|(file, it)| (file, it.len())).collect();
+            let create = |stored| Node::create(options(1), stored, &[NodeId(1)], Micros::ZERO);
+            if read(&files).and_then(create).is_ok() {
+                let is_blank =
+                    |(file, it): (&File, &Vec<u8>)| *file == File::Journal && it.len() <= 3;
+                assert!(files.iter().all(is_blank), "a new node erases {names:?}");
+            }
+            let is_whole = |file| files.get(&file) == old.files.get(&file);
+            let Ok(node) = open(1, &files) else {
+                assert!(
+                    ![File::Journal, File::Roster, File::Snapshot(snapshot)]
+                        .into_iter()
+                        .all(is_whole)
+                );
+                continue;
+            };
+            assert_eq!(
+                node.raft().log().last_prefix_hash(),
+                log.last_prefix_hash(),
+                "{names:?}"
+            );
+            let new = Driver::new(node, files.clone());
+            let snapshots = new
+                .files
+                .keys()
+                .filter(|it| matches!(it, File::Snapshot(_)));
+            assert!(
+                snapshots.eq((snapshot > 0).then_some(&File::Snapshot(snapshot))),
+                "{names:?}"
+            );
+        }
+    }
+}
+
 #[test]
 fn a_roster_without_a_checksum_keeps_its_disks_and_removed_nodes() {
     let mut files = Driver::create(options(1), &[1, 2]).files;
