@@ -12,6 +12,8 @@ mod consensus;
 mod invariant;
 mod ledger;
 
+#[doc(hidden)]
+pub use cluster::Step;
 pub use cluster::{Cluster, ELECTION, HEARTBEAT, Node, Selector, config, group, kind_of, n};
 pub use consensus::{Confirmation, Consensus, Disturbance, Reach};
 pub use invariant::{Invariant, InvariantGroup};

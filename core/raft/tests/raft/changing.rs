@@ -5,7 +5,7 @@
 use quorate_base::{Micros, NodeId, Random};
 use quorate_raft::{
     Config, Effects, Entry, EntryKind, Input, MemberChange, Membership, MembershipChange,
-    ProgressState, Role, SnapshotOutcome, Standing, StepError, Transition,
+    ProgressState, RemovalPolicy, Role, SnapshotOutcome, Standing, StepError, Transition,
 };
 use quorate_testkit::{Cluster, n};
 
@@ -14,14 +14,12 @@ use super::faults::{act, pick};
 const ACTIONS: u64 = 3_000;
 const VOTERS: u64 = 3;
 const OUTSIDERS: u64 = 4;
+/// A former witness must erase its disk before it rejoins as another kind of member, so each node keeps its kind.
+const FIRST_WITNESS: NodeId = NodeId(6);
 
 /// What a history must have seen, or it tested nothing.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Tried {
-    pub(crate) changes: u64,
-    pub(crate) joint: u64,
-    pub(crate) snapshots: u64,
-    pub(crate) transfers: u64,
     pub(crate) reads: u64,
     pub(crate) commits: u64,
     pub(crate) terms: u64,
@@ -54,8 +52,16 @@ pub(crate) fn group(adjust: impl Fn(&mut Config)) -> Cluster {
 
 /// A history of a group that changes, healed at the end.
 pub(crate) fn history(seed: u64, adjust: impl Fn(&mut Config)) -> (Cluster, Tried) {
+    history_with(seed, adjust, |_, _| {})
+}
+
+/// A history in which `between` acts before each action.
+pub(crate) fn history_with(
+    seed: u64,
+    adjust: impl Fn(&mut Config),
+    mut between: impl FnMut(&mut Cluster, &mut Random),
+) -> (Cluster, Tried) {
     let mut random = Random::new(seed);
-    let mut tried = Tried::default();
     let mut cluster = group(|config| {
         config.max_append_entries = 3;
         adjust(config);
@@ -65,41 +71,35 @@ pub(crate) fn history(seed: u64, adjust: impl Fn(&mut Config)) -> (Cluster, Trie
         node.has_slow_state_machine = id.0.is_multiple_of(2);
     }
     for _ in 0..ACTIONS {
+        between(&mut cluster, &mut random);
         match random.below(100) {
             0..80 => act(&mut cluster, &mut random),
-            _ => change(&mut cluster, &mut random, &mut tried),
+            _ => change(&mut cluster, &mut random),
         }
     }
     heal(&mut cluster, &format!("seed {seed}"));
     let reads = cluster.nodes.values().map(|node| node.reads.len() as u64);
-    tried.reads = reads.sum();
-    tried.commits = cluster.consensus.committed_index();
-    tried.terms = cluster.raft(cluster.leaders()[0]).term();
+    let tried = Tried {
+        reads: reads.sum(),
+        commits: cluster.consensus.committed_index(),
+        terms: cluster.raft(cluster.leaders()[0]).term(),
+    };
     (cluster, tried)
 }
 
 /// One thing happens that only a changing group knows.
-pub(crate) fn change(cluster: &mut Cluster, random: &mut Random, tried: &mut Tried) {
+pub(crate) fn change(cluster: &mut Cluster, random: &mut Random) {
     let id = *pick(&cluster.ids(), random).unwrap();
     if cluster.node(id).raft.is_none() {
         return;
     }
     // Any of these may be refused, and is then as if it had not been asked.
     let _refused = match random.below(10) {
-        0..2 => {
-            let change = any_change(random);
-            let asked = cluster.change(id, change);
-            tried.changes += u64::from(asked.is_ok());
-            tried.joint += u64::from(cluster.raft(id).membership().is_joint());
-            asked
-        }
+        0..2 => cluster.change(id, any_change(random)),
         2..4 => compact(cluster, random, id),
         4 => {
             let to = *pick(&cluster.ids(), random).unwrap();
-            let asked = cluster.input(id, Input::TransferLeadership { to });
-            let is_under_way = cluster.raft(id).transferring_to().is_some();
-            tried.transfers += u64::from(is_under_way);
-            asked
+            cluster.input(id, Input::TransferLeadership { to })
         }
         5..7 => {
             let read = random.next_u64();
@@ -108,7 +108,7 @@ pub(crate) fn change(cluster: &mut Cluster, random: &mut Random, tried: &mut Tri
         7 => cluster.input(id, Input::ForgetLeader),
         8 => {
             let outcomes = [SnapshotOutcome::Arrived, SnapshotOutcome::Failed];
-            tried.snapshots += report_snapshots(cluster, id, |_| *pick(&outcomes, random).unwrap());
+            report_snapshots(cluster, id, |_| *pick(&outcomes, random).unwrap());
             cluster.input(id, Input::Tick)
         }
         _ => {
@@ -118,14 +118,21 @@ pub(crate) fn change(cluster: &mut Cluster, random: &mut Random, tried: &mut Tri
     };
 }
 
-fn any_change(random: &mut Random) -> MembershipChange {
+pub(crate) fn add_voter(node: NodeId) -> MemberChange {
+    if node < FIRST_WITNESS {
+        MemberChange::AddVoter(node)
+    } else {
+        MemberChange::AddWitness(node)
+    }
+}
+
+pub(crate) fn any_change(random: &mut Random) -> MembershipChange {
     let transitions = [Transition::Auto, Transition::Implicit, Transition::Explicit];
     let mut member = || {
         let node = NodeId(1 + random.below(VOTERS + OUTSIDERS));
         match random.below(10) {
-            0..4 => MemberChange::AddVoter(node),
-            4..6 => MemberChange::AddLearner(node),
-            6 => MemberChange::AddWitness(node),
+            0..5 => add_voter(node),
+            5..7 if node < FIRST_WITNESS => MemberChange::AddLearner(node),
             _ => MemberChange::Remove(node),
         }
     };
@@ -144,13 +151,12 @@ fn compact(cluster: &mut Cluster, random: &mut Random, id: NodeId) -> Result<Eff
     cluster.compact(id, index.saturating_sub(random.below(4)))
 }
 
-/// The host tells how the sending of every snapshot that is in flight ended. How many those are.
+/// The host tells how the sending of every snapshot that is in flight ended.
 fn report_snapshots(
     cluster: &mut Cluster,
     id: NodeId,
     mut outcome: impl FnMut(NodeId) -> SnapshotOutcome,
-) -> u64 {
-    let mut reported = 0;
+) {
     for to in cluster.raft(id).membership().members() {
         let progress = cluster.raft(id).progress(to);
         // That of the start has index zero.
@@ -158,10 +164,8 @@ fn report_snapshots(
             let outcome = outcome(to);
             let report = Input::SnapshotSent { to, outcome };
             cluster.input(id, report).unwrap();
-            reported += 1;
         }
     }
-    reported
 }
 
 /// All faults end. The group must come to rest with one leader of its own, take a command, and
@@ -207,6 +211,7 @@ pub(crate) fn heal(cluster: &mut Cluster, what: &str) {
 /// Leaves the joint configuration that a history may have ended in.
 fn rest(cluster: &mut Cluster, what: &str) -> Membership {
     for _ in 0..3 {
+        stop_removed_leaders(cluster);
         let group = newest_group(cluster);
         let leader = serving(cluster, &group, what);
         if !cluster.raft(leader).membership().is_joint() {
@@ -218,6 +223,18 @@ fn rest(cluster: &mut Cluster, what: &str) -> Membership {
         cluster.run(Micros::from_secs(2));
     }
     panic!("{what}: the joint configuration does not end");
+}
+
+/// A leader that is set to keep leading after its removal does so until its operator stops it.
+fn stop_removed_leaders(cluster: &mut Cluster) {
+    let is_removed = |cluster: &Cluster, id| {
+        let raft = cluster.raft(id);
+        raft.config().removal == RemovalPolicy::KeepLeading && raft.standing() != Standing::Voter
+    };
+    while let Some(id) = (cluster.leaders().into_iter()).find(|id| is_removed(cluster, *id)) {
+        cluster.restart(id);
+        cluster.run(Micros::from_secs(2));
+    }
 }
 
 /// The membership of the node that has applied most.

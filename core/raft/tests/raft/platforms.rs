@@ -3,7 +3,7 @@
 use super::{changing, test};
 
 /// What the first histories of `changing` come to.
-const DIGEST: u64 = 0x3d0e_b2ad_2592_d8cd;
+const DIGEST: u64 = 0x7ac7_e679_058b_e05f;
 
 /// Twenty histories of groups that change.
 #[test]

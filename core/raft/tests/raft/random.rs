@@ -1,77 +1,125 @@
-//! Random histories of groups that change, whose hosts and links fail as in `faults`. The checker looks at every
-//! step; at the end everything is healed, and the group must serve.
+//! Random histories of groups that change, whose hosts and links fail as in `faults`. The checker and the model look
+//! at every step. At the end everything is healed, and the group must serve.
+//!
+//! To run other seeds, set `QUORATE_SEEDS`, as in `QUORATE_SEEDS=0..10000 cargo xtask test -p quorate-raft random::`.
 
-use quorate_raft::{Config, Forwarding, ReadPolicy};
-use quorate_testing::scaled;
+use quorate_base::{Micros, Random};
+use quorate_raft::{Config, Forwarding, ReadPolicy, RemovalPolicy};
+use quorate_testing::sweep;
 
-use super::changing::{Tried, history};
+use super::changing::{Tried, history_with};
+use super::faults::pick;
+use super::model::{Models, check_restart};
+use super::phases::Phases;
 
-const SEEDS: u64 = 300;
+const SEEDS: u64 = 400;
 
-#[test]
-fn random_histories_are_safe_and_heal() {
-    let mut sum = Tried::default();
-    for seed in 0..scaled(SEEDS) {
-        let (_, tried) = history(seed, |_| {});
-        sum.changes += tried.changes;
-        sum.joint += tried.joint;
-        sum.snapshots += tried.snapshots;
-        sum.transfers += tried.transfers;
-        sum.reads += tried.reads;
-        sum.commits += tried.commits;
-        sum.terms += tried.terms;
-    }
-    // The faults must leave room for work and cause elections, or nothing was tested.
-    let enough = |seen: u64, per_seed: u64| seen > per_seed * scaled(SEEDS);
-    assert!(enough(sum.changes, 2) && enough(sum.joint, 1), "{sum:?}");
-    assert!(enough(sum.reads, 3) && enough(sum.terms, 3), "{sum:?}");
-    assert!(enough(sum.commits, 10), "{sum:?}");
-    assert!(sum.transfers > scaled(SEEDS) / 10, "{sum:?}");
-    assert!(sum.snapshots > scaled(SEEDS) / 10, "{sum:?}");
-}
+const SITUATIONS: [&str; 31] = [
+    "a candidacy that times out",
+    "a deferred proposal that is appended",
+    "a deferred proposal that is forwarded",
+    "a full pipeline",
+    "a joint configuration that ends by itself",
+    "a leader that has removed itself",
+    "a leader whose connection flaps",
+    "a leader without a quorum",
+    "a lost election",
+    "a node that yields",
+    "a read after a failed transfer",
+    "a read before the first commit",
+    "a read by lease",
+    "a repeated request",
+    "a request just after a restart",
+    "a request that is answered after a close",
+    "a rival that has had its turn",
+    "a snapshot that is not needed",
+    "a snapshot that is outdated when it arrives",
+    "a stale rejection",
+    "a term without a leader",
+    "a timeout during the write of a vote",
+    "a transfer that times out",
+    "a truncated log",
+    "a wait for a rival",
+    "a witness that commits",
+    "an abandoned read",
+    "an append from before a compaction",
+    "an early election that loses its quorum",
+    "an installed snapshot",
+    "the end of quiescence",
+];
 
-fn by_lease(config: &mut Config) {
-    config.reads = ReadPolicy::Lease { max_drift_ppm: 0 };
-}
-
-/// With leases and clocks that do not drift, reads are as good.
-#[test]
-fn reads_by_lease_see_everything_while_clocks_agree() {
-    let reads: u64 = (0..scaled(SEEDS))
-        .map(|seed| history(seed, by_lease).1.reads)
-        .sum();
-    assert!(reads > scaled(SEEDS), "{reads}");
-}
-
-/// Without pre-vote and check-quorum, a node that was removed and does not know it deposes every leader. Each
-/// alone is enough, and nodes need not agree on the rest.
-#[test]
-fn nodes_of_different_settings_work_together() {
-    for seed in 0..scaled(SEEDS) {
-        history(seed, |config| {
-            config.pre_vote = seed.is_multiple_of(2);
-            config.check_quorum = !seed.is_multiple_of(4);
-            config.max_append_entries = 1 + usize::try_from(config.id.0).unwrap();
-            config.max_inflight_appends = 3;
-            if seed.is_multiple_of(5) {
-                config.forwarding = Forwarding::Off;
+/// Without both pre-vote and check-quorum, a node that was removed and does not know it deposes every leader. Each
+/// alone is enough, and nodes need not agree on their limits.
+fn configure(seed: u64, config: &mut Config) {
+    match seed % 7 {
+        1 => config.pre_vote = false,
+        2 => config.check_quorum = false,
+        3 => config.reads = ReadPolicy::Lease { max_drift_ppm: 0 },
+        4 => {
+            config.reads = ReadPolicy::Lease {
+                max_drift_ppm: 200_000,
             }
-        });
+        }
+        _ => {}
+    }
+    let mut random = Random::new(seed * 10 + config.id.0);
+    config.seed = random.next_u64();
+    config.heartbeat_interval = Micros::from_millis([20, 50, 60][random.index(3)]);
+    config.max_append_entries = [1, 3, 64][random.index(3)];
+    config.max_append_bytes = [6, 1 << 20][random.index(2)];
+    config.max_inflight_appends = [2, 8][random.index(2)];
+    config.max_inflight_bytes = [10, 1 << 20][random.index(2)];
+    config.max_uncommitted_bytes = [20, 1 << 20][random.index(2)];
+    if random.chance(200) {
+        config.forwarding = Forwarding::Off;
+    }
+    if seed % 5 == 4 {
+        config.removal = RemovalPolicy::KeepLeading;
     }
 }
 
-/// Seeds of one's own choice, each under every read policy, as in
-/// `QUORATE_SEEDS=0..100000 cargo test --release -p quorate-raft --test raft asked_for -- --nocapture`.
+fn run(seed: u64) -> (Tried, Vec<&'static str>) {
+    let (mut models, mut phases) = (Models::default(), Phases::default());
+    let (mut cluster, tried) = history_with(
+        seed,
+        |config| configure(seed, config),
+        |cluster, random| {
+            models.check(cluster);
+            if random.chance(30) {
+                let node = &cluster.nodes[pick(&cluster.ids(), random).unwrap()];
+                check_restart(node, random.below(node.disk.snapshot.position.index + 3));
+            }
+            phases.act(cluster, random);
+        },
+    );
+    models.check(&mut cluster);
+    (tried, models.situations.into_iter().collect())
+}
+
 #[test]
-fn histories_of_changing_groups_that_are_asked_for() {
-    let asked = std::env::var("QUORATE_SEEDS").unwrap_or_else(|_| "1000..1010".into());
-    let (first, end) = asked.split_once("..").expect("two numbers, as in 0..1000");
-    let seeds = first.parse::<u64>().unwrap()..end.parse::<u64>().unwrap();
-    for seed in seeds {
-        history(seed, |_| {});
-        history(seed, by_lease);
-        if seed.is_multiple_of(1_000) {
-            println!("up to {seed}");
-        }
+fn no_seed_is_unsafe_or_departs_from_the_model_and_every_situation_occurs() {
+    let runs = sweep(SEEDS, run);
+    // The faults must leave room for work and cause elections, or nothing was tested.
+    let mean = |count: fn(&Tried) -> u64| {
+        runs.iter().map(|(tried, _)| count(tried)).sum::<u64>() / runs.len() as u64
+    };
+    let means = [
+        mean(|it| it.commits),
+        mean(|it| it.reads),
+        mean(|it| it.terms),
+    ];
+    // A few seeds cannot be expected to reach every situation.
+    let is_sample = (runs.len() as u64) < SEEDS;
+    assert!(
+        is_sample || means.iter().all(|mean| *mean > 10),
+        "{means:?}"
+    );
+    for situation in SITUATIONS {
+        let seen = runs
+            .iter()
+            .filter(|(_, it)| it.contains(&situation))
+            .count();
+        println!("{situation}: in {seen} of {} runs", runs.len());
+        assert!(is_sample || seen * 20 >= runs.len(), "{situation} is rare");
     }
 }

@@ -12,6 +12,7 @@
 mod filter;
 mod node;
 mod run;
+mod trace;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -28,6 +29,7 @@ use crate::{Invariant, Ledger};
 use self::filter::Filter;
 pub use self::filter::{Selector, kind_of};
 pub use self::node::Node;
+pub use self::trace::Step;
 
 /// The election timeout that [`config`] sets for test nodes.
 pub const ELECTION: Micros = Micros::from_millis(150);
@@ -69,6 +71,9 @@ pub struct Cluster {
     pub consensus: Consensus,
     /// The results of the invariant checks.
     pub ledger: Ledger,
+    /// If it is set, every start and every input of a node is added to it.
+    #[doc(hidden)]
+    pub trace: Option<Vec<Step>>,
     filter: Filter,
     /// The membership at the start.
     group: Membership,
@@ -113,6 +118,7 @@ impl Cluster {
             is_lenient: false,
             consensus: Consensus::new(group.clone(), None),
             ledger: Ledger::default(),
+            trace: None,
             filter: Filter::default(),
             group,
             applied: BTreeMap::new(),
@@ -242,6 +248,9 @@ impl Cluster {
         match Raft::new(node.config.clone(), disk, now) {
             Ok(raft) => {
                 self.consensus.started(&mut self.ledger, &raft);
+                if let Some(trace) = &mut self.trace {
+                    trace.push(Step::start(now, &raft));
+                }
                 node.raft = Some(raft);
                 self.input(id, Input::Tick).unwrap();
             }
@@ -296,7 +305,7 @@ impl Cluster {
         }
         let node = self.nodes.get_mut(&id).unwrap();
         let raft = node.raft.as_mut().unwrap();
-        let effects = raft.step(now, input)?.clone();
+        let effects = trace::step(raft, now, input, self.trace.as_mut())?;
         self.consensus.stepped(&mut self.ledger, raft, &effects);
         node.writes.extend(effects.persist.clone());
         node.reads.extend(&effects.reads);

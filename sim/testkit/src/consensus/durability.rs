@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use quorate_base::NodeId;
-use quorate_raft::{Body, Boundary, Message, PersistPart, Raft, Restored, Verdict};
+use quorate_raft::{Body, Boundary, Message, PersistPart, Raft, Restored, Standing, Verdict};
 
 use super::mirror::{Committed, Durable, Write};
 use super::{Consensus, Finding, Ledger, Link, Tail};
@@ -185,6 +185,7 @@ impl Consensus {
         host.commit_index = commit_index;
         host.applied_index = executed_index;
         host.executed_index = executed_index;
+        host.is_witness = raft.standing() == Standing::Witness;
         host.changes = changes;
         host.made = made;
         host.elected_at = 0;

@@ -164,6 +164,7 @@ pub(super) struct Host {
     pub(super) applied_index: u64,
     /// What the state machine has applied.
     pub(super) executed_index: u64,
+    pub(super) is_witness: bool,
     /// Entries above the applied index that change the membership.
     pub(super) changes: VecDeque<u64>,
     /// The memberships that they make.
@@ -191,6 +192,7 @@ impl Host {
             commit_index: 0,
             applied_index: 0,
             executed_index: 0,
+            is_witness: false,
             changes: VecDeque::new(),
             made: Made::new(),
             elected_at: 0,

@@ -46,8 +46,10 @@ impl Host {
     pub(super) fn take_effect(&mut self, raft: &Raft) -> bool {
         let index = raft.applied_index();
         self.applied_index = index;
-        if raft.standing() == Standing::Witness {
-            // It has no state machine.
+        let was_witness = self.is_witness;
+        self.is_witness = raft.standing() == Standing::Witness;
+        if was_witness || self.is_witness {
+            // It has no state machine, also in the step that applies its removal.
             self.executed_index = index;
         }
         let before = self.changes.len();
