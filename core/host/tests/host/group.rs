@@ -15,6 +15,7 @@ pub(crate) struct Group {
     /// The frames from one node to another, with their arrival times.
     links: [[VecDeque<(Micros, Frame)>; 3]; 3],
     pub(crate) sent_bytes: u64,
+    pub(crate) lost_frames: u64,
     /// Decides by its sender whether a frame is lost.
     pub(crate) loses: fn(usize, &Frame) -> bool,
 }
@@ -53,6 +54,7 @@ impl Group {
             nodes,
             links: Default::default(),
             sent_bytes: 0,
+            lost_frames: 0,
             loses: |_, _| false,
         }
     }
@@ -95,6 +97,7 @@ impl Group {
                     continue;
                 };
                 if (self.loses)(own, &frame) {
+                    self.lost_frames += 1;
                     continue;
                 }
                 let mut bytes = Vec::new();

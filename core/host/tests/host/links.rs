@@ -229,3 +229,39 @@ fn an_announcement_keeps_each_flag_and_ignores_the_fields_of_later_releases() {
         }
     }
 }
+
+#[test]
+fn a_peer_that_breaks_the_protocol_is_disconnected() {
+    let piece = |is_last, length| Frame::Piece {
+        is_last,
+        bytes: vec![0; length],
+    };
+    let snapshot = Body::Snapshot {
+        snapshot: Driver::create(options(2), &[1, 2])
+            .node
+            .raft()
+            .snapshot()
+            .clone(),
+        content: quorate_raft::SnapshotContent::State,
+    };
+    let without_file = Frame::Message(Message {
+        body: snapshot,
+        ..message(2)
+    });
+    let limit = 2 << 20;
+    for frames in [
+        vec![piece(true, 5)],
+        vec![piece(false, limit), piece(false, 2)],
+        vec![without_file],
+    ] {
+        let mut options = options(1);
+        options.max_command_bytes = 10;
+        let mut driver = Driver::create(options, &[1, 2]);
+        connect(&mut driver, identity(2, &[1, 2]));
+        for frame in frames {
+            assert_eq!(driver.node.status().connected, [NodeId(2)]);
+            receive(&mut driver, frame);
+        }
+        assert_eq!(driver.node.status().connected, []);
+    }
+}

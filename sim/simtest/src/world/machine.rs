@@ -230,6 +230,11 @@ impl World {
         if !commands.is_empty() {
             machine.changed_at.get_or_insert(now);
         }
+        #[cfg(feature = "mutants")]
+        if let Some((_, context)) = commands.last() {
+            let process = self.process(life).expect("it runs");
+            process.watch.executed(context.index);
+        }
         for (position, (command, context)) in (first..).zip(commands) {
             self.oracle
                 .execute(instance, position, command, context.index)?;

@@ -23,6 +23,8 @@ mod progress;
 #[cfg(test)]
 #[cfg(feature = "mutants")]
 mod raft_bugs;
+#[cfg(feature = "mutants")]
+mod watch;
 
 use std::collections::BTreeMap;
 

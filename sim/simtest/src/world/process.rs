@@ -61,6 +61,8 @@ pub(super) struct Process {
     pub(super) requests: BTreeMap<RequestId, (Caller, Micros)>,
     /// While it drains: the commands that it had accepted before.
     pub(super) draining: Option<Vec<RequestId>>,
+    #[cfg(feature = "mutants")]
+    pub(super) watch: super::watch::Watch,
     inbox: Vec<Input>,
     jobs: BTreeMap<JobId, VecDeque<Operation>>,
     /// The time of the next `Event::Wake`.
@@ -71,6 +73,8 @@ impl Process {
     pub(super) fn handle_inbox(&mut self, now: Micros) {
         for input in self.inbox.drain(..) {
             note_variant(&input);
+            #[cfg(feature = "mutants")]
+            self.watch.input(&input);
             op!(self.node, handle(now, input));
         }
     }
@@ -124,6 +128,8 @@ impl World {
         }
         let (options, now) = (self.options(id), self.now);
         let voters = self.voters_of(id);
+        #[cfg(feature = "mutants")]
+        let watch = super::watch::Watch::new(&options);
         let server = self.server_mut(id);
         // A restore that was interrupted has left no journal behind, and is repeated.
         let source = server
@@ -178,6 +184,8 @@ impl World {
             paused_until: Micros::ZERO,
             requests: BTreeMap::new(),
             draining: None,
+            #[cfg(feature = "mutants")]
+            watch,
             inbox: Vec::new(),
             jobs: BTreeMap::new(),
             wakes_at: now,
@@ -237,6 +245,8 @@ impl World {
         }
         self.poll_commit(life)?;
         self.check_commit_age(life)?;
+        #[cfg(feature = "mutants")]
+        self.watch_rest(life)?;
         let Some(process) = self.process(life) else {
             return Ok(());
         };
@@ -282,6 +292,8 @@ impl World {
     }
 
     pub(super) fn carry_out(&mut self, life: Life, output: Output) -> Checked {
+        #[cfg(feature = "mutants")]
+        self.watch_output(life, &output)?;
         let process = self
             .process(life)
             .expect("the process has just been polled");

@@ -44,6 +44,24 @@ impl World {
     }
 }
 
+#[cfg(feature = "mutants")]
+#[test]
+fn a_healthy_group_sends_nothing_twice_and_fails_no_request() {
+    sweep(5 * SEEDS, |seed| {
+        let mut world = calm(seed, seed % 2 == 0);
+        (world.network_delay, world.disk_delay, world.task_delay) =
+            (Micros(900), Micros(900), Micros(300));
+        let waste = |world: &World| {
+            let processes = world.servers.iter().flat_map(|it| &it.process);
+            processes.map(|it| it.watch.waste).sum::<usize>()
+        };
+        world.run_to(2);
+        let before = waste(&world);
+        assert!(world.run_to(5) > 50);
+        assert_eq!(waste(&world), before);
+    });
+}
+
 #[test]
 fn a_leader_whose_disk_hangs_hands_over_and_its_log_stops_growing() {
     sweep(SEEDS, |seed| {

@@ -5,7 +5,7 @@ use quorate_testing::sweep;
 
 type Count = fn(&Coverage) -> usize;
 
-const SEEDS: u64 = 150;
+const SEEDS: u64 = 1_000;
 
 fn setup(seed: u64) -> Setup {
     Setup::new([3, 3, 5, 3, 1, 3, 2, 3, 4, 3][(seed % 10) as usize])
@@ -90,7 +90,7 @@ fn every_injected_bug_is_caught() {
             Bug::ClearsBeforeJournal => 35,
             _ => 0,
         };
-        let caught = quorate_testing::catch_bug(bug, recorded, 0..10 * SEEDS, |seed| {
+        let caught = quorate_testing::catch_bug(bug, recorded, 0..SEEDS, |seed| {
             Some((seed, simulate(setup, seed).err()?))
         });
         let (seed, violation) = caught.unwrap_or_else(|| panic!("{bug:?} is not caught"));
