@@ -24,6 +24,16 @@ fn creating_refuses_a_used_directory_and_opening_an_empty_one() {
 }
 
 #[test]
+fn a_directory_with_only_a_vote_is_used() {
+    let mut options = options(1);
+    options.raft.pre_vote = false;
+    let mut candidate = Driver::create(options, &[1, 2]);
+    candidate.wait(Micros::from_secs(1));
+    let stored = read(&candidate.files).unwrap();
+    assert!(stored.raft().entries.is_empty() && !stored.is_unused());
+}
+
+#[test]
 fn a_node_that_never_voted_can_be_created_again_with_other_voters() {
     let first = Driver::create(options(1), &[1, 2]);
     let mut options = options(1);
@@ -105,6 +115,13 @@ fn whatever_is_left_of_a_directory_opens_whole_or_is_refused() {
                 let is_blank =
                     |(file, it): (&File, &Vec<u8>)| *file == File::Journal && it.len() <= 3;
                 assert!(files.iter().all(is_blank), "a new node erases {names:?}");
+            }
+            if !files.is_empty() && !files.contains_key(&File::Journal) {
+                let error = read(&files).err();
+                assert!(matches!(
+                    error,
+                    Some(OpenError::MissingJournal | OpenError::DamagedRoster(_))
+                ));
             }
             let is_whole = |file| files.get(&file) == old.files.get(&file);
             let Ok(node) = open(1, &files) else {

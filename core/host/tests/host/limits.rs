@@ -153,7 +153,7 @@ fn the_waits_between_the_copies_of_a_lost_entry_double_up_to_a_limit() {
     let mut group = Group::new(|options| {
         *options = options
             .clone()
-            .with_election_timeout(Micros::from_millis(100))
+            .with_election_timeout(Micros::from_millis(100));
     });
     group.loses = |from, frame| {
         let is_proposal = |it: &Message| matches!(it.body, Body::Propose { .. });

@@ -59,6 +59,8 @@ fn failed_snapshots_are_repeated_ever_more_rarely_until_one_succeeds() {
     let mut driver = holding(u64::MAX);
     let timeout = options(1).raft.election_timeout;
     for waits in [&[2, 4, 8, 16, 32, 64, 128, 128][..], &[2, 4]] {
+        // Otherwise every retry would be due together with a heartbeat.
+        driver.wait(Micros::from_millis(7));
         let request = driver.enqueue(Request::Checkpoint);
         let mut file = started(&driver.settle()).unwrap();
         for (attempt, wait) in waits.iter().enumerate() {

@@ -72,6 +72,8 @@ impl Writes {
             };
             owed.writes = Some((first, self.requested));
         }
+        // Of two equal messages, the more urgent one counts as sent.
+        self.owed.sort_by_key(|it| it.writes.unwrap().1);
         for message in sent.iter().filter(|it| !it.body.is_from_leader()) {
             let is_due = |it: &Owed| it.writes.unwrap().0 <= self.persisted;
             let at = (self.owed.iter()).position(|it| it.message == *message && is_due(it));
