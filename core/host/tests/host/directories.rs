@@ -24,6 +24,16 @@ fn creating_refuses_a_used_directory_and_opening_an_empty_one() {
 }
 
 #[test]
+fn a_directory_with_only_a_vote_is_used() {
+    let mut options = options(1);
+    options.raft.pre_vote = false;
+    let mut candidate = Driver::create(options, &[1, 2]);
+    candidate.wait(Micros::from_secs(1));
+    let stored = read(&candidate.files).unwrap();
+    assert!(stored.raft().entries.is_empty() && !stored.is_unused());
+}
+
+#[test]
 fn a_node_that_never_voted_can_be_created_again_with_other_voters() {
     let first = Driver::create(options(1), &[1, 2]);
     let mut options = options(1);
@@ -67,6 +77,77 @@ fn a_directory_that_has_lost_something_is_refused() {
         open(2, &driver.files).err(),
         Some(OpenError::OtherNode { found, expected })
     );
+}
+
+/// Returns each way to keep, to empty or to lose each file. A snapshot has its own hash, which the driver checks.
+fn remains(files: &Files) -> Vec<Files> {
+    let mut all = vec![Files::new()];
+    for (file, bytes) in files {
+        let mut contents = vec![bytes.clone()];
+        if !matches!(file, File::Snapshot(_)) {
+            contents.extend([Vec::new(), bytes[..3].to_vec()]);
+        }
+        for others in all.clone() {
+            let with = |bytes: &Vec<u8>| others.clone().into_iter().chain([(*file, bytes.clone())]);
+            all.extend(contents.iter().map(|bytes| with(bytes).collect::<Files>()));
+        }
+    }
+    all
+}
+
+#[test]
+fn whatever_is_left_of_a_directory_opens_whole_or_is_refused() {
+    for checkpoints in 0..3 {
+        let mut old = Driver::leader(options(1));
+        for _ in 0..checkpoints {
+            // A crash can leave the earlier snapshot behind.
+            let mut earlier = old.files.clone();
+            old.request(Request::Checkpoint);
+            earlier.append(&mut old.files);
+            old.files = earlier;
+        }
+        old.write(1);
+        let (log, snapshot) = (old.node.raft().log(), old.node.status().snapshot_index);
+        for files in remains(&old.files) {
+            let names: Vec<_> = files.iter().map(|(file, it)| (file, it.len())).collect();
+            let create = |stored| Node::create(options(1), stored, &[NodeId(1)], Micros::ZERO);
+            if read(&files).and_then(create).is_ok() {
+                let is_blank =
+                    |(file, it): (&File, &Vec<u8>)| *file == File::Journal && it.len() <= 3;
+                assert!(files.iter().all(is_blank), "a new node erases {names:?}");
+            }
+            if !files.is_empty() && !files.contains_key(&File::Journal) {
+                let error = read(&files).err();
+                assert!(matches!(
+                    error,
+                    Some(OpenError::MissingJournal | OpenError::DamagedRoster(_))
+                ));
+            }
+            let is_whole = |file| files.get(&file) == old.files.get(&file);
+            let Ok(node) = open(1, &files) else {
+                assert!(
+                    ![File::Journal, File::Roster, File::Snapshot(snapshot)]
+                        .into_iter()
+                        .all(is_whole)
+                );
+                continue;
+            };
+            assert_eq!(
+                node.raft().log().last_prefix_hash(),
+                log.last_prefix_hash(),
+                "{names:?}"
+            );
+            let new = Driver::new(node, files.clone());
+            let snapshots = new
+                .files
+                .keys()
+                .filter(|it| matches!(it, File::Snapshot(_)));
+            assert!(
+                snapshots.eq((snapshot > 0).then_some(&File::Snapshot(snapshot))),
+                "{names:?}"
+            );
+        }
+    }
 }
 
 #[test]
