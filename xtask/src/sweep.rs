@@ -52,7 +52,7 @@ impl Simulation {
             Self::Members => "0..1200",
             Self::Documents => "0..240",
             Self::Histories => "0..200",
-            Self::Host => "0..1400",
+            Self::Host => "0..900",
             Self::Cluster => "0..600",
         }
     }
