@@ -199,6 +199,22 @@ for (const [kind, storage] of Object.entries(storagesOn(database))) {
   });
 }
 
+test("deltaSince gives no hidden edit to a reader that has sent its own edits first", () => {
+  const [deleter, editor, reader] = [new Doc(), new Doc(), new Doc()];
+  deleter.map("m").map(KEY).set("note", "as deleted");
+  editor.apply(deleter.deltaSince());
+  editor.map("m").map(KEY).set("note", HIDDEN);
+  deleter.map("m").delete(KEY);
+  deleter.apply(editor.deltaSince(deleter.version()));
+  reader.map("m").set("own", 1);
+  deleter.apply(reader.deltaSince());
+
+  reader.apply(deleter.deltaSince(reader.version()));
+  const copy = Buffer.from(everythingOf(reader));
+  assert.deepEqual([copy.includes(KEY), copy.includes(HIDDEN)], [false, false]);
+  assert.deepEqual(reader.toJSON(), deleter.toJSON());
+});
+
 const COPIES = {
   encode: (doc) => doc.encode(),
   encodeCompact: (doc) => doc.encodeCompact(),
