@@ -39,6 +39,19 @@ test("after a lost update, the next one throws `gap`, and a sync recovers", () =
   assert.equal(theirs.value, 3n);
 });
 
+test("an edit that was saved and never sent causes a `gap` after the restart", () => {
+  const [earlier, theirs] = [new OrSet({ node: 1 }), new OrSet({ node: 2 })];
+  earlier.add("sent");
+  theirs.apply(earlier.takeUpdate().bytes);
+  earlier.add("unsent");
+  const ours = OrSet.decode(earlier.encode());
+  assert.throws(() => theirs.apply(ours.takeUpdate().bytes), { code: "gap" });
+  ours.add("new");
+  assert.throws(() => theirs.apply(ours.takeUpdate().bytes), { code: "gap" });
+  sync(ours, theirs);
+  assert.deepEqual(theirs.values(), ["new", "sent", "unsent"]);
+});
+
 test("`reconcile` does not mistake an update for the whole state", () => {
   const [ours, theirs] = [new OrSet({ node: 1 }), new OrSet({ node: 2 })];
   theirs.add("rice");
