@@ -6,3 +6,4 @@ mod counters;
 mod exchange;
 mod formats;
 mod sessions;
+mod twins;

@@ -118,3 +118,52 @@ fn a_replica_of_which_nobody_has_anything_closes_at_zero() {
     let table = table.apply(Epoch(2), &close).unwrap();
     assert_eq!(table.member(id('B')), Some(Member::Closed { at: 0 }));
 }
+
+/// A, B and C are active, and D is fenced. Each reports nothing, or up to two of D's events.
+#[test]
+fn every_combination_of_reports_allows_what_the_definitions_say() {
+    let table = fenced("ABCD", 'D');
+    let (active, replica) = (['A', 'B', 'C'].map(id), id('D'));
+    for case in 0..4_u64.pow(4) {
+        let report = |place: u32| (case / 4_u64.pow(place) % 4).checked_sub(1);
+        let mut acks = Acks::of(&table);
+        for (place, reporter) in (0..).zip("ABCD".chars().map(id)) {
+            acks.record(reporter, START, &seen(&[('D', 9)]));
+            // A late report takes nothing back.
+            for count in report(place).into_iter().flat_map(|count| [count, 0]) {
+                acks.record(reporter, table.epoch(), &seen(&[('D', count)]));
+            }
+        }
+        let rows: Vec<_> = active.into_iter().zip((0..).map(report)).collect();
+        let counts = || rows.iter().map(|&(of, row)| (of, row.unwrap_or(0)));
+        let (slowest, least) = counts().min_by_key(|row| row.1).unwrap();
+        assert_eq!(acks.frontier(&table), seen(&[('D', least)]));
+        let held_back = acks.held_back_by(&table, &seen(&[('D', 2)]));
+        assert_eq!(held_back, (least < 2).then_some((slowest, 2 - least)));
+
+        let silent = rows.iter().filter(|row| row.1.is_none());
+        let missing: Vec<_> = silent.map(|row| row.0).collect();
+        let entered = active.into_iter().filter(|it| !missing.contains(it));
+        assert!(acks.entered(&table).eq(entered.clone()));
+        // A fenced replica cannot supply the state, whatever it has reported.
+        let fence = Entry::Fence { replica: id('A') };
+        let allowed = table.check(&fence, entered.clone().chain([replica]));
+        assert_eq!(allowed.is_ok(), entered.max() > Some(id('A')));
+
+        let highest = counts().map(|row| row.1).max().unwrap();
+        let behind = counts().filter(|row| row.1 < highest);
+        let behind: Vec<_> = behind.map(|(of, count)| (of, highest - count)).collect();
+        let expected = if !missing.is_empty() {
+            Err(NotClosable::Silent { replica, missing })
+        } else if behind.is_empty() {
+            Ok(highest)
+        } else {
+            Err(NotClosable::Unequal {
+                replica,
+                highest,
+                behind,
+            })
+        };
+        assert_eq!(acks.closable(&table, replica), expected);
+    }
+}

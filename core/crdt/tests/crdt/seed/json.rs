@@ -255,6 +255,17 @@ fn limits_hold_before_memory_is_taken() {
     };
     let refused = TombstoneOrSet::from_json(OR_SET, &short).unwrap_err();
     assert!(matches!(refused, SeedJsonError::TooLarge { bytes, limit } if bytes == limit + 1));
+    let tiny = JsonLimits {
+        bytes: 1,
+        ..limits()
+    };
+    for refused in [
+        SeedSyncBatch::from_json(SYNC_BATCH, &tiny).err(),
+        SeedGCounter::from_json(b"{}", &tiny).err(),
+        SeedPnCounter::from_json(b"{}", &tiny).err(),
+    ] {
+        assert!(matches!(refused, Some(SeedJsonError::TooLarge { .. })));
+    }
     // A tower of brackets is refused, wherever it stands, and does not use up the stack.
     let tower = "[".repeat(1 << 20);
     for document in [tower.clone(), format!(r#"{{"removeTimestamps":{tower}"#)] {
@@ -418,6 +429,7 @@ fn contents_under_an_unknown_name_are_rejected() {
         r#"{"addSet":{"milk":["a:1"]},"removeSet":{},"remove_set":{"milk":["a:1"]}}"#,
         r#"{"addSet":{"milk":["a:1"]},"removeSet":{},"tombstones":{"milk":["a:1"]}}"#,
         r#"{"addSet":{},"removeSet":{},"elements":["milk"]}"#,
+        r#"{"addSet":{"milk":["a:1"]},"remove-timestamps":7}"#,
     ] {
         assert!(
             set(json).unwrap_err().to_string().contains("`addSet`"),
@@ -429,6 +441,13 @@ fn contents_under_an_unknown_name_are_rejected() {
             .unwrap()
             .contains("milk")
     );
+    for json in [
+        r#"{"addSet":{"milk":["a:1"]},"data":1,"prices":{"milk":2}}"#,
+        r#"{"addSet":{},"removeSet":{"milk":["a:1"]},"data":1}"#,
+        r#"{"version":2}"#,
+    ] {
+        assert!(set(json).is_ok(), "{json}");
+    }
     for known in [
         r#""addSet":{"milk":["a:1"]}"#,
         r#""addSet":{},"removeSet":{}"#,

@@ -1,11 +1,18 @@
-//! Stores of one process join without a message. What they hold and report afterwards is what the
-//! message would have made of them.
+//! Random histories of stores, in which every way to merge, every getter and every pruning is checked.
 
 use quorate_base::{Micros, NodeId, Random};
 use quorate_crdt::{
-    ApplyError, Dot, MergeReport, Path, PruneOptions, PruneTrigger, ReplicaId, Store, Write,
+    ApplyError, Dot, Event, MergeReport, Path, ReplicaId, Store, Table, VersionVector, Write,
 };
-use quorate_testing::scaled;
+use quorate_testing::{is_full, scaled, sweep};
+
+use super::getters;
+use super::pruning::prune_at_random;
+use super::ways::{Merge, in_session};
+use crate::epochs::cluster::Crashes;
+use crate::epochs::histories::draw;
+use crate::epochs::ledger::Ledger;
+use crate::epochs::world::World;
 
 const REPLICAS: usize = 4;
 
@@ -13,17 +20,27 @@ fn store(node: u64) -> Store {
     Store::new(ReplicaId::first(NodeId(node)))
 }
 
-/// Puts, appends and removals of short and of long values, at paths that lie under each other.
-fn mutate(random: &mut Random, store: &mut Store, now: Micros) {
+fn draw_path(random: &mut Random) -> Path {
     let segments = [random.below(6), random.below(3)].map(|segment| segment.to_string());
-    let path = Path::of(&segments[..random.index(3)]);
+    // A write at the root leaves nothing else to merge.
+    let depth = if random.chance(20) {
+        0
+    } else {
+        [1, 2, 2][random.index(3)]
+    };
+    Path::of(&segments[..depth])
+}
+
+/// Puts, appends and removals of short and of long values, at paths that lie under each other.
+fn mutate(random: &mut Random, store: &mut Store, now: Micros) -> Option<Event> {
+    let path = draw_path(random);
     let payload = || vec![7; [0, 3, 300][usize::try_from(now.0 % 3).unwrap()]].into_boxed_slice();
     let write = match random.below(8) {
         0..4 => Write::Put(payload()),
-        4 => Write::Append(payload()),
+        4..6 => Write::Append(payload()),
         _ => Write::Remove,
     };
-    store.record(now, &path, write).unwrap();
+    store.record(now, &path, write).unwrap()
 }
 
 /// As another replica in another process would join it.
@@ -32,13 +49,6 @@ pub(super) fn through_message(to: &mut Store, from: &Store) -> Result<MergeRepor
         Some(delta) => to.apply(&delta),
         None => to.apply_full(&from.full_state()),
     }
-}
-
-fn sorted(mut report: MergeReport) -> MergeReport {
-    report.added.sort_unstable();
-    report.removed.sort_unstable();
-    report.removed_dots.sort_unstable();
-    report
 }
 
 /// What the store finds by path and by dot is the same, and nothing but it.
@@ -56,40 +66,148 @@ pub(super) fn check_indices(store: &Store) {
     assert_eq!(store.path_len(), paths);
 }
 
-/// Merges in every direction, few events and many at a time, with journals that were cut.
-#[test]
-fn a_merge_does_what_the_message_would() {
-    for seed in 0..scaled(60) {
-        let mut random = Random::new(seed);
-        let mut stores: Vec<Store> = (1..=REPLICAS as u64).map(store).collect();
-        // Rare merges bring many events: more than what is live.
-        let rare = 1 + random.below(40);
-        for step in 0..1_500 {
-            let now = Micros(step);
-            let at = random.index(REPLICAS);
-            mutate(&mut random, &mut stores[at], now);
-            if random.below(400) == 0 {
-                let options = PruneOptions {
-                    stability_threshold: Micros(100),
-                    ..PruneOptions::default()
-                };
-                stores[at].prune(now, &options, PruneTrigger::Explicit);
-            }
-            if random.below(rare) > 0 {
-                continue;
-            }
-            let from = stores[random.index(REPLICAS)].clone();
-            let to = &mut stores[at];
-            let mut model = to.clone();
-            let meant = through_message(&mut model, &from).map(sorted);
-            assert_eq!(
-                to.merge(&from).map(sorted),
-                meant,
-                "seed {seed}, step {step}"
-            );
-            assert_eq!(*to, model, "seed {seed}, step {step}");
-            check_indices(to);
+/// Stores with every state that they have had.
+struct History {
+    random: Random,
+    ledger: Ledger,
+    states: Vec<Vec<Store>>,
+    /// The merges into a receiver that lacked what it had reported, and into one behind the sender's horizon.
+    gaps: usize,
+    behind_horizon: usize,
+}
+
+impl History {
+    fn step(&mut self, step: u64, merges_permille: u32) {
+        let at = self.random.index(REPLICAS);
+        let mut store = self.states[at].last().unwrap().clone();
+        // The clocks differ, and jump in both directions.
+        let now = Micros(step + self.random.below(40));
+        if self.random.chance(merges_permille) {
+            let from = self.random.index(REPLICAS);
+            self.merge(from, at);
+            let from = self.states[from].last().unwrap();
+            store.merge(from).unwrap();
+        } else if self.random.chance(40) {
+            prune_at_random(&mut self.random, &mut store, now);
+        } else if let Some(event) = mutate(&mut self.random, &mut store, now) {
+            self.ledger.enter(event);
         }
+        let earlier = self.recent(at);
+        assert_eq!(store == earlier, store.encode() == earlier.encode());
+        getters::check(&store, &draw_path(&mut self.random), earlier.context());
+        self.states[at].push(store);
+    }
+
+    /// Merges a late message into a store that may have been restored from a backup since it reported its version.
+    fn merge(&mut self, from: usize, to: usize) {
+        let is_sparse = self.random.chance(300);
+        let mut senders = [self.recent(from), self.recent(from)];
+        senders.sort_by_key(|it| it.context().excess_over(&VersionVector::new()));
+        let [earlier, sender] = senders;
+        let reported = if is_sparse { earlier } else { self.recent(to) };
+        let merge = Merge {
+            to: &in_session(&self.recent(to)),
+            size: self.random.index(12),
+            ledger: &self.ledger,
+            from: &sender,
+            since: reported.context(),
+        };
+        merge.check_direct().unwrap();
+        merge.check_all();
+        if is_sparse {
+            merge.check_sparse();
+        }
+        let has = |version: &VersionVector| merge.to.context().covers(version);
+        self.gaps += usize::from(!has(&merge.since.meet(sender.context())));
+        self.behind_horizon += usize::from(!has(sender.horizon()));
+    }
+
+    fn recent(&mut self, at: usize) -> Store {
+        let states = &self.states[at];
+        let reach = [1, 2, 4, states.len()][self.random.index(4)].min(states.len());
+        states[states.len() - 1 - self.random.index(reach)].clone()
+    }
+}
+
+#[test]
+fn every_way_to_merge_gives_the_state_that_the_events_mean() {
+    let runs = sweep(300, |seed| {
+        let mut history = History {
+            random: Random::new(seed),
+            ledger: Ledger::default(),
+            states: (1..=REPLICAS as u64).map(|it| vec![store(it)]).collect(),
+            gaps: 0,
+            behind_horizon: 0,
+        };
+        // Rare merges bring more events than are live, and frequent ones a single event.
+        let merges_permille = [80, 250, 600][history.random.index(3)];
+        (0..150).for_each(|step| history.step(step, merges_permille));
+        history.gaps.min(history.behind_horizon)
+    });
+    assert!(!is_full() || runs.iter().sum::<usize>() > runs.len() / 2);
+}
+
+#[test]
+fn every_way_to_merge_agrees_under_a_membership_log() {
+    sweep(120, |seed| {
+        let mut random = Random::new(seed);
+        let mut world = World::new(3, 1, Crashes::KeepTheId);
+        for _ in 0..160 {
+            world.act(draw(&mut random));
+            let [from, to] = [0; 2].map(|_| &world.cluster.machines[random.index(4)]);
+            let merge = Merge {
+                ledger: &world.cluster.ledger,
+                from: &from.durable,
+                to: &to.now,
+                since: to.durable.context(),
+                size: random.index(4),
+            };
+            if merge.check_direct().is_ok() && to.durable.table() == to.now.table() {
+                merge.check_all();
+            }
+            let is_saved = to.now.encode() == to.durable.encode();
+            assert_eq!(to.now == to.durable, is_saved);
+            let path = Path::of([["a", "b", "never"][random.index(3)]]);
+            getters::check(&to.now, &path, merge.since);
+        }
+    });
+}
+
+#[test]
+fn stores_that_differ_in_one_respect_are_not_equal() {
+    let edited = |edits: &[(u64, &str, Option<u8>)]| {
+        let mut store = store(1);
+        for &(now, path, value) in edits {
+            let write = value.map_or(Write::Remove, |value| Write::Put([value].into()));
+            store.record(Micros(now), &Path::of([path]), write).unwrap();
+        }
+        store
+    };
+    let [mut marked, mut superseded] = [1; 2].map(store);
+    marked.record_marker().unwrap();
+    superseded.mark_id_reused();
+    let mut pruned = marked.clone();
+    pruned.raise_horizon(marked.context());
+    let id = marked.replica();
+    let stores = [
+        store(1),
+        store(2),
+        marked,
+        superseded,
+        pruned,
+        Store::newcomer(id),
+        Store::member(id, Table::initial([id]).into()),
+        edited(&[(1, "a", Some(1))]),
+        edited(&[(1, "a", Some(2))]),
+        edited(&[(2, "a", Some(1))]),
+        edited(&[(1, "a", Some(1)), (2, "a", None)]),
+        edited(&[(1, "a", Some(1)), (3, "a", None)]),
+        edited(&[(1, "b", Some(1)), (2, "b", None)]),
+    ];
+    for (index, store) in stores.iter().enumerate() {
+        let read = Store::decode(&store.encode()).unwrap();
+        let equal = (0..stores.len()).filter(|&other| stores[other] == read);
+        assert_eq!(equal.collect::<Vec<_>>(), [index]);
     }
 }
 

@@ -8,9 +8,12 @@ mod auto_prune;
 mod auto_prune_model;
 /// Shared: the named histories.
 pub mod counterexamples;
+mod getters;
 mod hostile;
 mod large_merges;
 mod merge;
 mod pruning;
 mod removed_names;
 mod smaller;
+mod vectors;
+mod ways;

@@ -1,9 +1,101 @@
 //! Forgetting removals: by age, by number, by the frontier, after a merge; exact bytes.
 
-use quorate_base::{Micros, NodeId};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_crdt::{
-    OrSet, PruneOptions, PruneTrigger, ReplicaId, Replicated, Store, VersionVector,
+    Dot, OrSet, Path, PruneOptions, PruneReport, PruneTrigger, ReplicaId, Replicated, Store,
+    VersionVector, Write,
 };
+use quorate_testing::sweep;
+
+/// A time from which on the field holds the label of a document's counter instead.
+const LABEL: Micros = Micros(1 << 63);
+
+/// Prunes with random options, and checks that exactly the selected tombstones go.
+pub(super) fn prune_at_random(random: &mut Random, store: &mut Store, now: Micros) {
+    let has_frontier = random.chance(400);
+    let frontier = store.context().iter();
+    let frontier = frontier.map(|(author, last)| (author, random.below(last + 2)));
+    let options = PruneOptions {
+        frontier: Some(frontier.collect()).filter(|_| has_frontier),
+        stability_threshold: Micros(random.below(80)),
+        retention: Micros(random.below(80)),
+        max_tombstones: random.index(store.journal_len() + 2),
+        ..PruneOptions::default()
+    };
+    let (trigger, age) = [
+        (PruneTrigger::Explicit, options.stability_threshold),
+        (PruneTrigger::Automatic, options.retention),
+    ][random.index(2)];
+    let before = store.clone();
+    let is_over = before.journal_len() > options.max_tombstones;
+    assert_eq!(options.when_over_limit(&before).is_some(), is_over);
+
+    let report = store.prune(now, &options, trigger);
+    let horizon = selected(&before, now, age, &options);
+    assert_eq!(store.horizon(), &horizon);
+    let kept = before.tombstones().filter(|it| !horizon.contains(it.dot));
+    assert!(store.tombstones().eq(kept));
+    assert_eq!(store.encode_state(), before.encode_state());
+    let expected = PruneReport {
+        tags_removed: before.journal_len() - store.journal_len(),
+        elements_compacted: 0,
+        bytes_before: before.size().total(),
+        bytes_after: store.size().total(),
+        pruned_at: now,
+        held_back_by: None,
+    };
+    assert_eq!(report, expected);
+}
+
+/// The horizon after pruning. It covers the old and the stable tombstones, and then the oldest beyond the limit.
+fn selected(store: &Store, now: Micros, age: Micros, options: &PruneOptions) -> VersionVector {
+    // A label counts as the last time of its author before it.
+    let time_of = |dot: Dot| {
+        let own = store
+            .tombstones()
+            .filter(|it| it.dot.replica == dot.replica);
+        let times = own.filter(|it| it.dot <= dot && it.at < LABEL);
+        times.last().map_or(Micros::ZERO, |it| it.at)
+    };
+    let dots = store.tombstones().map(|it| it.dot);
+    let mut oldest_first: Vec<_> = dots.map(|dot| (time_of(dot), dot)).collect();
+    oldest_first.sort();
+    let mut horizon = store.horizon().clone();
+    for &(at, dot) in &oldest_first {
+        if now.since(at) >= age || options.frontier.iter().any(|it| it.contains(dot)) {
+            horizon.raise(dot.replica, dot.counter);
+        }
+    }
+    oldest_first.retain(|&(_, dot)| !horizon.contains(dot));
+    for (_, dot) in oldest_first.iter().rev().skip(options.max_tombstones) {
+        horizon.raise(dot.replica, dot.counter);
+    }
+    horizon
+}
+
+#[test]
+fn exactly_the_selected_tombstones_go_whatever_the_order_of_their_times() {
+    sweep(4_000, |seed| {
+        let mut random = Random::new(seed);
+        let mut store = Store::new(ReplicaId::default());
+        for node in 1..=3 {
+            store.reincarnate(ReplicaId::first(NodeId(node))).unwrap();
+            for _ in 0..random.below(6) {
+                let is_label = random.chance(150);
+                let at = if is_label {
+                    LABEL
+                } else {
+                    Micros(random.below(40))
+                };
+                let write = Write::Put([].into());
+                store.record(at, &Path::root(), write).unwrap();
+            }
+        }
+        for now in [30, 50] {
+            prune_at_random(&mut random, &mut store, Micros(now));
+        }
+    });
+}
 
 fn set_with_removals(node: u64, removals: u64) -> OrSet<u64> {
     let mut set = OrSet::new(ReplicaId::first(NodeId(node)));
@@ -16,67 +108,6 @@ fn set_with_removals(node: u64, removals: u64) -> OrSet<u64> {
 }
 
 #[test]
-fn an_explicit_call_takes_what_is_old_enough() {
-    let mut set = set_with_removals(1, 10);
-    let options = PruneOptions {
-        stability_threshold: Micros::from_secs(6),
-        ..PruneOptions::default()
-    };
-    let before = set.store().encode_state();
-    let report = set.prune(Micros::from_secs(10), &options);
-    assert_eq!(report.tags_removed, 5, "removed at 0..=4 s");
-    assert_eq!(report.pruned_at, Micros::from_secs(10));
-    assert_eq!(
-        set.store().encode_state(),
-        before,
-        "nothing but the journal changed"
-    );
-    assert_eq!(
-        set.prune(Micros::from_secs(10), &options).tags_removed,
-        0,
-        "nothing twice"
-    );
-}
-
-#[test]
-fn a_clock_that_jumps_back_makes_nothing_old() {
-    let mut set = set_with_removals(1, 10);
-    assert_eq!(
-        set.prune(Micros::ZERO, &PruneOptions::default())
-            .tags_removed,
-        0
-    );
-}
-
-#[test]
-fn the_oldest_beyond_the_limit_go() {
-    let mut set = set_with_removals(1, 10);
-    let options = PruneOptions {
-        max_tombstones: 3,
-        ..PruneOptions::default()
-    };
-    assert_eq!(set.prune(Micros::from_secs(10), &options).tags_removed, 7);
-    let left: Vec<_> = set
-        .store()
-        .tombstones()
-        .map(|tombstone| tombstone.at.as_secs())
-        .collect();
-    assert_eq!(left, [7, 8, 9]);
-}
-
-#[test]
-fn what_everybody_has_goes_whatever_its_age() {
-    let mut set = set_with_removals(1, 10);
-    let frontier: VersionVector = [(ReplicaId::first(NodeId(1)), 7)].into_iter().collect();
-    let options = PruneOptions {
-        frontier: Some(frontier),
-        ..PruneOptions::default()
-    };
-    // Event 1 is the add that stays; removals are events 3, 5, 7, …
-    assert_eq!(set.prune(Micros::from_secs(9), &options).tags_removed, 3);
-}
-
-#[test]
 fn only_stable_keeps_the_rest_at_any_age_and_number() {
     let mut set = set_with_removals(1, 10_100);
     let frontier: VersionVector = [(ReplicaId::first(NodeId(1)), 7)].into_iter().collect();
@@ -85,18 +116,6 @@ fn only_stable_keeps_the_rest_at_any_age_and_number() {
         &PruneOptions::only_stable(frontier),
     );
     assert_eq!((report.tags_removed, set.tombstone_count()), (3, 10_097));
-}
-
-#[test]
-fn the_automatic_pruner_uses_the_longer_age() {
-    let mut set: Store = set_with_removals(1, 10).store().clone();
-    let options = PruneOptions {
-        stability_threshold: Micros::ZERO,
-        retention: Micros::from_secs(8),
-        ..PruneOptions::default()
-    };
-    let report = set.prune(Micros::from_secs(10), &options, PruneTrigger::Automatic);
-    assert_eq!(report.tags_removed, 3, "removed at 0, 1 and 2 s");
 }
 
 #[test]

@@ -349,3 +349,38 @@ fn saved_bytes_with_a_foreign_removal_are_refused() {
     assert!(matches!(refused, LoadError::Foreign(event) if event.dot == Dot::new(A, 2)));
     assert_eq!(EwFlag::load_as_saved(&flag.encode()), Ok(flag));
 }
+
+/// Checks that a type accepts its own event, and nothing at a path that differs from it by one segment.
+fn check_layout<T: Layout>(name: &str) {
+    let (_, bytes) = saved().into_iter().find(|it| it.0 == name).unwrap();
+    let store = Store::decode(&bytes).unwrap();
+    let event = store.iter().next().unwrap();
+    assert!(T::fits(event.path, event.payload) && T::may_remove(event.path));
+    let invalid = Path::of([[0xff]]);
+    let segments = invalid.segments().chain(event.path.segments().skip(1));
+    for path in [Path::of(segments), event.path.to_path().child(&[0xff])] {
+        assert!(!T::fits(path.as_ref(), event.payload), "{name}: {path}");
+        assert!(!T::may_remove(path.as_ref()), "{name}: {path}");
+    }
+}
+
+#[test]
+fn no_type_accepts_its_event_at_another_path() {
+    let names: Vec<_> = saved().into_iter().map(|it| it.0).collect();
+    let checks = [
+        check_layout::<OrSet<String>>,
+        check_layout::<GCounter>,
+        check_layout::<PnCounter>,
+        check_layout::<EwFlag>,
+        check_layout::<LwwRegister<u32>>,
+        check_layout::<MvRegister<u32>>,
+    ];
+    for (check, name) in checks.into_iter().zip(names) {
+        check(name);
+    }
+    for (key, is_valid) in [(&b"key"[..], true), (&[0xff], false)] {
+        let path = Path::of([key, &[quorate_crdt::Kind::Flag as u8]]);
+        assert_eq!(OrMap::<String>::fits(path.as_ref(), &[]), is_valid);
+        assert_eq!(OrMap::<String>::may_remove(path.as_ref()), is_valid);
+    }
+}
