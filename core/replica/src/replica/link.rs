@@ -334,6 +334,18 @@ mod tests {
                     "accept" => link.accept(),
                     "finish" => _ = link.finish(round, &version),
                     "epoch" => link.reset(),
+                    "hear" => link.hear(round),
+                    // These check an answer of the link, which is 1 for yes.
+                    "responds" => assert_eq!(u64::from(link.may_respond()), number, "{line}"),
+                    "requests" => assert_eq!(u64::from(link.try_request()), number, "{line}"),
+                    "relays" => assert_eq!(u64::from(link.is_relaying(round)), number, "{line}"),
+                    "acks" => assert_eq!(u64::from(link.receive_events(2, 4)), number, "{line}"),
+                    "pings" | "pings_drawn" => {
+                        round += 1;
+                        let pings = link.begin_round(round, verb == "pings_drawn");
+                        assert_eq!(u64::from(pings), number, "{line}");
+                    }
+                    "idle" => link.begin_idle_round(),
                     // The peer repeats its acknowledgement in each.
                     "rounds" => (0..number).for_each(|_| {
                         round += 1;
@@ -355,6 +367,27 @@ mod tests {
             pong 2, ack 2             => Signalling Streaming, 0 in flight
             send 5, ack 5, ack 1      => Signalling Streaming, 4 in flight";
         run(Mode::Signalling, script);
+    }
+
+    #[test]
+    fn a_round_has_one_response_and_one_request_unless_events_are_lost_or_come_in_batches() {
+        let script = "\
+            requests 1, requests 0, idle, requests 1, rounds 1, requests 1 => Signalling Streaming, 0 in flight
+            responds 1, send 5, ack 5, responds 0, rounds 1, responds 1    => Signalling Streaming, 0 in flight
+            send 6, rounds 2, responds 0, send 7, pong 4, ack 5, responds 1 => Signalling Streaming, 0 in flight
+            send 7, batch 9, responds 0, ack 7, responds 1   => Signalling Batching { backlog: 9 }, 0 in flight
+            finish 7, relays 0, acks 0, acks 1, acks 0, acks 1             => Signalling Streaming, 0 in flight
+            offer 900, finish 7, rounds 255, relays 1, rounds 1, relays 0  => Signalling Streaming, 0 in flight";
+        run(Mode::Signalling, script);
+    }
+
+    #[test]
+    fn a_peer_is_pinged_while_something_is_open_and_it_answers_or_is_drawn() {
+        let script = "\
+            pings 1, pings 0, pings_drawn 1, signal, pings_drawn 0 => Signalling Streaming, 0 in flight
+            send 1, hear, pings 0, hear, pings 1, pings 0          => Signalling Streaming, 1 in flight
+            ack 1, pings_drawn 0, offer 9, pings_drawn 1, finish 1 => Signalling Streaming, 0 in flight";
+        run(Mode::New, script);
     }
 
     #[test]

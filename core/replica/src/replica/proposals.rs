@@ -73,3 +73,42 @@ impl Proposals {
         self.waiting.clear();
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use quorate_crdt::{Epoch, ReplicaId};
+
+    use super::*;
+
+    fn close(at: u64) -> Entry {
+        let (replica, epoch) = (ReplicaId::default(), Epoch(1));
+        Entry::Close { replica, at, epoch }
+    }
+
+    /// Returns the rounds in which the entry is due, if it is wanted twice in each.
+    fn due_rounds(proposals: &mut Proposals, entry: &Entry, rounds: u64) -> Vec<u64> {
+        let is_due = |_: &u64| {
+            proposals.begin_round();
+            let is_due = proposals.is_due(entry);
+            assert!(!proposals.is_due(entry));
+            is_due
+        };
+        (0..rounds).filter(is_due).collect()
+    }
+
+    #[test]
+    fn the_pause_doubles_up_to_a_limit_and_starts_again_after_any_change() {
+        let mut proposals = Proposals::default();
+        let changes: [(u64, fn(&mut Proposals)); 4] = [
+            (1, |_| {}),
+            (2, |_| {}),
+            (2, Proposals::clear),
+            (2, |it| (0..40).for_each(|_| it.begin_round())),
+        ];
+        for (at, change) in changes {
+            change(&mut proposals);
+            let rounds = due_rounds(&mut proposals, &close(at), 50);
+            assert_eq!(rounds, [0, 1, 3, 7, 15, 31, 47]);
+        }
+    }
+}

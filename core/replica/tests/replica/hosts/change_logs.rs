@@ -1,7 +1,8 @@
 //! A replica's file: what is read of it is what was written, wherever a crash or a fault cut it.
 
 use quorate_base::Random;
-use quorate_crdt::{Entry, Store, StoreError};
+use quorate_crdt::{Dot, Entry, Event, Store, StoreError};
+use quorate_replica::internal::change_log::{read_records, record};
 use quorate_replica::{Change, ChangeLog, ChangeLogError, ReplicaError};
 use quorate_testing::scaled;
 
@@ -190,4 +191,46 @@ fn single_changes_are_records_too() {
     let again = ChangeLog::start(&store);
     let error = ChangeLog::read(&[&file[..], &again].concat()).unwrap_err();
     assert!(matches!(error, ChangeLogError::Damaged { offset, .. } if offset == file.len()));
+}
+
+/// A faulty writer can give any content a valid checksum.
+#[test]
+fn a_record_with_a_byte_more_or_less_or_of_another_kind_is_damaged() {
+    let (file, _) = written();
+    let visited = read_records(&file, |reader, offset| {
+        let content = reader.ahead();
+        let shorter = content[..content.len() - 1].to_vec();
+        for changed in [
+            shorter,
+            [content, &[0]].concat(),
+            [&[99], &content[1..]].concat(),
+        ] {
+            let error = ChangeLog::read(&[&file[..offset], &record(&changed)].concat());
+            assert!(
+                matches!(error, Err(ChangeLogError::Damaged { offset: at, .. }) if at == offset)
+            );
+        }
+        Ok(())
+    });
+    assert_eq!(visited, Ok(file.len()));
+}
+
+#[test]
+fn an_event_is_read_only_if_it_changes_something_and_lists_its_dots_in_order() {
+    for case in 0..2 * 4 * 4 {
+        let counters = [case % 4, case / 4 % 4].into_iter().filter(|&it| it > 0);
+        let dots: Vec<_> = counters.map(|it| Dot::new(id('A'), it)).collect();
+        let is_valid = dots.is_sorted_by(|a, b| a < b) && (case >= 16 || !dots.is_empty());
+        let change = Change::Event(Event {
+            dot: Dot::new(id('A'), 9),
+            path: quorate_crdt::Path::root(),
+            payload: (case >= 16).then(Box::default),
+            removes: dots.into(),
+            at: quorate_base::Micros(1),
+        });
+        assert_eq!(
+            Change::decode(&change.encode()).ok(),
+            is_valid.then_some(change)
+        );
+    }
 }

@@ -1,9 +1,10 @@
 //! Random histories of replicas that come and go, with little room and old addresses.
 
-use quorate_base::Random;
+use quorate_base::{Micros, Random};
 use quorate_crdt::ReplicaId;
-use quorate_replica::{Input, ReplicaConfig, ReplicaError};
-use quorate_testing::{assert_all_drawn, op, operations_of, sweep};
+use quorate_replica::keyspace::Operation;
+use quorate_replica::{Input, Mutation, ReplicaConfig, ReplicaError, SyncMessage};
+use quorate_testing::{assert_all_drawn, is_full, op, operations_of, sweep};
 
 use super::{Group, add, config, ids, remove};
 
@@ -17,6 +18,7 @@ struct Tally {
     /// Entries of the log, and proposals that were refused.
     entries: usize,
     in_vain: usize,
+    partial_states: usize,
 }
 
 /// A group, and the chance that decides what becomes of it.
@@ -40,6 +42,13 @@ impl Group {
             let (replica, table) = (&host.replica, host.replica.table());
             assert_eq!(&replica.acks().frontier(table), replica.store().context());
         }
+        // Then a round costs only its greetings.
+        let sent = self.past.len();
+        self.rounds(3);
+        for (_, envelope) in &self.past[sent..] {
+            let is_greeting = matches!(envelope.message, SyncMessage::Digest(_));
+            assert!(is_greeting || !self.hosts.contains_key(&envelope.to));
+        }
     }
 }
 
@@ -52,8 +61,10 @@ impl World {
         let members = ["AB", "ABC"][random.index(2)];
         let in_parts = random.chance(500);
         let drawn = draw_config(&mut random, config, members, in_parts);
+        let mut group = Group::new(members, &drawn);
+        group.has_wrong_clocks = random.chance(300);
         Self {
-            group: Group::new(members, &drawn),
+            group,
             config: config.clone(),
             random,
             next: 'D',
@@ -64,14 +75,14 @@ impl World {
 
     fn step(&mut self) {
         let at = self.draw_host();
-        match self.random.below(52) {
+        match self.random.below(60) {
             0..=7 => self.write(at, true),
             8..=13 => self.write(at, false),
             14..=16 => self.group.hosts.get_mut(&at).unwrap().is_reachable = false,
             17..=19 => self.group.hosts.get_mut(&at).unwrap().is_reachable = true,
             20..=21 => drop(self.fence(at)),
             22..=23 => self.newcomer(),
-            24..=25 => self.leave(at),
+            24..=25 | 51..=52 => self.leave(at),
             26..=27 => {
                 self.group.restart(at);
                 self.tally.restarts += 1;
@@ -106,6 +117,9 @@ impl World {
             }
             // One hop of every exchange, so that the next fault strikes in the middle of it.
             43..=44 => self.group.deliver(),
+            45..=49 => self.write_register(at),
+            // It is early, unless the replica has missed a round.
+            50 => drop(self.group.give(at, Input::Tick).unwrap()),
             _ => self.group.rounds(1),
         }
         if let Some(host) = self.group.hosts.get(&at) {
@@ -124,6 +138,37 @@ impl World {
     fn write(&mut self, at: ReplicaId, adds: bool) {
         let name = format!("{}", self.random.below(6));
         let input = if adds { add(&name) } else { remove(&name) };
+        self.mutate(at, input);
+    }
+
+    /// Writes with a clock that may be ahead: by just as much as is allowed, or by more.
+    fn write_register(&mut self, at: ReplicaId) {
+        let (now, skew) = (self.group.now, self.config.max_clock_skew.0);
+        let ahead = [0, skew / 2, skew, skew + 1, 2 * skew];
+        let choices = if self.group.has_wrong_clocks { 5 } else { 3 };
+        self.group.now = now + Micros(ahead[self.random.index(choices)]);
+        let key = format!("register {}", self.random.below(4)).into();
+        let operation = Operation::Write { value: Vec::new() };
+        self.mutate(at, Input::Mutate(Mutation::Apply { key, operation }));
+        self.group.now = now;
+    }
+
+    /// Makes the state so large that it needs offers, and travels as a partial state. Nothing else prunes as much.
+    fn load(&mut self) {
+        self.in_parts = true;
+        let at = self.draw_host();
+        for host in self.group.hosts.values_mut() {
+            host.config.metadata_budget = None;
+            host.config.prune.max_tombstones = 0;
+        }
+        let all: Vec<_> = self.group.hosts.keys().copied().collect();
+        all.into_iter().for_each(|at| self.group.restart(at));
+        self.group.hosts.get_mut(&at).unwrap().is_disk_slow = true;
+        (0..260).for_each(|number| self.mutate(at, add(&format!("old {number}"))));
+        self.group.heal();
+    }
+
+    fn mutate(&mut self, at: ReplicaId, input: Input) {
         match self.group.give(at, input) {
             Ok(_) | Err(ReplicaError::OverBudget { .. }) => {}
             Err(error) => panic!("{at}: {error}"),
@@ -173,6 +218,7 @@ fn draw_config(
         metadata_budget: [None, Some(500), Some(1_500)][random.index(3)],
         batch_events: if in_parts { part } else { usize::MAX },
         pending_events: [0, 3, 4_096][random.index(3)],
+        fanout: [2, 3, 8][random.index(3)],
         seed: random.next_u64(),
         contacts: ids(contacts),
         ..config.clone()
@@ -189,12 +235,19 @@ pub(super) fn after(seed: u64, steps: usize) -> Group {
 /// Whatever happens, all replicas that are left take part in the end, and have what any of them had.
 fn run(seed: u64, config: &ReplicaConfig) -> Tally {
     let mut world = World::new(seed, config);
+    if seed % 20 == 19 {
+        world.load();
+    }
     for _ in 0..90 {
         world.step();
     }
     world.group.heal();
     world.group.check_stability();
+    let past = world.group.past.iter();
     Tally {
+        partial_states: past
+            .filter(|(_, it)| matches!(it.message, SyncMessage::Partial(_)))
+            .count(),
         entries: world.group.log.len(),
         in_vain: world.group.in_vain,
         ..world.tally
@@ -203,7 +256,7 @@ fn run(seed: u64, config: &ReplicaConfig) -> Tally {
 
 #[test]
 fn no_seed_loses_anything_while_replicas_come_and_go() {
-    let runs = sweep(100, |seed| run(seed, &config("")));
+    let runs = sweep(600, |seed| run(seed, &config("")));
     let sum = |count: fn(&Tally) -> usize| runs.iter().map(count).sum::<usize>();
     let events = [
         sum(|it| it.fences),
@@ -215,6 +268,7 @@ fn no_seed_loses_anything_while_replicas_come_and_go() {
     if runs.len() > 1 {
         assert!(events.iter().all(|&count| count > runs.len()), "{events:?}");
         assert!(sum(|it| it.in_vain) < sum(|it| it.entries));
+        assert!(!is_full() || sum(|it| it.partial_states) > runs.len() / 20);
     }
 }
 

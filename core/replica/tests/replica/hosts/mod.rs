@@ -8,6 +8,7 @@ mod budgets;
 mod change_logs;
 mod histories;
 mod returns;
+mod steps;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -20,6 +21,7 @@ use quorate_replica::{
 };
 use quorate_testing::{note_variant, op};
 
+use self::steps::{Memory, Step};
 use crate::ledger::Ledger;
 use crate::sets::values;
 pub(crate) use crate::sets::values::{add, remove};
@@ -52,6 +54,7 @@ pub(crate) struct Host {
     /// Whether the disk is written only when it is told to. A crash takes back what it lacks.
     pub(crate) is_disk_slow: bool,
     unwritten: Vec<Persist>,
+    memory: Memory,
 }
 
 /// Hosts, the log, and every event that was made.
@@ -76,6 +79,8 @@ pub(crate) struct Group {
     /// Every message that was ever sent.
     past: Vec<(ReplicaId, Envelope)>,
     pub(crate) now: Micros,
+    /// Whether a write may be dated beyond the allowed skew. A clock does not follow such a write.
+    has_wrong_clocks: bool,
 }
 
 /// The replica of a letter: A is 1.
@@ -124,6 +129,7 @@ impl Group {
             cuts: BTreeSet::new(),
             past: Vec::new(),
             now: Micros::from_secs(1),
+            has_wrong_clocks: false,
         };
         let table = Arc::new(table);
         for replica in ids(letters) {
@@ -150,6 +156,7 @@ impl Group {
             is_reachable: true,
             is_disk_slow: false,
             unwritten: Vec::new(),
+            memory: Memory::default(),
         };
         self.hosts.insert(host.replica.id(), host);
     }
@@ -167,6 +174,7 @@ impl Group {
         host.replica = Replica::simulated(host.config.clone(), read.store, self.now, None);
         host.read = host.disk.epoch();
         host.unwritten.clear();
+        host.memory = Memory::default();
         self.ledger.undo_above(at, host.disk.context().get(at));
     }
 
@@ -184,21 +192,38 @@ impl Group {
         );
         host.read = host.disk.epoch();
         host.unwritten.clear();
+        host.memory = Memory::default();
     }
 
     /// One step of a replica, and all that follows from it at its host.
     pub(crate) fn give(&mut self, at: ReplicaId, input: Input) -> Result<Effects, ReplicaError> {
         let host = self.hosts.get_mut(&at).unwrap();
-        let before = host.replica.store().clone();
+        let replica = host.replica.clone();
+        let before = replica.store();
         note_variant(&input);
-        let effects = std::mem::take(op!(host.replica, step(self.now, input))?);
+        // The effects stay in the replica, which must not return them again.
+        let effects = op!(host.replica, step(self.now, input.clone()))?.clone();
+        let step = Step {
+            now: self.now,
+            config: &host.config,
+            input: &input,
+            before: &replica,
+            after: &host.replica,
+            effects: &effects,
+            was_stored: host.unwritten.is_empty(),
+        };
+        step.check(&mut host.memory);
+        steps::check_forgeries(&step);
+        if !self.has_wrong_clocks {
+            step.check_stamp();
+        }
         host.unwritten.extend(effects.persist.clone());
         assert_eq!(effects.diverged_from, None);
         if let Some(event) = &effects.event {
-            self.causes.insert(event.dot, self.ledger.seen(&before));
+            self.causes.insert(event.dot, self.ledger.seen(before));
             self.ledger.enter(event.clone());
         }
-        budgets::check(&self.ledger, &host.config, &before, &host.replica, &effects);
+        budgets::check(&self.ledger, &host.config, before, &host.replica, &effects);
         let is_disk_slow = host.is_disk_slow;
         self.carry(at, &effects);
         if !is_disk_slow {
@@ -317,6 +342,10 @@ impl Group {
             }
             while !self.network.is_empty() {
                 self.deliver();
+            }
+            for host in self.hosts.values().filter(|it| it.unwritten.is_empty()) {
+                assert_eq!(host.replica.durable(), host.disk.context());
+                assert_eq!(host.memory.unanswered, BTreeSet::new());
             }
         }
     }

@@ -17,6 +17,7 @@ pub mod oracle;
 pub mod registry;
 /// Shared: a keyspace with its clock, as a program would hold them.
 pub mod replica;
+mod shapes;
 /// Shared: replicas of one type, and a network that loses, repeats and delays.
 #[path = "../../../../crdt/tests/crdt/types/world.rs"]
 pub mod world;

@@ -1,8 +1,10 @@
 //! Single situations: members that are away or lose their files, groups, repeated calls and mistakes.
 
 use quorate_base::{Micros, NodeId};
+use quorate_crdt::{ReplicaId, Store};
 use quorate_replica::{
-    Call, ChangeLog, ReplicaConfig, SyncMessage, TagChange, TagMember, TagReplica, TagReplicaError,
+    Call, ChangeLog, Digest, ReplicaConfig, SyncMessage, TagChange, TagMember, TagReplica,
+    TagReplicaError,
 };
 
 use super::formats::{named, unnamed};
@@ -121,6 +123,51 @@ fn mistakes_of_the_host_are_refused() {
     assert_eq!(other, Some(TagReplicaError::OtherNode(NodeId(0))));
     let truncated = world.open(0, file[..20].to_vec()).err();
     assert!(matches!(truncated, Some(TagReplicaError::Log(_))));
+}
+
+#[test]
+fn input_at_a_limit_is_accepted_and_input_beyond_it_is_refused() {
+    let replica = &mut World::new(14, 2, 10_000).members.remove(0).replica;
+    for excess in [0, 1] {
+        let refusal = |error| Some(error).filter(|_| excess > 0);
+        let long = "x".repeat((64 << 10) + excess);
+        for (object, tag) in [(&*long, "red"), ("photo", &*long)] {
+            // Adding a tag again is no change.
+            for is_new in [true, false] {
+                let added = replica.add(START, object.into(), tag.into());
+                assert_eq!(
+                    added,
+                    refusal(TagReplicaError::TooLong).map_or(Ok(is_new), Err)
+                );
+            }
+            let removed = replica.remove(START, object.into(), tag.into());
+            assert_eq!(removed, Ok(excess == 0));
+        }
+        let members: Vec<_> = (0..1_000 + excess as u64).map(NodeId).collect();
+        let error = replica.set_members(&members).err();
+        assert_eq!(error, refusal(TagReplicaError::TooManyMembers));
+        let member = TagMember {
+            group: &"g".repeat(256 + excess),
+            node: NodeId(0),
+            members: &[NodeId(0)],
+        };
+        let opened = TagReplica::open(member, ReplicaConfig::default(), &[], START, [1; 8]);
+        assert_eq!(opened.err(), refusal(TagReplicaError::GroupName));
+    }
+    let (epoch, durable) = Default::default();
+    let message = named(&SyncMessage::Ack { epoch, durable });
+    for length in 0..message.len() {
+        let received = replica.receive(START, NodeId(1), &message[..length]);
+        assert!(matches!(received, Err(TagReplicaError::Message(_))));
+    }
+    let digest = Digest {
+        live: 1,
+        ..Digest::of(&Store::new(ReplicaId::default()))
+    };
+    let empty = &mut World::new(14, 2, 10_000).members.remove(0).replica;
+    let received = empty.receive(START, NodeId(1), &named(&SyncMessage::Digest(digest)));
+    assert_eq!(received, Err(TagReplicaError::Diverged(NodeId(1))));
+    empty.tick(START);
 }
 
 #[test]

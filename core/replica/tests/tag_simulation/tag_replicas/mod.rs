@@ -2,42 +2,63 @@
 //! messages. Another group shares that network.
 
 mod cases;
+mod effects;
 mod formats;
 mod world;
 
-use quorate_base::NodeId;
-use quorate_replica::{ChangeLog, ReplicaConfig, TagMember, TagReplica, TagReplicaError};
-use quorate_testing::sweep;
+use std::collections::BTreeSet;
 
-use formats::unnamed;
+use quorate_base::{Micros, NodeId};
+use quorate_replica::{
+    ChangeLog, ReplicaConfig, SyncMessage, TagMember, TagReplica, TagReplicaError,
+};
+use quorate_testing::{is_full, sweep};
+
+use formats::{HASH_BYTES, unnamed};
 use world::{STEP, World};
 
 #[test]
 fn no_seed_loses_a_stored_edit_or_keeps_a_tombstone() {
-    sweep(100, |seed| {
-        let limit = if seed.is_multiple_of(3) { 3 } else { 10_000 };
-        let mut world = World::new(seed, 2 + seed % 4, limit);
-        let habits = Habits {
-            restarts: if seed % 5 == 1 { 100 } else { 10 },
-            has_callers: world.random.chance(500),
-        };
-        for step in 0..2_000 {
-            world.act_at_random(&habits, NodeId(100 + step));
-        }
-        for at in 0..world.ids.len() {
-            world.update_list(at);
-        }
-        world.settle(10, None);
-        world.assert_converged();
-        for member in &world.members {
-            assert_eq!(member.replica.lacking(member.replica.edit_count()), []);
-        }
-        // What the members have merged is in their files too.
-        for at in 0..world.ids.len() {
-            world.crash(at);
-        }
-        world.assert_converged();
-    });
+    let runs = sweep(240, run);
+    let overtaken: usize = runs.iter().sum();
+    assert!(!is_full() || overtaken > runs.len() / 20, "{overtaken}");
+}
+
+/// Returns the number of partial states whose receiver had just lost its file.
+fn run(seed: u64) -> usize {
+    let limit = if seed.is_multiple_of(3) { 1 } else { 10_000 };
+    let mut world = World::new(seed, 2 + seed % 4, limit);
+    world.has_twins = true;
+    (0..world.ids.len()).for_each(|at| world.crash(at));
+    let mut habits = Habits {
+        restarts: if seed % 5 == 1 { 100 } else { 10 },
+        has_callers: world.random.chance(500),
+        loses_files: seed.is_multiple_of(3) || world.random.chance(200),
+        has_wrong_clocks: world.random.chance(500),
+        overtaken: 0,
+    };
+    // Only a large state travels as a partial state.
+    if seed.is_multiple_of(3) {
+        (0..300).for_each(|_| _ = world.add(0, "old".into()));
+        world.settle(2, None);
+    }
+    for step in 0..2_000 {
+        world.act_at_random(&mut habits, NodeId(100 + step));
+    }
+    for at in 0..world.ids.len() {
+        world.update_list(at);
+    }
+    world.settle(10, None);
+    world.assert_converged();
+    for member in &world.members {
+        assert_eq!(member.replica.lacking(member.replica.edit_count()), []);
+    }
+    // What the members have merged is in their files too.
+    for at in 0..world.ids.len() {
+        world.crash(at);
+    }
+    world.assert_converged();
+    habits.overtaken
 }
 
 /// What differs between seeds.
@@ -46,10 +67,15 @@ struct Habits {
     restarts: u64,
     /// Whether callers repeat their edits. Otherwise files lose the name of their group, as those of 0.8.0 lack it.
     has_callers: bool,
+    /// Whether members start again from an empty file.
+    loses_files: bool,
+    has_wrong_clocks: bool,
+    /// Counts the partial states whose receiver has just lost its file.
+    overtaken: usize,
 }
 
 impl World {
-    fn act_at_random(&mut self, habits: &Habits, unused_id: NodeId) {
+    fn act_at_random(&mut self, habits: &mut Habits, unused_id: NodeId) {
         let at = self.random.index(self.ids.len());
         if self.random.below(1_000) < habits.restarts {
             return self.restart(at, habits);
@@ -58,11 +84,17 @@ impl World {
             0 => self.change_members(at, unused_id),
             1 => self.hear_other_group(at),
             2 => self.assert_peers_have_edits(at),
-            3..6 => self.update_list(at),
+            3..5 => self.update_list(at),
+            5 => self.check_getters(at),
             6..30 => {
                 let object = format!("object {}", self.random.below(8));
                 let caller = habits.has_callers.then(|| self.random.below(3));
+                let now = self.now;
+                if habits.has_wrong_clocks && self.random.chance(100) {
+                    self.now = now + Micros::from_secs(7_200);
+                }
                 self.add_as(at, object, caller);
+                self.now = now;
             }
             30..50 => {
                 let mirror = &self.members[at].mirror;
@@ -75,11 +107,34 @@ impl World {
                 self.now = self.now + STEP;
                 self.tick(at);
             }
-            _ => self.deliver_at_random(),
+            _ => self.deliver_at_random(habits),
         }
     }
 
-    fn deliver_at_random(&mut self) {
+    fn check_getters(&self, at: usize) {
+        let member = &self.members[at];
+        for prefix in ["o", "object 3", "p"] {
+            let objects = member.mirror.iter().map(|(object, _)| object.clone());
+            let expected: BTreeSet<_> = objects.filter(|it| it.starts_with(prefix)).collect();
+            assert!(member.replica.objects(prefix).eq(expected));
+        }
+        let stability = member.replica.stability();
+        assert!(stability.stable <= stability.tombstones);
+        assert!(stability.stable == stability.tombstones || !stability.waiting_for.is_empty());
+        assert!(
+            stability
+                .waiting_for
+                .iter()
+                .all(|it| member.list.contains(it))
+        );
+        let content = member
+            .mirror
+            .iter()
+            .map(|(object, tag)| object.len() + tag.len());
+        assert!(stability.bytes >= content.sum::<usize>() + 80 * stability.tombstones);
+    }
+
+    fn deliver_at_random(&mut self, habits: &mut Habits) {
         if self.network.is_empty() {
             return;
         }
@@ -87,12 +142,24 @@ impl World {
         if self.random.chance(100) {
             self.network.push(message.clone());
         }
+        // A partial state omits what its receiver has reported, and may have lost since.
+        if let Ok(SyncMessage::Partial(_)) = SyncMessage::decode(&message.2[HASH_BYTES..])
+            && let Some(at) = self.ids.iter().position(|id| *id == message.1)
+            && habits.loses_files
+            && self.random.chance(200)
+        {
+            self.restore(at, Vec::new());
+            habits.overtaken += 1;
+        }
         if self.random.chance(800) {
             self.deliver(message);
         }
     }
 
     fn restart(&mut self, at: usize, habits: &Habits) {
+        if habits.loses_files && self.random.chance(50) {
+            return self.restore(at, Vec::new());
+        }
         let file = &mut self.members[at].file;
         let is_named = !file.is_empty() && ChangeLog::read(file).is_err();
         if !habits.has_callers && is_named && self.random.chance(300) {
@@ -103,7 +170,7 @@ impl World {
 
     fn update_list(&mut self, at: usize) {
         let member = &mut self.members[at];
-        member.replica.set_members(&self.ids).unwrap();
+        member.call(|it| it.set_members(&self.ids)).unwrap();
         member.list.clone_from(&self.ids);
     }
 

@@ -4,14 +4,16 @@
 //! someone has removed the tag, and a removal that was stored is final.
 
 use std::collections::BTreeSet;
+use std::fmt::Debug;
 use std::mem;
 
 use quorate_base::{Micros, NodeId, Random};
 use quorate_crdt::PruneOptions;
 use quorate_replica::{
-    Call, ReplicaConfig, TagChange, TagMember, TagReplica, TagReplicaError, TagWrite,
+    Call, ReplicaConfig, SyncMessage, TagChange, TagMember, TagReplica, TagReplicaError, TagWrite,
 };
 
+use super::effects::{Growth, Twin, is_from_the_future};
 use super::formats::{HASH_BYTES, first_record};
 use crate::removed_names::{check_message, check_state};
 
@@ -30,6 +32,11 @@ struct Edit {
 
 pub(super) struct Member {
     pub(super) replica: TagReplica,
+    twin: Option<Twin>,
+    growth: Growth,
+    /// The time of this process's last alarm, and whether the next effects must have one.
+    last_alarm: Option<Micros>,
+    expects_alarm: bool,
     /// The members according to this one.
     pub(super) list: Vec<NodeId>,
     /// The additions that a caller repeats after a crash, oldest first.
@@ -52,6 +59,10 @@ pub(super) struct World {
     pub(super) network: Vec<(NodeId, NodeId, Vec<u8>)>,
     pub(super) bytes_sent: usize,
     pub(super) alarms: Vec<Micros>,
+    /// Whether each process that starts gets a twin. Every input must then go through `Member::call`.
+    pub(super) has_twins: bool,
+    /// The members that have lost a file, and whose late reports therefore promise too much.
+    restored: BTreeSet<NodeId>,
     added: u64,
     stored_additions: BTreeSet<Tag>,
     stored_removals: BTreeSet<Tag>,
@@ -76,6 +87,8 @@ impl World {
             network: Vec::new(),
             bytes_sent: 0,
             alarms: Vec::new(),
+            has_twins: false,
+            restored: BTreeSet::new(),
             added: 0,
             stored_additions: BTreeSet::new(),
             stored_removals: BTreeSet::new(),
@@ -95,9 +108,14 @@ impl World {
             node: self.ids[at],
             members: &self.ids,
         };
-        let replica = TagReplica::open(member, config, &file, self.now, random)?;
+        let open = || TagReplica::open(member, config.clone(), &file, self.now, random);
+        let replica = open()?;
         Ok(Member {
             mirror: tags_of(&replica),
+            twin: self.has_twins.then(|| Twin::new(open().unwrap())),
+            growth: Growth::of(&file, &replica),
+            last_alarm: None,
+            expects_alarm: false,
             replica,
             list: self.ids.clone(),
             calls: Vec::new(),
@@ -120,7 +138,10 @@ impl World {
         // Long tags fill the file, so that it is replaced.
         let tag = (object, format!("{:0500}", self.added));
         let member = &mut self.members[at];
-        assert!(member.replica.edit(self.now, addition(&tag), call).unwrap());
+        assert_eq!(
+            member.call(|it| it.edit(self.now, addition(&tag), call)),
+            Ok(true)
+        );
         member.calls.extend(call.map(|call| (call, tag.clone())));
         member.note(tag.clone(), true);
         tag
@@ -128,19 +149,29 @@ impl World {
 
     pub(super) fn remove(&mut self, at: usize, tag: Tag) {
         let member = &mut self.members[at];
-        let removed = member
-            .replica
-            .remove(self.now, tag.0.clone(), tag.1.clone());
-        assert!(removed.unwrap());
+        for was_present in [true, false] {
+            let removed = member.call(|it| it.remove(self.now, tag.0.clone(), tag.1.clone()));
+            assert_eq!(removed, Ok(was_present));
+        }
         member.note(tag.clone(), false);
         self.attempted_removals.insert(tag);
     }
 
     pub(super) fn collect(&mut self, at: usize) {
         let member = &mut self.members[at];
+        let is_urgent = member.replica.next_deadline() == Micros::ZERO;
         let effects = member.replica.take_effects();
+        assert_eq!(is_urgent, effects.write.is_some());
+        assert_eq!(
+            effects.alarm.is_some(),
+            mem::take(&mut member.expects_alarm)
+        );
+        if let Some(twin) = &mut member.twin {
+            twin.compare(&effects);
+        }
         self.alarms.extend(effects.alarm.map(|_| self.now));
         if let Some(write) = effects.write {
+            member.growth.check(&write);
             if write.replaces {
                 check_state(&first_record(&write.bytes).0);
             }
@@ -150,6 +181,7 @@ impl World {
             member.flip((change.object, change.tag), change.is_present);
         }
         for (to, bytes) in effects.send {
+            assert!(member.twin.is_none() || member.list.contains(&to));
             check_message(&bytes[HASH_BYTES..]);
             self.bytes_sent += bytes.len();
             self.network.push((self.ids[at], to, bytes));
@@ -165,7 +197,7 @@ impl World {
             member.file.clear();
         }
         member.file.extend(write.bytes);
-        member.replica.persisted(self.now, write.io).unwrap();
+        member.call(|it| it.persisted(self.now, write.io)).unwrap();
         for edit in member.unstored.extract_if(.., |edit| edit.io <= write.io) {
             if edit.adds {
                 self.stored_additions.insert(edit.tag.clone());
@@ -186,8 +218,7 @@ impl World {
         member.stored = mem::take(&mut self.members[at].stored);
         for (call, tag) in mem::take(&mut self.members[at].calls) {
             if member
-                .replica
-                .edit(self.now, addition(&tag), Some(call))
+                .call(|it| it.edit(self.now, addition(&tag), Some(call)))
                 .unwrap()
             {
                 assert!(!self.stored_additions.contains(&tag), "a call ran twice");
@@ -200,13 +231,29 @@ impl World {
         self.members[at] = member;
     }
 
+    /// Starts a member from an older file. What only it had stored may be lost.
+    pub(super) fn restore(&mut self, at: usize, file: Vec<u8>) {
+        self.members[at] = self.open(at, file).unwrap();
+        self.restored.insert(self.ids[at]);
+        let stored = self.members.iter().flat_map(|member| &member.stored);
+        let (added, removed): (Vec<_>, Vec<_>) = stored.partition(|edit| edit.adds);
+        [self.stored_additions, self.stored_removals] =
+            [added, removed].map(|edits| edits.iter().map(|it| it.tag.clone()).collect());
+    }
+
     pub(super) fn deliver(&mut self, (from, to, bytes): (NodeId, NodeId, Vec<u8>)) {
         let Some(at) = self.ids.iter().position(|id| *id == to) else {
             return;
         };
-        let received = self.members[at].replica.receive(self.now, from, &bytes);
-        if self.members[at].list.contains(&from) {
+        let member = &mut self.members[at];
+        let received = member.call(|it| it.receive(self.now, from, &bytes));
+        if member.list.contains(&from) {
             received.unwrap();
+            let message = SyncMessage::decode(&bytes[HASH_BYTES..]).unwrap();
+            let is_recent = |last| self.now < last + Micros::from_secs(60);
+            if is_from_the_future(&message, self.now) && !member.last_alarm.is_some_and(is_recent) {
+                (member.last_alarm, member.expects_alarm) = (Some(self.now), true);
+            }
         } else {
             assert_eq!(received, Err(TagReplicaError::NotMember(from)));
         }
@@ -215,7 +262,7 @@ impl World {
 
     pub(super) fn tick(&mut self, at: usize) {
         if self.members[at].replica.next_deadline() <= self.now {
-            self.members[at].replica.tick(self.now);
+            self.members[at].call(|it| it.tick(self.now));
             self.collect(at);
         }
     }
@@ -247,7 +294,8 @@ impl World {
         let lacking = replica.lacking(replica.edit_count());
         for peer in 0..self.ids.len() {
             let id = self.ids[peer];
-            if peer == at || lacking.contains(&id) || !self.members[at].list.contains(&id) {
+            let is_peer = peer != at && self.members[at].list.contains(&id);
+            if !is_peer || lacking.contains(&id) || self.restored.contains(&id) {
                 continue;
             }
             let tags = self
@@ -267,7 +315,6 @@ impl World {
 
     pub(super) fn assert_converged(&self) {
         let tags = tags_of(&self.members[0].replica);
-        assert_eq!(self.alarms, []);
         let lasting = &self.stored_additions - &self.attempted_removals;
         assert!(lasting.is_subset(&tags), "a stored tag is lost");
         assert!(tags.is_disjoint(&self.stored_removals), "a tag is back");
@@ -280,6 +327,15 @@ impl World {
 }
 
 impl Member {
+    /// Gives an input to the replica and to its twin.
+    pub(super) fn call<T: Debug + PartialEq>(&mut self, input: impl Fn(&mut TagReplica) -> T) -> T {
+        let result = input(&mut self.replica);
+        if let Some(twin) = &mut self.twin {
+            assert_eq!(input(&mut twin.replica), result);
+        }
+        result
+    }
+
     pub(super) fn note(&mut self, tag: Tag, adds: bool) {
         self.flip(tag.clone(), adds);
         let io = self.replica.last_io();
