@@ -30,7 +30,8 @@ pub enum TagError {
     Restore(&'static str),
     /// Most members no longer count this node as one, so its data is stale and its writes would stay here.
     #[error(
-        "the other nodes do not count this one as a member; use another node, or add this one on each"
+        "the other nodes do not count this one as a member; use another node, \
+         or check that this one has their cluster name and is in each one's list of members"
     )]
     Removed,
     /// Too few members have answered before a write, so it was not applied.

@@ -174,8 +174,9 @@ impl Peers {
             dialer.as_mut()?.closed().await;
             Some(())
         };
+        let is_foreign = peer.group != self.identity.group;
         let Err(error) = tokio::select! {
-            result = self.read(peer.id, input, &mut keys.receiving, &has_heard) => result,
+            result = self.read(peer.id, is_foreign, input, &mut keys.receiving, &has_heard) => result,
             result = self.write(peer, is_dialer, output, &mut keys.sending, queue) => result,
             result = watch_silence(self.settings.interval, &has_heard) => result,
             Some(()) = is_unwanted => return,
@@ -190,6 +191,7 @@ impl Peers {
     async fn read(
         &self,
         from: NodeId,
+        is_foreign: bool,
         mut input: impl AsyncBufRead + Unpin,
         key: &mut Key,
         has_heard: &AtomicBool,
@@ -211,10 +213,12 @@ impl Peers {
                     kind == STRANGER,
                 );
                 if kind == STRANGER && !did_reject {
-                    tracing::warn!(
-                        "node {} does not count this node as a member of its cluster",
-                        from.0
-                    );
+                    let problem = if is_foreign {
+                        "belongs to a cluster with another name; check the cluster name of both nodes"
+                    } else {
+                        "does not count this node as a member of its cluster"
+                    };
+                    tracing::warn!("node {} {problem}", from.0);
                 }
             }
         }

@@ -42,12 +42,13 @@ impl TagStore {
 }
 
 impl Barrier {
-    /// Returns the number of members, including its own node, of which `store` shows everything that they had stored
-    /// when the barrier began. Ask again after each commit, and set a time limit.
+    /// Returns the number of ready members, including its own node, of which `store` shows everything that they had
+    /// stored when the barrier began. Ask again after each commit, and set a time limit.
     ///
     /// `store` must be the one that made the barrier.
     pub fn reached(&mut self, store: &TagStore) -> usize {
-        for (&node, peer) in &store.peers {
+        // A peer that is not ready may have lost its disk, and with it a write for which it was counted.
+        for (&node, peer) in store.peers.iter().filter(|(_, peer)| peer.is_ready()) {
             // If a report was lost, the others can have the marker without an earlier event of another author.
             let report = peer.exact_version();
             if let Some(version) = report.filter(|version| version.contains(self.marker)) {

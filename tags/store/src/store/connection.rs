@@ -22,6 +22,8 @@ pub(super) struct Connection {
     version: VersionVector,
     /// The highest total among those reports.
     total: Option<u64>,
+    /// Whether one of those reports said that the peer is ready.
+    is_ready: bool,
     /// Whether the replica's link was started from this connection's version.
     is_linked: bool,
     /// Whether the peer has offered a transfer since the last commit.
@@ -66,6 +68,7 @@ impl Connection {
             session,
             version: VersionVector::new(),
             total: None,
+            is_ready: false,
             is_linked: false,
             has_offered: false,
             due: Due {
@@ -84,6 +87,10 @@ impl Connection {
 
     pub(super) fn version(&self) -> Option<&VersionVector> {
         self.total.map(|_| &self.version)
+    }
+
+    pub(super) fn is_ready(&self) -> bool {
+        self.is_ready
     }
 
     pub(super) fn is_linked(&self) -> bool {
@@ -113,6 +120,7 @@ impl Connection {
     pub(super) fn receive_report(&mut self, report: &Report) -> Option<VersionVector> {
         self.version.join(&report.counters);
         self.total = self.total.max(Some(report.total));
+        self.is_ready |= report.is_ready;
         self.due.all_counters |= report.wants_all;
         // A delta can omit what the peer has acknowledged only if that is a version which the peer once had.
         let version = self.is_exact().then(|| self.version.clone())?;

@@ -77,7 +77,8 @@ pub enum TagStoreError {
     /// The node [is not ready](crate::TagStatus::is_ready) for writes.
     #[error(
         "this node has not received the cluster's data yet; wait, or use another node \
-         (a new cluster waits for all of its members)"
+         (a new cluster waits for all of its members, and a new disk for half of the cluster; \
+         remove a member that is lost for good)"
     )]
     NotReady,
     /// The last commit has failed, so the node accepts no writes until one succeeds.
@@ -115,6 +116,9 @@ pub enum TagStoreError {
     #[error("the token is malformed; pass it exactly as the server returned it")]
     MalformedToken,
     /// A token comes from a cluster with another name.
-    #[error("the token is from another cluster, or from before a rollback; discard it")]
+    #[error(
+        "the token is from a cluster with another name; discard it after a rollback, \
+         and otherwise check this node's address and its cluster name"
+    )]
     ForeignToken,
 }

@@ -89,6 +89,10 @@ impl Peer {
         self.connection().filter(|it| it.is_exact())?.version()
     }
 
+    pub(super) fn is_ready(&self) -> bool {
+        self.connection().is_some_and(Connection::is_ready)
+    }
+
     pub(super) fn goal(&self) -> Option<&Goal> {
         self.goal.as_ref()
     }

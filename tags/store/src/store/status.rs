@@ -16,8 +16,9 @@ use super::peer::Peer;
 pub struct TagStatus {
     /// Whether the node has received the cluster's data. Until then it refuses writes, and its reads are incomplete.
     ///
-    /// A node with an empty log becomes ready when it has caught up with every member that answers. Unless all do, one
-    /// of them must be ready and have data. The node then stays ready, also after a restart and while it is cut off.
+    /// A node with an empty log becomes ready when it has caught up with every member that answers. Unless all do,
+    /// half of the cluster must answer, be ready and have data, so that it gets every write that a majority has stored.
+    /// The node then stays ready, also after a restart and while it is cut off.
     /// Use `is_caught_up`, `behind` and `peers` to judge how current it is.
     pub is_ready: bool,
     /// Whether the node is ready, and has received what its peers had when they first answered after its start.
@@ -56,7 +57,7 @@ pub struct PeerStatus {
 enum CatchUp {
     /// A peer has more, or may still answer.
     Waiting,
-    /// No peer with the cluster's data answers.
+    /// Too few peers with the cluster's data answer.
     Alone,
     Done,
 }
@@ -114,12 +115,12 @@ impl TagStore {
     }
 
     fn catch_up(&self) -> CatchUp {
-        let (mut has_source, mut has_all) = (false, true);
+        let (mut sources, mut has_all) = (0, true);
         for peer in self.peers.values() {
             match peer.goal() {
                 Some(goal) if self.store().context().covers(&goal.version) => {
-                    has_source |= goal.is_ready;
-                    has_all &= goal.is_current;
+                    sources += usize::from(goal.is_ready);
+                    has_all &= goal.is_ready || goal.is_current;
                 }
                 // The ready peer that it has caught up with may come from an old backup.
                 Some(_) if peer.silence(self.uptime) < self.config.peer_timeout => {
@@ -131,8 +132,15 @@ impl TagStore {
                 _ => has_all = false,
             }
         }
+        // This node may have been part of a write's majority before it lost its disk. Any other members that make
+        // up half of the cluster include one that still has the write.
+        let needed = if self.log.is_filled() {
+            1
+        } else {
+            self.config.members.len().div_ceil(2)
+        };
         // Two empty nodes must not take each other for the cluster while a third, which has the data, is down.
-        if has_source || has_all {
+        if sources >= needed || has_all {
             CatchUp::Done
         } else {
             CatchUp::Alone

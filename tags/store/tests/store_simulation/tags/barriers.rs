@@ -48,9 +48,25 @@ impl World {
     /// Without faults, every barrier reaches all members.
     pub(super) fn pass_barriers(&mut self) {
         let count = self.nodes.len();
+        self.pass_barrier_after_lost_reports();
         (0..count).for_each(|at| self.begin_barrier(at));
         self.until("a barrier does not pass", |world| {
             (0..count).all(|at| world.check_barrier(at) == count)
+        });
+    }
+
+    /// A report repeats a changed counter only for some rounds. Node 0 misses all of those, within the timeout.
+    fn pass_barrier_after_lost_reports(&mut self) {
+        let count = self.nodes.len();
+        (0..20).for_each(|_| self.advance());
+        self.cuts.extend((1..count).map(|from| (from, 0)));
+        (0..5).for_each(|_| self.write(1));
+        (0..40).for_each(|_| self.advance());
+        self.cuts.clear();
+        // Only this node begins one, because a peer's own marker would put that counter into its next report.
+        self.begin_barrier(0);
+        self.until("a barrier does not pass", |world| {
+            world.check_barrier(0) == count
         });
     }
 }

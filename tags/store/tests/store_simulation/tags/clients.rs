@@ -33,9 +33,11 @@ pub(super) struct Reader {
     last_written: Option<Dot>,
     checked: VersionVector,
     /// Everything that any of its disks has held.
-    ever_stored: VersionVector,
+    pub(super) ever_stored: VersionVector,
     /// While it is not ready: what it will have by then, whichever peer it catches up with.
     pub(super) owed: Option<VersionVector>,
+    /// While it is not ready: what each other disk had at its start. It is empty if that disk was replaced since.
+    pub(super) found: Option<Vec<(usize, VersionVector)>>,
     /// The calls whose values are being erased, and those that are.
     erasing: Option<BTreeSet<usize>>,
     pub(super) erased: BTreeSet<usize>,
@@ -169,7 +171,14 @@ impl World {
             .map(|node| node.reader.owed.as_ref().unwrap_or(&node.on_disk).clone())
             .reduce(|a, b| a.meet(&b));
         let common = common.filter(|_| others().any(|node| node.reader.owed.is_none()));
+        let disks = self
+            .nodes
+            .iter()
+            .map(|node| node.on_disk.clone())
+            .enumerate();
+        let found = disks.filter(|(other, _)| *other != at).collect();
         let node = &mut self.nodes[at];
+        node.reader.found = (!node.store.status().is_ready).then_some(found);
         self.ledger.check(&node.store);
         node.reader.mirror = contents(node.store.keyspace());
         node.reader.ever_stored.join(&node.on_disk);
@@ -192,6 +201,7 @@ impl World {
         self.check_read_tokens(at);
         self.check_write_token(at);
         self.check_barrier(at);
+        self.check_status(at);
         let node = &self.nodes[at];
         if let Some(owed) = node
             .reader
@@ -315,7 +325,7 @@ fn last_dots(version: &VersionVector) -> impl Iterator<Item = Dot> {
         .map(|(author, counter)| Dot::new(author, counter))
 }
 
-fn contents(keyspace: Keyspace<'_>) -> Contents {
+pub(super) fn contents(keyspace: Keyspace<'_>) -> Contents {
     keyspace.keys().map(|key| object(keyspace, key)).collect()
 }
 

@@ -96,11 +96,62 @@ fn the_status_says_why_a_transfer_was_cancelled_until_one_succeeds() {
     cancel("the log could not be written", |it| {
         it.nodes[1].disk.capacity = 0;
     });
+    cancel("the sender is no longer a member", |it| {
+        it.cut = Some([0, 1]);
+        it.nodes[1].store.set_members([id(1).node]).unwrap();
+    });
     let mut cluster = cancel("the sender has restarted or reconnected", |it| {
         it.restart(0);
     });
     cluster.converge();
     assert_eq!(cluster.nodes[1].store.status().cancelled_transfer, None);
+}
+
+/// Only the sender can end a transfer, and only with a message about that transfer.
+#[test]
+fn a_dropped_snapshot_is_fetched_again_whatever_arrives_late_or_happens_to_other_nodes() {
+    let mut cluster = with_small_messages(3);
+    cluster.load(10 * OBJECTS);
+    cluster.cut = Some([1, 2]);
+    cluster.wipe(1);
+    let mut late = Vec::new();
+    let mut record_until = |cluster: &mut Cluster, is_done: fn(Option<u8>) -> bool| {
+        cluster.until(|it| {
+            late.extend([(0, 1), (1, 0)].map(|link| (link, it.links[&link].clone())));
+            is_done(progress(it))
+        });
+    };
+    record_until(&mut cluster, |percent| percent > Some(30));
+    for members in [&[0, 2][..], &[0, 1, 2]] {
+        let members = members.iter().map(|&it| id(it).node);
+        cluster.nodes[0].store.set_members(members).unwrap();
+    }
+    record_until(&mut cluster, |percent| percent <= Some(0));
+    let cancelled = Some((id(0).node, "the sender has dropped its snapshot"));
+    assert_eq!(
+        cluster.nodes[1].store.status().cancelled_transfer,
+        cancelled
+    );
+
+    cluster.until(|it| progress(it) > Some(0));
+    cluster.cut = None;
+    cluster.restart(2);
+    let mut last = progress(&cluster);
+    while last.is_some() {
+        for ((from, to), messages) in &late {
+            for (_, bytes) in messages {
+                let store = &mut cluster.nodes[*to].store;
+                store.receive(cluster.now, id(*from).node, bytes).unwrap();
+            }
+        }
+        cluster.tick();
+        assert!(progress(&cluster).is_none_or(|percent| Some(percent) >= last));
+        last = progress(&cluster);
+    }
+    assert_eq!(
+        cluster.nodes[1].store.keyspace().keys().count(),
+        10 * OBJECTS
+    );
 }
 
 #[test]

@@ -309,6 +309,7 @@ fn a_node_tells_its_peers_that_it_is_ready_only_once_its_log_says_so() {
     let mut cluster = with_a_waiting_node();
     for (capacity, flags) in [(0, 0), (usize::MAX, 1)] {
         cluster.nodes[1].disk.capacity = capacity;
+        cluster.nodes[2].is_down = false;
         cluster.run(6);
         cluster.until(|it| {
             let mut reports = it.links[&(1, 0)]
@@ -401,6 +402,7 @@ fn a_node_does_not_become_ready_while_its_log_fails() {
     cluster.nodes[1].disk.capacity = 0;
     cluster.write(0, tag(1, 0));
     cluster.until(|it| it.nodes[1].store.status().is_read_only);
+    cluster.nodes[2].is_down = false;
     cluster.run(10);
     assert!(!cluster.nodes[1].store.status().is_ready);
     cluster.nodes[1].disk.capacity = usize::MAX;

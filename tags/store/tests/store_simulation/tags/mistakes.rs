@@ -39,7 +39,7 @@ fn peers_that_were_empty_at_different_times_do_not_pass_for_an_empty_cluster() {
     cluster.run(2);
     cluster.nodes[2].is_down = true;
     cluster.restart(0);
-    cluster.converge();
+    cluster.until(|it| it.nodes[1].store.keyspace().keys().count() == 10);
     cluster.nodes[1].is_down = true;
     cluster.wipe(0);
     cluster.links.clear();
@@ -49,6 +49,31 @@ fn peers_that_were_empty_at_different_times_do_not_pass_for_an_empty_cluster() {
     cluster.restart(1);
     cluster.converge();
     assert_eq!(cluster.nodes[2].store.keyspace().keys().count(), 10);
+}
+
+/// The first majority stores a write. One of its members loses its disk, and the others go down.
+#[test]
+fn a_node_that_has_lost_its_disk_completes_no_majority_until_it_has_what_it_was_counted_for() {
+    for count in [3, 5] {
+        let (majority, wiped, last) = (count / 2 + 1, count / 2, count - 1);
+        let mut cluster = Cluster::new(0, count);
+        cluster.load(3);
+        (majority..count).for_each(|at| cluster.nodes[at].is_down = true);
+        let token = cluster.write(0, tag(9, 0)).token;
+        cluster.until(|it| it.nodes[0].store.copies(token) == Ok(majority));
+        (0..count).for_each(|at| cluster.nodes[at].is_down = at < wiped);
+        cluster.wipe(wiped);
+        cluster.links.clear();
+        let mut barrier = cluster.nodes[last].store.barrier(cluster.now).unwrap();
+        cluster.run(40);
+        assert!(!cluster.nodes[wiped].store.status().is_ready);
+        assert_eq!(barrier.reached(&cluster.nodes[last].store), majority - 1);
+
+        cluster.nodes[0].is_down = false;
+        cluster.until(|it| it.nodes[wiped].store.status().is_ready);
+        assert_eq!(cluster.nodes[wiped].store.has(token), Ok(true));
+        cluster.until(|it| barrier.reached(&it.nodes[last].store) > majority);
+    }
 }
 
 #[test]
@@ -177,12 +202,16 @@ fn an_invalid_setting_is_named() {
         let error = TagStore::open_named(config, id(0).node, &[], START, [0; 8]).unwrap_err();
         assert!(error.to_string().contains(setting), "{error}");
     };
+    let mut least = ClusterConfig::new("x".repeat(64), [id(0).node]);
+    least.peer_timeout = least.replica.sync_interval.times(10);
+    least.max_message_bytes = 4_096;
+    TagStore::open_named(least, id(0).node, &[], START, [0; 8]).unwrap();
     check("name", |it| it.name.clear());
     check("name", |it| it.name = "x".repeat(65));
     check("member", |it| it.members.clear());
-    check("max_message_bytes", |it| it.max_message_bytes = 0);
+    check("max_message_bytes", |it| it.max_message_bytes = 4_095);
     check("peer_timeout", |it| {
-        it.peer_timeout = it.replica.sync_interval;
+        it.peer_timeout.0 = it.replica.sync_interval.0 * 10 - 1;
     });
 }
 

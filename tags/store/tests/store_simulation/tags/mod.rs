@@ -1,5 +1,7 @@
 //! Tag stores on a simulated network: what syncing costs, and what survives faults.
 
+mod admission;
+mod alarms;
 mod barriers;
 mod clients;
 mod cluster;
@@ -14,6 +16,7 @@ mod operator;
 mod readers;
 mod released;
 mod removed_tags;
+mod status;
 mod transfers;
 mod wire;
 mod world;
@@ -26,7 +29,7 @@ use crate::writes::{START, YEAR, apply, id, key, name, tag, untag};
 
 #[test]
 fn no_seed_loses_an_accepted_write_unless_its_only_copy_is_destroyed() {
-    sweep(400, world::run);
+    sweep(600, world::run);
 }
 
 #[test]

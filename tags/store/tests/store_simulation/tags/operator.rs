@@ -51,6 +51,7 @@ impl World {
         let node = &mut self.nodes[at];
         op!(node.store, set_members(members.map(|it| id(it).node))).unwrap();
         node.excluded = other;
+        node.reader.found.take_if(|_| other.is_some());
         // The operator has told an empty node not to wait for a peer, which may be the only one with data.
         if other.is_some() && node.reader.owed.is_some() {
             for owed in self

@@ -78,6 +78,10 @@ pub(super) struct World {
     /// The links that lose every message, by sender and receiver.
     pub(super) cuts: BTreeSet<(usize, usize)>,
     trap: Option<Trap>,
+    /// Some of the messages that were sent, with their senders and receivers. They can arrive again at any time.
+    past: Vec<(usize, usize, Vec<u8>)>,
+    /// Until then, the late heartbeats of an earlier process can pass for a second one.
+    late_until: Micros,
     pub(super) random: Random,
     pub(super) elapsed: Micros,
     pub(super) objects: usize,
@@ -135,6 +139,8 @@ impl World {
             network,
             cuts: BTreeSet::new(),
             trap: None,
+            past: Vec::new(),
+            late_until: Micros::ZERO,
             // Only a large state needs offers and partial states.
             objects: [6, 1_000][random.index(2)],
             random,
@@ -144,7 +150,7 @@ impl World {
 
     fn step(&mut self) {
         let at = self.random.index(self.nodes.len());
-        match self.random.below(57) {
+        match self.random.below(60) {
             0 => self.restart(at),
             1 => self.backups.push(self.nodes[at].disk.log.clone()),
             2 => {
@@ -167,6 +173,7 @@ impl World {
                 self.advance();
             }),
             38..=40 => self.begin_barrier(at),
+            41..=43 => (0..5).for_each(|_| self.deliver_late()),
             _ => self.advance(),
         }
         self.follow();
@@ -176,7 +183,7 @@ impl World {
     fn follow(&mut self) {
         let store = &self.nodes[self.random.index(self.nodes.len())].store;
         let follower = &mut self.followers[self.random.index(3)];
-        let budget = [1, 500, 5_000, 100_000][self.random.index(4)];
+        let budget = [0, 1, 500, 5_000, 100_000][self.random.index(5)];
         // If the node is behind, the reader usually tries another in a later step.
         if follower.read(&self.config.name, store, budget).is_err() && self.random.chance(50) {
             follower.catch_up(&self.config.name, store);
@@ -226,6 +233,13 @@ impl World {
         for begun in self.nodes.iter_mut().filter_map(|it| it.barrier.as_mut()) {
             begun.stored[at] = VersionVector::new();
         }
+        let found = self
+            .nodes
+            .iter_mut()
+            .filter_map(|it| it.reader.found.as_mut());
+        for (_, stored) in found.flatten().filter(|(of, _)| *of == at) {
+            *stored = VersionVector::new();
+        }
         self.restart(at);
     }
 
@@ -252,6 +266,10 @@ impl World {
                     if self.cloned.iter().any(|&it| id(it).node == clone) =>
                 {
                     node.alarms.push(alarm);
+                }
+                Alarm::DuplicateNode { node: named, .. } if self.elapsed < self.late_until => {
+                    // The node will not repeat it for ten minutes.
+                    self.cloned.insert(named.0.try_into().unwrap());
                 }
                 _ => panic!("{alarm}"),
             }
@@ -300,27 +318,42 @@ impl World {
         (0..self.nodes.len()).for_each(|at| self.commit(at));
         self.intrude();
         while let Some((from, to, bytes)) = self.network.next(self.elapsed) {
-            let node = &mut self.nodes[to];
-            if node.is_cut_off || self.cuts.contains(&(from, to)) {
-                continue;
+            self.deliver(from, to, &bytes);
+            if self.random.chance(100) {
+                self.past.push((from, to, bytes));
             }
-            let is_stranger = node.excluded == Some(from);
-            deltas_of(&bytes).for_each(|delta| check_delta(&delta));
-            match op!(
-                node.store,
-                receive(node.clock + self.elapsed, id(from).node, &bytes)
-            ) {
-                Ok(()) => assert!(!is_stranger),
-                Err(TagStoreError::NotMember { .. }) if is_stranger => {}
-                Err(error) => panic!("{error}"),
-            }
-            self.check_promises(to);
-            if let Some(trap) = self
-                .trap
-                .take_if(|trap| kinds_of(&bytes).contains(&trap.kind))
-            {
-                self.spring(trap, from, to);
-            }
+        }
+    }
+
+    fn deliver_late(&mut self) {
+        if let Some((from, to, bytes)) = self.past.get(self.random.index(self.past.len())).cloned()
+        {
+            self.late_until = self.elapsed + self.config.peer_timeout.times(2);
+            self.deliver(from, to, &bytes);
+        }
+    }
+
+    fn deliver(&mut self, from: usize, to: usize, bytes: &[u8]) {
+        let node = &mut self.nodes[to];
+        if node.is_cut_off || self.cuts.contains(&(from, to)) {
+            return;
+        }
+        let is_stranger = node.excluded == Some(from);
+        deltas_of(bytes).for_each(|delta| check_delta(&delta));
+        match op!(
+            node.store,
+            receive(node.clock + self.elapsed, id(from).node, bytes)
+        ) {
+            Ok(()) => assert!(!is_stranger),
+            Err(TagStoreError::NotMember { .. }) if is_stranger => {}
+            Err(error) => panic!("{error}"),
+        }
+        self.check_promises(to);
+        if let Some(trap) = self
+            .trap
+            .take_if(|trap| kinds_of(bytes).contains(&trap.kind))
+        {
+            self.spring(trap, from, to);
         }
     }
 
