@@ -41,6 +41,8 @@ pub(super) struct Growth {
     /// `None` if nothing may be appended, because the file is empty, torn or without the name of a group.
     state: Option<usize>,
     appended: usize,
+    /// The most bytes that all inputs of this process can take in a record.
+    pub(super) inputs: usize,
 }
 
 impl Growth {
@@ -52,18 +54,19 @@ impl Growth {
         Self {
             state: appended.map(|appended| file.len() - appended),
             appended: appended.unwrap_or(0),
+            inputs: 0,
         }
     }
 
     /// A file is replaced when its records would exceed both its state and 64 KiB, and not much earlier.
-    pub(super) fn check(&mut self, write: &TagWrite) {
+    pub(super) fn check(&mut self, write: &TagWrite, has_twin: bool) {
         let (room, bytes) = (
             self.state.map_or(0, |it| it.max(64 << 10)),
             write.bytes.len(),
         );
         if write.replaces {
-            // The record that did not fit is unknown. It has at most the state, and a few tags that were removed.
-            assert!(self.appended + 2 * bytes + (16 << 10) > room);
+            // The record that did not fit is unknown. Without a twin, some inputs are too.
+            assert!(!has_twin || self.appended + self.inputs + (16 << 10) > room);
             (self.state, self.appended) = (Some(bytes), 0);
         } else {
             self.appended += bytes;

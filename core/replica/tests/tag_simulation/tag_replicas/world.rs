@@ -171,7 +171,7 @@ impl World {
         }
         self.alarms.extend(effects.alarm.map(|_| self.now));
         if let Some(write) = effects.write {
-            member.growth.check(&write);
+            member.growth.check(&write, member.twin.is_some());
             if write.replaces {
                 check_state(&first_record(&write.bytes).0);
             }
@@ -246,6 +246,7 @@ impl World {
             return;
         };
         let member = &mut self.members[at];
+        member.growth.inputs += 2 * bytes.len();
         let received = member.call(|it| it.receive(self.now, from, &bytes));
         if member.list.contains(&from) {
             received.unwrap();
@@ -329,6 +330,7 @@ impl World {
 impl Member {
     /// Gives an input to the replica and to its twin.
     pub(super) fn call<T: Debug + PartialEq>(&mut self, input: impl Fn(&mut TagReplica) -> T) -> T {
+        self.growth.inputs += 1_000;
         let result = input(&mut self.replica);
         if let Some(twin) = &mut self.twin {
             assert_eq!(input(&mut twin.replica), result);
