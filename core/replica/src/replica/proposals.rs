@@ -80,6 +80,8 @@ mod tests {
 
     use super::*;
 
+    type Change = fn(&mut Proposals);
+
     fn close(at: u64) -> Entry {
         let (replica, epoch) = (ReplicaId::default(), Epoch(1));
         Entry::Close { replica, at, epoch }
@@ -99,7 +101,7 @@ mod tests {
     #[test]
     fn the_pause_doubles_up_to_a_limit_and_starts_again_after_any_change() {
         let mut proposals = Proposals::default();
-        let changes: [(u64, fn(&mut Proposals)); 4] = [
+        let changes: [(u64, Change); 4] = [
             (1, |_| {}),
             (2, |_| {}),
             (2, Proposals::clear),

@@ -160,7 +160,7 @@ fn check_clock<T: Replicated + Clone>(
         |to, from| _ = to.apply_full(&from.full_state()).unwrap(),
         |to, from| {
             to.reconcile(Micros(2), fresh(3), &from.full_state())
-                .unwrap()
+                .unwrap();
         },
     ];
     for way in ways {

@@ -16,7 +16,7 @@ pub(super) fn prune_at_random(random: &mut Random, store: &mut Store, now: Micro
     let frontier = store.context().iter();
     let frontier = frontier.map(|(author, last)| (author, random.below(last + 2)));
     let options = PruneOptions {
-        frontier: Some(frontier.collect()).filter(|_| has_frontier),
+        frontier: has_frontier.then_some(frontier.collect()),
         stability_threshold: Micros(random.below(80)),
         retention: Micros(random.below(80)),
         max_tombstones: random.index(store.journal_len() + 2),

@@ -162,7 +162,9 @@ impl World {
             host.config.prune.max_tombstones = 0;
         }
         let all: Vec<_> = self.group.hosts.keys().copied().collect();
-        all.into_iter().for_each(|at| self.group.restart(at));
+        for member in all {
+            self.group.restart(member);
+        }
         self.group.hosts.get_mut(&at).unwrap().is_disk_slow = true;
         (0..260).for_each(|number| self.mutate(at, add(&format!("old {number}"))));
         self.group.heal();

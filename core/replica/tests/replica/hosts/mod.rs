@@ -201,12 +201,13 @@ impl Group {
         let replica = host.replica.clone();
         let before = replica.store();
         note_variant(&input);
+        let given = input.clone();
         // The effects stay in the replica, which must not return them again.
-        let effects = op!(host.replica, step(self.now, input.clone()))?.clone();
+        let effects = op!(host.replica, step(self.now, input))?.clone();
         let step = Step {
             now: self.now,
             config: &host.config,
-            input: &input,
+            input: &given,
             before: &replica,
             after: &host.replica,
             effects: &effects,

@@ -46,7 +46,7 @@ impl Step<'_> {
                 SyncMessage::Ack { .. } => _ = memory.unanswered.remove(&envelope.to),
                 // The first push of a new epoch assumes that the peer has all earlier events, and can be empty.
                 SyncMessage::Delta(delta) if delta.epoch.0 == 0 => {
-                    assert_ne!(delta.since, delta.upto)
+                    assert_ne!(delta.since, delta.upto);
                 }
                 _ => {}
             }
@@ -242,7 +242,7 @@ impl Step<'_> {
         };
         match signal {
             Signal::Ping { round } if is_answered => {
-                assert_eq!(reply, Some(Signal::Pong { round }))
+                assert_eq!(reply, Some(Signal::Pong { round }));
             }
             Signal::Offer { .. } if is_answered => {
                 assert!(reply.is_none_or(|it| it == Signal::Accept));

@@ -129,7 +129,7 @@ fn mistakes_of_the_host_are_refused() {
 fn input_at_a_limit_is_accepted_and_input_beyond_it_is_refused() {
     let replica = &mut World::new(14, 2, 10_000).members.remove(0).replica;
     for excess in [0, 1] {
-        let refusal = |error| Some(error).filter(|_| excess > 0);
+        let refusal = |error| (excess > 0).then_some(error);
         let long = "x".repeat((64 << 10) + excess);
         for (object, tag) in [(&*long, "red"), ("photo", &*long)] {
             // Adding a tag again is no change.
