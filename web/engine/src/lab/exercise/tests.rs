@@ -25,7 +25,7 @@ fn draft(kind: &'static str, value: &str, labels: &[&str]) -> Draft {
             nodes: String::new(),
         }],
         permits: labels.iter().map(position).collect(),
-        until: "240".into(),
+        until: "400".into(),
         keeps_later_actions: false,
     }
 }
@@ -160,7 +160,7 @@ fn an_exercise_refuses_every_other_change_until_it_is_left() {
     for request in [
         crash.clone(),
         cooldown(5),
-        build("Voters", "5"),
+        build("Message loss", "2"),
         Request::Gesture(Gesture::Spike),
         Request::Open(RunSource::Seed(9)),
         Request::Open(RunSource::Policy("hpa".into())),
