@@ -210,6 +210,19 @@ impl TagStore {
         Log::fork(log, name)
     }
 
+    /// Copies a backup for a node that has lost its log.
+    ///
+    /// A node that starts from the result is not [ready](TagStatus::is_ready) until it has caught up, like one with an
+    /// empty log. From the backup itself it would be ready at once, and could complete a majority that lacks an
+    /// acknowledged write.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the backup is damaged before its last record.
+    pub fn restore(backup: &[u8]) -> Result<Vec<u8>, TagStoreError> {
+        Log::restored(backup)
+    }
+
     /// Replaces the list of the cluster's nodes. Call it on every node, and pass the same list at the next start.
     ///
     /// # Errors

@@ -128,12 +128,15 @@ impl Log {
         }
         header.names.push(name.into());
         header.is_filled = true;
-        let budget = ClusterConfig::new(name, []).budget(0);
-        let (mut rewrite, mut log) = (Rewrite::of(&header, store), Vec::new());
-        while !rewrite.is_done() {
-            log.extend(rewrite.next(budget));
-        }
-        Ok(log)
+        Ok(rewritten(&header, store))
+    }
+
+    pub(super) fn restored(bytes: &[u8]) -> Result<Vec<u8>, TagStoreError> {
+        let (mut header, mut store, _) = format::read(bytes)?;
+        store.conceal_removals(Some(removal_path));
+        // The lost disk may have been part of a write's majority, so the node must catch up as one with a new disk does.
+        header.is_filled = false;
+        Ok(rewritten(&header, store))
     }
 
     pub(super) fn is_filled(&self) -> bool {
@@ -334,4 +337,14 @@ impl Log {
         // If this fails, the next rewrite truncates the draft.
         let _ = files.write_draft(0, &[]);
     }
+}
+
+/// Returns a whole log that holds `store`.
+fn rewritten(header: &Header, store: Store) -> Vec<u8> {
+    let budget = ClusterConfig::new("", []).budget(0);
+    let (mut rewrite, mut log) = (Rewrite::of(header, store), Vec::new());
+    while !rewrite.is_done() {
+        log.extend(rewrite.next(budget));
+    }
+    log
 }

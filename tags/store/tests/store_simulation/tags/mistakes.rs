@@ -249,6 +249,40 @@ fn a_new_node_waits_for_a_slower_peer_than_one_from_an_old_backup() {
 }
 
 #[test]
+fn a_restored_node_waits_for_the_write_that_its_lost_disk_had() {
+    let mut cluster = Cluster::new(0, 3);
+    cluster.load(10);
+    cluster.converge();
+    let backup = TagStore::restore(&cluster.nodes[1].disk.log).unwrap();
+    cluster.nodes[2].is_down = true;
+    let token = cluster.write(0, tag(99, 0)).token;
+    cluster.until(|it| it.nodes[0].store.copies(token) == Ok(2));
+    (cluster.nodes[0].is_down, cluster.nodes[2].is_down) = (true, false);
+    cluster.nodes[1] = cluster.open(1, backup);
+    cluster.run(40);
+    assert!(!cluster.nodes[1].store.status().is_ready);
+    cluster.nodes[0].is_down = false;
+    cluster.until(|it| it.nodes[1].store.status().is_ready);
+    assert_eq!(cluster.nodes[1].store.keyspace().keys().count(), 11);
+}
+
+#[test]
+fn a_cluster_starts_from_one_restored_node_or_from_many() {
+    for restored in 1..=3 {
+        let mut cluster = Cluster::new(0, 3);
+        cluster.load(10);
+        let backup = TagStore::restore(&cluster.nodes[0].disk.log).unwrap();
+        cluster.links.clear();
+        for at in 0..3 {
+            let log = if at < restored { &backup[..] } else { &[] };
+            cluster.nodes[at] = cluster.open(at, log.to_vec());
+        }
+        cluster.converge();
+        assert_eq!(cluster.nodes[2].store.keyspace().keys().count(), 10);
+    }
+}
+
+#[test]
 fn a_peer_that_was_wiped_stops_counting_although_it_cannot_hear_this_node() {
     let mut cluster = Cluster::new(0, 2);
     let token = cluster.write(0, tag(0, 0)).token;
