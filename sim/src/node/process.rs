@@ -129,7 +129,7 @@ impl Node {
         self.last.fresh.clear();
     }
 
-    /// Switches off a worker that has left the cluster. The next one with its name is a new replica, with an empty disk.
+    /// Switches off a worker that has left the cluster. The next of its name is a new replica with an empty disk.
     ///
     /// The Raft journal stays, because the name is also the Raft ID. A node that has missed the removal still counts
     /// that ID as a voter, and could win an election with the vote of an empty log.
