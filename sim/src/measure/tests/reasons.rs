@@ -19,7 +19,7 @@ const REASONS: [&str; 6] = [
     "The replicas do not prune",
     "No tombstone reaches",
     "No replica reaches",
-    "Early pruning has a price",
+    "After early pruning",
 ];
 
 /// Returns two rows whose values are 100 and `second`.
