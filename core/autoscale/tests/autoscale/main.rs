@@ -18,6 +18,7 @@ pub mod guards;
 pub mod hpa;
 #[cfg(feature = "serde")]
 pub mod json;
+pub mod keda;
 #[cfg(feature = "serde")]
 pub mod kpa;
 pub mod laws;

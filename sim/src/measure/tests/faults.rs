@@ -4,15 +4,16 @@
 use std::collections::BTreeMap;
 
 use quorate_base::{Micros, NodeId, Random};
+use quorate_crdt::Dot;
 use quorate_testing::scaled;
 use quorate_traces::LoadSpec;
 use serde_json::{Value, from_value, json};
 
-use super::frames::{Frame, record};
+use super::frames::{Frame, Leader, record};
 use super::meters::cluster;
 use crate::measure::measures::{real, seconds};
 use crate::measure::planned::PlannedFaults;
-use crate::measure::{Run, Subject, run};
+use crate::measure::{Run, Subject, run, timing};
 use crate::{Recording, Scenario, World};
 
 /// Each episode has one or two faults and their repair, and leaves the cluster time to recover. In milliseconds.
@@ -84,6 +85,12 @@ fn generated(seed: u64) -> Scenario {
     scenario.workload.set_operations_per_second_milli = 8_000;
     scenario.workload.until = scenario.until - Micros::from_secs(2);
     scenario.sets.prune.interval = Micros::from_millis(700);
+    if random.chance(400) {
+        scenario.workload.elements = 20;
+        scenario.workload.replacements_per_second_milli = 2_000;
+        // The first copy of the set then seems to end during the first faults.
+        scenario.sets.sync_interval = Micros::from_millis(500);
+    }
     scenario
 }
 
@@ -157,9 +164,68 @@ fn failovers_and_needless_elections_follow_their_definitions() {
     assert!(repeated >= 3 && needless >= 1, "{repeated}, {needless}");
 }
 
+/// Generates three distant voters, whose leader is chosen several times before and after its crash.
+fn with_transfers(seed: u64) -> Scenario {
+    let random = &mut Random::new(seed);
+    let mut transfer = |at: u64| {
+        let (kind, node) = (
+            ["transfer", "transfer", "campaign"][random.index(3)],
+            1 + random.below(3),
+        );
+        json!({ "at": at, "do": kind, "node": node })
+    };
+    let crash = json!({ "at": 5_000, "do": "crash", "node": "leader" });
+    let actions = json!([transfer(2_000), transfer(4_000), crash, transfer(7_000)]);
+    let mut scenario = cluster(&actions);
+    let regions = json!([
+        { "name": "a", "nodes": [1], "delay_to": { "b": 5_000, "c": 30_000 } },
+        { "name": "b", "nodes": [2], "delay_to": { "c": 20_000 } },
+        { "name": "c", "nodes": [3] },
+    ]);
+    scenario.regions = from_value(regions).unwrap();
+    scenario.network.latency_min = Micros::from_millis(1);
+    scenario.workload.client_operations_per_second_milli = 10_000;
+    scenario.seed = seed;
+    scenario
+}
+
+#[test]
+fn the_commit_latency_is_that_of_the_last_chosen_leader_before_the_fault() {
+    for scenario in (0..scaled(200)).map(with_transfers) {
+        let run = run(Subject::Elections, scenario.clone(), None).unwrap();
+        let mut frames = record(&run.scenario(&scenario));
+        frames.retain(|frame| frame.at < Micros::from_secs(5));
+        let term = frames.last().unwrap().leader.unwrap().term;
+        frames.retain(|frame| frame.leader.is_some_and(|leader| leader.term == term));
+        let first = |holds: &dyn Fn(Leader) -> bool| {
+            let frame = frames.iter().find(|frame| holds(frame.leader.unwrap()));
+            frame.map(|frame| frame.at)
+        };
+        let mut latencies: Vec<Micros> = (frames[0].leader.unwrap().last_index..u64::MAX)
+            .map_while(|index| {
+                let committed = first(&|leader| leader.commit_index >= index)?;
+                Some(committed.since(first(&|leader| leader.last_index >= index)?))
+            })
+            .collect();
+        latencies.sort_unstable();
+        let median = seconds(latencies[(latencies.len() - 1) / 2]);
+        assert_eq!(run.values[1..], [0.0, median], "seed {}", scenario.seed);
+    }
+}
+
 #[test]
 fn the_time_to_agree_and_the_traffic_follow_their_definitions() {
     for_each_run(Subject::Merges, |scenario, run, frames| {
+        // The measurement starts once the replicas have the initial elements, if there are any.
+        let initial = frames[0]
+            .nodes
+            .iter()
+            .find_map(|node| node.version.as_ref()?.iter().next());
+        let is_warm = |frame: &Frame| {
+            let is_copied = |(replica, counter)| !frame.can_spread(Dot::new(replica, counter));
+            initial.is_none_or(|last| frame.at >= timing::first_copy(scenario) && is_copied(last))
+        };
+        let frames = &frames[frames.iter().position(is_warm).unwrap()..];
         let mut longest = Micros::ZERO;
         // An edit is done no sooner than its author's earlier ones, because replicas receive them in order.
         let mut done = BTreeMap::new();
@@ -174,7 +240,8 @@ fn the_time_to_agree_and_the_traffic_follow_their_definitions() {
         }
         let until = scenario.workload.until;
         let sent = frames.iter().rfind(|it| it.at <= until).unwrap().sent_bytes;
-        assert_eq!(run.values, [seconds(longest), real(sent) / seconds(until)]);
+        let traffic = real(sent - frames[0].sent_bytes) / seconds(until.since(frames[0].at));
+        assert_eq!(run.values, [seconds(longest), traffic]);
     });
 }
 

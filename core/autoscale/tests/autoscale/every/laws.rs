@@ -232,6 +232,22 @@ proptest! {
     }
 
     #[test]
+    fn a_sample_that_is_slightly_ahead_counts_as_taken_now(seed: u64, ahead in 1..=60_000_000u64) {
+        for (name, policy) in policies::all() {
+            let story = story(policy, seed, 5);
+            let [now, later] = [0, ahead].map(|ahead| {
+                let (mut nodes, metrics) = story.observation.clone().into_parts();
+                for node in &mut nodes {
+                    node.sampled_at = Some(story.now + Micros(ahead));
+                }
+                let (observation, mut state) = (Observation::with_metrics(nodes, metrics).unwrap(), story.state.clone());
+                (evaluate(&story.policy, &mut state, &observation, story.now), state)
+            });
+            prop_assert_eq!(now, later, "{}", name);
+        }
+    }
+
+    #[test]
     fn a_restart_changes_nothing((name, policy) in policy(), seed: u64, evaluations in 0..60u64) {
         let story = story(policy, seed, evaluations);
         let saved = serde_json::to_string(&story.state).unwrap();
