@@ -157,5 +157,5 @@ test("all four policies are rows, which select a policy and keep the focus on it
   await race.getByRole("button", { name: /^\+\d+ at 0:40/ }).focus();
   await page.getByRole("button", { name: "Run", exact: true }).dispatchEvent("click");
   await expect(race.getByRole("button", { name: /^-\d/ }).first()).toBeVisible();
-  await expect(page.locator(":focus")).toHaveAccessibleName(/at 0:40$/);
+  await expect(page.locator(":focus")).toHaveAccessibleName(/ at 0:40\b/);
 });

@@ -23,6 +23,20 @@ struct Marker {
     is_button: bool,
     /// The change in fleet size, including nearby orders that are only dots. It is `None` for a check.
     change: Option<i64>,
+    /// The change of this decision alone.
+    own_change: i64,
+}
+
+impl Marker {
+    /// The name of the button, which tells a sum of orders from the one order at `time`.
+    fn label(&self, time: &str) -> String {
+        let own = self.own_change;
+        match self.change {
+            None => format!("Check at {time}"),
+            Some(total) if total == own => format!("{own:+} at {time}"),
+            Some(total) => format!("{own:+} at {time}, and {total:+} with nearby orders"),
+        }
+    }
 }
 
 /// The markers for a chart that is `width` rem wide. They are keyed by time, so a button keeps the keyboard focus while
@@ -56,12 +70,14 @@ pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>, width: RwSignal<f6
         }
         let change = move || marker.read().change.map(|change| format!("{change:+}"));
         let time = format::tick(at, Micros::from_secs(1), at);
+        let label = Memo::new(move |_| marker.read().label(&time));
         view! {
             <button
                 class=move || if change().is_some() { "order" } else { "check" }
                 type="button"
                 style=style
-                aria-label=move || format!("{} at {time}", change().as_deref().unwrap_or("Check"))
+                aria-label=move || label.get()
+                title=move || label.get()
                 aria-pressed=move || (state.shown_decision() == Some(at)).to_string()
                 on:click=move |_| state.ask(&Request::SetDecision(Some(at)))
             >
@@ -102,6 +118,7 @@ fn markers(plot: &Plot, gap: f64) -> Vec<Marker> {
             style: format!("left:{:.1}%;top:{:.1}%", plot.x(at), plot.y(capacity)),
             is_button: button_times.contains(&at),
             change: is_order(mark).then(|| total_change(at)),
+            own_change: i64::from(mark.target) - i64::from(mark.current),
         }
     };
     plot.decisions
@@ -131,4 +148,24 @@ fn choose_button_times(plot: &Plot, gap: f64) -> Vec<Micros> {
 /// Whether a decision has resized the fleet, or is doing so.
 const fn is_order(mark: &DecisionMark) -> bool {
     mark.current != mark.target && !mark.is_dropped
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_label_tells_a_sum_of_orders_from_one_order() {
+        let marker = |change| Marker {
+            change,
+            own_change: 1,
+            ..Marker::default()
+        };
+        assert_eq!(marker(None).label("1:15"), "Check at 1:15");
+        assert_eq!(marker(Some(1)).label("1:15"), "+1 at 1:15");
+        assert_eq!(
+            marker(Some(4)).label("1:15"),
+            "+1 at 1:15, and +4 with nearby orders"
+        );
+    }
 }
