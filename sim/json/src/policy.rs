@@ -61,6 +61,10 @@ fn field<T: DeserializeOwned>(
 
 /// Reads a strategy: its `kind` says as what.
 fn strategy(tree: Value) -> Result<Strategy, FieldError> {
+    if tree.is_string() {
+        let what = format!(r#"expected an object, such as {{"kind": {tree}}}"#);
+        return Err(FieldError::at("", &what));
+    }
     let mut kind = None;
     // To take a field out of a map would need the code that keeps the map in balance.
     let mut settings = Map::new();
@@ -116,6 +120,10 @@ mod tests {
     fn errors_name_the_setting_and_what_is_allowed() {
         let wrong = [
             (json!({}), "missing field `strategy`"),
+            (
+                json!({ "strategy": "hpa" }),
+                r#"strategy: expected an object, such as {"kind": "hpa"}"#,
+            ),
             (
                 json!({ "strategy": {} }),
                 "strategy.kind: missing, expected one of quorate, ",
