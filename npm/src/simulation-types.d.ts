@@ -138,6 +138,8 @@ export interface Progress {
   status: "reached" | "paused" | "violated" | "finished";
   now: Micros;
   events: number;
+  /** Set if the run needs a rule's recorded answers, and they have ended or are from a different run. */
+  warning?: string;
 }
 
 /** Options of `snapshot`. */

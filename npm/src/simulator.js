@@ -8,6 +8,9 @@ import { RuleRun, refuseReentry } from "./rule.js";
 
 export const module = new Module(load);
 
+/** The warning that each simulation has printed last. @type {WeakMap<object, string>} */
+const warnings = new WeakMap();
+
 /**
  * A deterministic simulation of a cluster that runs the kernel's sets, Raft and autoscaler under faults, and checks
  * its invariants. The same scenario always gives the same run.
@@ -23,6 +26,23 @@ export class Simulation extends generated.Simulation {
   constructor(scenario, trace) {
     module.require("new Simulation");
     super(scenario, trace);
+  }
+
+  /**
+   * Runs until the simulated time `until`, in microseconds. If a rule's recorded answers do not apply, the result has a
+   * `warning`, which is also printed once.
+   *
+   * @param {number} until
+   * @param {number} [maxEvents] Returns after this many events, to keep a page responsive.
+   * @returns {import("./simulation-types.js").Progress}
+   */
+  run(until, maxEvents) {
+    const progress = super.run(until, maxEvents);
+    if (progress.warning !== undefined && progress.warning !== warnings.get(this)) {
+      warnings.set(this, progress.warning);
+      console.warn(`quorate/simulation: ${progress.warning}`);
+    }
+    return progress;
   }
 
   /**

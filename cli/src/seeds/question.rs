@@ -130,6 +130,9 @@ impl<'a> Question<'a> {
         scenario.seed = seed.unwrap_or(scenario.seed);
         let mut scenario = scenario.with_jitter_drawn();
         scenario.until = self.until.unwrap_or(scenario.until);
+        if let Some(warning) = scenario.answers_warning(scenario.until) {
+            eprintln!("note: {warning}");
+        }
         Ok(scenario)
     }
 
@@ -195,6 +198,10 @@ impl<'a> Question<'a> {
 
     /// Returns a case for each combination of the swept values. All are validated before any runs.
     pub(super) fn cases(&self) -> Result<Vec<Case>, Failure> {
+        // A measurement of scaling refuses recorded answers.
+        if self.own.autoscale.needs_rule() && self.subject != Some(Subject::Scaling) {
+            eprintln!("note: a rule's recorded answers do not apply to other seeds or settings");
+        }
         let mut combinations: Vec<Vec<Change>> = vec![Vec::new()];
         for Swept(values) in &self.arguments.sweep {
             let path = &values[0].path;

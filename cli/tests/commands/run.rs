@@ -92,6 +92,19 @@ fn a_scenario_file_is_run_and_a_broken_one_is_refused_with_its_place() {
     assert!(said.contains("cut.json: line "), "{said}");
 }
 
+#[test]
+fn recorded_answers_that_do_not_apply_are_reported() {
+    let scenario = quorate_sim::presets::find("spike").unwrap().scenario;
+    let end = quorate::Micros::from_secs(2);
+    let recorded = scenario.for_rule().with_answers_ended(end);
+    let path = file("recorded-answers.json", &recorded.to_json());
+    let notes = |options: &[&str]| quorate(&[&["run", path.as_str()], options].concat()).stderr;
+    assert_eq!(notes(&["--until", "2s"]), "");
+    assert!(notes(&["--until", "3s"]).contains("answers end at 2"));
+    assert!(notes(&["--until", "2s", "--seed", "7"]).contains("no longer apply"));
+    assert!(notes(&["--until", "2s", "--seeds", "2"]).contains("do not apply"));
+}
+
 /// A loss that the scenario's own faults explain is told as one, and is no failure.
 #[test]
 fn an_expected_loss_is_named_with_its_reason() {

@@ -73,6 +73,29 @@ impl Scenario {
         }
     }
 
+    /// Returns a warning if the policy needs a rule, and the recorded answers do not describe it up to the time `until`.
+    pub fn answers_warning(&self, until: Micros) -> Option<String> {
+        if !self.autoscale.needs_rule() {
+            return None;
+        }
+        let problem = match self.answers() {
+            Answers::Until(end) if until < end => return None,
+            Answers::Until(end) => {
+                let end = end.since(Micros(1));
+                format!("the recorded answers end at {end} s, so the rule makes no later decision")
+            }
+            Answers::Outdated => {
+                "the recorded answers no longer apply, because they are from a different run".into()
+            }
+            Answers::Missing => {
+                "there are no recorded answers, so the rule makes no decision".into()
+            }
+        };
+        Some(format!(
+            "{problem}; to record this run, pass the rule to Simulation.scaleWith"
+        ))
+    }
+
     /// Hashes the settings and the other actions with FNV-1a. It leaves out defaults, so that a setting which a later
     /// version adds does not outdate stored answers.
     fn checksum(&self) -> u32 {

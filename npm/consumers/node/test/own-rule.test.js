@@ -67,6 +67,26 @@ test("small steps and actions between them miss no evaluation", () => {
   assertRepeats(simulation);
 });
 
+test("recorded answers that do not apply are reported once", (t) => {
+  const warn = t.mock.method(console, "warn", () => {});
+  const simulation = new Simulation("spike");
+  simulation.scaleWith(proportional);
+  assert.equal(simulation.run(20e6).warning, undefined);
+  const copy = new Simulation(simulation.scenario());
+  assert.equal(copy.run(20e6).warning, undefined);
+  assert.match(copy.run(21e6).warning, /answers end at 20\b.*scaleWith/);
+  copy.run(22e6);
+  assert.equal(warn.mock.callCount(), 1);
+  copy.act({ do: "heal" });
+  assert.match(copy.run(23e6).warning, /no longer apply/);
+  assert.match(new Simulation({ ...simulation.scenario(), seed: 7 }).run(1e6).warning, /no longer apply/);
+});
+
+test("a rule is refused for a fleet that cannot change", () => {
+  const scale = () => new Simulation("failover").scaleWith(proportional);
+  assert.throws(scale, { code: "action-refused", message: /always has 5 nodes/ });
+});
+
 test("a rule cannot follow a strategy's decisions", () => {
   const simulation = new Simulation("spike");
   assert.throws(() => simulation.scaleWith("hpa"), { code: "bad-argument" });

@@ -67,6 +67,14 @@ impl Simulation {
         #[wasm_bindgen(unchecked_param_type = "Rule")] rule: &JsValue,
     ) -> Result<(), QuorateError> {
         let (scenario, now) = (self.lab.scenario(), self.lab.now());
+        let (fewest, most) = scenario.fleet_bounds();
+        if fewest == most {
+            let what = format!(
+                "this scenario's fleet always has {most} nodes, so a rule cannot scale it; raise \
+                 autoscale.guards.bounds.max_nodes, or use a preset such as \"spike\""
+            );
+            return Err(QuorateError::new(Code::ActionRefused, what));
+        }
         if !scenario.autoscale.needs_rule() {
             // A scenario has one strategy, so it could not repeat a run in which two have decided.
             let first = scenario.autoscale.evaluation_interval();
@@ -98,10 +106,16 @@ impl Simulation {
         let until = Micros(argument::whole(until, "until")?);
         let max_events = argument::optional_whole(max_events, "maxEvents")?.unwrap_or(u64::MAX);
         let status = self.advance(until, max_events)?.into();
+        let now = self.lab.now();
+        let warning = match self.rule {
+            Some(_) => None,
+            None => self.lab.scenario().answers_warning(now),
+        };
         Ok(plain(&Progress {
             status,
-            now: self.lab.now(),
+            now,
             events: self.lab.events(),
+            warning,
         })?)
     }
 
@@ -234,6 +248,8 @@ struct Progress {
     status: Status,
     now: Micros,
     events: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<String>,
 }
 
 #[derive(Serialize)]

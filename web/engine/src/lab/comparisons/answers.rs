@@ -31,12 +31,12 @@ pub(super) fn notice(answers: Answers, lab: &Lab) -> Option<(String, String)> {
             let end = format::tick(end - Micros(1), Micros::from_secs(1), lab.end());
             (
                 format!("The recorded answers end at {end}."),
-                "Your rule makes no decision after that. Record a longer run to see more.",
+                "Your rule makes no decision after that. Record a longer run with Simulation.scaleWith.",
             )
         }
         Answers::Outdated => (
             "The recorded answers no longer apply.".into(),
-            "They are from a different run. Undo your change, or record this run.",
+            "They are from a different run. Undo your change, or record a new run with Simulation.scaleWith.",
         ),
         Answers::Missing => (
             "This run has no recorded answers.".into(),
