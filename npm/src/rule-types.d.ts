@@ -7,7 +7,7 @@ export type Rule = (input: RuleInput) => number;
 
 /**
  * What a rule knows about the fleet. Metrics are in thousandths. A metric that is missing, old or negative is
- * `undefined`, so arithmetic on it gives `NaN`, which changes no fleet.
+ * `undefined`, and a call that reads it cannot remove nodes. Test an optional metric with `in` first.
  */
 export interface RuleInput {
   /** The time of the decision. */
@@ -19,11 +19,11 @@ export interface RuleInput {
   unready: number;
   draining: number;
   /** The average CPU usage of the ready nodes that report it. 850 is 85%. */
-  cpu: number | undefined;
+  cpu?: number;
   /** The same average of the memory usage. */
-  memory: number | undefined;
+  memory?: number;
   /** The same average of the queues. 3000 is three requests at each node. */
-  queue: number | undefined;
+  queue?: number;
   /** The metrics of the whole fleet, by name. */
   metrics: Record<string, number | undefined>;
   min_nodes: number;
@@ -31,7 +31,7 @@ export interface RuleInput {
   /** The time between two decisions. */
   interval_micros: Micros;
   /** The last resize that was carried out. */
-  last_change: { from: number; to: number; at_micros: Micros } | undefined;
+  last_change?: { from: number; to: number; at_micros: Micros };
   /** The nodes, in the order of their IDs. */
   nodes: RuleNode[];
   /** JSON data that the rule keeps between its calls. It starts empty in each run, and `save` stores it. */
@@ -43,10 +43,12 @@ export interface RuleNode {
   node: number;
   count: number;
   state: "starting" | "ready" | "unready" | "draining" | "gone";
-  started_at_micros: Micros | undefined;
-  state_since_micros: Micros | undefined;
-  cpu: number | undefined;
-  memory: number | undefined;
-  queue: number | undefined;
+  /** When the node was requested, if your observation says so. A simulation and a replay do not. */
+  started_at_micros?: Micros;
+  /** When the node entered its state, if your observation says so. A simulation and a replay do not. */
+  state_since_micros?: Micros;
+  cpu?: number;
+  memory?: number;
+  queue?: number;
   custom: Record<string, number | undefined>;
 }

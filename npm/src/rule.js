@@ -1,6 +1,8 @@
 // Stands between a user's scaling rule and the kernel: it keeps the rule's state, and checks every answer.
 
 import { QuorateError } from "./error.js";
+import { watchedInput } from "./rule-input.js";
+import { copyState, isPlainObject } from "./rule-state.js";
 
 /** @typedef {import("./rule-types.js").Rule} Rule */
 /** @typedef {import("./rule-types.js").RuleInput} RuleInput */
@@ -40,12 +42,16 @@ export class RuleRun {
   ask = (input) => {
     const rule = this.#rule;
     let state = this.#state;
+    /** @type {Set<string>} */
+    const missing = new Set();
     /** @type {any} */
     let answer;
     try {
       if (this.copiesState) state = JSON.parse(JSON.stringify(state));
-      answer = rule({ ...input, state });
-      if (this.copiesState) JSON.stringify(state, refuseLoss);
+      const given = watchedInput(input, state, missing);
+      answer = rule(given);
+      if (!isPlainObject(given.state)) throw new TypeError("`state` must stay a plain object");
+      state = this.copiesState ? copyState(given.state) : given.state;
     } catch (cause) {
       throw this.#error(input, `failed: ${cause instanceof Error ? cause.message : shown(cause)}`, { cause });
     }
@@ -54,9 +60,17 @@ export class RuleRun {
       answer.then(undefined, () => {});
       throw this.#error(input, "returned a promise. Fetch what it needs beforehand, and return a number");
     }
+    // A fleet without ready nodes has no metrics. An error would keep the guards from restoring its minimum.
+    if (Number.isNaN(answer) && missing.size > 0 && input.ready < input.min_nodes) answer = input.current;
     if (!Number.isInteger(answer) || answer < 0 || answer > MAX_NODES) {
       const remedy = `Return a whole number from 0 to ${MAX_NODES}, or \`current\` to keep the size`;
       throw this.#error(input, `returned ${shown(answer)}. ${remedy}`);
+    }
+    // Every comparison with a missing metric is false, so a busy fleet can look idle.
+    if (missing.size > 0 && Math.max(answer, input.min_nodes) < input.current) {
+      const read = `read the missing metric \`${[...missing].join("`, `")}\``;
+      const remedy = "Report it, or test an optional metric with `in` before you read it";
+      throw this.#error(input, `returned ${answer}, but cannot remove nodes, because it ${read}. ${remedy}`);
     }
     this.#state = state;
     return answer;
@@ -105,16 +119,6 @@ export function refuseReentry({ prototype }) {
     };
     Object.defineProperty(prototype, name, property);
   }
-}
-
-/** A replacer that throws for a value that JSON would change. @this {any} @param {string} key @param {unknown} value */
-function refuseLoss(key, value) {
-  const own = this[key];
-  const kind = Object.prototype.toString.call(own).slice(8, -1);
-  const isPlain = ["Object", "Array", "String", "Boolean", "Null", "Undefined"].includes(kind);
-  if (isPlain || Number.isFinite(own)) return value;
-  const found = kind === "Number" ? own : `a ${kind}`;
-  throw new TypeError(`\`state\` must be JSON data, but its field \`${key}\` is ${found}`);
 }
 
 /** @param {unknown} value */

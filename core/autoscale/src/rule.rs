@@ -72,13 +72,15 @@ impl RuleInput<'_> {
 ///
 /// // Aim for 60% CPU. `observation` has four nodes at 91%.
 /// let mut rule = |input: &RuleInput<'_>| {
-///     let cpu = u32::try_from(input.cpu()?).ok()?;
+///     // An empty fleet has no CPU usage. With an answer, the guards can still restore its minimum.
+///     let Some(cpu) = input.cpu() else { return Some(input.current) };
+///     let cpu = u32::try_from(cpu).ok()?;
 ///     Some(input.fleet.ready.checked_mul(cpu)?.div_ceil(600))
 /// };
 /// let policy = Policy::default().for_rule();
 /// let decision = decide_with(&policy, &mut State::new(), &observation, Micros::ZERO, &mut rule);
 /// assert_eq!(
-///     decision.ok_or("no CPU usage")?.to_string(),
+///     decision.ok_or("no answer")?.to_string(),
 ///     "Your rule proposes 7 nodes: adding 3 nodes (4 to 7)."
 /// );
 /// # Ok::<(), Box<dyn core::error::Error>>(())

@@ -23,6 +23,8 @@ function threshold({ now, current, cpu, memory, queue, last_change }) {
   return cpu <= 300 && memory <= 400 && queue < 11_000 ? current - 1 : current;
 }
 
+const nested = (depth) => JSON.parse("[".repeat(depth) + "]".repeat(depth));
+
 /** Counts its calls in its state. */
 const counting = ({ state }) => (state.calls = (state.calls ?? 0) + 1);
 
@@ -51,13 +53,13 @@ test("the rule gets every count and every fresh metric", () => {
   assert.equal(inputs.length, 1);
   assert.deepEqual(without("nodes", inputs[0]), {
     ...{ now: 2_000e6, current: 5, ready: 3, starting: 1, unready: 1, draining: 1 },
-    ...{ cpu: 800, memory: undefined, queue: 3_000, metrics: { failed: undefined, jobs: 0 } },
+    ...{ cpu: 800, queue: 3_000, metrics: { jobs: 0 } },
     ...{ min_nodes: 1, max_nodes: 100, interval_micros: 15e6, state: {} },
     last_change: { from: 3, to: 5, at_micros: 1_990e6 },
   });
   const [first, second, third] = inputs[0].nodes;
   assert.deepEqual([first.count, first.custom, first.started_at_micros], [2, { lag: 7 }, 1e9]);
-  assert.deepEqual([second.node, second.cpu, second.custom], [2, undefined, { lag: undefined }]);
+  assert.deepEqual([second.node, second.cpu, second.custom], [2, undefined, {}]);
   assert.equal(third.state, "starting");
 });
 
@@ -76,6 +78,15 @@ test("a rule that fails changes nothing, and the error names the time and the in
     [({ memory }) => Math.ceil(memory / 100), /returned NaN.*"memory":undefined/],
     [({ state }) => (state.seen = new Map()).size, /field `seen` is a Map/],
     [({ state }) => (state.least = Infinity), /field `least` is Infinity/],
+    [({ state }) => (state.at = new Date(0)), /field `at` is a Date/],
+    [({ state }) => (state.window = new (class Window {})()), /field `window` is a Window/],
+    [({ state }) => (state.list = [undefined]), /field `list` has `undefined`/],
+    [({ state }) => (state.list = Array(2)), /field `list` has `undefined`/],
+    [({ state }) => (state.text = "😀".slice(0, 1)), /field `text` .* surrogate/],
+    [({ state }) => (state["😀".slice(0, 1)] = 1), /surrogate/],
+    [({ state }) => (state.deep = nested(64)), /field `deep` .* 64 levels/],
+    [({ state }) => (state.own = state), /field `own` contains itself/],
+    [(input) => (input.state = 4), /`state` must stay a plain object/],
     [(_, own) => own.save(), /cannot use `save`/],
     [(_, own) => own.decide(busy), /cannot use `decide`/],
     [(_, own) => own.free(), /cannot use `free`/],
@@ -108,10 +119,61 @@ test("the rule's state survives a restart, also by way of a program without the 
   assert.equal(refusal(() => new Autoscaler(counting, "{")).code, "bad-memory");
 });
 
+test("an assigned state is kept, and the deepest one loads", () => {
+  const outside = ["😀"];
+  const rule = (input) => {
+    input.state = { calls: (input.state.calls ?? 0) + 1, deep: nested(63), outside, unset: undefined };
+    return input.state.calls;
+  };
+  const first = new Autoscaler(rule);
+  first.decide(busy, 0);
+  outside.push(NaN);
+  const saved = first.save();
+  assert.deepEqual(JSON.parse(saved).rule, { calls: 1, deep: nested(63), outside: ["😀"] });
+  outside.pop();
+  assert.equal(new Autoscaler(rule, saved).decide(busy, 15e6).target, 2);
+});
+
+test("a rule that reads a missing metric cannot remove nodes", () => {
+  const seen = { nodes: [{ count: 9, cpu: 500, custom: { lag: 1 } }, {}], metrics: { failed: -1 }, ordered: 10 };
+  const target = (rule) => new Autoscaler(rule).decide(seen, 0).target;
+  const readers = {
+    "metrics.rps": ({ metrics }) => metrics.rps,
+    "metrics.failed": ({ metrics }) => metrics.failed,
+    memory: ({ memory }) => memory,
+    queue: ({ nodes }) => nodes[0].queue,
+    "custom.jobs": ({ nodes }) => nodes[0].custom.jobs,
+  };
+  for (const [name, read] of Object.entries(readers)) {
+    const { code, message } = refusal(() => target((input) => (read(input) >= 300 ? 10 : 1)));
+    assert.equal(code, "bad-rule");
+    assert.ok(message.includes(`returned 1, but cannot remove nodes, because it read the missing metric \`${name}\`.`));
+    assert.equal(target((input) => read(input) ?? 12), 12);
+  }
+  assert.equal(target(({ metrics }) => ("rps" in metrics ? metrics.rps : 2)), 2);
+  assert.equal(target(({ nodes, last_change }) => last_change ?? nodes[1].cpu ?? nodes[1].custom.lag ?? 2), 2);
+  assert.equal(target((input) => JSON.stringify(input) && 2), 2);
+});
+
+test("a fleet that has no metrics yet is restored to its minimum", () => {
+  const policy = { strategy: proportional, guards: { bounds: { min_nodes: 2 } } };
+  const decide = (nodes, ordered) => new Autoscaler(policy).decide({ nodes, ordered }, 0).target;
+  assert.equal(decide([], 0), 2);
+  assert.equal(decide([{ count: 5, state: "starting" }], 5), 5);
+  assert.match(refusal(() => decide([{ count: 2 }], 2)).message, /returned NaN/);
+});
+
+test("a replay tells a rule the bounds and the changes that take effect", () => {
+  let last;
+  replay(trace, [(input) => ((last = input), 1_000)], { bounds: { min_nodes: 5, max_nodes: 20 } });
+  assert.deepEqual([last.min_nodes, last.max_nodes, last.current, last.last_change.to], [5, 20, 20, 20]);
+});
+
 test("a policy that has lost its function is refused", () => {
   const stored = JSON.parse(JSON.stringify({ strategy: proportional }));
   assert.match(refusal(() => new Autoscaler(stored)).message, /missing field `strategy`/);
   assert.match(refusal(() => new Autoscaler({ strategy: { kind: "custom" } })).message, /a rule is a function/);
+  assert.match(refusal(() => new Autoscaler({ strategy: "hpa" })).message, /strategy: .* such as \{"kind": "hpa"\}/);
   assert.equal(refusal(() => new Autoscaler({ strategy: proportional, guard: {} })).code, "bad-policy");
 });
 
