@@ -96,7 +96,8 @@ fn a_scenario_file_is_run_and_a_broken_one_is_refused_with_its_place() {
 fn recorded_answers_that_do_not_apply_are_reported() {
     let scenario = quorate_sim::presets::find("spike").unwrap().scenario;
     let end = quorate::Micros::from_secs(2);
-    let recorded = scenario.for_rule().with_answers_ended(end);
+    let recorded = scenario.with_jitter_drawn().for_rule();
+    let recorded = recorded.with_answers_ended(end);
     let path = file("recorded-answers.json", &recorded.to_json());
     let notes = |options: &[&str]| quorate(&[&["run", path.as_str()], options].concat()).stderr;
     assert_eq!(notes(&["--until", "2s"]), "");
