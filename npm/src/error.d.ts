@@ -82,7 +82,7 @@ export type LaterErrorCode =
   | "unsafe-change"
   /** The data of the group needs a higher application version than this node has. */
   | "outdated"
-  /** A snapshot could not be written, and the node keeps running. Or one could not be restored, and the node has stopped. */
+  /** A snapshot could not be written, and the node keeps running. Or a restore failed, and the node has stopped. */
   | "snapshot-failed"
   /** The node's state machine disagrees with a majority of the voters, and the node has stopped. */
   | "diverged"

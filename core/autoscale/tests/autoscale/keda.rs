@@ -24,7 +24,7 @@ impl Schedule {
             minute,
             first_hour: random.below(24),
             hour_step: [2, 5, 24][random.index(3)],
-            weekday: Some(random.below(7)).filter(|_| random.chance(300)),
+            weekday: random.chance(300).then(|| random.below(7)),
         }
     }
 
@@ -61,11 +61,9 @@ fn the_open_window_with_the_most_nodes_decides() {
             .collect();
         let cron = (windows.iter())
             .map(|(start, end, nodes)| CronTrigger::new(start.text(), end.text(), *nodes));
-        let keda = Keda::new(KedaSettings {
-            metrics: Vec::new(),
-            cron: cron.collect(),
-            ..KedaSettings::default()
-        });
+        let mut settings = KedaSettings::default();
+        (settings.metrics, settings.cron) = (Vec::new(), cron.collect());
+        let keda = Keda::new(settings);
         let mut asked = Asked::new(Strategy::Keda(keda.unwrap()), 1, 100);
         let mut minute = 20_000 * DAY;
         for _ in 0..300 {

@@ -1,4 +1,5 @@
-//! The measures against runs that were worked out by hand and against their definitions, the statistics of rows, and changes of settings.
+//! The measures against runs that were worked out by hand and against their definitions, the statistics of rows, and
+//! changes of settings.
 
 mod changes;
 mod definitions;

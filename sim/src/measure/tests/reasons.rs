@@ -46,12 +46,12 @@ fn variants() -> Vec<(&'static str, Scenario)> {
         variant("plain", &|_| {}),
         variant("lossy", &|it| it.network.loss_permille = 1),
         variant("faulty", &|it| {
-            it.actions = from_value(heal.clone()).unwrap()
+            it.actions = from_value(heal.clone()).unwrap();
         }),
         variant("growing", &|it| it.autoscale = threshold_policy(3, 4)),
         variant("never prunes", &|it| it.sets.prune.interval = Micros::ZERO),
         variant("prunes late", &|it| {
-            it.sets.prune.interval = Micros::from_secs(40)
+            it.sets.prune.interval = Micros::from_secs(40);
         }),
     ]
 }

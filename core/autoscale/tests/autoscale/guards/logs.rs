@@ -66,7 +66,7 @@ fn a_change_budget_is_exact_until_its_log_is_full_and_never_allows_more_afterwar
             let length = 1 + random.below(longest);
             // The changes use about half a node per second in each direction.
             let mut limit = || ChangeLimit {
-                nodes: Some(below(random, 2 * length)).filter(|_| random.chance(500)),
+                nodes: random.chance(500).then(|| below(random, 2 * length)),
                 permille: Some(below(random, 4 * length)),
             };
             ChangeWindow {

@@ -71,7 +71,7 @@ impl Model {
     }
 
     /// The peak is kept in buckets of an eighth of the hold, so it may stay for one bucket longer.
-    fn check_held(&self, held: u32) {
+    fn check_held(&self, nodes: u32) {
         let needed = |seconds: u64| {
             let recent =
                 (self.demands.iter().rev()).take(1 + usize::try_from(seconds / INTERVAL).unwrap());
@@ -79,7 +79,7 @@ impl Model {
         };
         let hold = self.settings.hold.as_secs();
         let range = needed(hold)..=needed(hold + hold / 8 + INTERVAL);
-        assert!(range.contains(&held), "{held}, {range:?}");
+        assert!(range.contains(&nodes), "{nodes}, {range:?}");
     }
 
     fn decide(&mut self, record: &QuorateRecord, tick: &Tick, now: u64) -> (u32, QuorateRule) {

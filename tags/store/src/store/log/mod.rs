@@ -134,7 +134,7 @@ impl Log {
     pub(super) fn restored(bytes: &[u8]) -> Result<Vec<u8>, TagStoreError> {
         let (mut header, mut store, _) = format::read(bytes)?;
         store.conceal_removals(Some(removal_path));
-        // The lost disk may have been part of a write's majority, so the node must catch up as one with a new disk does.
+        // The lost disk may have been part of a write's majority, so the node must catch up like a new one.
         header.is_filled = false;
         Ok(rewritten(&header, store))
     }

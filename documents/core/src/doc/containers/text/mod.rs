@@ -79,7 +79,7 @@ impl Doc {
     }
 
     /// Returns the contents of a text. [`text_len_utf8`](Self::text_len_utf8) returns its length in bytes, and
-    /// [`len`](Self::len) in UTF-16 code units.
+    /// [`text_len_utf16`](Self::text_len_utf16) in UTF-16 code units.
     pub fn read_text(&self, text: &Place) -> String {
         self.characters(text).text()
     }
