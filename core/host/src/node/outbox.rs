@@ -44,3 +44,51 @@ fn supersedes(later: &Body, earlier: &Body) -> bool {
         _ => false,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use quorate_base::{Micros, NodeId};
+
+    use super::*;
+
+    /// The bits of `case` choose the receiver, the term, a number and the kind.
+    fn message(case: u64) -> Message {
+        let number = case / 4 % 2;
+        let body = match case / 8 {
+            0 => Body::AppendAccepted {
+                match_index: number,
+            },
+            1 => Body::Commit {
+                commit_index: number,
+            },
+            2 => Body::HeartbeatReply {
+                round: number,
+                sent_at: Micros::ZERO,
+            },
+            _ => Body::Read { id: number },
+        };
+        Message {
+            from: NodeId(9),
+            to: NodeId(case % 2),
+            term: case / 2 % 2,
+            body,
+        }
+    }
+
+    #[test]
+    fn only_a_report_that_says_as_much_to_the_same_peer_in_the_same_term_replaces_another() {
+        for first in 0..32 {
+            for second in 0..32 {
+                let mut outbox = Outbox::default();
+                outbox.push(message(first));
+                outbox.push(message(second));
+                let is_replaced = first < 24 && (second == first || second == first | 4);
+                let sent: Vec<_> = outbox.take(true).collect();
+                assert_eq!(
+                    sent,
+                    [first, second].map(message)[usize::from(is_replaced)..]
+                );
+            }
+        }
+    }
+}

@@ -139,3 +139,87 @@ pub(super) fn approximate_bytes(message: &Message) -> usize {
             _ => 0,
         }
 }
+
+#[cfg(test)]
+mod tests {
+    use quorate_base::NodeId;
+    use quorate_raft::{Entries, EntryKind};
+
+    use super::*;
+
+    const ALLOWED_DELAY: Micros = Micros(100);
+
+    fn message(term: u64, body: Body) -> Message {
+        let (from, to) = (NodeId(1), NodeId(2));
+        Message {
+            from,
+            to,
+            term,
+            body,
+        }
+    }
+
+    fn proposal(bytes: usize) -> Message {
+        let (kind, payload) = (EntryKind::Command, alloc::vec![7; bytes].into());
+        message(1, Body::Propose { kind, payload })
+    }
+
+    fn append(term: u64, previous_index: u64) -> Message {
+        let body = Body::Append {
+            previous_index,
+            previous_term: 1,
+            entries: Entries::default(),
+            commit_index: 0,
+        };
+        message(term, body)
+    }
+
+    /// Sends pieces of one byte until the window is full, acknowledges them all, and returns their bytes.
+    fn round(pieces: &mut Pieces, round_trip: Micros) -> Vec<u8> {
+        let mut sent = Vec::new();
+        while let Some(Frame::Piece { bytes, .. }) = pieces.next(Micros::ZERO, 1) {
+            sent.extend(bytes);
+        }
+        for _ in &sent {
+            pieces.acknowledge(round_trip, ALLOWED_DELAY);
+        }
+        sent
+    }
+
+    #[test]
+    fn entries_keep_their_order_and_only_repeats_are_dropped() {
+        let mut pieces = Pieces::new();
+        let messages = [
+            proposal(90),
+            append(1, 1),
+            append(2, 1),
+            append(2, 2),
+            proposal(1),
+        ];
+        // A message that has arrived may be sent again.
+        for _ in 0..2 {
+            for message in messages.iter().chain(&messages) {
+                assert_eq!(pieces.offer(message.clone(), 1), None);
+            }
+            assert!(pieces.is_busy());
+            assert!(pieces.offer(message(1, Body::TimeoutNow), 1).is_some());
+            let sent = (0..100).flat_map(|_| round(&mut pieces, Micros(5)));
+            assert!(sent.eq(messages.iter().flat_map(Message::encode)));
+            assert!(!pieces.is_busy());
+        }
+    }
+
+    #[test]
+    fn the_window_follows_the_delay_and_is_small_after_a_pause() {
+        let mut pieces = Pieces::new();
+        let (fast, slow) = (Micros(500), Micros(500) + ALLOWED_DELAY);
+        pieces.offer(proposal(40_000), 1);
+        for (round_trip, window) in [(fast, MAX_WINDOW), (slow, 1), (fast, MAX_WINDOW)] {
+            let sizes = [(); 30].map(|()| round(&mut pieces, round_trip).len());
+            assert_eq!(sizes[29], window);
+        }
+        while !round(&mut pieces, fast).is_empty() {}
+        pieces.offer(proposal(100), 1);
+        assert_eq!(round(&mut pieces, fast).len(), IDLE_WINDOW);
+    }
+}

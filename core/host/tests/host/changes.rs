@@ -20,7 +20,11 @@ fn group_without(silent: Option<usize>) -> Group {
 }
 
 /// Returns how a request ends.
-fn outcome(group: &mut Group, node: usize, request: Request) -> Result<(), RequestError> {
+pub(crate) fn outcome(
+    group: &mut Group,
+    node: usize,
+    request: Request,
+) -> Result<(), RequestError> {
     let id = group.nodes[node].enqueue(request);
     for _ in 0..600 {
         for output in group.run(10) {

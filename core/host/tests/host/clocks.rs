@@ -8,13 +8,13 @@ use crate::group::Group;
 
 const TODAY: Micros = Micros::from_secs(1_800_000_000);
 
-fn set_clock(driver: &mut Driver, seconds_ahead: u64) {
+pub(crate) fn set_clock(driver: &mut Driver, seconds_ahead: u64) {
     let time = TODAY + driver.now + Micros::from_secs(seconds_ahead);
     driver.node.set_clock(driver.now, time);
 }
 
 /// Returns by how many seconds the time of a new command is ahead.
-fn lead_of_log(group: &mut Group) -> u64 {
+pub(crate) fn lead_of_log(group: &mut Group) -> u64 {
     group.write(0, 1);
     let driver = &group.nodes[0];
     (driver.time + Micros::from_millis(500))

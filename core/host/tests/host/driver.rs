@@ -1,6 +1,6 @@
 //! A node with files in memory, and a state machine that echoes its commands.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
@@ -19,6 +19,10 @@ pub(crate) struct Driver {
     pub(crate) executions: usize,
     /// While it is set, tasks are not performed.
     pub(crate) is_stuck: bool,
+    /// The tasks that were not performed for that reason.
+    pub(crate) skipped: VecDeque<Task>,
+    /// The size that it reports for every snapshot.
+    pub(crate) state_bytes: u64,
     /// While it is set, snapshot tasks are returned instead of performed.
     pub(crate) holds_snapshots: bool,
     /// While it is set, jobs are returned instead of performed.
@@ -61,6 +65,8 @@ impl Driver {
             now: Micros::ZERO,
             executions: 0,
             is_stuck: false,
+            skipped: VecDeque::new(),
+            state_bytes: 0,
             holds_snapshots: false,
             holds_jobs: false,
             time: Micros::ZERO,
@@ -161,25 +167,16 @@ impl Driver {
                     job.operations.into_iter().for_each(|it| self.perform(it));
                     Input::Stored(job.id)
                 }
-                Output::Task(_) if self.is_stuck => continue,
-                Output::Task(Task::Apply(batch)) => {
-                    let report = self.sessions.apply(&batch, |commands, context| {
-                        self.time = context.time;
-                        self.executions += 1;
-                        let (replies, digest) = (commands.to_vec(), self.digests[0]);
-                        Ok(Execution { replies, digest })
-                    });
-                    Input::Report(report.unwrap())
+                Output::Task(task) if self.is_stuck => {
+                    self.skipped.push_back(task);
+                    continue;
                 }
-                Output::Task(Task::Snapshot { file, .. }) if !self.holds_snapshots => {
-                    self.files.insert(file, self.sessions.encode());
-                    let (bytes, digest) = (0, self.digests[1]);
-                    Input::Report(Report::SnapshotWritten { bytes, digest })
-                }
-                Output::Task(Task::Restore { index }) => {
-                    self.sessions =
-                        Replicated::decode(&self.files[&File::Snapshot(index)][4..]).unwrap();
-                    Input::Report(Report::Restored { index, bytes: 0 })
+                Output::Task(task) => {
+                    let Some(report) = self.execute(&task) else {
+                        outputs.push(Output::Task(task));
+                        continue;
+                    };
+                    Input::Report(report)
                 }
                 output => {
                     outputs.push(output);
@@ -189,6 +186,40 @@ impl Driver {
             self.node.handle(self.now, input);
         }
         outputs
+    }
+
+    /// Performs the oldest skipped task, if there is one.
+    pub(crate) fn work(&mut self) -> Option<Vec<Output>> {
+        let task = self.skipped.pop_front()?;
+        let report = self.execute(&task)?;
+        Some(self.handle(Input::Report(report)))
+    }
+
+    /// Returns `None` for a task that is left to the test.
+    fn execute(&mut self, task: &Task) -> Option<Report> {
+        let bytes = self.state_bytes;
+        match *task {
+            Task::Apply(ref batch) => {
+                let report = self.sessions.apply(batch, |commands, context| {
+                    self.time = context.time;
+                    self.executions += 1;
+                    let (replies, digest) = (commands.to_vec(), self.digests[0]);
+                    Ok(Execution { replies, digest })
+                });
+                Some(report.unwrap())
+            }
+            Task::Snapshot { file, .. } if !self.holds_snapshots => {
+                self.files.insert(file, self.sessions.encode());
+                let digest = self.digests[1];
+                Some(Report::SnapshotWritten { bytes, digest })
+            }
+            Task::Restore { index } => {
+                self.sessions =
+                    Replicated::decode(&self.files[&File::Snapshot(index)][4..]).unwrap();
+                Some(Report::Restored { index, bytes })
+            }
+            _ => None,
+        }
     }
 
     pub(crate) fn perform(&mut self, operation: Operation) {

@@ -2,7 +2,9 @@
 #![expect(clippy::unwrap_used, reason = "the helpers of tests may panic too")]
 
 mod admission;
+mod backlogs;
 mod bookmarks;
+mod catch_up;
 mod changes;
 mod clocks;
 mod commits;
@@ -17,6 +19,7 @@ mod failover;
 mod founders;
 mod group;
 mod groups;
+mod learners;
 mod limits;
 mod links;
 mod lost_disks;
@@ -24,6 +27,8 @@ mod lost_disks;
 mod machines;
 mod mistakes;
 mod requests;
+mod restarts;
 mod restores;
 mod snapshots;
+mod timers;
 mod versions;

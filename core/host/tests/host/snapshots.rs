@@ -4,6 +4,7 @@ use quorate_base::Micros;
 use quorate_host::{File, Input, LinkId, Output, Refusal, Report, Request, Task, Warning};
 
 use crate::driver::{Driver, options};
+use crate::group::Group;
 
 const THRESHOLD: u64 = 4_000;
 
@@ -15,14 +16,14 @@ fn holding(max_log_bytes: u64) -> Driver {
     driver
 }
 
-fn started(outputs: &[Output]) -> Option<File> {
+pub(crate) fn started(outputs: &[Output]) -> Option<File> {
     outputs.iter().find_map(|output| match output {
         Output::Task(Task::Snapshot { file, .. }) => Some(*file),
         _ => None,
     })
 }
 
-fn finish(driver: &mut Driver, file: File, bytes: u64) -> Vec<Output> {
+pub(crate) fn finish(driver: &mut Driver, file: File, bytes: u64) -> Vec<Output> {
     driver.files.insert(file, driver.sessions.encode());
     let digest = None;
     driver.handle(Input::Report(Report::SnapshotWritten { bytes, digest }))
@@ -128,4 +129,63 @@ fn commands_are_paused_only_during_a_snapshot_and_that_is_reported_once() {
         |it: &Output| matches!(it, Output::Executed { requests, .. } if requests.contains(&last));
     assert!(!driver.settle().iter().any(is_answer));
     assert!(finish(&mut driver, file, 0).iter().any(is_answer));
+}
+
+/// The log may grow by its limit in the time that the last snapshot took.
+#[test]
+fn a_pause_is_in_proportion_to_the_growth_of_the_log() {
+    for (seconds, bytes, expected_millis) in [
+        (0, 3_900, 0),
+        (1, 500, 0),
+        (1, 3_900, 500),
+        (2, 1_900, 500),
+        (10, 3_900, 2_000),
+    ] {
+        let mut driver = holding(8_000);
+        let mut file = grow(&mut driver).1;
+        // The second round shows that nothing is left of the first.
+        for _ in 0..2 {
+            driver.wait(Micros::from_secs(seconds).max(Micros(1)));
+            finish(&mut driver, file, 0);
+            driver.wait(Micros::from_millis(47));
+            file = grow(&mut driver).1;
+            driver.write(bytes);
+            let (start, executions) = (driver.now, driver.executions);
+            driver.write(1);
+            while driver.executions == executions {
+                driver.now = driver.node.deadline();
+                driver.settle();
+            }
+            let pause = driver.now.since(start).as_millis();
+            assert!(pause.abs_diff(expected_millis) < 15, "{seconds} s: {pause}");
+            // The growth during a snapshot may call for the next one at once.
+            let next = started(&finish(&mut driver, file, 0));
+            file = next.unwrap_or_else(|| grow(&mut driver).1);
+        }
+    }
+}
+
+#[test]
+fn the_members_take_turns_with_their_snapshots() {
+    // Thirty commands make the log grow by about this much.
+    let mut group = Group::new(|options| options.snapshot_bytes = 6_000);
+    let mut taken = [0; 3].map(|index| vec![(0, index)]);
+    for count in 1..=80 {
+        group.write(0, 1);
+        for (driver, taken) in group.nodes.iter().zip(&mut taken) {
+            taken.push((count, driver.node.status().snapshot_index));
+            taken.dedup_by_key(|(_, index)| *index);
+        }
+    }
+    for (rank, taken) in (0..).zip(taken) {
+        let intervals = [taken[1].0, taken[2].0 - taken[1].0];
+        for (interval, share) in intervals.into_iter().zip([10 * (rank + 1), 30]) {
+            // Each rank waits for one more heartbeat, which is two commands.
+            let expected = share + 2 * rank;
+            assert!(
+                (expected - 1..expected + 4).contains(&interval),
+                "{taken:?}"
+            );
+        }
+    }
 }

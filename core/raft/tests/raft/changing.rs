@@ -11,7 +11,7 @@ use quorate_testkit::{Cluster, n};
 
 use super::faults::{act, pick};
 
-const ACTIONS: u64 = 3_000;
+pub(crate) const ACTIONS: u64 = 3_000;
 const VOTERS: u64 = 3;
 const OUTSIDERS: u64 = 4;
 /// A former witness must erase its disk before it rejoins as another kind of member, so each node keeps its kind.
@@ -52,25 +52,41 @@ pub(crate) fn group(adjust: impl Fn(&mut Config)) -> Cluster {
 
 /// A history of a group that changes, healed at the end.
 pub(crate) fn history(seed: u64, adjust: impl Fn(&mut Config)) -> (Cluster, Tried) {
-    history_with(seed, adjust, |_, _| {})
-}
-
-/// A history in which `between` acts before each action.
-pub(crate) fn history_with(
-    seed: u64,
-    adjust: impl Fn(&mut Config),
-    mut between: impl FnMut(&mut Cluster, &mut Random),
-) -> (Cluster, Tried) {
-    let mut random = Random::new(seed);
-    let mut cluster = group(|config| {
+    let cluster = group(|config| {
         config.max_append_entries = 3;
         adjust(config);
     });
+    history_of(cluster, seed, ACTIONS, |_, _| {})
+}
+
+/// A group that has witnesses and learners from the start.
+pub(crate) fn mixed_group(seed: u64, adjust: impl Fn(&mut Config)) -> Cluster {
+    let mut random = Random::new(!seed);
+    let voters = (1..=2 + random.below(2)).map(NodeId);
+    let witnesses = (0..=random.below(2)).map(|it| NodeId(FIRST_WITNESS.0 + it));
+    let learners = (4..=4 + random.below(2)).map(NodeId);
+    let mut cluster = Cluster::of(Membership::new(voters, witnesses, learners).unwrap());
+    for id in (1..=VOTERS + OUTSIDERS).map(NodeId) {
+        let mut config = quorate_testkit::config(id);
+        adjust(&mut config);
+        cluster.add(config);
+    }
+    cluster
+}
+
+/// A history in which `between` acts before each action.
+pub(crate) fn history_of(
+    mut cluster: Cluster,
+    seed: u64,
+    actions: u64,
+    mut between: impl FnMut(&mut Cluster, &mut Random),
+) -> (Cluster, Tried) {
+    let mut random = Random::new(seed);
     for (id, node) in &mut cluster.nodes {
         node.has_slow_disk = true;
         node.has_slow_state_machine = id.0.is_multiple_of(2);
     }
-    for _ in 0..ACTIONS {
+    for _ in 0..actions {
         between(&mut cluster, &mut random);
         match random.below(100) {
             0..80 => act(&mut cluster, &mut random),

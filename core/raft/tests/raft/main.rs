@@ -30,4 +30,5 @@ mod script;
 mod scripts;
 mod sessions;
 mod standstills;
+mod successors;
 pub mod wire;

@@ -4,7 +4,7 @@
 //! passes through phases, most of which let the group work. Some messages are also kept for a long time.
 
 use quorate_base::{Micros, NodeId, Random};
-use quorate_raft::{Body, Input, MembershipChange, Message};
+use quorate_raft::{Body, Input, MemberChange, MembershipChange, Message};
 use quorate_testkit::Cluster;
 
 use super::changing::{add_voter, any_change};
@@ -97,6 +97,32 @@ impl Phases {
             }
         }
     }
+}
+
+/// Now and then ends a leader's term of office, while it has work to do.
+pub(crate) fn unseat(cluster: &mut Cluster, random: &mut Random) {
+    if !random.chance(15) {
+        return;
+    }
+    let Some(&leader) = pick(&cluster.leaders(), random) else {
+        return;
+    };
+    let other = *pick(&cluster.raft(leader).membership().members(), random).unwrap();
+    let change = |step| Input::ProposeMembership {
+        change: MembershipChange::one(step),
+    };
+    let input = match random.below(6) {
+        0 => change(MemberChange::Remove(leader)),
+        1 => change(MemberChange::AddLearner(leader)),
+        2 | 3 => Input::TransferLeadership { to: other },
+        _ => {
+            close_everywhere(cluster, random, leader);
+            return close_everywhere(cluster, random, other);
+        }
+    };
+    // The model says whether the node must refuse them.
+    let _refused = cluster.input(leader, input);
+    let _refused = cluster.propose(leader, "last");
 }
 
 /// Lets the next timer fire, exactly on time or just too early.

@@ -6,11 +6,12 @@
 use quorate_base::{Micros, Random};
 use quorate_raft::{Config, Forwarding, ReadPolicy, RemovalPolicy};
 use quorate_testing::sweep;
+use quorate_testkit::Cluster;
 
-use super::changing::{Tried, history_with};
+use super::changing::{ACTIONS, Tried, group, history_of, mixed_group};
 use super::faults::pick;
 use super::model::{Models, check_restart};
-use super::phases::Phases;
+use super::phases::{Phases, unseat};
 
 const SEEDS: u64 = 600;
 
@@ -69,7 +70,7 @@ fn configure(seed: u64, config: &mut Config) {
     config.max_append_bytes = [6, 1 << 20][random.index(2)];
     config.max_inflight_appends = [2, 8][random.index(2)];
     config.max_inflight_bytes = [10, 1 << 20][random.index(2)];
-    config.max_uncommitted_bytes = [20, 1 << 20][random.index(2)];
+    config.max_uncommitted_bytes = [20, 2_000][random.index(2)];
     if random.chance(200) {
         config.forwarding = Forwarding::Off;
     }
@@ -79,21 +80,37 @@ fn configure(seed: u64, config: &mut Config) {
 }
 
 fn run(seed: u64) -> (Tried, Vec<&'static str>) {
+    let cluster = group(|config| configure(seed, config));
+    run_from(cluster, seed, ACTIONS, |_, _| {})
+}
+
+/// Runs a history in which `disturb` acts besides the phases.
+fn run_from(
+    cluster: Cluster,
+    seed: u64,
+    actions: u64,
+    disturb: fn(&mut Cluster, &mut Random),
+) -> (Tried, Vec<&'static str>) {
     let (mut models, mut phases) = (Models::default(), Phases::default());
-    let (mut cluster, tried) = history_with(
-        seed,
-        |config| configure(seed, config),
-        |cluster, random| {
-            models.check(cluster);
-            if random.chance(30) {
-                let node = &cluster.nodes[pick(&cluster.ids(), random).unwrap()];
-                check_restart(node, random.below(node.disk.snapshot.position.index + 3));
-            }
-            phases.act(cluster, random);
-        },
-    );
+    let (mut cluster, tried) = history_of(cluster, seed, actions, |cluster, random| {
+        models.check(cluster);
+        if random.chance(30) {
+            let node = &cluster.nodes[pick(&cluster.ids(), random).unwrap()];
+            check_restart(node, random.below(node.disk.snapshot.position.index + 3));
+        }
+        phases.act(cluster, random);
+        disturb(cluster, random);
+    });
     models.check(&mut cluster);
     (tried, models.situations.into_iter().collect())
+}
+
+#[test]
+fn leaders_come_and_go_among_witnesses_and_learners_as_the_model_says() {
+    sweep(SEEDS, |seed| {
+        let cluster = mixed_group(seed, |config| configure(seed, config));
+        run_from(cluster, seed, ACTIONS / 2, unseat);
+    });
 }
 
 #[test]

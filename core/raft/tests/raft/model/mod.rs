@@ -12,6 +12,7 @@ mod elections;
 mod follower;
 mod leader;
 mod pipeline;
+mod probes;
 mod queries;
 mod refusals;
 mod requests;
@@ -98,6 +99,7 @@ impl Models {
             drop(blame);
             self.situations.extend(model.situations.drain(..));
             model.old = step.raft;
+            model.probe();
         }
     }
 }

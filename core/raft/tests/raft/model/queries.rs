@@ -1,7 +1,9 @@
 //! What a node tells its host about the group, and what a restart would find.
 
 use quorate_base::{Micros, NodeId};
-use quorate_raft::{MemberChange, MembershipChange, ProgressState, Raft, Record, Restored};
+use quorate_raft::{
+    Input, MemberChange, MembershipChange, ProgressState, Raft, Record, Restored, Standing,
+};
 use quorate_testkit::Node;
 
 use super::{Model, is_quorum};
@@ -92,12 +94,19 @@ pub(crate) fn check_restart(node: &Node, index: u64) {
     assert_eq!(restarted.commit_index(), raft.commit_index());
     if node.writes.is_empty() {
         // A durable state machine continues from its applied index.
-        let restarted = restart(Restored {
+        let mut restarted = restart(Restored {
             applied_index: raft.applied_index(),
             ..node.disk.clone()
         });
         assert_eq!(durable(&restarted), durable(raft));
         let applied = |it: &Raft| (it.applied_index(), it.membership().clone(), it.standing());
         assert_eq!(applied(&restarted), applied(raft));
+        let commit_index = node.disk.hard_state.commit_index.max(raft.applied_index());
+        assert_eq!(restarted.commit_index(), commit_index);
+        let effects = restarted.step(Micros::ZERO, Input::Tick).unwrap();
+        if raft.standing() != Standing::Witness {
+            let unapplied = raft.applied_index() + 1..commit_index + 1;
+            assert_eq!(effects.committed, unapplied);
+        }
     }
 }
