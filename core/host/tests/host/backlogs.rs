@@ -6,7 +6,6 @@ use quorate_raft::sessions::SessionError;
 
 use crate::driver::{Driver, options};
 
-const LIMIT: u64 = 1_000;
 /// No such session was opened, so each call fails once it is applied.
 const SESSION: u64 = 77;
 
@@ -23,11 +22,21 @@ fn backlog(driver: &Driver) -> u64 {
 
 #[test]
 fn commands_are_refused_from_above_the_limit_until_half_of_it_is_free() {
-    let mut random = Random::new(0);
-    let mut options = options(1);
-    options.max_backlog_bytes = LIMIT;
-    // A durable state gets short batches, so the backlog shrinks in small steps.
-    let mut driver = Driver::durable(options, &[1]);
+    // A large state raises the limit, up to that of the log.
+    for (state_bytes, limit) in [(0, 1_000), (1_400, 1_400), (9_000, 1_800)] {
+        let mut options = options(1);
+        (options.max_backlog_bytes, options.max_log_bytes) = (1_000, 1_800);
+        // A durable state gets short batches, so the backlog shrinks in small steps.
+        let mut driver = Driver::durable(options, &[1]);
+        driver.state_bytes = state_bytes;
+        driver.request(Request::Checkpoint);
+        driver.commit().unwrap();
+        check_backlog(driver, limit);
+    }
+}
+
+fn check_backlog(mut driver: Driver, limit: u64) {
+    let mut random = Random::new(limit);
     driver.is_stuck = true;
     let (mut is_full, mut warnings) = (false, 0);
     for _ in 0..1_000 {
@@ -45,7 +54,7 @@ fn commands_are_refused_from_above_the_limit_until_half_of_it_is_free() {
         outputs.extend(driver.settle());
 
         let (bytes, was_full) = (backlog(&driver), is_full);
-        is_full = bytes > if was_full { LIMIT / 2 } else { LIMIT };
+        is_full = bytes > if was_full { limit / 2 } else { limit };
         let warning = Output::Warning(Warning::Backlog(bytes));
         assert_eq!(outputs.contains(&warning), is_full && !was_full);
         warnings += usize::from(is_full && !was_full);
@@ -63,5 +72,5 @@ fn commands_are_refused_from_above_the_limit_until_half_of_it_is_free() {
             );
         }
     }
-    assert!(warnings > 10, "{warnings}");
+    assert!(warnings > 5, "{warnings}");
 }

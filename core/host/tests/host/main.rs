@@ -26,6 +26,8 @@ mod lost_disks;
 #[cfg(feature = "machine")]
 mod machines;
 mod mistakes;
+mod profiles;
+mod repeats;
 mod requests;
 mod restarts;
 mod restores;
