@@ -8,6 +8,7 @@
 )]
 
 pub mod codec;
+mod flow;
 mod hostile;
 mod hosts;
 pub mod keyspace;

@@ -6,6 +6,7 @@ pub use std::prelude::v1::test;
 
 mod auto_prune;
 mod auto_prune_model;
+mod batches;
 /// Shared: the named histories.
 pub mod counterexamples;
 mod getters;

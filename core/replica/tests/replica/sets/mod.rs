@@ -16,3 +16,4 @@ mod replica;
 mod superseded;
 /// Shared: a set under a key.
 pub mod values;
+mod waiting;
