@@ -17,5 +17,6 @@ mod properties;
 pub mod pruning;
 /// Shared: adding, removing, merging.
 pub mod set;
+mod timestamps;
 
 use instants::{DAY, MINUTE, morning};

@@ -11,7 +11,7 @@ mod sending;
 use std::collections::BTreeSet;
 
 use quorate_base::{Micros, Random};
-use quorate_crdt::{Epoch, Store};
+use quorate_crdt::{Epoch, Store, VersionVector};
 use quorate_replica::keyspace::Operation;
 use quorate_replica::{Input, Mutation, ReplicaConfig, Signal, SyncMessage};
 use quorate_testing::{is_full, sweep};
@@ -63,13 +63,14 @@ impl Network {
     /// Adds so many new elements. The pushes are lost.
     fn write_unseen(&mut self, at: usize, count: u64) {
         let earlier = self.messages.len();
-        self.nodes[at].is_disk_slow = true;
+        let was_slow = std::mem::replace(&mut self.nodes[at].is_disk_slow, true);
         for _ in 0..count {
             let name = self.random.next_u64().to_string();
             self.write(at, &add(&name));
         }
         self.nodes[at].is_disk_slow = false;
         self.persist(at, u64::MAX);
+        self.nodes[at].is_disk_slow = was_slow;
         self.messages.truncate(earlier);
     }
 
@@ -99,7 +100,24 @@ impl Network {
         self.signal(from, to, signal);
     }
 
-    /// The other peers offer in every round, so the model sees when the lease ends.
+    /// A hears that B has this version.
+    fn report(&mut self, durable: VersionVector) {
+        let (from, epoch) = (id('B'), self.store(0).epoch());
+        let message = SyncMessage::Ack { epoch, durable };
+        self.give(0, &Input::Receive { from, message });
+    }
+
+    /// The sizes of the deltas that are on their way to a replica.
+    fn deltas_to(&self, letter: char) -> Vec<usize> {
+        let messages = self.messages.iter().filter(|it| it.1.to == id(letter));
+        let sizes = messages.filter_map(|it| match &it.1.message {
+            SyncMessage::Delta(delta) => Some(delta.live.len()),
+            _ => None,
+        });
+        sizes.collect()
+    }
+
+    /// Another peer offers in every round, so the model sees when the lease ends.
     fn compete(&mut self, at: usize, rounds: u64) {
         for _ in 0..rounds {
             let earlier = self.messages.len();
@@ -117,46 +135,54 @@ struct History {
     /// The model cannot tell which peers a push has drawn if it skips some for their pruned tombstones.
     prunes: bool,
     backups: Vec<Store>,
-    bursts_left: u32,
+    bursts_left: u64,
+    /// So many replicas write. The others stay empty until they hear of it.
+    writers: usize,
+    /// The first step that may read the log, so that an epoch also ends in the middle of an exchange.
+    log_opens_at: u64,
 }
 
 impl History {
     fn new(seed: u64) -> Self {
         let mut random = Random::new(seed);
-        let mut config = broadcasting([3, 40, 100, 4_096][random.index(4)]);
+        let mut config = broadcasting([3, 8, 40, 100, 4_096][random.index(5)]);
         let is_broadcast = seed % 4 != 3;
         if !is_broadcast {
             (config.fanout, config.batch_events) = (2 + random.index(2), usize::MAX);
         }
         config.pending_events = [0, 6, 30, 4_096][random.index(4)];
         config.seed = seed;
-        let bursts_left = if config.batch_events > 3 { 2 } else { 0 };
         let network = Network::new(config, seed % 5 == 4);
         Self {
             backups: (0..4).map(|at| network.store(at).clone()).collect(),
             network,
             loss: [0, 100, 300][random.index(3)],
             prunes: is_broadcast && random.chance(600),
-            bursts_left,
+            bursts_left: random.below(3),
+            writers: [1, 2, 4, 4][random.index(4)],
+            log_opens_at: 80 * random.below(3),
         }
     }
 
-    fn step(&mut self) {
+    fn step(&mut self, step: u64) {
         let network = &mut self.network;
         let (at, number) = (network.random.index(4), network.random.below(8));
+        let writer = at % self.writers;
         match network.random.below(100) {
-            0..=13 => network.write(at, &add(&number.to_string())),
-            14..=17 => network.write(at, &remove(&number.to_string())),
-            18..=19 => network.write(at, &write_bytes(number, BULK_BYTES / 2)),
-            20..=22 => network.write_unseen(at, 2 * number),
+            0..=13 => {
+                (0..=number % 3).for_each(|_| network.write(writer, &add(&number.to_string())));
+            }
+            14..=17 => network.write(writer, &remove(&number.to_string())),
+            18..=19 => network.write(writer, &write_bytes(number, BULK_BYTES / 2)),
+            20..=22 => network.write_unseen(writer, 2 * number),
             23..=24 if self.bursts_left > 0 => {
                 self.bursts_left -= 1;
-                network.write_unseen(at % 3, BULK_EVENTS - 4 + number);
+                network.write_unseen(writer % 3, BULK_EVENTS - 4 + number);
             }
             25..=26 if self.prunes => network.give(at, &Input::Prune),
-            27..=29 => network.nodes[at].is_disk_slow = number < 4,
+            27..=29 => network.nodes[at].is_disk_slow = number < 6,
             30..=34 => network.persist(at, 1 + number),
-            35..=36 => network.read_log(at),
+            35..=36 | 98..=99 if step >= self.log_opens_at => network.read_log(at),
             37..=39 => network.stray_signal(at),
             40 => network.isolate(at, 13 + number),
             41 if number < 4 => network.compete(at, 20),
@@ -167,7 +193,7 @@ impl History {
                     std::mem::swap(&mut store, &mut self.backups[at]);
                 }
                 network.nodes[at] = network.start(store);
-                network.write(at, &add("started"));
+                network.write(writer, &add("started"));
             }
             45..=59 => network.tick(at),
             _ => network.carry(8 * number, self.loss),
@@ -177,16 +203,17 @@ impl History {
 
 #[test]
 fn no_seed_sends_a_message_too_many_or_too_few() {
-    let runs = sweep(400, |seed| {
+    let runs = sweep(3_000, |seed| {
         let mut history = History::new(seed);
-        (0..300).for_each(|_| history.step());
+        (0..300).for_each(|step| history.step(step));
         history.network.heal();
         history.network.situations
     });
     let is_many = runs.len() > 1;
     let seen: BTreeSet<_> = runs.into_iter().flatten().collect();
-    println!("{seen:?}");
-    assert!(!(is_full() && is_many) || seen == BTreeSet::from(SITUATIONS));
+    if is_full() && is_many {
+        assert_eq!(seen, BTreeSet::from(SITUATIONS));
+    }
 }
 
 /// Four members that have met, and have nothing to tell each other.
@@ -254,6 +281,46 @@ fn a_response_becomes_a_transfer_just_above_each_limit() {
         network.heal();
         let is_transfer = network.situations.contains("an admission is a transfer");
         assert_eq!(is_transfer, excess == 1);
+    }
+}
+
+#[test]
+fn a_push_includes_the_earlier_events_that_a_peer_lacks_if_they_fit_into_a_batch() {
+    for (gap, expected) in [(0, vec![1]), (3, vec![4]), (4, vec![])] {
+        let mut network = Network::new(broadcasting(4), false);
+        network.write_unseen(0, gap);
+        // The new epoch makes A forget its pushes. B's report is older than its delta, so A does not respond.
+        (0..2).for_each(|at| network.read_log(at));
+        network.write(1, &add("of B"));
+        let (from, envelope) = network
+            .messages
+            .iter()
+            .find(|it| it.1.to == id('A'))
+            .cloned()
+            .unwrap();
+        network.deliver(from, envelope);
+        network.report(VersionVector::new());
+        network.write(0, &add("of A"));
+        assert_eq!(network.deltas_to('B'), expected);
+    }
+}
+
+#[test]
+fn every_kind_of_response_also_pushes_the_collected_events() {
+    for (fetches, lost) in [(false, 1), (true, 1), (true, BULK_EVENTS)] {
+        let mut network = settled(broadcasting(4_096), fetches);
+        network.write_unseen(0, lost);
+        network.isolate(0, 2);
+        network.nodes[0].is_disk_slow = true;
+        for name in ["pushed", "collected"] {
+            network.write(0, &add(name));
+        }
+        let round = network.nodes[0].memory.round;
+        network.signal(1, 0, Signal::Pong { round });
+        network.report(network.store(1).context().clone());
+        network.write(0, &add("later"));
+        network.persist(0, 2);
+        assert_eq!(network.deltas_to('C'), [1, 1]);
     }
 }
 

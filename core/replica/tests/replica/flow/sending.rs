@@ -103,8 +103,10 @@ impl Model<'_> {
             self.send(to, if is_large { partial } else { Said::Full });
         } else {
             // Further batches make up for what was written since the last one.
-            let backlog = Some(self.peer(to).backlog).filter(|&it| it > 0);
-            let growth = backlog.map_or(0, |it| missing.saturating_sub(it));
+            let growth = match self.peer(to).backlog {
+                0 => 0,
+                backlog => missing.saturating_sub(backlog),
+            };
             self.note("a backlog grows", growth > 0);
             for delta in store.batches_since(since, self.config.batch_events, growth) {
                 self.send_delta(to, &delta);

@@ -20,7 +20,7 @@ fn a_waiting_replica_asks_the_members_in_every_round_and_the_others_in_every_fou
         let mut replica = Replica::restart(config.clone(), store, Micros::ZERO, [0; 8]);
         let mut is_member = BTreeMap::from([(id('A'), true), (id('B'), true)]);
         for (index, digit) in (1..).zip([case % 6, case / 6 % 6, case / 36]) {
-            let (other, joins) = (id(['A', 'B', 'C'][digit / 2]), digit % 2 == 0);
+            let (other, joins) = (id(['A', 'B', 'C'][digit / 2]), digit.is_multiple_of(2));
             is_member.insert(other, joins);
             let entry = if joins {
                 Entry::Readmit {
@@ -34,8 +34,8 @@ fn a_waiting_replica_asks_the_members_in_every_round_and_the_others_in_every_fou
             let effects = replica.step(Micros::ZERO, Input::Enter { index, entry });
             assert_eq!(effects.unwrap().persist, None);
         }
-        for round in 1..=8 {
-            let asks_all = round % 4 == 0 || !is_member.values().any(|&it| it);
+        for round in 1..=8_u64 {
+            let asks_all = round.is_multiple_of(4) || !is_member.values().any(|&it| it);
             let mut expected = is_member.clone();
             expected.retain(|_, is_member| *is_member || asks_all);
             let effects = replica.step(replica.next_deadline(), Input::Tick).unwrap();
