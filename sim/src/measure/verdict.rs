@@ -212,8 +212,12 @@ impl<'a> Ranking<'a> {
         Some(Interval { low, high })
     }
 
-    /// Says that the cluster does not recover, if that is the typical result of every row.
-    fn no_recovery(&self) -> Option<String> {
+    /// Says why there is no time to state, if no row has a failover, or every row typically does not recover.
+    fn without_figure(&self) -> Option<String> {
+        let mut values = self.rows.iter().flat_map(|row| row.values(self.measure));
+        if self.measure == Measure::Failover && values.all(|value| value <= 0.0) {
+            return Some("No run had a failover, because the leader kept its majority.".into());
+        }
         let is_total = (self.rows.iter()).all(|row| row.values(self.measure).all(f64::is_infinite));
         let share = if is_total { "every run" } else { "most runs" };
         let scope = if self.rows.len() > 1 {
@@ -226,15 +230,15 @@ impl<'a> Ranking<'a> {
     }
 
     fn single(&self) -> Verdict {
-        let (title, no_recovery) = (self.title(), self.no_recovery());
-        let interval = self.intervals[0].filter(|it| it.low.is_finite());
+        let (title, reason) = (self.title(), self.without_figure());
+        let interval = self.intervals[0].filter(|_| reason.is_none());
         let interval = interval.map(|interval| {
             let range = self.measure.format_interval(interval);
             format!("The confidence interval of the {title} is {range}.")
         });
         Verdict {
             outcome: Outcome::Single,
-            headline: no_recovery.unwrap_or_else(|| format!("The {title} is {}.", self.figure(0))),
+            headline: reason.unwrap_or_else(|| format!("The {title} is {}.", self.figure(0))),
             details: interval.into_iter().collect(),
             more_seeds: None,
         }
@@ -276,7 +280,7 @@ impl<'a> Ranking<'a> {
         if self.separates() {
             details.push(format!("The {title} is {}.", self.rise()));
         }
-        if let Some(sentence) = self.no_recovery() {
+        if let Some(sentence) = self.without_figure() {
             (headline, details, more_seeds) = (sentence, Vec::new(), None);
         }
         Verdict {

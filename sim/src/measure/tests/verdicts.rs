@@ -79,3 +79,14 @@ fn most_runs_are_not_called_every_run() {
         "In most runs, the cluster never recovers."
     );
 }
+
+#[test]
+fn runs_without_a_failover_have_no_failover_time() {
+    let rows = [("3", 0.0, 0.1), ("5", 0.0, 0.1)];
+    for count in [1, 2] {
+        assert_eq!(
+            verdict("/voters", 0.0, &rows[..count]).headline,
+            "No run had a failover, because the leader kept its majority."
+        );
+    }
+}

@@ -126,11 +126,15 @@ impl Comparison {
     pub(super) fn use_source(&mut self, source: Source, layout: Layout) {
         let has_first_values = self.values == self.question.first_values(&self.knob);
         let has_first_runs = self.runs == self.question.seeds();
-        // The visitor's cluster brings its own network, faults and settings. An edited description keeps those chosen.
+        // A scenario brings its own network, faults and settings. A description has no loss, so a chosen one stays.
         match (&self.question.source, &source) {
             (Source::Cluster(_), Source::Cluster(_)) => {}
             (_, Source::BuiltIn) => self.held.clear(),
-            _ => {
+            (_, Source::Cluster(_)) => {
+                self.failure = None;
+                self.held.clear();
+            }
+            (_, Source::Scenario(_)) => {
                 (self.loss_percent, self.failure) = (None, None);
                 self.held.clear();
             }

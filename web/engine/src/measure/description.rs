@@ -39,8 +39,8 @@ struct Refused {
 }
 
 impl Draft {
-    /// Opens the form. It starts from the cluster that is measured, unless it already has edits of that one.
-    pub(super) fn open(&mut self, comparison: &Comparison) {
+    /// Starts from the described cluster that is measured, unless the draft already has edits of that one.
+    pub(super) fn follow(&mut self, comparison: &Comparison) {
         let measured = comparison.cluster();
         if let Some(cluster) = measured.filter(|cluster| **cluster != self.origin) {
             *self = Self {
@@ -49,6 +49,9 @@ impl Draft {
                 ..Self::default()
             };
         }
+    }
+
+    pub(super) fn open(&mut self, comparison: &Comparison) {
         self.used = if compares_faults(comparison) {
             used(comparison)
         } else {

@@ -99,6 +99,13 @@ fn turned_to(subject: Subject, shown: &Comparison, earlier: &Earlier) -> Compari
         comparison.loss_percent = shown.loss_percent;
         comparison.selection = None;
     }
+    // The number of runs follows the visitor, unless it is only the default of a question that has another one.
+    let first_runs = shown.question.seeds();
+    let keeps_runs = shown.runs != first_runs || first_runs == comparison.question.seeds();
+    if keeps_runs && comparison.runs != shown.runs {
+        comparison.runs = shown.runs;
+        comparison.selection = None;
+    }
     comparison.is_table = shown.is_table;
     comparison
 }

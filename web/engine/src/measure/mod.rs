@@ -133,6 +133,7 @@ impl Session {
                 self.refused_link = Some(RefusedLink { fragment, message });
             }
         }
+        self.draft.follow(&self.plan.comparison);
     }
 
     /// Returns whether the edit was accepted.
@@ -173,6 +174,7 @@ impl Session {
     fn accept(&mut self, edited: Edited) {
         self.earlier.keep(&self.plan.comparison);
         self.plan = edited.plan;
+        self.draft.follow(&self.plan.comparison);
         self.problem = edited.warning;
         self.refused_link = None;
         self.is_stopped = false;

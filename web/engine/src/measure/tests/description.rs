@@ -203,3 +203,24 @@ fn a_comparison_of_faults_shows_the_settings_that_its_rows_use() {
     page.describe(Describe::Open);
     assert!(page.form().input(Field::Pause).is_some());
 }
+
+#[test]
+fn a_description_keeps_the_chosen_loss() {
+    let mut page = Page::open("elections");
+    page.choose(MenuKind::Loss, "5% of messages lost");
+    page.describe(Describe::Open);
+    page.describe(Describe::Submit);
+    assert!(page.view.link.contains("&loss=5&"), "{}", page.view.link);
+    assert_eq!(Page::open(&page.view.link).view, page.view);
+}
+
+#[test]
+fn the_form_remembers_the_cluster_of_a_link_after_a_built_in_one() {
+    let link = described().view.link;
+    let mut page = Page::open(&link);
+    let cluster = page.cluster();
+    page.choose(MenuKind::Cluster, "3 nodes in one region");
+    page.describe(Describe::Open);
+    page.describe(Describe::Submit);
+    assert_eq!(page.cluster(), cluster);
+}

@@ -219,7 +219,8 @@ fn a_question_keeps_its_settings_while_another_is_shown() {
     page.choose(MenuKind::Cluster, "7 nodes in three regions");
     let link = page.view.link.clone();
     page.edit(Edit::Ask(PageSubject::Scaling));
-    assert_eq!(page.view.link, Page::open("scaling").view.link);
+    let first = Page::open("scaling").view.link;
+    assert_eq!(page.view.link, first.replace("runs=200", "runs=100"));
     page.edit(Edit::Ask(PageSubject::Elections));
     assert_eq!(page.view.link, link);
 }
