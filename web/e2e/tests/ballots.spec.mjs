@@ -33,7 +33,7 @@ test("the election after a kill says why it started early", CI, async ({ lab, pa
   await faults.getByRole("button", { name: "Kill" }).click();
   await expect(lab.node("n1")).toHaveAccessibleName(/crashed/i);
   await expect(faults.getByRole("button", { name: "Kill" })).toBeDisabled();
-  await expect(lab.headline).toContainText("It campaigned early, because its connection to the leader, n1, closed.");
+  await expect(lab.headline).toContainText(/n\d campaigned early, because its connection to leader n1 closed\./);
 });
 
 test("a value is written to the logs, which stay in view", async ({ lab, page }) => {

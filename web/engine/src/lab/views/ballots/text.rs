@@ -103,21 +103,21 @@ fn main_reason(ballot: &Ballot) -> String {
             .collect();
         return main_objection.describe(&voters, candidate);
     }
+    // The headline of a pending ballot may be about several candidates, so the reason for its start names this one.
     match (ending, ballot.trigger) {
-        (Some(Ending::Retried), _) => "It tried again before enough replies had arrived",
-        (Some(Ending::Superseded), _) => "It learned of a leader or a later term first",
-        (Some(Ending::Refused), _) => "Too many voters refused",
-        (_, Trigger::Timeout) => "Its election timer ran out, so it campaigned",
-        (_, Trigger::Request) => "It was told to start an election",
-        (_, Trigger::Transfer) => "The previous leader handed over to it",
-        (_, Trigger::Disconnection(leader)) => return early_start(leader),
+        (Some(Ending::Retried), _) => "It tried again before enough replies had arrived".into(),
+        (Some(Ending::Superseded), _) => "It learned of a leader or a later term first".into(),
+        (Some(Ending::Refused), _) => "Too many voters refused".into(),
+        (_, Trigger::Timeout) => format!("{candidate}'s election timer ran out, so it campaigned"),
+        (_, Trigger::Request) => format!("{candidate} was told to start an election"),
+        (_, Trigger::Transfer) => format!("The previous leader handed over to {candidate}"),
+        (_, Trigger::Disconnection(leader)) => early_start(candidate, leader),
     }
-    .into()
 }
 
 /// Why a candidate did not wait for its election timer.
-fn early_start(leader: NodeId) -> String {
-    format!("It campaigned early, because its connection to the leader, {leader}, closed")
+fn early_start(candidate: NodeId, leader: NodeId) -> String {
+    format!("{candidate} campaigned early, because its connection to leader {leader} closed")
 }
 
 /// Why a candidate lacks a vote.
@@ -332,13 +332,11 @@ fn decision_reason(
 pub(super) fn note(ballot: &Ballot, all: &[Arc<Ballot>]) -> String {
     let membership = &ballot.membership;
     let mut sentences = Vec::new();
-    if let Trigger::Disconnection(leader) = ballot.trigger
-        && !headline(ballot, all).contains(&early_start(leader))
-    {
-        let candidate = ballot.candidate;
-        sentences.push(format!(
-            "{candidate} campaigned early, because its connection to {leader} closed."
-        ));
+    if let Trigger::Disconnection(leader) = ballot.trigger {
+        let reason = early_start(ballot.candidate, leader);
+        if !headline(ballot, all).contains(&reason) {
+            sentences.push(reason + ".");
+        }
     }
     let only_in = |half: &[NodeId], other: &[NodeId]| -> Vec<_> {
         half.iter()

@@ -3,7 +3,7 @@
 mod columns;
 mod reading;
 
-use quorate_autoscale::{Action, Change, Counterfactual, Decision, StrategyRecord};
+use quorate_autoscale::{Action, Change, Counterfactual, StrategyRecord};
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision};
 
@@ -56,7 +56,7 @@ fn describe_one(lab: &Lab, view: &DecisionView, chosen: Option<Micros>) -> Decis
         status,
         outcome: text,
         steps: steps(view),
-        what_would_change_it: what_would_change(&view.decision),
+        what_would_change_it: what_would_change(view, lab.end()),
         columns: columns::of(&view.decision, change, lab.scenario()),
         is_chosen: chosen == Some(view.at),
     }
@@ -88,8 +88,9 @@ pub(crate) fn cause(view: &DecisionView, end: Micros) -> String {
 }
 
 /// Says what would have changed the decision. This is the kernel's own sentence, except where that would name a
-/// setting of a policy file, or would not explain why a check just missed the end of the cooldown.
-fn what_would_change(decision: &Decision) -> String {
+/// setting of a policy file, or count down a cooldown from a moment that has passed.
+fn what_would_change(view: &DecisionView, end: Micros) -> String {
+    let decision = &view.decision;
     let Some(Counterfactual { change, target }) = decision.counterfactual else {
         return decision.what_would_change_it();
     };
@@ -102,6 +103,10 @@ fn what_would_change(decision: &Decision) -> String {
         Change::CooldownOver { remaining } if remaining < Micros::from_secs(1) => format!(
             "This check came {} too early, because the cooldown began only when the last order took effect.",
             format::span(remaining)
+        ),
+        Change::CooldownOver { remaining } => format!(
+            "The cooldown runs until {}. With the same metrics after that, the fleet would have {size}.",
+            format::tick(view.at + remaining, Micros::from_secs(1), end)
         ),
         _ => decision.what_would_change_it(),
     }
@@ -218,6 +223,12 @@ mod tests {
         assert_eq!(shown(&lab, Some(135)).status, Status::NoChange);
         let sizes = lab.history().fleet_sizes().iter().map(|it| it.value);
         assert_eq!(sizes.collect::<Vec<_>>(), [5, 8]);
+    }
+
+    #[test]
+    fn the_end_of_a_cooldown_is_a_time_that_stays_true() {
+        let text = shown(&lab("flash-crowd", 116), None).what_would_change_it;
+        assert!(text.starts_with("The cooldown runs until 2:30. "), "{text}");
     }
 
     #[test]

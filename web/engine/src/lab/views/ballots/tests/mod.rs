@@ -91,6 +91,8 @@ fn the_ballots_after_a_kill_agree_with_the_messages_and_explain_the_early_start(
     }
     let is_early_win = |it: &String| it.contains("wins term 2") && it.contains("campaigned early");
     assert!(sentences.iter().any(is_early_win));
+    let lacks_subject = |it: &&String| it.contains("hold pre-votes") && it.contains("\nIt");
+    assert_eq!(sentences.iter().find(lacks_subject), None);
 }
 
 #[test]
