@@ -69,7 +69,7 @@ test("a teacher sets an exercise, and a student solves it from its link and star
   }
   await student.keyboard.press("c");
   await expect(student.getByText("the exercise does not allow crash")).toBeVisible();
-  await student.getByLabel("More faults for n3").selectOption("Transfer leadership to this node");
+  await button(student, "Transfer leadership to this node").click();
   await expect(card.getByRole("status")).toContainText("Goal met");
 
   await button(student, "Pause").click();
@@ -87,6 +87,7 @@ test("an exercise about sets offers only its edits, and its card and form are ac
   await expect(cardOf(page)).toContainText("n1 lacks it, n2 lacks it, n3 lacks it");
   await expect(lab.card("n1").getByRole("switch")).toBeDisabled();
   await expect(lab.card("n1").getByRole("button", { name: /^Remove/ })).toHaveCount(0);
+  await expect(page.getByText("crash or isolate")).toBeHidden();
   await page.getByLabel("Element at n2").fill("tea");
   await page.keyboard.press("Enter");
   await expect(cardOf(page).getByRole("status")).toContainText("Goal met");
@@ -96,6 +97,21 @@ test("an exercise about sets offers only its edits, and its card and form are ac
   expect((await new AxeBuilder({ page }).include(".exercise").analyze()).violations).toEqual([]);
   await button(page, "Leave the exercise").click();
   await expect(lab.card("n1").getByRole("switch")).toBeEnabled();
+});
+
+test("the form refuses a long task instead of cutting it, and a reload asks until it is set", async ({ page }) => {
+  const asksOnReload = () => page.evaluate(() => !dispatchEvent(new Event("beforeunload", { cancelable: true })));
+  await open(page, `${fragmentOf(SCENARIO)}&t=3&subject=elections`);
+  const dialog = await setExercise(page, "n9", ["Transfer leadership"]);
+  await dialog.getByLabel("Value of condition 1").fill("n3");
+  await dialog.getByLabel("Task").fill("x".repeat(900));
+  await button(page, "Set the exercise").click();
+  await expect(dialog.getByRole("alert")).toContainText(/^The task .*500/);
+  await expect.poll(asksOnReload).toBe(true);
+  await dialog.getByLabel("Task").fill("Make n3 the leader.");
+  await button(page, "Set the exercise").click();
+  await expect(cardOf(page)).toContainText("n1 leads");
+  expect(await asksOnReload()).toBe(false);
 });
 
 test("a limit is judged on the whole run after each move of the slider", async ({ page }) => {
@@ -108,6 +124,10 @@ test("a limit is judged on the whole run after each move of the slider", async (
   await expect(page.getByRole("slider", { name: /Time to boot|Load/ })).toHaveCount(0);
   await card.getByRole("slider", { name: "Cooldown" }).fill("25");
   await expect(card.getByRole("status")).toContainText("Goal met");
+  await button(page, "Start over").click();
+  await button(page, "Start over").blur();
+  await page.keyboard.press("Escape");
+  await expect(button(page, "Discard them")).toBeHidden();
   await button(page, "Start over").click();
   await button(page, "Discard them").click();
   await expect(card).toContainText(/Not yet.*It is \d+ s/);

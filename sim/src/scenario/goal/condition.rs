@@ -110,7 +110,7 @@ impl fmt::Display for Bound {
     expecting = "a condition, such as {\"leader\": 3}"
 )]
 struct Fields {
-    leader: Option<NodeId>,
+    leader: Option<Node>,
     committed: Option<String>,
     lost: Option<String>,
     holds: Option<String>,
@@ -119,8 +119,20 @@ struct Fields {
     fleet: Option<Bound>,
     measure: Option<String>,
     violated: Option<String>,
-    nodes: Option<Vec<NodeId>>,
+    nodes: Option<Vec<Node>>,
     at_most: Option<f64>,
+}
+
+/// A node, with an error for those who write its name as the page shows it.
+#[derive(PartialEq)]
+struct Node(NodeId);
+
+impl<'de> Deserialize<'de> for Node {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let id = NodeId::deserialize(deserializer);
+        id.map(Self)
+            .map_err(|_| D::Error::custom("expected the number of a node, such as 3 for n3"))
+    }
 }
 
 const ONE_KIND: &str = "expected exactly one of `leader`, `committed`, `lost`, `holds`, `lacks`, `tombstones`, \
@@ -129,7 +141,10 @@ const ONE_KIND: &str = "expected exactly one of `leader`, `committed`, `lost`, `
 impl Fields {
     /// Takes out the fields of one condition.
     fn take_condition(&mut self) -> Result<Condition, &'static str> {
-        let mut nodes = || self.nodes.take().unwrap_or_default();
+        let mut nodes = || {
+            let nodes = self.nodes.take().into_iter().flatten();
+            nodes.map(|Node(id)| id).collect()
+        };
         Ok(if let Some(holds) = self.holds.take() {
             let nodes = nodes();
             Condition::Holds { holds, nodes }
@@ -139,7 +154,7 @@ impl Fields {
         } else if let Some(tombstones) = self.tombstones.take() {
             let nodes = nodes();
             Condition::Tombstones { tombstones, nodes }
-        } else if let Some(leader) = self.leader.take() {
+        } else if let Some(Node(leader)) = self.leader.take() {
             Condition::Leader { leader }
         } else if let Some(committed) = self.committed.take() {
             Condition::Committed { committed }

@@ -20,6 +20,7 @@ fn an_invalid_condition_is_refused_with_its_position() {
             ".leader: there is no n6: nodes are n1 to n5",
         ),
         (json!({ "leader": 0 }), ".leader: there is no n0"),
+        (json!({ "leader": "n3" }), ".leader: expected the number"),
         (json!({ "leder": 3 }), ".leder: unknown field `leder`"),
         (
             json!({ "holds": "a", "nodes": [1, 9] }),

@@ -36,19 +36,25 @@ pub(super) fn content(state: LabState, is_open: RwSignal<bool>) -> AnyView {
             state.notice.set(None);
         }
     });
+    let objection = move || Some(state.notice.get().filter(Notice::is_refusal)?.detail);
+    let is_unsaved = unload_guard();
+    Effect::new(move |_| {
+        if objection().is_some() && is_open.get_untracked() {
+            is_unsaved.set_value(true);
+        }
+    });
     let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
+        is_unsaved.set_value(false);
         state.ask(&Request::SetExercise(draft.get_untracked()));
     };
-    let objection = move || Some(state.notice.get().filter(Notice::is_refusal)?.detail);
     view! {
         <div class="builder-body">
-            <form id="exercise-fields" on:submit=submit>
+            <form id="exercise-fields" on:submit=submit on:input=move |_| is_unsaved.set_value(true)>
                 <label class="task">
                     <span>"Task"</span>
                     <input
                         class="input"
-                        maxlength=Goal::MAX_TEXT.to_string()
                         placeholder="Say what the student must achieve"
                         autofocus
                         on:input:target=move |event| draft.write().text = event.target().value()
@@ -65,6 +71,17 @@ pub(super) fn content(state: LabState, is_open: RwSignal<bool>) -> AnyView {
         </footer>
     }
     .into_any()
+}
+
+/// Returns a flag that makes the browser ask before it leaves the page. No link holds a form that is not yet set.
+fn unload_guard() -> StoredValue<bool> {
+    let is_unsaved = StoredValue::new(false);
+    window_event_listener_untyped("beforeunload", move |event| {
+        if is_unsaved.try_get_value() == Some(true) {
+            event.prevent_default();
+        }
+    });
+    is_unsaved
 }
 
 /// An empty condition of the kind that the subject is about.

@@ -126,7 +126,7 @@ pub(super) fn link_choices(a: NodeId, b: NodeId) -> Vec<(String, Action)> {
     one_way(a, b).into_iter().chain(one_way(b, a)).collect()
 }
 
-/// A menu of actions.
+/// A menu of actions. If an exercise leaves only one, it is a button.
 #[component]
 pub(super) fn FaultMenu(
     /// The menu's name for screen readers.
@@ -159,11 +159,17 @@ pub(super) fn FaultMenu(
         });
         options.collect_view()
     };
+    let button = move || {
+        let [(text, action)] = <[_; 1]>::try_from(choices.get()).ok()?;
+        let press = move |_| state.act(action.clone());
+        Some(view! { <button class="btn small" type="button" on:click=press>{text}</button> })
+    };
     view! {
+        {button}
         <select
             class="input small"
             aria-label=label
-            hidden=move || choices.read().is_empty()
+            hidden=move || choices.read().len().lt(&2)
             prop:value=chosen
             on:change=move |event| choose(event_target_value(&event))
         >

@@ -111,8 +111,10 @@ fn summary(state: LabState, subject: Subject) -> AnyView {
     let hint = move || {
         if subject.shows_sets() && has_tombstones.get() {
             "Amber tombstone: some node has not confirmed it. Green: all have."
-        } else {
+        } else if state.offers("crash") && state.offers("isolate") {
             "Select a node to crash or isolate it."
+        } else {
+            "Select a node to see its details."
         }
     };
     view! {

@@ -1,6 +1,6 @@
 //! The button that starts the exercise, the visitor's own run, the chapter or the subject again.
 
-use leptos::ev::KeyboardEvent;
+use leptos::ev;
 use leptos::html::Button;
 use leptos::prelude::*;
 
@@ -40,13 +40,15 @@ pub(super) fn button(state: LabState) -> AnyView {
             </div>
         }
     };
-    let on_key = move |event: KeyboardEvent| {
+    // The question stays open when the focus moves on, and Safari does not focus a button on a click.
+    let listener = window_event_listener(ev::keydown, move |event| {
         if event.key() == "Escape" && is_asking.get_untracked() {
             close();
         }
-    };
+    });
+    on_cleanup(move || listener.remove());
     view! {
-        <div class="start-over" on:keydown=on_key>
+        <div class="start-over">
             <button class="btn small" type="button" node_ref=button on:click=press>"Start over"</button>
             {move || is_asking.get().then(confirmation)}
         </div>

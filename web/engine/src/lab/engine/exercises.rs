@@ -1,5 +1,6 @@
 //! Sets, restarts and leaves an exercise, and keeps its run within the rules.
 
+use quorate_sim::exercise::Outcome;
 use quorate_sim::{Action, Mutant, Scenario};
 
 use super::Engine;
@@ -16,10 +17,16 @@ impl Engine {
             Ok(exercise) => exercise,
             Err(detail) => return self.notify(Notice::error("The exercise was not set.", detail)),
         };
+        let notice = if exercise.judge(self.driver.lab().world()).outcome == Outcome::Met {
+            let detail = "A student would have nothing to do. Set it again with other conditions.";
+            Notice::told("The exercise is set, but it is already solved.", detail)
+        } else {
+            let detail = "Press “Copy link” to hand it out. Then try to solve it yourself.";
+            Notice::told("The exercise is set.", detail)
+        };
         if self.open(exercise.scenario().clone(), Mutant::NONE) {
             self.driver.seek(exercise.start());
-            let detail = "Press “Copy link” to hand it out. Then try to solve it yourself.";
-            self.notify(Notice::told("The exercise is set.", detail));
+            self.notify(notice);
         }
     }
 

@@ -71,7 +71,11 @@ impl Engine {
             .map(|trial| trial.compare(lab, &mut snapshot.status));
         #[cfg(not(feature = "mutants"))]
         let comparison = None;
-        if let Some(text) = tuning::headline(&stage.fleet) {
+        // That headline compares the runs up to now, and would contradict a card that judges the whole run.
+        let exercise = self.driver.script.exercise();
+        if !exercise.is_some_and(|exercise| exercise.goal().needs_whole_run())
+            && let Some(text) = tuning::headline(&stage.fleet)
+        {
             snapshot.status = text;
         }
         let story = self.course().describe(&mut snapshot.status);

@@ -122,22 +122,27 @@ fn condition(row: &DraftCondition) -> Result<Condition, String> {
                 violated: found.map_or_else(|| value.into(), |it| it.name().into()),
             }
         }
-        name => limit(name, value).ok_or_else(expected)?,
+        name => {
+            let measure = measure(name).ok_or_else(expected)?;
+            if lacks_unit(measure, value) {
+                return Err(format!("add a unit, as in “{value} s” or “{value} ms”"));
+            }
+            Condition::Limit {
+                measure: name.into(),
+                at_most: measure.parse(value).ok_or_else(expected)?,
+            }
+        }
     })
 }
 
-fn limit(name: &str, value: &str) -> Option<Condition> {
-    let mut measures = Subject::ALL
-        .into_iter()
-        .flat_map(Subject::measures)
-        .copied();
-    let measure: Measure = measures.find(|measure| measure.name() == name)?;
-    // A plain 500 would mean seconds, and so accept every answer to an exercise that meant milliseconds.
-    let lacks_unit =
-        measure.unit() == Unit::Seconds && value.parse::<f64>().is_ok_and(|it| it > 0.0);
-    let at_most = measure.parse(value).filter(|_| !lacks_unit)?;
-    let measure = name.into();
-    Some(Condition::Limit { measure, at_most })
+fn measure(name: &str) -> Option<Measure> {
+    let mut measures = Subject::ALL.into_iter().flat_map(Subject::measures);
+    measures.find(|measure| measure.name() == name).copied()
+}
+
+/// A plain 500 would mean seconds, and so accept every answer to an exercise that meant milliseconds.
+fn lacks_unit(measure: Measure, value: &str) -> bool {
+    measure.unit() == Unit::Seconds && value.parse::<f64>().is_ok_and(|it| it > 0.0)
 }
 
 fn node(name: &str) -> Option<NodeId> {

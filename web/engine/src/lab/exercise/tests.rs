@@ -225,6 +225,10 @@ fn the_form_takes_each_example_and_permit_and_explains_a_mistake() {
         ),
         (
             draft("failover_s", "500", &["Crash"]),
+            "Condition 1: add a unit, as in “500 s” or “500 ms”.",
+        ),
+        (
+            draft("failover_s", "soon", &["Crash"]),
             "Condition 1: enter a value such as “1.5 s”.",
         ),
         (
@@ -238,6 +242,26 @@ fn the_form_takes_each_example_and_permit_and_explains_a_mistake() {
             (expected, None)
         );
     }
+}
+
+#[test]
+fn the_teacher_is_told_of_an_exercise_that_is_already_solved() {
+    for (element, is_solved) in [("milk", false), ("unheard of", true)] {
+        let mut teacher = Visit::of(Subject::Merges);
+        teacher.open(RunSource::Chapter(("merges", 0)));
+        let reply = teacher.ask(Request::SetExercise(draft("lacks", element, &["Remove"])));
+        let title = reply.notice.unwrap().title;
+        assert_eq!(title.contains("already solved"), is_solved, "{title}");
+    }
+}
+
+#[test]
+fn no_headline_compares_a_part_of_a_run_that_is_judged_as_a_whole() {
+    let limit = draft("overload_s", "69 s", &["Move the policy's slider"]);
+    let mut student = opening(&set(("spike", 1), limit));
+    student.watch(cooldown(15));
+    assert!(student.engine.picture().stage.fleet.before.is_some());
+    assert!(!student.headline().starts_with("With a cooldown"));
 }
 
 #[test]

@@ -193,7 +193,7 @@ pub(crate) fn headline(note: &FleetNote) -> Option<String> {
     let overload = match (old_score.overloaded_seconds, new_score.overloaded_seconds) {
         (old, new) if new < old => format!("is {} s shorter", old - new),
         (old, new) if new > old => format!("is {} s longer", new - old),
-        _ => "is unchanged".into(),
+        _ => "is unchanged so far".into(),
     };
     // The difference of the two figures that the page shows, which are rounded.
     let cost = match [old_score, new_score].map(Score::cost_in_tenths) {
