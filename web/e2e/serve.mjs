@@ -25,7 +25,7 @@ const TYPES = {
 export function serve(root, port) {
   return listen(port, async (request, response) => {
     const path = normalize(new URL(request.url, "http://localhost").pathname);
-    const file = join(root, path === "/" ? "index.html" : path);
+    const file = join(root, path.endsWith("/") ? `${path}index.html` : path);
     if (!file.startsWith(root)) return void response.writeHead(403).end();
     try {
       // Like a static host, it lets a browser revalidate its cached copy.

@@ -7,7 +7,7 @@ import { CI } from "./tags.mjs";
 const SIZES = [
   [320, 640], [360, 740], [390, 844], [719, 900], [720, 900], [1000, 650], [1250, 650], [1366, 650], [1440, 900],
 ];
-/** Messages pass over the nodes, the log ends in an ellipsis, and the rest is for screen readers. */
+/** Messages pass under the nodes, the log ends in an ellipsis, and the rest is for screen readers. */
 const IGNORED = ".flight, .journal ol, .sr, .wide";
 
 const isWithin = (inner, outer) =>

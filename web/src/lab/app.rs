@@ -59,7 +59,6 @@ pub fn App() -> impl IntoView {
         Step::Masthead.makes(move || {
             masthead(Page::Laboratory {
                 subject: state.subject.read_only(),
-                theme_epoch: state.theme_epoch.read_only(),
                 on_theme_switch: Callback::new(move |()| repaint::request(state)),
             })
         })

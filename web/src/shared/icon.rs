@@ -19,10 +19,8 @@ pub enum IconName {
     Last,
     /// Share a link.
     Share,
-    /// Switch to the dark theme.
-    Moon,
-    /// Switch to the light theme.
-    Sun,
+    /// Switch between light and dark.
+    Theme,
     /// Help.
     Help,
     /// A table.
@@ -84,10 +82,7 @@ impl IconName {
             Self::Share => {
                 "M6.3 9.7l3.4-3.4M7.2 4.6 8.6 3.2a2.9 2.9 0 0 1 4.2 4.2l-1.4 1.4M8.8 11.4l-1.4 1.4a2.9 2.9 0 0 1-4.2-4.2l1.4-1.4"
             }
-            Self::Moon => "M13.2 9.6A5.6 5.6 0 1 1 6.4 2.8a4.5 4.5 0 0 0 6.8 6.8z",
-            Self::Sun => {
-                "M8 5.2a2.8 2.8 0 1 1 0 5.6 2.8 2.8 0 0 1 0-5.6zM8 1.6v1.2M8 13.2v1.2M1.6 8h1.2M13.2 8h1.2M3.5 3.5l.9.9M11.6 11.6l.9.9M12.5 3.5l-.9.9M4.4 11.6l-.9.9"
-            }
+            Self::Theme => "M8 2a6 6 0 1 1 0 12A6 6 0 0 1 8 2v12M8 5h5M8 8h6M8 11h5",
             Self::Help => {
                 "M8 2.2a5.8 5.8 0 1 1 0 11.6A5.8 5.8 0 0 1 8 2.2zM6.2 6.4c.1-1 .9-1.7 1.9-1.7s1.8.7 1.8 1.6c0 1.4-1.8 1.4-1.8 2.7M8.1 11.2v.1"
             }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::shared::icon::{Icon, IconName};
-use crate::shared::theme::{self, Theme};
+use crate::shared::theme;
 use crate::subject::Subject;
 
 /// The page that shows the masthead.
@@ -13,8 +13,6 @@ pub enum Page {
     Laboratory {
         /// The subject that it shows.
         subject: ReadSignal<Subject>,
-        /// Changes when something other than the masthead's button switches the theme.
-        theme_epoch: ReadSignal<u32>,
         /// Called after the button has switched the theme.
         on_theme_switch: Callback<()>,
     },
@@ -39,8 +37,6 @@ pub fn masthead(page: Page) -> impl IntoView {
             </a>
         }
     };
-    // The theme is not a signal, so this counter makes the icon update after a switch.
-    let switch_count = RwSignal::new(0_u32);
     let switch_theme = move || {
         theme::switch();
         if let Page::Laboratory {
@@ -49,18 +45,7 @@ pub fn masthead(page: Page) -> impl IntoView {
         {
             on_theme_switch.run(());
         }
-        switch_count.update(|count| *count += 1);
     };
-    let theme_icon = Signal::derive(move || {
-        switch_count.track();
-        if let Page::Laboratory { theme_epoch, .. } = page {
-            theme_epoch.track();
-        }
-        match Theme::current() {
-            Theme::Light => IconName::Moon,
-            Theme::Dark => IconName::Sun,
-        }
-    });
     view! {
         <header class="masthead">
             <div class="page">
@@ -81,7 +66,7 @@ pub fn masthead(page: Page) -> impl IntoView {
                         title="Switch between light and dark"
                         on:click=move |_| switch_theme()
                     >
-                        <Icon name=theme_icon />
+                        <Icon name=IconName::Theme />
                     </button>
                 </div>
             </div>
