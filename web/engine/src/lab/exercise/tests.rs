@@ -259,7 +259,10 @@ fn the_teacher_is_told_of_an_exercise_that_is_already_solved() {
 fn no_headline_compares_a_part_of_a_run_that_is_judged_as_a_whole() {
     let limit = draft("overload_s", "69 s", &["Move the policy's slider"]);
     let mut student = opening(&set(("spike", 1), limit));
-    student.watch(cooldown(15));
+    student.ask(Request::SetSubject(Subject::Scaling));
+    student.arrive();
+    student.ask(cooldown(15));
+    student.arrive();
     assert!(student.engine.picture().stage.fleet.before.is_some());
     assert!(!student.headline().starts_with("With a cooldown"));
 }
