@@ -166,7 +166,7 @@ mod tests {
         assert_eq!(said(&lab), killed);
         lab.advance(Micros::from_millis(2_200), u64::MAX);
         let (leader, said) = (lab.world().leader().unwrap(), said(&lab));
-        let why = format!("early, because its connection to the leader, {node}, closed.");
+        let why = format!("early, because its connection to leader {node} closed.");
         assert!(said.starts_with(&format!("{leader} wins term 2")), "{said}");
         assert!(said.ends_with(&why), "{said}");
     }
