@@ -395,7 +395,9 @@ fn declare(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(
             .args(["--no-install", "tsc", "--project", "."])
             .args((profile == Profile::Release).then_some("--noCheck"))
             .current_dir(workspace.path("npm")),
-    )
+    )?;
+    let mut node = tools.command("node");
+    process::run(node.arg("namespaces.js").current_dir(workspace.path("npm")))
 }
 
 /// Copies the hand-written scripts and types, folder by folder; one that would replace a generated file

@@ -75,7 +75,7 @@ export const hooks = {
       [() => render(h(Status, { connection: one })), "connecting true"],
       [() => render(h(Status, { connection: other })), "connecting false"],
       [() => step(() => empty.counter("c").add()), "connecting true"],
-      [() => step(() => [one.close(), other.close()]), "closed true"],
+      [() => step(() => [one, other].map((connection) => connection.close().catch(() => {}))), "closed true"],
     ]) {
       await action();
       equal(element.textContent, expected);

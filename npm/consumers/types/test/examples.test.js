@@ -30,6 +30,10 @@ const exported = declarations.flatMap(([entry, file]) =>
   checker
     .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)))
     .map((symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol))
+    // An object of functions, such as `shared`, is declared as a namespace.
+    .flatMap((symbol) =>
+      symbol.flags === ts.SymbolFlags.ValueModule ? [symbol, ...checker.getExportsOfModule(symbol)] : symbol,
+    )
     .filter((symbol) => symbol.flags & ts.SymbolFlags.Value)
     .map((symbol) => ({ entry, symbol, name: `${entry} ${symbol.name}` })),
 );

@@ -302,7 +302,13 @@ impl TagReplica {
             self.raise(now, alarm);
         }
         let effects = &mut self.effects;
-        for envelope in outcome.messages {
+        // Work that began before `set_members` can still address a member that has been removed since.
+        let members = &self.replica.config.contacts;
+        for envelope in outcome
+            .messages
+            .iter()
+            .filter(|it| members.contains(&it.to))
+        {
             let bytes = self.group.encode(&envelope.message);
             effects.send.push((envelope.to.node, bytes));
         }
