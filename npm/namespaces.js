@@ -1,19 +1,15 @@
-// A step of `cargo xtask pack`: restores the comments of exported objects of functions, such as `shared`. TypeScript
-// declares such an object as a namespace, and drops its comment, so an editor would show no description.
+// A step of `cargo xtask pack`: restores the comment of `shared`. TypeScript declares an object of functions as a
+// namespace, and drops its comment, so an editor would show no description. A test finds any other such export.
 
-import { readFile, readdir, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 
-const dist = new URL("dist/", import.meta.url);
+const script = await readFile(new URL("dist/doc/shared.js", import.meta.url), "utf8");
+const before = script.slice(0, script.indexOf("export const shared ="));
+const comment = before.slice(before.lastIndexOf("/**"));
 
-for (const name of await readdir(dist, { recursive: true })) {
-  if (!name.endsWith(".d.ts")) continue;
-  const file = new URL(name, dist);
-  let declarations = await readFile(file, "utf8");
-  for (const [start, namespace] of declarations.matchAll(/^export namespace (\w+) /gm)) {
-    const script = await readFile(new URL(name.replace(/\.d\.ts$/, ".js"), dist), "utf8");
-    const before = script.slice(0, script.indexOf(`export const ${namespace} =`));
-    const comment = before.slice(before.lastIndexOf("/**"));
-    declarations = declarations.replace(start, () => comment + start);
-    await writeFile(file, declarations);
-  }
-}
+const file = new URL("dist/doc/shared.d.ts", import.meta.url);
+const declarations = await readFile(file, "utf8");
+await writeFile(
+  file,
+  declarations.replace("export namespace shared ", (start) => comment + start),
+);
