@@ -73,7 +73,7 @@ impl Scenario {
         }
     }
 
-    /// Returns a warning if the policy needs a rule, and the recorded answers do not describe it up to the time `until`.
+    /// Returns a warning if the policy needs a rule, and the recorded answers do not describe it up to `until`.
     pub fn answers_warning(&self, until: Micros) -> Option<String> {
         if !self.autoscale.needs_rule() {
             return None;

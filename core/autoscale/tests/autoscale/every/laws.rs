@@ -240,7 +240,8 @@ proptest! {
                 for node in &mut nodes {
                     node.sampled_at = Some(story.now + Micros(ahead));
                 }
-                let (observation, mut state) = (Observation::with_metrics(nodes, metrics).unwrap(), story.state.clone());
+                let observation = Observation::with_metrics(nodes, metrics).unwrap();
+                let mut state = story.state.clone();
                 (evaluate(&story.policy, &mut state, &observation, story.now), state)
             });
             prop_assert_eq!(now, later, "{}", name);
