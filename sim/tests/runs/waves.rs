@@ -71,6 +71,8 @@ fn a_new_worker_boots_empty_and_without_the_cuts_of_its_predecessor() {
     let is_leaving = |world: &World| world.stored_set(node).0.retired().is_some();
     run_until(&mut world, is_leaving);
     world.act(Action::Isolate { node }).unwrap();
+    let (a, b, permille) = (NodeId(1), node, 500);
+    world.act(Action::Lossy { a, b, permille }).unwrap();
     world.act(Action::Isolate { node: away }).unwrap();
     run_until(&mut world, |world| {
         world.stored_set(node).0.replica() != old.replica()
@@ -83,6 +85,7 @@ fn a_new_worker_boots_empty_and_without_the_cuts_of_its_predecessor() {
     while world.step() {}
     assert_eq!(world.verdict(), Verdict::Clean);
     assert!(world.stored_set(node).0.retired().is_none());
+    assert!(world.breaches().is_empty(), "{:?}", world.breaches());
     assert_eq!(world.agreement().distinct_sets, 1);
 }
 

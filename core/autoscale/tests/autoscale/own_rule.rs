@@ -2,10 +2,10 @@
 
 use quorate_autoscale::controller::{Controller, ControllerSettings, Driver, InMemoryFleet};
 use quorate_autoscale::{
-    BindingRule, Change, Decision, Executed, GuardReason, Metric, Observation, Policy, RuleInput,
-    State, decide, decide_with,
+    BindingRule, Change, Decision, Executed, GuardReason, Metric, NodeSample, NodeState,
+    Observation, Policy, RuleInput, State, decide, decide_with,
 };
-use quorate_base::{Micros, Random};
+use quorate_base::{Micros, NodeId, Random};
 use serde_json::{Value, json};
 
 fn policy(kind: &str, guards: &Value) -> Policy {
@@ -227,4 +227,46 @@ fn a_stored_policy_has_no_answer_and_says_that_it_needs_its_rule() {
     );
     let with_answer = json!({ "strategy": { "kind": "custom", "answer": 9 } });
     assert!(serde_json::from_value::<Policy>(with_answer).is_err());
+}
+
+#[test]
+fn a_rule_sees_the_last_change_on_the_clock_of_its_decision() {
+    let (policy, mut state) = (policy("custom", &json!({})), State::new());
+    let (at, now) = (Micros::from_secs(9_000), Micros::from_secs(5_000));
+    state.executed(&policy, Executed { from: 3, to: 4, at });
+    let mut seen = None;
+    decide_with(
+        &policy,
+        &mut state,
+        &fleet(4, [500; 3]),
+        now,
+        &mut |input| {
+            seen = input.last_change;
+            Some(4)
+        },
+    );
+    assert_eq!(seen.map(|change| change.at), Some(now));
+    assert_eq!(seen, state.last_action());
+}
+
+#[test]
+fn a_rule_sees_the_averages_of_the_nodes_that_report() {
+    let (mut nodes, _) = fleet(2, [600, 300, 9_000]).into_parts();
+    nodes.push(NodeSample::unmeasured(NodeId(7), NodeState::Ready));
+    let (policy, observation) = (
+        policy("custom", &json!({})),
+        Observation::new(nodes).unwrap(),
+    );
+    let mut seen = [None; 3];
+    decide_with(
+        &policy,
+        &mut State::new(),
+        &observation,
+        Micros::ZERO,
+        &mut |input| {
+            seen = [input.cpu(), input.memory(), input.queue()];
+            Some(3)
+        },
+    );
+    assert_eq!(seen, [600, 300, 9_000].map(Some));
 }

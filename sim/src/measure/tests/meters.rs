@@ -131,6 +131,19 @@ fn an_edit_is_timed_until_the_last_connected_replica_has_it() {
 }
 
 #[test]
+fn an_edit_during_the_first_copy_of_the_set_is_not_timed() {
+    let slow = |to| json!({ "at": 1, "do": "link", "from": 1, "to": to, "latency_min": 300_000, "latency_max": 300_000 });
+    let add = json!({ "at": 2, "do": "add", "node": 1, "element": "milk" });
+    let mut scenario = cluster(&json!([slow(2), slow(3), add, { "at": 400, "do": "heal" }]));
+    scenario.sets.sync_interval = Micros::from_secs(1);
+    scenario.workload.elements = 20;
+    scenario.workload.replacements_per_second_milli = 1_000;
+    scenario.workload.until = Micros::from_secs(8);
+    // A later edit takes one message, and one or two syncs of the disk.
+    assert!((0.011..=0.012).contains(&measured(Subject::Merges, &scenario).value()));
+}
+
+#[test]
 fn an_absent_node_holds_back_tombstones_and_receives_bytes_until_it_has_caught_up() {
     let mut scenario = cluster(&json!([
         { "at": 100, "do": "add", "node": 1, "element": "milk" },

@@ -130,6 +130,38 @@ fn a_leader_needs_a_majority_even_for_an_instant() {
 }
 
 #[test]
+fn a_leader_needs_both_directions_of_its_links() {
+    let mut task = exercise(json!([{ "leader": 1 }]), &["cut_one_way", "cut", "isolate"]);
+    task["goal"]["steady"] = 0.into();
+    let (leader, others) = (json!([1]), json!([2, 3, 4]));
+    for (from, to) in [(&leader, &others), (&others, &leader)] {
+        let cut = json!({ "do": "cut_one_way", "from": from, "to": to });
+        let grade = try_actions(&task, &[(2_000, cut)], 2_001);
+        assert_fails(&grade, Outcome::NotMet, "n1 has no majority");
+    }
+}
+
+#[test]
+fn beside_a_limit_every_condition_is_judged_at_the_end() {
+    let limit = json!({ "measure": "failover_s", "at_most": 5.0 });
+    let task = exercise(
+        json!([limit, { "holds": "milk", "nodes": [2] }]),
+        &["crash", "remove"],
+    );
+    let mut actions = vec![(5_000, on("crash", 1))];
+    assert_met(&try_actions(&task, &actions, 2_000));
+    actions.push((
+        8_000,
+        json!({ "do": "remove", "node": 2, "element": "milk" }),
+    ));
+    assert_fails(
+        &try_actions(&task, &actions, 2_000),
+        Outcome::NotMet,
+        "lacks it",
+    );
+}
+
+#[test]
 fn a_state_that_is_about_to_end_does_not_count() {
     let all = json!([{ "lacks": "milk", "nodes": [1] }, { "holds": "milk", "nodes": [2] }]);
     let task = exercise(all, &["remove", "isolate", "heal"]);

@@ -290,7 +290,7 @@ fn no_copy_has_a_hidden_edit_and_the_undo_of_its_source_keeps_all() {
 
 #[test]
 fn a_sweep_that_crosses_an_undo_takes_nothing_away() {
-    sweep(300, |seed| {
+    sweep(2_000, |seed| {
         let Scene {
             deleter,
             mut offline,

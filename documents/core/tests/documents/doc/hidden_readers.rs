@@ -58,6 +58,25 @@ fn an_update_for_a_reader_with_shared_edits_has_no_hidden_edit() {
 }
 
 #[test]
+fn an_update_that_sweeps_does_not_name_the_deleted_key_to_a_later_copy() {
+    let [mut source, mut editor, mut reader] = [1, 2, 3].map(SyncedDoc::new);
+    // With more contents than changes, a delta is smaller than the state.
+    for key in 0..50 {
+        source.set(1, &format!("kept {key}"), "1");
+    }
+    source.set_in(1, SECRET, "role", "1");
+    sync(&mut source, &mut editor);
+    editor.set_in(2, SECRET, "role", "2");
+    let edit = editor.update_for(&source.version()).unwrap().unwrap();
+    source.delete(3, SECRET);
+    merge(&mut reader, &source.full_update());
+    merge(&mut source, &edit);
+    let update = source.update_for(&reader.version()).unwrap().unwrap();
+    merge(&mut reader, &update);
+    assert!(!reveals(&update) && !has_secret(reader.doc()));
+}
+
+#[test]
 fn a_peer_with_shared_edits_gets_no_hidden_edit() {
     for (has_copied, reader_starts) in [(false, false), (false, true), (true, false), (true, true)]
     {
