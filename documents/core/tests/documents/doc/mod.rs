@@ -49,6 +49,8 @@ mod running_sums;
 mod sessions;
 mod shared_log;
 #[cfg(feature = "serde")]
+mod struct_items;
+#[cfg(feature = "serde")]
 mod struct_merges;
 #[cfg(feature = "serde")]
 mod struct_targets;

@@ -16,7 +16,20 @@ const MOST_EDITS: usize = 1 << 10;
 /// The fields that identify an item.
 const IDS: [&str; 4] = ["id", "_id", "uuid", "guid"];
 
+/// Values that unrelated items have in common so often that they identify none.
+const BLANKS: [&str; 8] = ["true", "false", "null", "0", "0.0", "\"\"", "[]", "{}"];
+
 pub(super) type Fields<'a> = BTreeMap<String, &'a str>;
+
+/// When a changed item without an ID continues an old one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Pairing {
+    /// If the two are similar. That suffices if both sequences are known to have the same items.
+    Similar,
+    /// If they also have the same place, or share a value that no other item has. Otherwise a new item could take over
+    /// a removed one, with its unknown keys and its concurrent edits, and vanish if someone else has removed that too.
+    Recognized,
+}
 
 /// The fields of a JSON object. Any other value has none.
 pub(super) fn fields(json: &str) -> Fields<'_> {
@@ -172,11 +185,10 @@ fn nearly_equal<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
 ///
 /// 1. Items of equal identity that have kept their order.
 /// 2. Other items of equal identity, which have moved.
-/// 3. Old items without an ID that are [similar](most_similar) to a new one, which have been edited.
-pub(super) fn sources(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
+/// 3. Old items without an ID that have been edited, as far as `pairing` can tell.
+pub(super) fn sources(old: &[&str], new: &[&str], pairing: Pairing) -> Vec<Option<usize>> {
     let mut sources = vec![None; new.len()];
-    // The old items that are not matched yet.
-    let mut left: BTreeMap<usize, Fields<'_>> = old
+    let mut left: Unmatched<'_> = old
         .iter()
         .map(|item| item_fields(item))
         .enumerate()
@@ -184,7 +196,15 @@ pub(super) fn sources(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
     let identity = |item| id_of(&item_fields(item)).unwrap_or(item);
     let old_ids: Vec<_> = old.iter().copied().map(identity).collect();
     let new_ids: Vec<_> = new.iter().copied().map(identity).collect();
-    for (source, found) in sources.iter_mut().zip(common(&old_ids, &new_ids)) {
+    let mut kept = common(&old_ids, &new_ids);
+    if pairing == Pairing::Recognized && old.len() == new.len() {
+        // Of several equal items, the one at the same index is the one that was left alone.
+        let in_place = (0..old.len()).map(|it| (old_ids[it] == new_ids[it]).then_some(it));
+        if in_place.clone().flatten().count() == kept.iter().flatten().count() {
+            kept = in_place.collect();
+        }
+    }
+    for (source, found) in sources.iter_mut().zip(kept) {
         *source = found.inspect(|index| _ = left.remove(index));
     }
     let mut moved = BTreeMap::<&str, Vec<usize>>::new();
@@ -204,16 +224,90 @@ pub(super) fn sources(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
     }
     // An item with another ID is another item, and must not inherit unknown keys or concurrent edits.
     left.retain(|_, fields| id_of(fields).is_none());
+    if pairing == Pairing::Similar {
+        pair_similar(&mut sources, &mut left, new);
+    } else if !left.is_empty() && sources.contains(&None) {
+        pair_by_unique_values(&mut sources, &mut left, old, new);
+        pair_in_place(&mut sources, &mut left, new);
+    }
+    sources
+}
+
+/// The old items that are not matched yet, by index.
+type Unmatched<'a> = BTreeMap<usize, Fields<'a>>;
+
+/// Matches each remaining new item with the most similar old one.
+fn pair_similar(sources: &mut [Option<usize>], left: &mut Unmatched<'_>, new: &[&str]) {
     // An edited item most likely continues the old item after the previous match.
     let mut next = 0;
     for (source, item) in sources.iter_mut().zip(new) {
         if source.is_none() {
-            *source = most_similar(&left, &item_fields(item), next)
+            *source = most_similar(left, &item_fields(item), next, &|_| true)
                 .inspect(|index| _ = left.remove(index));
         }
         next = source.map_or(next, |index| index + 1);
     }
-    sources
+}
+
+/// Matches similar items that share a value which only one old and only one new item has in that field.
+fn pair_by_unique_values(
+    sources: &mut [Option<usize>],
+    left: &mut Unmatched<'_>,
+    old: &[&str],
+    new: &[&str],
+) {
+    let [old_holders, new_holders] = [old, new].map(sole_holders);
+    let mut next = 0;
+    for (source, item) in sources.iter_mut().zip(new) {
+        if source.is_none() {
+            let item = item_fields(item);
+            let holders: Vec<_> = item
+                .iter()
+                .map(|(key, &value)| (key.clone(), value))
+                .filter_map(|field| new_holders[&field].and(*old_holders.get(&field)?))
+                .collect();
+            *source = most_similar(left, &item, next, &|index| holders.contains(&index))
+                .inspect(|index| _ = left.remove(index));
+        }
+        next = source.unwrap_or(next) + 1;
+    }
+}
+
+/// For each value of each field, the index of the item that has it, unless several have it or it is blank.
+fn sole_holders<'a>(items: &[&'a str]) -> BTreeMap<(String, &'a str), Option<usize>> {
+    let mut holders = BTreeMap::new();
+    for (index, item) in items.iter().enumerate() {
+        for (key, value) in item_fields(item) {
+            holders
+                .entry((key, value))
+                .and_modify(|holder| *holder = None)
+                .or_insert((!BLANKS.contains(&value)).then_some(index));
+        }
+    }
+    holders
+}
+
+/// Matches similar items that lie between the same two unmoved neighbours.
+fn pair_in_place(sources: &mut [Option<usize>], left: &mut Unmatched<'_>, new: &[&str]) {
+    let stays = ascending(sources);
+    let unmoved: Vec<_> = (0..new.len())
+        .filter_map(|place| sources[place].filter(|_| stays[place]))
+        .collect();
+    let mut ahead = unmoved.into_iter().peekable();
+    let (mut start, mut next) = (0, 0);
+    for (source, item) in sources.iter_mut().zip(new) {
+        if let Some(index) = *source {
+            if ahead.next_if_eq(&index).is_some() {
+                (start, next) = (index + 1, index + 1);
+            }
+            continue;
+        }
+        let gap = start..ahead.peek().copied().unwrap_or(usize::MAX);
+        let expected = left.range(next..).next().map_or(next, |(&index, _)| index);
+        *source = most_similar(left, &item_fields(item), expected, &|it| gap.contains(&it))
+            .inspect(|index| _ = left.remove(index));
+        next = source.map_or(next, |index| index + 1);
+    }
 }
 
 /// The fields of an item, or those of its variant.
@@ -230,17 +324,20 @@ fn id_of<'a>(fields: &Fields<'a>) -> Option<&'a str> {
         .find_map(|&name| fields.get(name).copied().filter(|&id| id != "null"))
 }
 
-/// The candidate that shares the most fields with an item. Unless it has the `expected` index, it must share half.
+/// The allowed candidate that shares the most fields with an item. Unless it has the `expected` index, it must share
+/// half.
 fn most_similar(
-    candidates: &BTreeMap<usize, Fields<'_>>,
+    candidates: &Unmatched<'_>,
     item: &Fields<'_>,
     expected: usize,
+    is_allowed: &dyn Fn(usize) -> bool,
 ) -> Option<usize> {
     /// Keeps the cost linear if every item of a long list has changed.
     const NEARBY: usize = 64;
     let before = candidates.range(..expected).rev().take(NEARBY);
     let scores = before
         .chain(candidates.range(expected..).take(NEARBY))
+        .filter(|&(&index, _)| is_allowed(index))
         .map(|(&index, fields)| {
             let shared = item
                 .iter()

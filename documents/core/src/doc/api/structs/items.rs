@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::diff::{ascending, sources};
+use super::diff::{Pairing, ascending, sources};
 use super::probe::Site;
 use super::value::Value;
 
@@ -44,12 +44,12 @@ impl Source<'_> {
 pub(super) fn edits<'a>(
     seen: &[&str],
     old: &'a Value,
-    new: &Value,
+    new: Site<'_>,
     is_set: bool,
     is_editable: &dyn Fn(usize, &str) -> bool,
 ) -> ItemEdits<'a> {
     let olds = old.texts();
-    let update = new.texts();
+    let update = new.value.texts();
     // A struct may know only some fields, so its contents say less than its index. But a set has its own order.
     let is_in_place = |(stored, read): (&&str, &Value)| {
         // JavaScript writes `8` where Rust writes `8.0`.
@@ -62,10 +62,10 @@ pub(super) fn edits<'a>(
         if !is_set && seen.len() == olds.len() && seen.iter().zip(&old.parts).all(is_in_place) {
             (0..seen.len()).map(Some).collect()
         } else {
-            sources(seen, &olds)
+            sources(seen, &olds, Pairing::Similar)
         };
     // For each new item, the old item that it continues.
-    let mut found = sources(&olds, &update);
+    let mut found = sources(&olds, &update, new.pairing());
     for (source, item) in found.iter_mut().zip(update) {
         // If two users replaced the same string or number by overwriting it, one of their values would be lost. So a
         // changed scalar is a removal and an insertion, unless it can be edited in place. The `n` starts `null`.
@@ -105,8 +105,8 @@ pub(super) fn edits<'a>(
 }
 
 /// For the items of a plain array that are still there, their indices in its current version.
-pub(super) fn follow(seen: &[&str], current: &[&str]) -> BTreeMap<usize, usize> {
-    let found = sources(seen, current);
+pub(super) fn follow(seen: &[&str], current: &[&str], pairing: Pairing) -> BTreeMap<usize, usize> {
+    let found = sources(seen, current, pairing);
     let is_same = |earlier: usize, later: usize| {
         seen[earlier] == current[later] || seen[earlier].starts_with(['{', '['])
     };

@@ -26,6 +26,7 @@ use serde::de::DeserializeOwned;
 use super::deserialize::ReadError;
 use crate::doc::containers::survey::{Form, Kind, Role};
 use crate::doc::{Doc, DocError, Edit, Held, Key, MapMut, Place, Shape};
+use diff::Pairing;
 use probe::{Outcome, Schema, Site};
 use value::Value;
 use writer::{Change, Seen, Writer};
@@ -122,6 +123,10 @@ impl Edit<'_> {
     /// A new sequence is stored as by [`MapMut::store`], unless the struct has plain arrays and no list.
     /// The draft is consumed, because a second write would repeat its additions.
     ///
+    /// The items of a list are identified by their field `id`, `_id`, `uuid` or `guid`. Without one, a changed item
+    /// continues the similar old item that had its place, or with which it shares a value that no other item has. So
+    /// putting a similar item in the place of another counts as an edit of that one, and merges like an edit.
+    ///
     /// # Errors
     ///
     /// Fails with [`DocError::Deleted`] if the map was deleted, with [`DocError::Unreadable`] if your changes would
@@ -216,7 +221,13 @@ impl Base {
         if !new.is_object() {
             return Err(DocError::WrongShape { is: Shape::Map });
         }
-        let schema = Schema::new(self.read);
+        // Every release has to derive the same events from a template.
+        let pairing = if doc.is_template {
+            Pairing::Similar
+        } else {
+            Pairing::Recognized
+        };
+        let schema = Schema::new(self.read, pairing);
         let creates_lists = match method {
             Method::Store => true,
             // Every release has to derive the same events from a template.

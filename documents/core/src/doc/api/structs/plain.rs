@@ -127,10 +127,8 @@ fn patch_array(
     if old.kind == Kind::Bytes || new.is_numbers() {
         return Some(new.value.json.clone());
     }
-    let edits = items::edits(&seen, old, new.value, items::is_set(old, new), &|_, _| {
-        false
-    });
-    let indices = items::follow(&seen, &current);
+    let edits = items::edits(&seen, old, new, items::is_set(old, new), &|_, _| false);
+    let indices = items::follow(&seen, &current, new.pairing());
     let mut kept: Vec<_> = current
         .iter()
         .map(|&item| Some(String::from(item)))

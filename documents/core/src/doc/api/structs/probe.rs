@@ -14,7 +14,7 @@ use core::ptr;
 use serde::Serialize;
 use serde::de::{DeserializeOwned, Error as _};
 
-use super::diff::{array, object};
+use super::diff::{Pairing, array, object};
 use super::rejection::{Rejection, parse};
 use super::value::Value;
 use crate::doc::containers::survey::{Form, Kind, Role};
@@ -47,6 +47,7 @@ type Member = (String, String);
 #[derive(Debug)]
 pub(super) struct Schema {
     read: fn(&str) -> Outcome,
+    pairing: Pairing,
     sets: RefCell<BTreeMap<String, bool>>,
     numbers: RefCell<BTreeMap<String, bool>>,
     aliases: RefCell<BTreeMap<String, bool>>,
@@ -98,9 +99,10 @@ pub(super) fn read<T: Serialize + DeserializeOwned>(json: &str) -> Outcome {
 }
 
 impl Schema {
-    pub(super) fn new(read: fn(&str) -> Outcome) -> Self {
+    pub(super) fn new(read: fn(&str) -> Outcome, pairing: Pairing) -> Self {
         Self {
             read,
+            pairing,
             sets: RefCell::default(),
             numbers: RefCell::default(),
             aliases: RefCell::default(),
@@ -121,6 +123,11 @@ impl Schema {
 }
 
 impl<'a> Site<'a> {
+    /// How the items of a sequence are matched with their earlier versions.
+    pub(super) fn pairing(self) -> Pairing {
+        self.schema.pairing
+    }
+
     pub(super) fn part(&'a self, value: &'a Value) -> Self {
         Self {
             value,

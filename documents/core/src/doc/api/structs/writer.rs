@@ -17,7 +17,7 @@ use quorate_crdt::text::Sequence;
 use quorate_crdt::{Path, Stamp};
 use serde_json::from_str;
 
-use super::diff::{fields, splices};
+use super::diff::{Pairing, fields, splices};
 use super::fields::{self, FieldEdit, Stored};
 use super::probe::{SharedBy, Site};
 use super::value::Value;
@@ -452,7 +452,7 @@ impl Writer<'_> {
         change: Change<'_>,
     ) -> Result<(), DocError> {
         let stored = elements(change.seen).unwrap_or_else(|| change.old.texts());
-        let ids = self.item_ids(list, seen, &stored);
+        let ids = self.item_ids(list, seen, &stored, change.new.pairing());
         let is_editable = |index, item: &str| {
             let held = ids
                 .get(&index)
@@ -465,7 +465,7 @@ impl Writer<'_> {
             }
         };
         let is_set = items::is_set(change.old, change.new);
-        let edits = items::edits(&stored, change.old, change.new.value, is_set, &is_editable);
+        let edits = items::edits(&stored, change.old, change.new, is_set, &is_editable);
         for id in edits.removed.iter().filter_map(|index| ids.get(index)) {
             self.doc.remove(self.now, list, Key::Item(id))?;
         }
@@ -511,12 +511,13 @@ impl Writer<'_> {
         list: &Place,
         seen: Option<&Seen>,
         stored: &[&str],
+        pairing: Pairing,
     ) -> BTreeMap<usize, Vec<u8>> {
         if let Some(seen) = seen {
             return seen.items.iter().cloned().enumerate().collect();
         }
         let current = self.doc.json(list).with_arrays();
-        items::follow(stored, &elements(&current).unwrap_or_default())
+        items::follow(stored, &elements(&current).unwrap_or_default(), pairing)
             .into_iter()
             .filter_map(|(earlier, index)| Some((earlier, self.doc.item(list, index)?.into())))
             .collect()
