@@ -8,6 +8,7 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use quorate_base::codec::DecodeError;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{ApplyError, Replicated, Update, VersionVector};
 
@@ -183,7 +184,8 @@ impl SyncedDoc {
         bytes: &[u8],
         origin: Origin,
     ) -> Result<usize, SyncError> {
-        let intact = self.load_closed_log(now, store, bytes, origin)?;
+        let contents = log::read(bytes, !self.doc.injects(DocBug::TreatsDamageAsTornWrite))?;
+        let intact = self.load_contents(now, store, contents, origin)?;
         let rewrites = !self.doc.injects(DocBug::TrustsUnclosedLog);
         if let Some(writer) = self.writer(store).filter(|_| rewrites && intact > 0) {
             writer.rewrite();
@@ -198,7 +200,7 @@ impl SyncedDoc {
     ///
     /// # Errors
     ///
-    /// Fails in the same cases as [`load_log`](Self::load_log).
+    /// Fails in the same cases as [`load_log`](Self::load_log), and if the log ends like a torn write.
     #[doc(hidden)]
     pub fn load_closed_log(
         &mut self,
@@ -207,7 +209,25 @@ impl SyncedDoc {
         bytes: &[u8],
         origin: Origin,
     ) -> Result<usize, SyncError> {
-        let contents = log::read(bytes, !self.doc.injects(DocBug::TreatsDamageAsTornWrite))?;
+        let contents = log::read(bytes, true)?;
+        // Every write of a closed log was complete. Cutting one off would drop edits that were reported as saved.
+        if contents.intact < bytes.len() {
+            return Err(SyncError::Log {
+                offset: contents.intact,
+                cause: DecodeError::Checksum.into(),
+            });
+        }
+        self.load_contents(now, store, contents, origin)
+    }
+
+    /// Merges the readable records of a log, and returns their length.
+    fn load_contents(
+        &mut self,
+        now: Micros,
+        store: StoreId,
+        contents: log::Contents,
+        origin: Origin,
+    ) -> Result<usize, SyncError> {
         let is_slow = is_slow_to_load(
             contents.updates.len(),
             contents.intact,

@@ -78,6 +78,16 @@ test("a torn write is cut off and kept, unless it is all zeros", async (t) => {
   assert.deepEqual(await readFile(`${file}.torn`), bytes.subarray(first, -3));
 });
 
+test("zeros over the saved edits of a closed log are damage, and no torn write", async (t) => {
+  const dir = await scratch(t);
+  const file = join(dir, "journal");
+  const [first] = await write(dir, ["a", "b", "c"]);
+  await writeFile(file, (await readFile(file)).fill(0, first));
+  await assert.rejects(read(dir), { code: "bad-bytes", byte: first });
+  await recoverDirectory(dir);
+  assert.deepEqual(await read(dir), { m: { a: 1 } });
+});
+
 test("damage names the file and the byte, and recoverDirectory keeps the rest", async (t) => {
   const dir = await scratch(t);
   const file = join(dir, "journal");

@@ -86,7 +86,7 @@ impl Log {
     }
 }
 
-/// Loads a log, and returns how many of its bytes are intact.
+/// Loads a log that was closed, and returns how many of its bytes are intact.
 fn open(bytes: &[u8]) -> Result<(SyncedDoc, StoreId, usize), SyncError> {
     let mut doc = SyncedDoc::new(bytes.len() as u64);
     let store = doc.attach_store(StoreLayout::Log);
@@ -94,9 +94,17 @@ fn open(bytes: &[u8]) -> Result<(SyncedDoc, StoreId, usize), SyncError> {
     Ok((doc, store, intact))
 }
 
-/// The outcome of loading a log: its contents and intact length, or the offset in the error.
+/// The same for a log that a crash has left.
+pub(super) fn open_after_crash(bytes: &[u8]) -> Result<(SyncedDoc, StoreId, usize), SyncError> {
+    let mut doc = SyncedDoc::new(bytes.len() as u64);
+    let store = doc.attach_store(StoreLayout::Log);
+    let intact = doc.load_log(at(0), store, bytes, Origin::NONE)?;
+    Ok((doc, store, intact))
+}
+
+/// The outcome of loading a log after a crash: its contents and intact length, or the offset in the error.
 fn outcome(bytes: &[u8]) -> Result<(Value, usize), usize> {
-    match open(bytes) {
+    match open_after_crash(bytes) {
         Ok((doc, _, intact)) => Ok((shown(&doc), intact)),
         Err(SyncError::Log { offset, .. }) => Err(offset),
         Err(other) => panic!("{other}"),
@@ -157,9 +165,23 @@ fn a_torn_last_write_loses_only_that_write() {
 }
 
 #[test]
-fn writing_continues_after_a_torn_write_and_converts_an_old_log() {
+fn zeros_at_the_end_of_a_closed_log_are_damage() {
+    let [log, _] = Log::in_both_formats();
+    for start in &log.writes[1..] {
+        let mut bytes = log.bytes.clone();
+        bytes[*start..].fill(0);
+        let error = open(&bytes).err();
+        assert!(
+            matches!(error, Some(SyncError::Log { offset, .. }) if offset == *start),
+            "{error:?}"
+        );
+    }
+}
+
+#[test]
+fn writing_continues_a_closed_log_and_converts_an_old_one() {
     for log in Log::in_both_formats() {
-        let (mut doc, store, intact) = open(&log.bytes[..log.bytes.len() - 5]).unwrap();
+        let (mut doc, store, intact) = open(&log.bytes).unwrap();
         assert!(!doc.has_write(store));
         doc.set(5, "b", "5");
         let write = write(&mut doc, store);

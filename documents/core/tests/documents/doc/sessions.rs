@@ -8,6 +8,7 @@ use quorate::crdt::sync::{
 };
 use serde_json::json;
 
+use super::logs::open_after_crash;
 use super::messages::{End, PRESENCE, copy, fill, merge, update};
 use super::peers::{Steps, at, events, shown};
 use super::{test, *};
@@ -269,7 +270,7 @@ fn the_end_of_a_log_is_torn_only_if_one_write_can_have_left_it() {
         ([cut, &[0, 0]], false),
         ([&[0; 9], &record[9..]], false),
     ] {
-        let outcome = match open(&[&log, end[0], end[1]].concat()) {
+        let outcome = match open_after_crash(&[&log, end[0], end[1]].concat()) {
             Ok((_, _, intact)) => Ok(intact),
             Err(SyncError::Log { offset, .. }) => Err(offset),
             Err(other) => panic!("{other}"),
