@@ -10,7 +10,7 @@ import { positionAt } from "./rich-text/boxes.js";
 import { createPlugin, revert } from "./rich-text/plugin.js";
 import { relate } from "./rich-text/positions.js";
 import { Reader } from "./rich-text/reader.js";
-import { checkCurrent, noteRead, noteWrite } from "./rich-text/reads.js";
+import { noteRead, noteWrite, spendRead } from "./rich-text/reads.js";
 import { key } from "./rich-text/sync.js";
 import { configureText, deltasToNode } from "./rich-text/writer.js";
 import { checkSelectionOptions } from "./selections.js";
@@ -83,13 +83,13 @@ export function readNode(text, schema) {
   }
   const delta = text.toDelta();
   const { node } = new Reader(schema, delta).root;
-  noteRead(text, delta, node);
-  return node;
+  return noteRead(text, delta, node);
 }
 
 /**
  * Makes a text show a document, as one step. It writes only the difference, so concurrent edits stay in place.
- * Throws `bad-argument` if the text has changed since the `readNode` from which the document stems.
+ * Throws `bad-argument` if the text has changed since the `readNode` from which the document stems, or if it is
+ * unclear which call that is. For a document that you have rebuilt, as from JSON, pass `read.copy(rebuilt.content)`.
  *
  * @param {SharedText} text
  * @param {Node} node
@@ -99,8 +99,9 @@ export function writeNode(text, node, { overwrite = false } = {}) {
   const schema = schemaOf(text, node);
   const contents = text.toDelta();
   const reader = new Reader(schema, contents);
+  const problem = overwrite ? undefined : spendRead(text, contents, node);
   if (reader.root.node.eq(node)) return noteWrite(text, node);
-  if (!overwrite) checkCurrent(text, contents, node);
+  if (problem) throw new QuorateError("bad-argument", problem);
   locate(text).session.transact(() => {
     configureText(text, schema);
     for (const delta of deltasToNode(reader, node)) text.applyDelta(delta);
