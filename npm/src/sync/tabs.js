@@ -1,6 +1,7 @@
 // Documents in several tabs, workers and frames of one browser, or threads of one Node process.
 
 import { sessionOf } from "../doc/session.js";
+import { QuorateError } from "../error.js";
 import { bindName } from "./bound-names.js";
 import { Link } from "./link.js";
 
@@ -12,6 +13,10 @@ import { Link } from "./link.js";
  * @returns {{ close: () => void }}
  */
 export function connectTabs(doc, name) {
+  // All documents that pass `undefined`, or an object, would share one channel and merge.
+  if (typeof name !== "string" && !Number.isFinite(name)) {
+    throw new QuorateError("bad-argument", "connectTabs needs the document's name as its second argument");
+  }
   bindName(doc, "for connectTabs", `${name}`);
   const link = new Link(doc, { role: "broadcast", send: (message) => channel.postMessage(message) });
   // An open channel keeps Node running, so it comes after everything that can throw.

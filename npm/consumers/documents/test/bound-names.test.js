@@ -49,6 +49,12 @@ test("a Doc has one name in the browser's database, and one among tabs", async (
   assert.deepEqual(other.toJSON(), {});
 });
 
+test("connectTabs refuses a missing name, under which all documents would merge", (t) => {
+  for (const name of [undefined, null, { id: 1 }, NaN]) {
+    assert.throws(() => defer(t, connectTabs(new Doc(), name).close), { code: "bad-argument", message: /name/ });
+  }
+});
+
 test("a call that fails leaves the Doc without a name", async (t) => {
   const [server, doc] = [await serve(t), new Doc()];
   assert.throws(() => visit(t, server, "/wrong", { doc, sharedSocket: "no URL" }), { message: /sharedSocket/ });
