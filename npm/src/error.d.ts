@@ -25,13 +25,7 @@ export type QuorateErrorCode =
   /** The action is not possible in the current state. */
   | "action-refused"
   /** A number exceeds 2^53 − 1. */
-  | "number-too-large";
-
-/**
- * Error codes added after the first release. Test for them with `QuorateError.is`. They have their own type so that
- * exhaustive tables of `QuorateErrorCode` still compile.
- */
-export type LaterErrorCode =
+  | "number-too-large"
   /** The container belongs to a list item that was deleted, or the document was deleted from the server. */
   | "deleted"
   /** The name or key already holds a value or another type of container. Delete it first. */
@@ -109,21 +103,12 @@ export type LaterErrorCode =
  * }
  */
 export class QuorateError extends Error {
-  constructor(
-    code: QuorateErrorCode | LaterErrorCode,
-    message: string,
-    line?: number,
-    column?: number,
-    options?: { cause?: unknown },
-  );
+  constructor(code: QuorateErrorCode, message: string, line?: number, column?: number, options?: { cause?: unknown });
   readonly name: "QuorateError";
-  /**
-   * The stable code of the error. Compare it with `is`: this type has only the codes of the first release, so
-   * `error.code === "no-leader"` does not compile.
-   */
+  /** The stable code of the error. */
   readonly code: QuorateErrorCode;
-  /** Returns whether the error has this code. It accepts the codes of all releases. */
-  is(code: QuorateErrorCode | LaterErrorCode): boolean;
+  /** Returns whether the error has this code. */
+  is(code: QuorateErrorCode): boolean;
   /** The line of the error in a JSON or YAML text, starting at 1. */
   readonly line?: number;
   /** The column in that line, starting at 1. */

@@ -174,6 +174,19 @@ test("ProseMirror and Tiptap", async () => {
   assert.equal(await complaints("typescript", richText, { types: [], lib: ["es2023", "dom"] }), "");
 });
 
+test("the code of an error can be compared with every documented code", async () => {
+  const reference = await readFile("node_modules/quorate/docs/reference/errors.md", "utf8");
+  const codes = [...reference.slice(reference.indexOf("### General")).matchAll(/^\| `([a-z-]+)` \|/gm)];
+  assert.ok(codes.length > 0);
+  const program = `
+    import type { QuorateError } from "quorate";
+    export const compare = (error: QuorateError) => [${codes.map(([, code]) => `error.code === "${code}"`)}];
+    // @ts-expect-error: there is no such code.
+    export const mistyped = (error: QuorateError) => error.code === "no-leder";
+  `;
+  assert.equal(await complaints("typescript", program), "");
+});
+
 test("a document is freed where its block ends", async () => {
   const using = `${program}\n{ using doc = new Doc(); doc.set("names"); }`;
   for (const lib of [["es2022", "esnext.disposable"], ["esnext"]]) {

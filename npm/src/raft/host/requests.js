@@ -5,7 +5,7 @@ import { refuse } from "../../hosting/checks.js";
 import { text } from "./machine.js";
 
 /**
- * @typedef {import("../../error.js").LaterErrorCode} Code
+ * @typedef {import("../../error.js").QuorateErrorCode} Code
  * @typedef {object} Details
  * @property {() => unknown} [view] What a read calls.
  * @property {Code[]} [timeouts] The codes that this kind of request reports as `timeout`.
