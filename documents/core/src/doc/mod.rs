@@ -44,6 +44,11 @@
 //!
 //! The contents of a document depend only on the edits that it has received, and a merge makes no edit.
 //!
+//! # Sending a document
+//!
+//! Send other users the result of `answer` or `encode`, which first delete the edits that are hidden in deleted
+//! containers. `merge`, `full_state`, `delta_since` and `update_since` copy events exactly, including those edits.
+//!
 //! # Text offsets
 //!
 //! Every method that takes or returns an offset names its unit. Those that end in `_utf8`, such as

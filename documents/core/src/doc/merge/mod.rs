@@ -133,6 +133,9 @@ impl Doc {
     /// authors of its events, of the events that they replace, and of the containers that they lie in. Its size does
     /// not depend on how many replicas the document has. If the tombstones since `earlier` were pruned, the result
     /// is the full state.
+    ///
+    /// The update has the edits that are hidden in deleted containers. For a reader that must not get those, call
+    /// [`answer`](Replicated::answer) or [`encode`](Replicated::encode).
     pub fn update_since(&self, earlier: &VersionVector) -> Update {
         let store = &self.store;
         if !earlier.covers(store.horizon()) {
