@@ -26,6 +26,23 @@ fn without_a_leader_a_command_is_refused_at_its_deadline() {
     assert_eq!(driver.wait(Micros(1)), [failed(1, Refusal::NoLeader)]);
 }
 
+/// Unlike a plain command, these are passed to Raft at once, which rejects them.
+#[test]
+fn a_request_that_raft_never_accepted_is_known_to_have_had_no_effect() {
+    let call = Request::Call {
+        session: 1,
+        sequence: 1,
+        command: b"command".into(),
+    };
+    let group = Group::new(|_| {});
+    for request in [call, Request::OpenSession, Request::Checkpoint] {
+        let mut driver = group.nodes[1].restart(options(1));
+        driver.settle();
+        assert_eq!(driver.request(request), []);
+        assert_eq!(driver.wait(TIMEOUT), [failed(1, Refusal::NoLeader)]);
+    }
+}
+
 #[test]
 fn a_storage_failure_stops_the_node_and_tells_sent_commands_from_unsent_ones() {
     let mut driver = Driver::leader(options(1));
