@@ -109,3 +109,21 @@ test("a snapshot that fails leaves no file, and is retried while the node keeps 
   const snapshot = `snapshot-${node.status().snapshotIndex}`;
   assert.deepEqual((await readdir(nodes.path(1))).toSorted(), ["journal", "node.json", snapshot]);
 });
+
+test("a string that is split inside a character fails the snapshot", LIMIT, async (t) => {
+  let chunks = "😀".split("");
+  const machine = { apply() {}, snapshotStream: () => chunks, restoreStream: text };
+  const [node] = (await Nodes.start(t, 1, { machine })).all;
+  await assert.rejects(node.checkpoint(), { code: "snapshot-failed", message: /surrogate pair/ });
+  chunks = ["😀"];
+  await until(node, () => node.status().snapshotIndex > 0);
+});
+
+test("a node does not start if `restoreStream` ends before it has read anything", LIMIT, async (t) => {
+  const [nodes, leader] = await compacted(t);
+  await leader.close();
+  const machine = streamingCounter(() => {});
+  machine.restoreStream = async (stream) => void stream.on("data", (bytes) => (machine.count = Number(bytes)));
+  await assert.rejects(nodes.open(1, { machine }), { code: "bad-argument", message: /has not read the snapshot/ });
+  assert.equal(await (await nodes.open(1, { machine: streamingCounter(() => {}) })).propose(1), 6);
+});

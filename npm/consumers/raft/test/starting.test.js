@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readdir, rm, writeFile } from "node:fs/promises";
+import { Server } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
 
@@ -84,4 +85,12 @@ test("a node removes only its own unfinished files", LIMIT, async (t) => {
   for (const name of ["new-7", "new-incoming-8", "new-customers.csv"]) await writeFile(join(nodes.path(1), name), "x");
   await (await nodes.open(1)).close();
   assert.deepEqual((await readdir(nodes.path(1))).toSorted(), ["journal", "new-customers.csv", "node.json"]);
+});
+
+test("an option that is undefined has its default, so the node listens only on loopback", LIMIT, async (t) => {
+  const listen = t.mock.method(Server.prototype, "listen");
+  const nodes = await Nodes.start(t, 1, { host: undefined });
+  assert.equal(listen.mock.calls.at(-1).this.address().address, "127.0.0.1");
+  await nodes.all[0].close();
+  assert.equal(await (await nodes.open(1, { timeout: undefined, divergence: undefined })).propose(1), 1);
 });

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { inspect } from "node:util";
 
 import { LIMIT, Nodes, counter, internal, until } from "../nodes.js";
-import { startHost } from "../ports.js";
+import { startHost, storageOf } from "../ports.js";
 
 const { restoreWhole, snapshotWhole } = await internal("../host/state.js");
 const bytesOf = (state) => Buffer.from(snapshotWhole({ state }));
@@ -227,6 +227,49 @@ test("a field beside `state` counts as changed if it is deleted or gains an inst
     await host.checkpoint();
     await host.propose(1);
     await assert.rejects(host.checkpoint(), { code: "snapshot-failed", message: /its field `(users|owner|added)`/ });
+  }
+});
+
+test("a write to an object that a restore has replaced keeps the log", LIMIT, async (t) => {
+  const direct = () => ({
+    state: { count: 0, inner: { count: 0 } },
+    apply() {
+      return ++this.state.count + ++this.state.inner.count;
+    },
+  });
+  // A restore refills a state in place unless that is sealed, and always replaces the objects inside it.
+  for (const prepare of [(state) => state, Object.seal]) {
+    function throughVariables() {
+      const inner = { count: 0 };
+      const state = prepare({ count: 0, inner });
+      return { state, apply: () => ++state.count + ++(prepare === Object.seal ? state.inner : inner).count };
+    }
+    const first = await startHost(t, "create", { machine: throughVariables() });
+    await first.propose(1);
+    await first.checkpoint();
+    await first.close();
+    const second = await startHost(t, "open", { machine: throughVariables(), storage: first.storage });
+    await second.propose(1);
+    await assert.rejects(second.checkpoint(), { code: "snapshot-failed", message: /through `machine.state`/ });
+    await second.close();
+    const fixed = await startHost(t, "open", { machine: direct(), storage: first.storage });
+    assert.equal(await fixed.propose(1), 6);
+    await fixed.checkpoint();
+  }
+});
+
+test("an initial state that contains itself is saved again after a restore", LIMIT, async (t) => {
+  function machine() {
+    const state = { count: 0 };
+    state.child = { parent: state };
+    return { state, apply: () => ++state.child.parent.count };
+  }
+  const storage = storageOf();
+  for (const count of [1, 2, 3]) {
+    const host = await startHost(t, count === 1 ? "create" : "open", { machine: machine(), storage });
+    assert.equal(await host.propose(1), count);
+    await host.checkpoint();
+    await host.close();
   }
 });
 

@@ -178,7 +178,8 @@ export function execute(machine, command, context) {
 function isLocalFailure(error) {
   const { code, errcode } = Object(error);
   // `node:sqlite` has one code for all errors. The lowest byte of `errcode` is SQLite's primary result code.
-  return code === "ERR_SQLITE_ERROR" ? SQLITE_FAILURES.includes(errcode & 0xff) : typeof code === "string" && LOCAL_FAILURES.test(code);
+  if (code === "ERR_SQLITE_ERROR") return SQLITE_FAILURES.includes(errcode & 0xff);
+  return typeof code === "string" && LOCAL_FAILURES.test(code);
 }
 
 /** @param {unknown} error @param {true} [executed] @returns {Outcome} */
@@ -222,6 +223,11 @@ export function requireMachine(machine, name) {
 
 /** Throws unless a state machine may put `chunk` into its snapshot. @param {unknown} chunk */
 export function requireChunk(chunk) {
+  // UTF-8 has no code for half of a surrogate pair, so the encoder would replace it.
+  if (typeof chunk === "string" && !chunk.isWellFormed()) {
+    const advice = "do not split a string inside a character; encode it first, and split its bytes";
+    throw new QuorateError("bad-argument", `a string in the snapshot has half of a surrogate pair: ${advice}`);
+  }
   if (typeof chunk === "string" || ArrayBuffer.isView(chunk)) return;
   throw new QuorateError("bad-argument", "a snapshot must consist of Uint8Arrays or strings");
 }

@@ -1,11 +1,13 @@
 // Runs the program's state machine: executes commands, and writes and loads snapshots.
 
+import { refuse } from "../../hosting/checks.js";
 import { ASYNCHRONOUS, execute, failure, requireChunk } from "./commands.js";
 import { claimMachine } from "./reuse.js";
 import { restoreWhole, snapshotWhole } from "./state.js";
 
 const LENGTH_BYTES = 4;
 const WRITE_BYTES = 256 << 10;
+const UNREAD = "`restoreStream` has not read the snapshot: return a promise that resolves when the state is restored";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -99,15 +101,18 @@ export class Machine {
   /** @param {import("./snapshots.js").SnapshotReader} snapshot @param {number} start */
   async #restoreState(snapshot, start) {
     const machine = this.#machine;
+    const isUnused = !this.#use.hasChanged;
     this.#use.hasChanged = true;
     if ("snapshotStream" in machine) {
       const stream = snapshot.stream?.(start);
       try {
         await machine.restoreStream(stream);
+        // Listeners of the stream would never run, and the node would continue without its state.
+        refuse(snapshot.size > start && !stream?.readableDidRead, UNREAD);
       } finally {
         stream?.destroy();
       }
-    } else await restoreWhole(machine, await snapshot.read(start, snapshot.size - start));
+    } else await restoreWhole(machine, await snapshot.read(start, snapshot.size - start), isUnused);
   }
 }
 

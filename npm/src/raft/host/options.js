@@ -31,7 +31,9 @@ const SHORTEST_TIMEOUT = 10_000;
  */
 export function withDefaults(options, required, defaults) {
   requireKnown(options, [...required, ...Object.keys({ ...DEFAULTS, ...defaults })]);
-  const all = /** @type {Filled<Given, typeof DEFAULTS & Defaults>} */ ({ ...DEFAULTS, ...defaults, ...options });
+  // An unset variable must not replace a default: with `host: undefined`, a server listens on all interfaces.
+  const set = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
+  const all = /** @type {Filled<Given, typeof DEFAULTS & Defaults>} */ ({ ...DEFAULTS, ...defaults, ...set });
   const shared = /** @type {Options} */ (/** @type {unknown} */ (all));
   requireVersion(shared.version, "options.version");
   requireMachine(shared.machine, "options.machine");

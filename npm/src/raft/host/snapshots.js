@@ -11,7 +11,8 @@ import { Host } from "../../quorate_host.js";
  * @property {(start: number, length: number) => Promise<Uint8Array>} read
  * @property {(start: number, length: number) => AsyncIterable<Uint8Array> | Iterable<Uint8Array>} pieces Yields the
  *   bytes from `start` on. Each piece may overwrite the last.
- * @property {(start: number) => { destroy(): void }} [stream] Returns what a streaming state machine reads.
+ * @property {(start: number) => { destroy(): void, readableDidRead: boolean }} [stream] Returns what a streaming state
+ *   machine reads.
  */
 /**
  * @typedef {object} Hash SHA-256.

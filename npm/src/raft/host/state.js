@@ -2,7 +2,7 @@
 
 import { QuorateError } from "../../error.js";
 import { parseInto, put, textOf } from "./state-text.js";
-import { holdsFunction, requireStorable, typeOf } from "./storable.js";
+import { changeablePartsOf, holdsFunction, requireStorable, typeOf } from "./storable.js";
 
 const HEADER = "quorate-state/1\n";
 /** Stands for the contents of a field that no snapshot could hold. No encoded value is empty. */
@@ -24,6 +24,12 @@ const ROOTS = ["Object", "Array", "Map", "Set"];
 
 /** By machine, and by its `state`, which a later machine may take over. @type {WeakMap<object, Initial>} */
 const initials = new WeakMap();
+/**
+ * By machine, the objects of its initial `state` that a restore has replaced, and their contents at that time.
+ *
+ * @type {WeakMap<object, { objects: unknown, text: string }>}
+ */
+const replaced = new WeakMap();
 
 /** Returns whether the node saves this machine's `state`. @param {object} machine @returns {machine is Managed} */
 export function isManaged(machine) {
@@ -55,6 +61,12 @@ export function noteInitial(machine) {
 
 /** Throws if data beside `state` has changed, because a snapshot would lose it. @param {object} machine */
 export function requireNothingUnsaved(machine) {
+  const old = replaced.get(machine);
+  if (old && textOrUnstorable(old.objects) !== old.text) {
+    const fault = "the machine has changed an object of its initial `state`, which a restored snapshot has replaced";
+    const advice = "reach the data through `machine.state` in each call, and not through a variable of your own";
+    throw new QuorateError("bad-argument", `${fault}: ${advice}`);
+  }
   const others = initials.get(machine)?.others;
   if (!others) return;
   const fields = otherFields(machine);
@@ -77,12 +89,22 @@ export function snapshotWhole(machine) {
   return new TextEncoder().encode(HEADER + lines.join("\n"));
 }
 
-/** Restores a machine that does not stream. @param {Whole} machine @param {Uint8Array} bytes */
-export async function restoreWhole(machine, bytes) {
+/**
+ * Restores a machine that does not stream.
+ *
+ * @param {Whole} machine @param {Uint8Array} bytes
+ * @param {boolean} [isUnused] Whether it still has its initial state. A later one is too large to keep in memory.
+ */
+export async function restoreWhole(machine, bytes, isUnused = false) {
   const decoder = new TextDecoder();
   if (isManaged(machine) && decoder.decode(bytes.subarray(0, HEADER.length)) === HEADER) {
     const [text = "", deleted = "[]"] = decoder.decode(bytes.subarray(HEADER.length)).split("\n");
-    const state = parseInto(machine.state, text);
+    const root = machine.state;
+    const contents = isUnused ? contentsOf(root) : undefined;
+    const state = parseInto(root, text);
+    // A variable of the program may still refer to these objects. No snapshot would have what it writes to them.
+    const objects = state === root ? contents : root;
+    if (contents) replaced.set(machine, { objects, text: textOrUnstorable(objects) });
     const initial = initials.get(machine);
     if (initial && typeOf(state) === "Object") addNewKeys(state, initial, JSON.parse(deleted));
     if (state !== machine.state) machine.state = state;
@@ -91,6 +113,12 @@ export async function restoreWhole(machine, bytes) {
     const message = "the snapshot has the machine's earlier format: keep its `restore`, and fill `state` there";
     throw new QuorateError("bad-argument", message);
   }
+}
+
+/** Lists what a state holds, unless that leads back to the state, and so changes with it. @param {any} root */
+function contentsOf(root) {
+  const contents = typeOf(root) === "Object" ? Object.values(root) : [...root];
+  return changeablePartsOf(contents).includes(root) ? undefined : contents;
 }
 
 /**
@@ -123,13 +151,18 @@ function otherFields(machine) {
   // A getter has no `value`, so it never counts as changed.
   for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(machine))) {
     if (value === Object(machine).state || typeof value === "function") continue;
-    try {
-      fields.set(name, textOf(value));
-    } catch {
-      fields.set(name, UNSTORABLE);
-    }
+    fields.set(name, textOrUnstorable(value));
   }
   return fields;
+}
+
+/** @param {unknown} value */
+function textOrUnstorable(value) {
+  try {
+    return textOf(value);
+  } catch {
+    return UNSTORABLE;
+  }
 }
 
 /** @param {unknown} state */
