@@ -120,7 +120,7 @@ class Subject {
     const { machine } = instance;
     try {
       if ("snapshotStream" in machine) await machine.restoreStream(Readable.from(thirds(state), { objectMode: false }));
-      else await restoreWhole(machine, state, true);
+      else await restoreWhole(machine, state);
     } catch (error) {
       throw failed("restoring a snapshot", error);
     }
