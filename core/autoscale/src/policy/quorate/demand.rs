@@ -4,6 +4,7 @@
 //! the usual time between two evaluations to it. Every wait of the strategy is counted in that time, so a gap is never
 //! mistaken for low load.
 
+use super::observation::most_served;
 use super::{QuorateSettings, Tick};
 use crate::fixed::{micro, scaled, signed};
 use crate::{Micros, clock};
@@ -66,6 +67,19 @@ pub(super) struct Sample {
 }
 
 impl Sample {
+    /// Returns this measurement as the forecasts learn it: with no more queued work than `most_served` allows.
+    ///
+    /// Nothing limits the length of a queue. One faulty value would otherwise outweigh every other measurement in an
+    /// average, and the profiles would repeat it as a peak on later days.
+    pub(super) fn to_learn(self, tick: &Tick) -> Self {
+        let queued = most_served(tick.ready, tick.current.max(1));
+        let most = micro(tick.served_milli.max(0).saturating_add(queued));
+        Self {
+            demand: self.demand.min(most),
+            ..self
+        }
+    }
+
     /// Returns the time that this measurement stands for in an average. It is never zero.
     pub(super) fn weight(&self) -> i64 {
         signed(self.step.max(self.interval))

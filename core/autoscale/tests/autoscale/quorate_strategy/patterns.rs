@@ -45,3 +45,16 @@ fn a_weekly_pattern_knows_the_weekend() {
     assert_eq!(saturday.nodes, 6);
     assert!(monday.nodes >= 23, "{monday:?}");
 }
+
+#[test]
+fn one_faulty_queue_length_is_not_learned() {
+    for queue in [1_000_000, 100_000_000, i64::from(i32::MAX), 1 << 53] {
+        let mut asked = Asked::new();
+        let usual = asked.steady(2 * DAY, 6_000, 9).nodes;
+        asked.tick(6_000, queue, 9);
+        asked.steady(30, 6_000, 9);
+        let later = (0..8 * DAY).map(|_| asked.tick(6_000, 0, 9).nodes);
+        let largest = later.max().unwrap();
+        assert!(largest <= usual + 2, "{queue}: {largest}, not {usual}");
+    }
+}
