@@ -19,6 +19,18 @@ pub(crate) fn step_back(latest: Micros, now: Micros) -> Option<Micros> {
     Some(latest.since(now)).filter(|step| *step > TOLERANCE)
 }
 
+/// Converts `at` to microseconds if it is a Unix time in milliseconds or seconds, within a year of the Unix time `now`.
+pub(crate) fn from_larger_unit(at: Micros, now: Micros) -> Option<Micros> {
+    const YEAR: u64 = 365 * 86_400 * 1_000_000;
+    if now.since(at).0 <= 30 * YEAR {
+        return None;
+    }
+    [1_000, 1_000_000]
+        .into_iter()
+        .map(|factor| Micros(at.0.saturating_mul(factor)))
+        .find(|at| at.0.abs_diff(now.0) < YEAR)
+}
+
 /// Moves `times` back by `step`, at most to zero.
 pub(crate) fn set_back<'a>(times: impl IntoIterator<Item = &'a mut Micros>, step: Micros) {
     for time in times {

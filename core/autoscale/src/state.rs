@@ -136,14 +136,9 @@ impl State {
     /// process for each decision, and reports its last change each time, would then never scale again.
     #[inline]
     pub(super) fn fix_time_unit_of_initial_change(&mut self, policy: &Policy, now: Micros) {
-        const YEAR: u64 = 365 * 86_400 * 1_000_000;
         if self.last_evaluation.is_none()
             && let Some(change) = self.last_action
-            && now.since(change.at).0 > 30 * YEAR
-            && let Some(at) = [1_000, 1_000_000]
-                .into_iter()
-                .map(|factor| Micros(change.at.0.saturating_mul(factor)))
-                .find(|at| at.0.abs_diff(now.0) < YEAR)
+            && let Some(at) = clock::from_larger_unit(change.at, now)
         {
             // Discard the effects of the original report, which started billing the added nodes at the wrong, much
             // earlier time. Otherwise the cost guard would charge for those nodes since midnight.

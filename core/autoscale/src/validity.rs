@@ -127,6 +127,8 @@ impl Screen<'_> {
         let Some(at) = sample.sampled_at else {
             return;
         };
+        // In the wrong unit, every sample would be decades old, and the fleet would never be resized.
+        let at = clock::from_larger_unit(at, self.now).unwrap_or(at);
         let ahead = at.since(self.now);
         if ahead > clock::TOLERANCE && !self.policy.bugs().injects(Bug::TrustsFutureSamples) {
             corrections.sample_ahead = corrections.sample_ahead.max(Some(ahead));

@@ -39,6 +39,21 @@ fn a_sample_up_to_a_minute_ahead_is_as_good_as_one_of_now() {
     }
 }
 
+#[test]
+fn a_sample_with_unix_time_in_a_larger_unit_has_its_real_age() {
+    for divisor in [1_000, 1_000_000] {
+        let target = |age: u64| {
+            let sample = NodeSample {
+                sampled_at: Some(Micros((START - at(age)).0 / divisor)),
+                ..nodes(1, 4, NodeState::Ready, Metric::Fresh(990))
+            };
+            let mut scaled = Scaled::new(json!({ "strategy": { "kind": "threshold" } }), 4);
+            scaled.follow(Observation::new(vec![sample]).unwrap(), START)
+        };
+        assert_eq!([target(30), target(3_600)], [6, 4], "{divisor}");
+    }
+}
+
 /// Strategies that compare the metric `lag` with `limit`, in thousandths. Only some accept a limit of zero or less.
 fn comparing(signal: &Value, limit: i32) -> Vec<Value> {
     let alarm = |threshold, bands| json!([{ "signal": signal, "alarm": { "threshold": threshold, "comparison": "below" }, "bands": bands }]);
