@@ -19,6 +19,8 @@ pub struct Model {
     #[serde(rename = "start_up_micros")]
     pub start_up: Micros,
     /// The minimum and the maximum fleet size. With a minimum of zero, a policy may remove every node.
+    ///
+    /// They also limit the demand that the scores count, except for the default maximum.
     pub bounds: Bounds,
     /// When a decision takes effect.
     pub timing: Timing,
@@ -65,6 +67,10 @@ impl Default for Model {
 }
 
 impl Model {
+    /// The largest fleet that a replay can have.
+    #[doc(hidden)]
+    pub const MAX_NODES: u32 = MAX_NODES;
+
     /// Returns a built-in `policy` as you would configure it for this fleet.
     ///
     /// The strategy `quorate` is told the start-up time and the service level, unless it already has others than its
@@ -113,6 +119,34 @@ impl Model {
         .expect("the maximum does not decide whether a policy is valid")
     }
 
+    /// Returns this model with a maximum that its peak fits into, unless a maximum was set.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_room_for_peak(self) -> Self {
+        if self.bounds.has_max_nodes() || self.check().is_err() {
+            return self;
+        }
+        let needed = self.demanded(self.peak_nodes.into(), 1);
+        let max_nodes = needed.max(self.bounds.max_nodes());
+        let bounds = Bounds::new(self.bounds.min_nodes(), max_nodes).unwrap_or(self.bounds);
+        Self { bounds, ..self }
+    }
+
+    /// Narrows the bounds of `policy` to those of this fleet. Otherwise the policy would start cooldowns and spend
+    /// budgets for changes that the fleet does not make.
+    ///
+    /// Returns `None` if the bounds already fit, or if another guard contradicts the narrower ones.
+    pub(crate) fn narrowed(&self, policy: &Policy) -> Option<Policy> {
+        let own = [policy.bounds().min_nodes(), policy.bounds().max_nodes()];
+        let [min_nodes, max_nodes] = own.map(|nodes| self.bounds.clamp(nodes));
+        if [min_nodes, max_nodes] == own {
+            return None;
+        }
+        let bounds = Bounds::new(min_nodes, max_nodes).ok()?;
+        let guards = policy.guards().with_bounds(bounds).ok()?;
+        Policy::new(policy.strategy().clone(), guards).ok()
+    }
+
     /// Refuses a model that could not be played.
     pub(super) fn check(&self) -> Result<(), ModelError> {
         if self.peak_nodes == 0 || self.peak_nodes > MAX_NODES {
@@ -133,7 +167,7 @@ impl Model {
         if model.slo_utilization > 1_000 {
             model.slo_utilization = Self::default().slo_utilization;
         }
-        model.demanded(load, capacity)
+        model.bounds.clamp(model.demanded(load, capacity))
     }
 
     /// The fewest nodes that hold `load` within the service level, where one node does `capacity`
@@ -142,7 +176,14 @@ impl Model {
     pub(super) fn demanded(&self, load: u64, capacity: u64) -> u32 {
         let allowed = product(capacity, self.slo_utilization);
         let nodes = scaled_up(load, 1_000, allowed);
-        self.bounds.clamp(u32::try_from(nodes).unwrap_or(u32::MAX))
+        // A maximum that nobody has set must not hide the overload of a fleet that needs more nodes.
+        let most = if self.bounds.has_max_nodes() {
+            self.bounds.max_nodes()
+        } else {
+            MAX_NODES
+        };
+        let nodes = u32::try_from(nodes).unwrap_or(u32::MAX);
+        nodes.min(most).max(self.bounds.min_nodes())
     }
 }
 

@@ -37,7 +37,7 @@ export interface Fleet {
   slo_utilization?: number;
   /** The time from the order of a node to its first request. Two minutes by default. */
   start_up_micros?: Micros;
-  /** From 1 to 100 nodes by default. */
+  /** Limits every policy, and the demand that the scores count. By default, it limits neither. */
   bounds?: { min_nodes?: number; max_nodes?: number };
   /**
    * Whether a decision takes effect at the start of the row that it observed (`prompt`) or at its end.

@@ -2,7 +2,7 @@
 
 use quorate_autoscale::Policy;
 
-use super::super::PolicyScaler;
+use super::super::{Model, PolicyScaler};
 use super::error::ComparisonError;
 use super::recording::Recording;
 
@@ -19,9 +19,10 @@ pub struct Contender {
 pub(super) fn scaler(
     contender: &Contender,
     recording: &Recording<'_>,
+    model: Model,
 ) -> Result<PolicyScaler, ComparisonError> {
     recording
-        .scaler(&contender.name, &contender.policy)
+        .scaler(model, &contender.name, &contender.policy)
         .map_err(|error| ComparisonError::Policy {
             name: contender.name.clone(),
             error,

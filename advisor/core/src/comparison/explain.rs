@@ -57,7 +57,7 @@ pub fn explain_each(
     }
     let mut replay = recording.replay(model, &contender.policy)?;
     let mut explained = Explained {
-        scaler: scaler(contender, recording)?,
+        scaler: scaler(contender, recording, model)?,
         wanted: ticks,
         index: 0,
         found: BTreeMap::new(),

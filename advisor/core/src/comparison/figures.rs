@@ -2,7 +2,7 @@
 //!
 //! `quorate scale --json` prints them and the npm package returns them; the field names are stable.
 
-use quorate_autoscale::{Bounds, Policy, Rule};
+use quorate_autoscale::{Policy, Rule};
 use serde::Serialize;
 
 use super::super::{Model, PolicyScaler, Scaler, Tick};
@@ -72,8 +72,7 @@ impl<'a> Figures<'a> {
         policy: &'a Policy,
         rule: Option<&mut Rule<'_>>,
     ) -> Result<Self, ComparisonError> {
-        let narrowed = rule.as_ref().and_then(|_| within(policy, model.bounds));
-        let scaler = recording.scaler(name, narrowed.as_ref().unwrap_or(policy));
+        let scaler = recording.scaler(model, name, policy);
         let scaler = scaler.map_err(|error| {
             let name = name.to_owned();
             ComparisonError::Policy { name, error }
@@ -121,15 +120,6 @@ impl PolicyRun {
     pub fn figures(&self) -> Figures<'_> {
         Figures::new(&self.name, &self.policy, &self.score)
     }
-}
-
-/// Narrows the policy's bounds to those of the `fleet`, so that a rule is told the bounds and the changes that take
-/// effect. Returns `None` if another guard contradicts the narrower bounds.
-fn within(policy: &Policy, fleet: Bounds) -> Option<Policy> {
-    let own = policy.bounds();
-    let bounds = Bounds::new(fleet.clamp(own.min_nodes()), fleet.clamp(own.max_nodes())).ok()?;
-    let guards = policy.guards().with_bounds(bounds).ok()?;
-    Policy::new(policy.strategy().clone(), guards).ok()
 }
 
 /// A policy, and the most nodes that were ready.

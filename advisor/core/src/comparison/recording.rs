@@ -73,8 +73,15 @@ impl<'a> Recording<'a> {
         })
     }
 
-    /// A scaler for `policy`, with the metrics of the policy called `name`.
-    pub(crate) fn scaler(&self, name: &str, policy: &Policy) -> Result<PolicyScaler, PolicyError> {
+    /// A scaler for `policy` on the fleet `model`, with the metrics of the policy called `name`.
+    pub(crate) fn scaler(
+        &self,
+        model: Model,
+        name: &str,
+        policy: &Policy,
+    ) -> Result<PolicyScaler, PolicyError> {
+        let narrowed = model.narrowed(policy);
+        let policy = narrowed.as_ref().unwrap_or(policy);
         let named = self.feeds.iter().find(|(own, _)| own == name);
         match named.or(self.feeds.first()) {
             Some((_, feed)) => PolicyScaler::fed(policy, self.interval(), feed),

@@ -142,7 +142,7 @@ impl<'a> Comparing<'a> {
                 contender: contender.clone(),
                 replay: recording.replay(model, &contender.policy)?,
                 watched: Watched::new(
-                    scaler(contender, recording)?,
+                    scaler(contender, recording, model)?,
                     Watch {
                         model,
                         width,

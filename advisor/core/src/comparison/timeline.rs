@@ -106,7 +106,7 @@ impl Timeline {
             model,
             full_milli: recording.full_milli().max(1),
             replay: recording.replay(model, &contender.policy)?,
-            scaler: scaler(contender, recording)?,
+            scaler: scaler(contender, recording, model)?,
             checkpoints: Vec::new(),
             supply: Vec::with_capacity(trace.rows().len()),
             bands: Vec::new(),

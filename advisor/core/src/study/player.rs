@@ -101,7 +101,7 @@ impl Player<'_> {
     ) -> Bill {
         let mut scaler = self
             .recording
-            .scaler(name, policy)
+            .scaler(self.model, name, policy)
             .expect("a valid policy runs at any interval");
         let mut replay = self
             .recording

@@ -255,7 +255,7 @@ impl<'a> Sweeping<'a> {
         let recording = &self.recording;
         let policy = &self.candidates[candidate].policy;
         let mut scaler = recording
-            .scaler("", policy)
+            .scaler(self.model, "", policy)
             .expect("every candidate was validated");
         scaler.skip(Micros(recording.interval().0.saturating_mul(from)));
         let mut replay = recording

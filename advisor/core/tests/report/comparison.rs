@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use quorate::Micros;
+use quorate::autoscale::{Bounds, Guards, Policy, Strategy};
 use quorate_advisor::comparison::{
     Comparing, Comparison, ComparisonError, ComparisonOptions, Progress, Recording, compare,
     explain, explain_each,
@@ -268,5 +269,36 @@ fn a_comparison_that_makes_no_sense_is_refused() {
             error,
             ComparisonError::Points(_) | ComparisonError::Kept(_)
         ));
+    }
+}
+
+#[test]
+fn the_bounds_of_the_fleet_work_like_those_of_the_policy() {
+    let trace = flash_day("day");
+    let recording = Recording::new(&trace, Refinement::default()).unwrap();
+    for (min_nodes, max_nodes) in [(1, 30), (15, 100)] {
+        let mut options = ComparisonOptions::default();
+        options.model.bounds = Bounds::new(min_nodes, max_nodes).unwrap();
+        for kind in Strategy::KINDS {
+            let mut pair = [contender("free", kind), contender("bounded", kind)];
+            let guards = Guards::within(options.model.bounds);
+            pair[1].policy = Policy::new(pair[0].policy.strategy().clone(), guards).unwrap();
+            let runs = compare(&recording, &pair, options, |_| ())
+                .unwrap()
+                .policies;
+            assert_eq!(runs[0].score, runs[1].score, "{kind}");
+        }
+    }
+}
+
+#[test]
+fn the_default_maximum_hides_no_overload() {
+    let trace = flash_day("day");
+    let mut options = ComparisonOptions::default();
+    options.model.peak_nodes = 300;
+    for run in compared(&trace, options).policies {
+        // The load needs more than 100 nodes for hours.
+        let minutes = run.figures().under_provisioned_min;
+        assert!(minutes > 120.0, "{}: {minutes}", run.name);
     }
 }

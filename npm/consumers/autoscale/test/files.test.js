@@ -231,3 +231,19 @@ test("a trace may be in UTF-16 or Windows-1252, and a manifest may start with a 
   }
   assert.deepEqual(readManifest(`\ufeff${MANIFEST}`), readManifest(MANIFEST));
 });
+
+test("bounds of the fleet that nobody has set restrict neither a policy nor the demand", async () => {
+  await init();
+  const trace = await flashDay();
+  const large = { strategy: { kind: "quorate" }, guards: { bounds: { max_nodes: 500 } } };
+  const small = { strategy: { kind: "quorate" }, guards: { bounds: { max_nodes: 100 } } };
+  const [named, own, limited] = replay(trace, ["quorate", large, small], { peak_nodes: 300 });
+  assert.equal(named.largest_fleet, 375);
+  assert.ok(own.largest_fleet > 375, `${own.largest_fleet}`);
+  assert.ok(limited.under_provisioned_min > 120, `${limited.under_provisioned_min}`);
+
+  const off = { strategy: () => 0, guards: { bounds: { min_nodes: 0 } } };
+  const [free] = replay(trace, [off]);
+  const [held] = replay(trace, [off], { bounds: { min_nodes: 1 } });
+  assert.ok(free.node_hours < 1 && held.node_hours >= 24, `${free.node_hours} and ${held.node_hours}`);
+});

@@ -3,7 +3,7 @@
 use js_sys::Array;
 use quorate_advisor::comparison::{Figures, Recording};
 use quorate_advisor::{Model, unmeasured};
-use quorate_autoscale::{Policy, RuleInput};
+use quorate_autoscale::{Bounds, Policy, RuleInput};
 use quorate_json as json;
 use quorate_traces::Refinement;
 use wasm_bindgen::JsValue;
@@ -35,15 +35,17 @@ const FLEET: [&str; 6] = [
 /// under-provisioned, as `quorate scale --json` does.
 #[wasm_bindgen]
 pub fn replay(file: &JsValue, policies: &JsValue, fleet: &JsValue) -> Result<JsValue, JsValue> {
-    let mut model = Model::default();
+    let (mut model, mut has_min_nodes) = (Model::default(), false);
     if !fleet.is_undefined() {
         Fields::of(fleet, "fleet", &FLEET)?;
         let text = stringify(fleet, "fleet").map_err(QuorateError::bad_argument)?;
         model = tree(&text)
+            .inspect(|tree| has_min_nodes = tree["bounds"].get("min_nodes").is_some())
             .and_then(|tree| json::check_units(&tree).and_then(|()| json::read(&tree)))
             .map_err(|error| QuorateError::bad_argument(error.within("fleet").to_string()))?;
     }
-    let contenders = contenders(policies, model)?;
+    let contenders = contenders(policies, model.with_room_for_peak())?;
+    model.bounds = fleet_bounds(model, has_min_nodes, &contenders);
     let trace = trace::trace(&Fields::of(file, "trace", &trace::FIELDS)?)?;
     let recording = Recording::new(&trace, Refinement::default())
         .map_err(|error| QuorateError::new(Code::BadTrace, error.to_string()))?;
@@ -64,6 +66,21 @@ pub fn replay(file: &JsValue, policies: &JsValue, fleet: &JsValue) -> Result<JsV
         reports.push(&plain(&figures)?);
     }
     Ok(reports.into())
+}
+
+/// The bounds of the fleet. One that the caller has not given restricts neither a policy nor the demand.
+fn fleet_bounds(model: Model, has_min_nodes: bool, contenders: &[Contender]) -> Bounds {
+    let room = model.with_room_for_peak().bounds;
+    let (mut min_nodes, mut max_nodes) = (room.min_nodes(), room.max_nodes());
+    for (_, policy, _) in contenders {
+        if !has_min_nodes {
+            min_nodes = min_nodes.min(policy.bounds().min_nodes());
+        }
+        if !model.bounds.has_max_nodes() {
+            max_nodes = max_nodes.max(policy.bounds().max_nodes().min(Model::MAX_NODES));
+        }
+    }
+    Bounds::new(min_nodes, max_nodes).unwrap_or(room)
 }
 
 /// The policies, named after their strategies: `hpa`, and `hpa 2` for a second one.
