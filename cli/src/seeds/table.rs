@@ -122,9 +122,9 @@ fn cells(row: &Row, percent: u32, rows: usize) -> Vec<String> {
         (percentiles(percent).into_iter()).map(|percent| (first, row.percentile(*first, percent)));
     let prices = prices.iter().map(|price| (price, row.typical(*price)));
     let mut figures: Vec<String> = (statistics.chain(prices))
-        .map(|(measure, value)| value.map_or("-".into(), |value| measure.format(value)))
+        .map(|(measure, value)| value.map_or("-".into(), |value| row.format(*measure, value)))
         .collect();
-    let interval = row.interval(*first, rows);
+    let interval = row.interval(*first, rows).filter(|_| !row.lacks_failover());
     figures.insert(
         1,
         interval.map_or("-".into(), |it| first.format_interval(it)),

@@ -193,3 +193,12 @@ fn a_question_that_cannot_be_answered_is_refused() {
         assert!(message.contains(expected), "{options}: {message}");
     }
 }
+
+#[test]
+fn a_row_without_a_failover_shows_no_time() {
+    let cluster = "a:2,b:2,c:1/ping:90,144,66/fault:node/in:c/leader:a";
+    let ran = quorate(&["run", "failover", "--cluster", cluster, "--seeds", "10"]);
+    let row = ran.stdout.lines().find(|line| line.contains("0 an hour"));
+    let row = row.unwrap_or_else(|| panic!("{ran:?}"));
+    assert!(row.contains("no failover") && !row.contains("0 s"), "{row}");
+}

@@ -111,6 +111,20 @@ impl Row {
         self.runs.iter().filter(|run| run.is_unrecovered()).count()
     }
 
+    /// Returns whether there are runs, and none had a failover. Their value of zero is then no time to show.
+    pub fn lacks_failover(&self) -> bool {
+        let longest = self.values(Measure::Failover).reduce(f64::max);
+        longest.is_some_and(|longest| longest <= 0.0)
+    }
+
+    /// Formats a statistic of this row, such as its median, as [`Measure::format`] does, or as `no failover`.
+    pub fn format(&self, measure: Measure, value: f64) -> String {
+        if measure == Measure::Failover && self.lacks_failover() {
+            return "no failover".into();
+        }
+        measure.format(value)
+    }
+
     fn column(&self, measure: Measure) -> Option<usize> {
         let measures = self.subject.measures();
         measures.iter().position(|other| *other == measure)

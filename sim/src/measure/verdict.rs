@@ -214,8 +214,7 @@ impl<'a> Ranking<'a> {
 
     /// Says why there is no time to state, if no row has a failover, or every row typically does not recover.
     fn without_figure(&self) -> Option<String> {
-        let mut values = self.rows.iter().flat_map(|row| row.values(self.measure));
-        if self.measure == Measure::Failover && values.all(|value| value <= 0.0) {
+        if self.measure == Measure::Failover && self.rows.iter().all(Row::lacks_failover) {
             return Some("No run had a failover, because the leader kept its majority.".into());
         }
         let is_total = (self.rows.iter()).all(|row| row.values(self.measure).all(f64::is_infinite));
@@ -367,7 +366,7 @@ impl<'a> Ranking<'a> {
     }
 
     fn figure(&self, row: usize) -> String {
-        self.measure.format(self.values[row])
+        self.rows[row].format(self.measure, self.values[row])
     }
 
     /// Lists rows with their values, from the lowest: `566 ms with 3 nodes and 713 ms with 5 nodes`.
@@ -412,7 +411,7 @@ fn missing_results(rows: &[Row]) -> Vec<String> {
         sentence(
             &|run| is_failover && run.value() <= 0.0,
             "The leader kept its majority",
-            " Those runs have no failover, and count only if no run of their row has one.",
+            " Those runs have no failover, so the failover time leaves them out.",
         ),
     ];
     sentences.into_iter().flatten().collect()

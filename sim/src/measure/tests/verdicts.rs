@@ -90,3 +90,12 @@ fn runs_without_a_failover_have_no_failover_time() {
         );
     }
 }
+
+#[test]
+fn a_row_without_a_failover_is_named_as_such() {
+    let rows = [("a", 0.0, 0.1), ("b", 1.0, 0.1)];
+    assert_eq!(
+        verdict("/cluster/leader", 0.0, &rows).headline,
+        "The median failover time is lowest with the leader in a: no failover."
+    );
+}

@@ -106,7 +106,7 @@ fn row(comparison: &Comparison, index: usize, result: &measure::Row, axis: &Axis
     let measures = comparison.subject().measures();
     let first = measures[0];
     let figure = |measure: Measure, value: Option<f64>| {
-        value.map_or("–".into(), |value| measure.format(value))
+        value.map_or("–".into(), |value| result.format(measure, value))
     };
     let typical = |measure: Measure| figure(measure, result.typical(measure));
     let mut runs: Vec<&Run> = result.runs().iter().collect();
@@ -120,10 +120,15 @@ fn row(comparison: &Comparison, index: usize, result: &measure::Row, axis: &Axis
     let dots: Vec<Dot> = runs.iter().map(dot).collect();
     let never = runs.iter().filter(|run| run.value().is_infinite()).count();
     let beyond = dots.iter().filter(|dot| dot.at.is_none()).count() - never;
+    // The median says so if there was no failover, and the other statistics of that time stay empty.
+    let has_spread = !result.lacks_failover();
     let tail = result.percentile(first, comparison.percentile());
+    let tail = tail.filter(|_| has_spread);
     let median = figure(first, result.median(first));
-    let worst = figure(first, result.worst(first).map(Run::value));
+    let worst = result.worst(first).filter(|_| has_spread);
+    let worst = figure(first, worst.map(Run::value));
     let interval = result.interval(first, comparison.values.len());
+    let interval = interval.filter(|_| has_spread);
     let interval_text = interval.map_or_default(|interval| first.format_interval(interval));
     let band = |interval: measure::Interval| {
         Some(Band {
