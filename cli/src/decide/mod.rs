@@ -11,6 +11,7 @@ use std::fs;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::time::{Duration, UNIX_EPOCH};
 
 use clap::Args;
 use quorate::Micros;
@@ -31,7 +32,7 @@ pub(crate) struct DecideArguments {
     /// Explain each decision step by step instead of printing JSON.
     #[arg(long)]
     explain: bool,
-    /// Load the autoscaler state from this file if it exists, and save it there on exit.
+    /// Load the autoscaler state from this file if it exists, and save it there after new input.
     #[arg(long, value_name = "FILE")]
     state: Option<PathBuf>,
     /// Report invalid lines and skip them instead of stopping.
@@ -41,6 +42,8 @@ pub(crate) struct DecideArguments {
 
 /// The longest line.
 const MAX_LINE: u64 = 64 << 20;
+/// A time this close to the system clock is taken for a reading of it. A live sample can be 15 minutes old.
+const NEAR_NOW: Duration = Duration::from_mins(15);
 
 /// Decides on every observation of standard input.
 pub(crate) fn run(arguments: &DecideArguments) -> Result<ExitCode, Failure> {
@@ -52,24 +55,31 @@ pub(crate) fn run(arguments: &DecideArguments) -> Result<ExitCode, Failure> {
         Some(path) => load(path)?,
         None => Saved::default(),
     };
-    let outcome = answer_all(arguments, &policy, &mut saved.memory);
+    let outcome = answer_all(arguments, &policy, &mut saved);
     // What was decided before a bad line was decided, and is remembered.
-    if let Some(path) = &arguments.state {
-        atomic::write(path, &saved.write())?;
-    }
+    save(arguments, &saved)?;
     outcome.map(|()| ExitCode::SUCCESS)
+}
+
+fn save(arguments: &DecideArguments, saved: &Saved<State>) -> Result<(), Failure> {
+    let path = arguments.state.as_ref();
+    path.map_or(Ok(()), |path| atomic::write(path, &saved.write()))
 }
 
 fn answer_all(
     arguments: &DecideArguments,
     policy: &Policy,
-    state: &mut State,
+    saved: &mut Saved<State>,
 ) -> Result<(), Failure> {
     let mut input = BufReader::new(io::stdin().lock());
     let mut output = io::stdout().lock();
     let mut bytes = Vec::new();
     let mut clock = Clock::default();
     for number in 1.. {
+        // A command that runs beside a fleet ends by a signal, usually while it waits here for the next line.
+        if number > 1 && input.buffer().is_empty() {
+            save(arguments, saved)?;
+        }
         bytes.clear();
         let read = input
             .by_ref()
@@ -86,7 +96,9 @@ fn answer_all(
         if bytes.trim_ascii().is_empty() {
             continue;
         }
-        match Line::parse(bytes.trim_ascii_end(), state.last_evaluation()) {
+        let state = &mut saved.memory;
+        let line = Line::parse(bytes.trim_ascii_end(), state.last_evaluation());
+        match line.and_then(|line| clock.check_unit(line)) {
             Ok(Line::Executed(change)) => state.executed(policy, change),
             Ok(Line::Observed(at, observation)) => {
                 clock.show(number, at);
@@ -128,6 +140,24 @@ struct Clock {
 }
 
 impl Clock {
+    /// Refuses a first observation whose time is the present Unix time in a larger unit. Every cooldown would last
+    /// at least a thousand times as long. Later times are not checked, because a right clock can pass those values.
+    fn check_unit(&self, line: Line) -> Result<Line, String> {
+        let (Line::Observed(at, _), Micros::ZERO) = (&line, self.latest) else {
+            return Ok(line);
+        };
+        let now = UNIX_EPOCH.elapsed().unwrap_or_default();
+        for (unit, factor) in [("seconds", 1_000_000), ("milliseconds", 1_000)] {
+            let meant = Duration::from_micros(at.0.saturating_mul(factor));
+            if meant.abs_diff(now) <= NEAR_NOW {
+                return Err(format!(
+                    "`at_micros` is the Unix time in {unit}; multiply it by {factor} to get microseconds"
+                ));
+            }
+        }
+        Ok(line)
+    }
+
     /// Says once that the time goes back. That is no error, as clocks are set; a file with its newest line
     /// first looks the same, and its decisions are of little use.
     fn show(&mut self, line: u64, at: Micros) {
@@ -135,8 +165,8 @@ impl Clock {
             self.has_gone_back = true;
             let latest = self.latest;
             eprintln!(
-                "note: line {line}: the time goes back from {latest} s to {at} s; cooldowns and windows \
-                 are paused until it catches up"
+                "note: line {line}: the time goes back from {latest} s to {at} s; unless your clock was set, \
+                 sort the observations by time"
             );
         }
         self.latest = self.latest.max(at);

@@ -3,6 +3,7 @@
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::time::UNIX_EPOCH;
 
 use crate::common::{file, quorate_with, refusal};
 use serde_json::Value;
@@ -370,4 +371,45 @@ fn hpa_does_not_wake_a_fleet_that_someone_else_scaled_to_zero() {
     assert_eq!(targets, steps.map(|(_, _, target)| target));
     let ran = quorate_with(&["decide", "--policy", &policy, "--explain"], &input);
     assert!(ran.stdout.contains("jobs is at 3 with no nodes"));
+}
+
+#[test]
+fn unix_time_in_a_larger_unit_is_refused() {
+    let now = UNIX_EPOCH.elapsed().unwrap();
+    let decide = |at: u128| {
+        let line = format!("{{\"at_micros\": {at}, \"nodes\": []}}\n");
+        quorate_with(&["decide", "--policy", "threshold"], &line)
+    };
+    for (at, unit) in [
+        (now.as_secs().into(), "in seconds"),
+        (now.as_millis(), "in milliseconds"),
+    ] {
+        let ran = decide(at);
+        assert!(ran.code == Some(2) && ran.stderr.contains(unit), "{ran:?}");
+    }
+    assert_eq!(decide(now.as_micros()).code, Some(0));
+}
+
+#[test]
+fn a_killed_command_keeps_its_cooldown() {
+    let state = file("killed-state.json", "");
+    std::fs::remove_file(&state).unwrap();
+    let arguments = ["decide", "--policy", "threshold", "--state", &state];
+    let mut child = Command::new(env!("CARGO_BIN_EXE_quorate"))
+        .args(arguments)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut input = child.stdin.take().unwrap();
+    let mut answers = BufReader::new(child.stdout.take().unwrap()).lines();
+    // The answer to the second write shows that the command has waited for input after the first.
+    for lines in [[EXECUTED, &busy(2)].concat(), busy(3)] {
+        input.write_all(lines.as_bytes()).unwrap();
+        answers.next().unwrap().unwrap();
+    }
+    child.kill().unwrap();
+    child.wait().unwrap();
+    let ran = quorate_with(&arguments, &busy(4));
+    assert_eq!(decisions(&ran.stdout)[0]["action"], "none");
 }
