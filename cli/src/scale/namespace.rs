@@ -153,6 +153,7 @@ impl Survey<'_> {
         let text = format!("{}{workload}", excerpt.autoscaler);
         // A Knative service contains its pod template, whose `env` may hold secrets.
         let is_savable = !excerpt.workload.is_empty() || excerpt.template.containers.is_empty();
+        self.remove_proposals(&stem)?;
         self.save(&format!("{stem}.csv"), &csv)?;
         if is_savable {
             self.save(&format!("{stem}.yaml"), &text)?;
@@ -206,6 +207,22 @@ impl Survey<'_> {
             }
         }
         Ok(findings)
+    }
+
+    /// Deletes the proposals of an earlier run. One that is no longer advised would look like a part of this advice.
+    fn remove_proposals(&self, stem: &str) -> Result<(), Failure> {
+        let Some(directory) = &self.source.save else {
+            return Ok(());
+        };
+        for kind in ["cheapest", "safest", "trade-off"] {
+            let path = directory.join(format!("{stem}.{kind}.yaml"));
+            if let Err(error) = fs::remove_file(&path)
+                && error.kind() != io::ErrorKind::NotFound
+            {
+                return Err(Failure::Unwritable(path, error));
+            }
+        }
+        Ok(())
     }
 
     fn save(&self, name: &str, text: &str) -> Result<(), Failure> {

@@ -158,12 +158,16 @@ fn a_harmful_step_is_taken_back_also_by_the_command_for_details() {
     let server =
         Prometheus::start(Path::new(&folder("prometheus-details")), &workloads, 2, END).unwrap();
     let saved = folder("details");
+    let harmful_step = format!("{saved}/shop_web.cheapest.yaml");
+    fs::create_dir_all(&saved).unwrap();
+    fs::write(&harmful_step, "averageUtilization: 40").unwrap();
     let options = "--start-up 45s --days 2 --slo=70 --header X-Token:s3cret --metric other=rps --min-nodes 4 --save";
     let options: Vec<_> = options.split(' ').chain([&*saved]).collect();
     let ran = advise(&server.url, &workloads, &options);
     for text in ["\ntotal ", "undo: CPU target 40% → 35%", "fall in traffic"] {
         assert!(ran.stdout.contains(text), "{ran:?}");
     }
+    assert!(!Path::new(&harmful_step).exists());
     let (_, command) = ran.stdout.trim_end().split_once("run: quorate ").unwrap();
     assert!(
         command.ends_with(" --start-up 45s --slo 70 --min-nodes 4"),
