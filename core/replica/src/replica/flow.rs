@@ -42,6 +42,10 @@ impl Flow {
         &mut self.links[index].1
     }
 
+    pub(super) fn has_link(&self, peer: ReplicaId) -> bool {
+        position(&self.links, peer, |row| row.0).is_ok()
+    }
+
     pub(super) fn heard(&mut self, peer: ReplicaId) {
         let round = self.round;
         self.link(peer).hear(round);

@@ -79,7 +79,10 @@ impl Replica {
     ///
     /// They are then relayed only to a peer that turns out not to have received them.
     pub(super) fn expect_elsewhere(&mut self, delta: &Delta) {
-        self.flow.link(delta.sender).expect(&delta.upto);
+        // The sender of a buffered delta may have been removed since. A new link would send it pings.
+        if self.flow.has_link(delta.sender) {
+            self.flow.link(delta.sender).expect(&delta.upto);
+        }
         if self.is_broadcast() {
             let round = self.flow.round;
             let is_writing = self.pushed.round.is_some_and(|last| last + 1 >= round);

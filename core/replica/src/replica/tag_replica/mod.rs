@@ -302,13 +302,7 @@ impl TagReplica {
             self.raise(now, alarm);
         }
         let effects = &mut self.effects;
-        // Work that began before `set_members` can still address a member that has been removed since.
-        let members = &self.replica.config.contacts;
-        for envelope in outcome
-            .messages
-            .iter()
-            .filter(|it| members.contains(&it.to))
-        {
+        for envelope in outcome.messages {
             let bytes = self.group.encode(&envelope.message);
             effects.send.push((envelope.to.node, bytes));
         }

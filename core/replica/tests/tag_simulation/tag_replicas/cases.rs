@@ -266,6 +266,40 @@ fn a_removed_member_that_returns_without_its_file_lacks_what_it_had_reported() {
 }
 
 #[test]
+fn a_buffered_edit_of_a_removed_member_is_merged_and_nothing_is_sent_to_that_member() {
+    let mut world = World::new(15, 3, 10_000);
+    // The world checks the receiver of each message that a member with a twin sends.
+    world.has_twins = true;
+    (0..3).for_each(|at| world.crash(at));
+    world.settle(2, None);
+    // The first member misses an edit of the second, and buffers the edit of the third that builds on it.
+    for author in [1, 2] {
+        world.add(author, "mail".into());
+        world.collect(author);
+        world.finish_write(author);
+        for message in std::mem::take(&mut world.network) {
+            if (message.0, message.1) != (NodeId(1), NodeId(0)) {
+                world.deliver(message);
+            }
+        }
+        world.finish_write(2);
+    }
+    assert!(world.members[0].mirror.is_empty());
+    world.network.clear();
+    world.ids.pop();
+    world.members.pop();
+    for member in &mut world.members {
+        member.call(|it| it.set_members(&world.ids)).unwrap();
+        member.list.clone_from(&world.ids);
+    }
+    for _ in 0..500 {
+        world.advance(None);
+    }
+    world.assert_converged();
+    assert_eq!(world.members[0].mirror.len(), 2);
+}
+
+#[test]
 fn a_repeated_call_keeps_its_refusal_and_only_kept_callers_are_remembered() {
     let replica = &mut World::new(9, 1, 10_000).members.remove(0).replica;
     let add = |replica: &mut TagReplica, caller, number, object: &str| {
