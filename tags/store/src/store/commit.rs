@@ -93,6 +93,7 @@ impl TagStore {
             self.advance_fill(now);
             self.merge_early(now);
             self.update_readiness();
+            self.announce_when_due(now);
             self.replica
                 .repack(&mut self.repacker, self.config.budget(0));
         }

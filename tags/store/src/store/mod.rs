@@ -5,6 +5,7 @@
 //! - `commit` runs the timers and the background work, and `log` makes changes durable.
 //! - `history` keeps tombstones for the readers of the feed, and `last_tombstones` finds them by object.
 //! - `peer` knows who is at the other end, `connection` what that process has, and `envelope` the messages.
+//! - `holders` decides which reports still count, after a peer may have lost its disk.
 //! - `fill` merges a peer's snapshot, which arrives as a `stream`, into a `staging` copy.
 //! - `migrations` reads the logs and the messages that only earlier releases write.
 //!
@@ -21,6 +22,7 @@ mod error;
 mod feed;
 mod fill;
 mod history;
+mod holders;
 mod last_tombstones;
 mod log;
 mod migrations;
@@ -66,7 +68,7 @@ use peer::Peer;
 /// A durable, indexed [`Keyspace`](crate::keyspace::Keyspace) that replicates between servers. You provide files, a
 /// network and the time.
 ///
-/// Every node accepts writes, also while the others are down. The store restarts safely from any copy of its log,
+/// Every node accepts writes, also while the others are down. The store restarts safely from its log or a backup,
 /// compacts the log, updates its index and prunes its tombstones. Start it with [`open_named`](Self::open_named), and
 /// drive it in a loop:
 ///
@@ -124,6 +126,8 @@ pub struct TagStore {
     written: VersionVector,
     /// Whether this process has once had everything that the cluster reported to it.
     has_caught_up: bool,
+    /// The marker with which this process has told its peers that its disk is new.
+    announcement: Option<Dot>,
     changes: Changes,
     alarms: VecDeque<Alarm>,
     /// The time for which the node has run, without pauses and jumps of its clock.
@@ -140,8 +144,9 @@ pub struct TagStore {
 impl TagStore {
     /// Opens a node of a cluster from the contents of its log, which are empty for a new node.
     ///
-    /// The log may be a backup of any age, from any node of this cluster. Pass new random bytes on every start. A new
-    /// node refuses writes until it [is ready](TagStatus::is_ready).
+    /// To start from a backup of any age, from any node of this cluster, pass it through [`restore`](Self::restore)
+    /// first. Pass new random bytes on every start. A new node refuses writes until it
+    /// [is ready](TagStatus::is_ready).
     ///
     /// # Errors
     ///
@@ -176,6 +181,7 @@ impl TagStore {
             unpushed_bytes: 0,
             written: VersionVector::new(),
             has_caught_up: false,
+            announcement: None,
             changes: Changes::default(),
             alarms: (torn > 0)
                 .then_some(Alarm::torn_log(torn))

@@ -130,7 +130,7 @@ impl TagStore {
     ) -> Result<(), TagStoreError> {
         // The replica drops a link that is silent for very long.
         let has_link = self.replica.has_link(from);
-        let has_caught_up = self.has_caught_up;
+        let (has_caught_up, announcement) = (self.has_caught_up, self.announcement);
         let peer = self.peer(from)?;
         let received = peer
             .connection_mut()
@@ -139,7 +139,7 @@ impl TagStore {
             return Ok(());
         };
         if !has_caught_up {
-            peer.set_goal(&durable, report.is_ready);
+            peer.set_goal(&durable, report.is_ready, announcement);
         }
         if !(was_linked && has_link) {
             // The queued messages rely on what another process has acknowledged.

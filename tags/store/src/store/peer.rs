@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use quorate_base::Micros;
-use quorate_crdt::VersionVector;
+use quorate_crdt::{Dot, VersionVector};
 use quorate_replica::SyncMessage;
 
 use super::connection::{Connection, Own};
@@ -133,14 +133,19 @@ impl Peer {
         (self.heard_at, self.alarm_after) = (now, Micros::ZERO);
     }
 
-    pub(super) fn set_goal(&mut self, version: &VersionVector, is_ready: bool) {
+    /// If this node has announced itself with a `marker`, only a report with that marker fixes the goal.
+    pub(super) fn set_goal(
+        &mut self,
+        version: &VersionVector,
+        is_ready: bool,
+        marker: Option<Dot>,
+    ) {
         let is_ready = is_ready && !version.is_empty();
+        let is_fixed =
+            |goal: &&Goal| goal.is_ready && marker.is_none_or(|dot| goal.version.contains(dot));
+        let fixed = self.goal.as_ref().filter(is_fixed);
         // A peer that was restored may have lost events for good.
-        if !self
-            .goal
-            .as_ref()
-            .is_some_and(|goal| goal.is_ready && version.covers(&goal.version))
-        {
+        if !fixed.is_some_and(|goal| version.covers(&goal.version)) {
             self.goal = Some(Goal {
                 version: version.clone(),
                 is_ready,

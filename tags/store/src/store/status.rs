@@ -59,6 +59,8 @@ enum CatchUp {
     Waiting,
     /// Too few peers with the cluster's data answer.
     Alone,
+    /// It has caught up with half of the cluster, but too few peers know that its disk is new.
+    Unannounced,
     Done,
 }
 
@@ -114,6 +116,12 @@ impl TagStore {
         }
     }
 
+    pub(super) fn announce_when_due(&mut self, now: Micros) {
+        if !self.log.is_filled() && self.catch_up() == CatchUp::Unannounced {
+            self.announce(now);
+        }
+    }
+
     fn catch_up(&self) -> CatchUp {
         let (mut sources, mut has_all) = (0, true);
         for peer in self.peers.values() {
@@ -139,6 +147,11 @@ impl TagStore {
         } else {
             self.config.members.len().div_ceil(2)
         };
+        // A peer that is no source may still count the lost disk for a write in flight. See `holders`.
+        let omits_peer = !self.log.is_filled() && (needed..self.peers.len()).contains(&sources);
+        if omits_peer && !self.is_announced_to(needed) {
+            return CatchUp::Unannounced;
+        }
         // Two empty nodes must not take each other for the cluster while a third, which has the data, is down.
         if sources >= needed || has_all {
             CatchUp::Done

@@ -7,7 +7,7 @@ use core::str::FromStr;
 use quorate_base::{NodeId, codec};
 use quorate_crdt::{Dot, ReplicaId};
 
-use super::{Peer, TagStore, TagStoreError};
+use super::{TagStore, TagStoreError};
 
 /// Stands for a write, and for everything that its node had when it made the write.
 ///
@@ -35,16 +35,15 @@ impl TagStore {
 
     /// Returns the number of members, including this node, that have reported the write to be on their disks.
     ///
+    /// With more than three members, a peer counts only if it is ready, and no other report shows that it has restarted
+    /// since its own.
+    ///
     /// # Errors
     ///
     /// Fails if the token is from another cluster.
     pub fn copies(&self, token: WriteToken) -> Result<usize, TagStoreError> {
         let dot = self.dot_of(token)?;
-        let others = self.peers.values().filter_map(Peer::version);
-        Ok(others
-            .chain([self.replica.durable()])
-            .filter(|version| version.contains(dot))
-            .count())
+        Ok(self.holders(dot) + usize::from(self.replica.durable().contains(dot)))
     }
 
     /// Returns tokens that together stand for everything that this node shows. It writes nothing.

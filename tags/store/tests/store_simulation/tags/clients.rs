@@ -108,6 +108,17 @@ impl World {
         }
     }
 
+    /// Records the one event that a node may make before it is ready, which only a cluster of four or more needs.
+    pub(super) fn note_announcement(&mut self, at: usize) {
+        let store = self.nodes[at].store.replica().store();
+        assert!(store.authored() <= u64::from(self.nodes.len() > 3));
+        let marker = Dot::new(store.author(), 1);
+        if store.authored() == 1 && !self.clients.writes.contains_key(&marker) {
+            let others = store.context().iter().filter(|it| it.0 != marker.replica);
+            self.note_write(at, &others.collect());
+        }
+    }
+
     fn invalid_mutations(&mut self) -> Vec<Mutation> {
         let write = |bytes| {
             apply(

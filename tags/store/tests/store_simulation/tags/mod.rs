@@ -11,6 +11,7 @@ mod feeds;
 mod fills;
 mod ledger;
 mod logs;
+mod lost_disks;
 mod mistakes;
 mod operator;
 mod readers;

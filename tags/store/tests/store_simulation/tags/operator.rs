@@ -193,11 +193,16 @@ impl World {
         self.until("a node is not filled", |world| {
             world.nodes.iter().all(|node| node.store.status().is_ready)
         });
-        assert!(
-            self.nodes
-                .iter()
-                .all(|node| version(&node.store) == version(&old))
-        );
+        // The only events that the backup lacks are those with which the new disks have announced themselves.
+        let mut newest = version(&old).clone();
+        for store in self.nodes.iter().map(|node| node.store.replica().store()) {
+            newest.raise(store.author(), store.authored());
+        }
+        for node in &self.nodes {
+            assert!(
+                version(&node.store).covers(version(&old)) && newest.covers(version(&node.store))
+            );
+        }
         self.read(1);
     }
 }

@@ -1,6 +1,7 @@
 //! The oracle for a node's status: it claims no more than the disks have held, and agrees with the node's tokens.
 
 use quorate_crdt::VersionVector;
+use quorate_tag_store::PeerStatus;
 
 use super::world::World;
 use super::{id, version};
@@ -34,7 +35,9 @@ impl World {
         }
         assert!(status.behind <= stored.excess_over(own));
 
-        let current = status.peers.iter().filter(|it| it.lag == Some(0)).count();
+        // In a larger cluster, a report can be outdated although it has the write. `lost_disks` has those cases.
+        let is_certain = |peer: &&PeerStatus| peer.lag == Some(0) && status.peers.len() < 3;
+        let current = status.peers.iter().filter(is_certain).count();
         if let Some((token, dot, _)) = self.clients.tokens.last().filter(|it| own.contains(it.1)) {
             let is_stored = usize::from(node.on_disk.contains(*dot));
             let reporting = status.peers.iter().filter(|it| it.lag.is_some()).count();

@@ -246,6 +246,7 @@ impl World {
     fn commit(&mut self, at: usize) {
         let node = &mut self.nodes[at];
         let now = node.clock + self.elapsed;
+        let was_ready = node.store.status().is_ready;
         let (is_stored, messages) = if self.random.chance(node.closure_permille) {
             let result = op!(node.store, commit(now, |write| node.disk.write(write)));
             (result.is_ok(), result.unwrap_or_default())
@@ -280,7 +281,11 @@ impl World {
         );
         let limit = limit.max((history * 8).div_ceil(7));
         assert!(node.store.replica().store().journal_len() <= limit);
+        if !was_ready {
+            self.note_announcement(at);
+        }
         if is_stored {
+            let node = &mut self.nodes[at];
             node.on_disk.clone_from(version(&node.store));
             for call in node.uncommitted.drain(..) {
                 self.ledger.calls[call].must_survive = true;
