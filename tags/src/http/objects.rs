@@ -119,7 +119,9 @@ async fn write(server: &Server, wait: &Wait, batch: Batch) -> Reply {
         change.append_to(&mut mutations).map_err(Error::invalid)?;
     }
     wait.before_write(server).await?;
-    let options = wait.write_options(&mutations);
+    let mut options = wait.write_options(&mutations);
+    // The first attempt may have been acknowledged by other nodes. Applying it again would undo later writes.
+    options.catches_up |= batch.id.is_some();
     let record = batch
         .id
         .as_ref()

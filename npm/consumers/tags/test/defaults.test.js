@@ -79,6 +79,23 @@ test("a write that both adds and removes finds a tag that has not reached its no
   assert.deepEqual((await ok(one, "GET /objects/a")).labels, ["y"]);
 });
 
+test("a repeated batch is skipped by a node that its first attempt has not reached", async (t) => {
+  const nodes = await distantCluster(t, 3, {});
+  const [one, , three] = nodes;
+  const batch = { id: "job-1", changes: [{ key: "a", ...LABEL }] };
+  await settle(nodes);
+  three.allowance = 0;
+  await ok(one, "POST /batch?timeout=60", batch);
+  await ok(one, "DELETE /objects/a?timeout=60");
+  const repeated = ok(three, "POST /batch?timeout=60", batch);
+  // Once the node has made an event, the batch is waiting.
+  await until(async () => (await ok(three, "GET /status")).peers.some((peer) => peer.lag > 0));
+  three.allowance = Infinity;
+  assert.equal((await repeated).repeated, true);
+  await settle(nodes);
+  await refused(/404 not_found/, one, "GET /objects/a");
+});
+
 test("a node gets no peers without a cluster name, and keeps its data under the name that it had", async (t) => {
   const [node] = await cluster(t, 1);
   await node.stop();
