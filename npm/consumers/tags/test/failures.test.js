@@ -57,7 +57,7 @@ test("behind one address, a read gets past a frozen node, a slow one goes on, an
   assert.deepEqual(await outcomeOf((client) => client.delete("a"), freeze), ["unknown_outcome", 1]);
 });
 
-test("a signal ends all of its calls through one listener, and keeps nothing of a finished one", async () => {
+test("a signal ends all of its calls without a listener, and keeps nothing of a finished one", async () => {
   const stop = new AbortController();
   let request;
   const fetch = async (url, init) => {
@@ -71,7 +71,7 @@ test("a signal ends all of its calls through one listener, and keeps nothing of 
   assert.equal(request.deref(), undefined);
 
   const calls = Array.from({ length: 20 }, () => client.get("a", { signal: stop.signal }).catch((error) => error));
-  assert.equal(getEventListeners(stop.signal, "abort").length, 1);
+  assert.equal(getEventListeners(stop.signal, "abort").length, 0);
   stop.abort("enough");
   assert.deepEqual(await Promise.all(calls), Array(20).fill("enough"));
 });
