@@ -23,6 +23,10 @@ export function encode(body) {
     if (typeof value === "number" ? !Number.isFinite(value) : value === undefined && OPERATORS.includes(name)) {
       throw new TagError("invalid", `"${name}" is ${value}, which is not a tag value`);
     }
+    // JSON drops these like `undefined`. A write would skip the tag, and a query its comparison or its prefix.
+    if (typeof value === "function" || typeof value === "symbol") {
+      throw new TagError("invalid", `"${name}" is a ${typeof value}, which cannot be sent: pass a value`);
+    }
     return value;
   });
 }

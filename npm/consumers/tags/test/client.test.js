@@ -23,11 +23,13 @@ test("values return without rounding, and none is lost silently", async (t) => {
   const plain = [0.1 + 0.2, 1e-17, 2 ** 53 - 1, 1e18, '"12345678901234567890\\'];
   await client.update("..", { tags: { "t:v": [...plain, 2n ** 63n - 1n, new Date(1), Buffer.of(0, 255)] } });
   const typed = [{ decimal: "9223372036854775807" }, { time: "1970-01-01T00:00:00.001Z" }, { bytes: "AP8=" }];
-  for (const value of [NaN, new Date(NaN), 1e30]) {
+  for (const value of [NaN, new Date(NaN), 1e30, Date.now]) {
     await assert.rejects(client.update("..", { tags: new Map([["t:v", value]]) }), { code: "invalid" });
   }
   assert.deepEqual((await client.get("..")).tags, { "t:v": [...plain, ...typed] });
-  await assert.rejects(client.query({ where: { tag: "t:v", eq: undefined } }), { code: "invalid" });
+  for (const eq of [undefined, Date.now]) {
+    await assert.rejects(client.query({ where: { tag: "t:v", eq } }), { code: "invalid" });
+  }
   await assert.rejects(new TagClient(node.url).changes().next(), { code: "unauthorized" });
   await assert.rejects(client.get("a", { signal: AbortSignal.abort() }), { name: "AbortError" });
 
