@@ -1,5 +1,6 @@
 // The lab as a test sees it: by roles and names, as a person with a screen reader would.
 import { expect, test as base } from "@playwright/test";
+import { currentAddress } from "./address.mjs";
 
 /** The parts of a panel of a few nodes. */
 const MOST_PARTS = 10;
@@ -114,8 +115,27 @@ export class Lab {
   async visit(scenario, title, seconds) {
     await this.choose(scenario);
     await expect(this.page).toHaveTitle(title);
+    await this.moveTo(seconds);
+  }
+
+  /** Pauses, and opens the same run at another time through its address. @param {number} seconds */
+  async moveTo(seconds) {
     await this.pause();
-    await this.page.evaluate((t) => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=${t}`), seconds);
+    const run = new URL(await currentAddress(this.page)).hash.replace(/&t=[\d.]+/, "");
+    await this.page.evaluate((hash) => (location.hash = hash), `${run}&t=${seconds}`);
+    await this.arrivedAt(seconds);
+  }
+
+  /**
+   * Waits until the run stands at this time. A seek shows the moments on its way, so a check that comes earlier can
+   * pass or fail by the speed of the machine.
+   * @param {number} seconds
+   */
+  async arrivedAt(seconds) {
+    // The page writes the speed after the time, and the destination of a seek as soon as that begins.
+    const addressed = () => Number(/&t=([\d.]+)&speed=/.exec(this.page.url())?.[1]);
+    await expect.poll(addressed).toBe(seconds);
+    await expect(this.time.locator("progress")).toHaveAttribute("hidden");
   }
 
   get story() {

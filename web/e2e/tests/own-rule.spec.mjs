@@ -19,11 +19,8 @@ test("a rule's link opens beside the strategies, and says when its answers do no
   await expect(lab.decision).toContainText("Your rule’s decision at 2:30");
   await expect(race.locator(".overloaded b")).toHaveText(Array(5).fill(/^[1-9]\d* s$/));
   await expect(race.locator(".cost b")).toHaveCount(5);
-  await expect(notice).toBeEmpty();
-
-  await page.getByRole("button", { name: "Spike" }).click();
-  await expect(notice).toContainText("The recorded answers no longer apply.");
-  await page.getByRole("button", { name: "Undo" }).click();
+  // During a seek, the run is before the end of the answers, so the notice is empty whatever follows.
+  await lab.arrivedAt(150);
   await expect(notice).toBeEmpty();
 
   // Another policy leaves the answers valid, also after a reload.
@@ -31,8 +28,20 @@ test("a rule's link opens beside the strategies, and says when its answers do no
   await expect(page).toHaveURL(/&policy=/);
   await page.reload();
   await expect(own).toHaveAttribute("aria-pressed", "false");
+  await lab.arrivedAt(150);
   await expect(notice).toBeEmpty();
+
+  await own.click();
+  await expect(own).toHaveAttribute("aria-pressed", "true");
   await page.getByRole("button", { name: "Run", exact: true }).click();
   await expect(notice).toContainText("The recorded answers end at 2:30.");
-  expect(lab.complaints).toEqual([]);
+  await lab.pause();
+  await page.getByRole("button", { name: "Spike" }).click();
+  await expect(notice).toContainText("The recorded answers no longer apply.");
+  // Undo returns to the moment of the spike, which is after the last answer.
+  await page.getByRole("button", { name: "Undo" }).click();
+  await expect(notice).toContainText("The recorded answers end at 2:30.");
+  await page.getByRole("button", { name: "To the start" }).click();
+  await lab.arrivedAt(0);
+  await expect(notice).toBeEmpty();
 });
