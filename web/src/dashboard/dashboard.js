@@ -19,8 +19,8 @@ if (!window.quorateOtherPage()) begin();
 /** @param {(value: string) => void} open */
 function attach(open) {
   open(window.quorateAddress.read());
-  addEventListener("hashchange", () => {
-    fragment = location.hash.slice(1);
+  window.quorateAddress.follow((value) => {
+    fragment = value;
     if (!window.quorateOtherPage()) open(fragment);
   });
   // The visitor may be about to copy the address.
