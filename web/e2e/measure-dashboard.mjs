@@ -52,7 +52,7 @@ async function memory() {
   return `engine ${inEngine} MB, page ${inPage} MB, scripts ${inScripts} MB, ${await metric("Nodes")} DOM nodes`;
 }
 
-await page.goto(`http://127.0.0.1:${server.address().port}`, { waitUntil: "commit" });
+await dashboard.goto(`http://127.0.0.1:${server.address().port}`, { waitUntil: "commit" });
 await dashboard.started();
 const startedMs = await page.evaluate(() => performance.now());
 console.log(`The cluster moves after ${(startedMs / 1_000).toFixed(2)} s at 20 Mbit/s.`);

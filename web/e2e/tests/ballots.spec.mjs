@@ -32,7 +32,10 @@ test("the election after a kill says why it started early", CI, async ({ lab, pa
   const faults = page.getByRole("group", { name: "Faults" });
   await faults.getByRole("button", { name: "Kill" }).click();
   await expect(lab.node("n1")).toHaveAccessibleName(/crashed/i);
+  // The kill has started the clock, and the election is soon over.
+  await lab.moveTo(1.405);
   await expect(faults.getByRole("button", { name: "Kill" })).toBeDisabled();
+  await lab.moveTo(1.49);
   await expect(lab.headline).toContainText(/n\d campaigned early, because its connection to leader n1 closed\./);
 });
 

@@ -1,5 +1,6 @@
 // The dashboard keeps the visitor's cluster. The engine's tests check that a restored view equals the saved one.
 import { expect, test } from "@playwright/test";
+import { currentAddress } from "./address.mjs";
 import { Dashboard } from "./dashboard.mjs";
 import { CI } from "./tags.mjs";
 
@@ -28,9 +29,10 @@ test("a reload, Back, the masthead and the address all restore a paused cluster"
     await expectText(dashboard, text);
   }
 
-  await expect(page).toHaveURL(/#c1\..*&paused$/);
+  const link = await currentAddress(page);
+  expect(link).toMatch(/#c1\..*&paused$/);
   const other = new Dashboard(await browser.newPage({ viewport: page.viewportSize() }));
-  await other.page.goto(page.url());
+  await other.page.goto(link);
   await expectText(other, text);
   await other.page.close();
 });
@@ -73,6 +75,10 @@ test("Back undoes Replay the tour, and a pasted link opens in the same tab", asy
   const text = await textOf(dashboard);
   await dashboard.button("Replay the tour").click();
   await expect(dashboard.root).toContainText("This is a tour.");
+  // A frame of the tour can arrive after Back has changed the address, and before the page is told so.
+  await page.evaluate(() => {
+    addEventListener("popstate", () => window.quorateDashboard.keep("c1.&t=31000000", false, false), { once: true });
+  });
   await page.goBack();
   await expectText(dashboard, text);
   await page.goto("/#c1.31000000.crash.1&t=32000000&paused");

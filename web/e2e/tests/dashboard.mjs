@@ -1,6 +1,33 @@
 // The dashboard as a visitor sees it, and a way to reach a moment of its run without waiting for it.
 import { expect } from "@playwright/test";
 
+/** The simulated time that passes after a button is pressed, in seconds. */
+const AFTER_A_PRESS = 0.25;
+
+/** Runs in the page, and gives each worker the number of requests that it has yet to answer. */
+function countRequests() {
+  const { postMessage } = Worker.prototype;
+  Worker.prototype.postMessage = function (message, ...rest) {
+    if (message instanceof Uint8Array) {
+      if (this.unanswered === undefined) this.addEventListener("message", () => (this.unanswered -= 1));
+      this.unanswered = (this.unanswered ?? 0) + 1;
+    }
+    postMessage.call(this, message, ...rest);
+  };
+}
+
+/** Runs in the page, and presses Pause as soon as it is offered, before the next frame. @param {Element} root */
+function pauseAtOnce(root) {
+  window.hasPaused = false;
+  new MutationObserver((_, observer) => {
+    const pause = [...root.querySelectorAll("button")].find((it) => it.textContent.trim() === "Pause");
+    if (!pause) return;
+    observer.disconnect();
+    pause.click();
+    window.hasPaused = true;
+  }).observe(root, { subtree: true, childList: true, characterData: true });
+}
+
 export class Dashboard {
   /** @param {import("@playwright/test").Page} page */
   constructor(page) {
@@ -10,9 +37,16 @@ export class Dashboard {
     this.nodes = page.getByRole("list", { name: "Nodes" }).getByRole("listitem");
   }
 
+  /** Opens the tour, and lets it play. */
+  async goto(address = "/", options = {}) {
+    this.prepared ??= this.page.addInitScript(countRequests);
+    await this.prepared;
+    await this.page.goto(address, options);
+  }
+
   /** Opens the tour, and pauses it. */
   async open(address = "/") {
-    await this.page.goto(address);
+    await this.goto(address);
     await this.started();
     await this.pause();
   }
@@ -47,9 +81,12 @@ export class Dashboard {
   async advance(seconds) {
     await this.page.evaluate(async (micros) => {
       const varint = (it) => (it < 128 ? [it] : [128 + (it % 128), ...varint(Math.floor(it / 128))]);
-      for (const request of [[0, ...varint(micros)], [1]]) {
-        window.quorateEngine.postMessage(Uint8Array.from(request));
-        await new Promise((answered) => window.quorateEngine.addEventListener("message", answered, { once: true }));
+      const engine = window.quorateEngine;
+      if (engine.unanswered === undefined) throw new Error("Open the dashboard with `goto` or `open`.");
+      for (const request of [[0, ...varint(micros)], [1]]) engine.postMessage(Uint8Array.from(request));
+      // The next answers may be those to the page's own requests.
+      while (engine.unanswered > 0) {
+        await new Promise((answered) => engine.addEventListener("message", answered, { once: true }));
       }
       await new Promise(requestAnimationFrame);
       await Promise.allSettled(document.getAnimations().map((it) => it.finished));
@@ -61,11 +98,15 @@ export class Dashboard {
     await this.advance(seconds - (await this.time()));
   }
 
-  /** Presses a button, which resumes the run, and pauses again. @param {string | RegExp} name */
+  /**
+   * Presses a button, which resumes the run, and pauses again. The same simulated time passes on every machine.
+   * @param {string | RegExp} name
+   */
   async press(name) {
+    await this.root.evaluate(pauseAtOnce);
     await this.button(name).click();
-    await expect(this.button("Pause")).toBeVisible();
-    await this.pause();
+    await expect.poll(() => this.page.evaluate(() => window.hasPaused), "the run resumes").toBe(true);
+    await this.advance(AFTER_A_PRESS);
   }
 
   /** Lets time pass until an element has a text. @param {import("@playwright/test").Locator} locator */

@@ -21,7 +21,7 @@ test("it plays without a click, and the buttons of each tile act on the cluster"
   const [merges, tombstones, elections, scaling] = ["Merges", "Tombstones", "Elections", "Scaling"].map((name) =>
     dashboard.tile(name),
   );
-  await page.goto("/");
+  await dashboard.goto();
   await expect(dashboard.root.locator(".journal")).toContainText("lemon");
   await expect(dashboard.sentence).not.toHaveAttribute("aria-live");
   await dashboard.pause();
@@ -53,7 +53,7 @@ test("it plays without a click, and the buttons of each tile act on the cluster"
   await dashboard.press("Replay the tour");
   await expect(dashboard.nodes).toHaveCount(5);
   await expect(dashboard.button("Replay the tour")).toBeHidden();
-  expect(new URL(page.url()).hash).toBe("");
+  await expect(page).toHaveURL(/\/$/);
   expect(complaints).toEqual([]);
 });
 
@@ -120,7 +120,7 @@ test("it asks the engine for nothing while it is paused or out of view", BOTH, a
 test("with reduced motion it opens paused, and draws no message and no slide", async ({ page }) => {
   const dashboard = new Dashboard(page);
   await page.emulateMedia({ reducedMotion: "reduce" });
-  await page.goto("/");
+  await dashboard.goto();
   await expect(dashboard.button("Play")).toBeVisible();
   expect(await dashboard.time()).toBe(30);
   // The new nodes have just been ordered, and the leader's appends are in flight.

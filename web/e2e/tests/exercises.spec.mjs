@@ -2,6 +2,7 @@
 import { deflateRawSync } from "node:zlib";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
+import { currentAddress } from "./address.mjs";
 import { Lab } from "./lab.mjs";
 import { CI } from "./tags.mjs";
 
@@ -59,8 +60,9 @@ test("a teacher sets an exercise, and a student solves it from its link and star
   await button(page, "Set the exercise").click();
   await expect(cardOf(page)).toContainText("n1 leads");
 
+  const link = new URL(await currentAddress(page)).hash;
   const student = await page.context().newPage();
-  const [lab, card] = [await open(student, new URL(page.url()).hash), cardOf(student)];
+  const [lab, card] = [await open(student, link), cardOf(student)];
   await expect(card).toContainText("Solve <b>this</b> *now*.");
   await expect(card.getByRole("listitem")).toHaveText("Open n3 leads. n1 leads.");
   await lab.node("n3").click();

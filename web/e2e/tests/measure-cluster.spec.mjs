@@ -42,6 +42,7 @@ test("a described cluster is in every question, the link, the command, the file 
   await field(page, "Edits per second").fill("2");
   await page.keyboard.press("Enter");
   await expect(page.getByRole("dialog")).toBeHidden();
+  await expect(page).toHaveURL(/&cluster=/);
   await measure.finished(40);
   const cluster = /&cluster=([^&]+)/.exec(page.url())[1];
   expect(cluster).toContain(CLUSTER);

@@ -30,8 +30,9 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await lab.explain("Scaling");
   await pauses.uncheck();
   await lab.ensureRunning();
+  // At this speed, the cooldown lasts only seconds.
+  await lab.moveTo(125);
   await expect(lab.decision.locator(".settled")).toContainText("Cooldown");
-  await lab.pause();
   await expect(trackOf(page)).toHaveAttribute("aria-valuetext", /8 nodes$/);
   await page.getByRole("button", { name: "+3 at 1:30" }).click();
   await expect(columns.last()).toContainText("Add 3");
@@ -121,9 +122,7 @@ test("requests flow only while the clock runs, and not under reduced motion", as
 test("the subject opens while nodes boot, also if the engine answers late", CI, async ({ lab, page }) => {
   await lab.give("scenario.json", scenario(7, 20));
   await expect(page).toHaveTitle(/^20 nodes/);
-  await lab.pause();
-  await page.evaluate(() => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=4`));
-  await expect(lab.time).toContainText("0:04");
+  await lab.moveTo(4);
   await lab.tab("Merges");
   await expect(lab.history).toBeVisible();
   await page.evaluate(() => {

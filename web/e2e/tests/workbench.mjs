@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { inflateSync } from "node:zlib";
 import { expect } from "@playwright/test";
+import { currentAddress } from "./address.mjs";
 
 /** The path of a file in the data sets beside the checkout, which may be absent. */
 export const shared = (path) => fileURLToPath(new URL(`../../../../shared/data/${path}`, import.meta.url));
@@ -79,7 +80,7 @@ export class Workbench {
   /** The address, once it has caught up with the page. "Advanced" must be open. */
   async link() {
     await this.button("Copy link").click();
-    return this.page.url();
+    return currentAddress(this.page);
   }
 
   /**
