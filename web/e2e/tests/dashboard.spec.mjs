@@ -90,7 +90,9 @@ test("the nodes are one tab stop, and the focus survives a pruning and a stop", 
   await page.keyboard.press("Tab");
   await expect(focused).toHaveAccessibleName("n1, crashed. Restart n1");
   for (const key of ["ArrowRight", "ArrowRight"]) await page.keyboard.press(key);
-  await expect(focused).toHaveAccessibleName(/^n3, cut off, CPU 100%, 226 queued, holds apple .*\. Reconnect n3$/);
+  await expect(focused).toHaveAccessibleName(
+    /^n3, cut off, still serving, CPU 100%, 226 queued, holds apple .*\. Reconnect n3$/,
+  );
   for (const key of ["ArrowRight", "ArrowDown"]) await page.keyboard.press(key);
   await expect(focused).toHaveAccessibleName("Add apple again on n4");
   await dashboard.advanceTo(76);

@@ -182,12 +182,11 @@ fn label(view: &View, stop: Stop, control: Option<Control>) -> Option<String> {
     Some(control.map_or_else(|| format!("{kind}{} on {id}", element.name()), describe))
 }
 
-/// Describes a node, as in `n3, cut off, CPU 100%, 226 queued, holds apple and pear, tombstone of lemon`.
+/// Describes a node, as in `n1, leader, CPU 100%, 226 queued, holds apple and pear, tombstone of lemon`.
 fn summary(node: &Node) -> String {
-    let mut parts = vec![
-        node.id.to_string(),
-        appearance(node.condition).label.to_lowercase(),
-    ];
+    // The name must contain the visible text, so that speech input finds the button.
+    let Appearance { label, suffix, .. } = appearance(node.condition);
+    let mut parts = vec![node.id.to_string(), label.to_lowercase() + suffix];
     if let Some((cpu, queue)) = node.usage {
         parts.push(format!("CPU {}", format::percent(cpu)));
         parts.extend((queue > 0).then(|| format!("{} queued", format::thousands(queue))));
