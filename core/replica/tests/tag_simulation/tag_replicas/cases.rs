@@ -273,12 +273,13 @@ fn a_buffered_edit_of_a_removed_member_is_merged_and_nothing_is_sent_to_that_mem
     (0..3).for_each(|at| world.crash(at));
     world.settle(2, None);
     // The first member misses an edit of the second, and buffers the edit of the third that builds on it.
+    // No other member receives that edit.
     for author in [1, 2] {
         world.add(author, "mail".into());
         world.collect(author);
         world.finish_write(author);
         for message in std::mem::take(&mut world.network) {
-            if (message.0, message.1) != (NodeId(1), NodeId(0)) {
+            if matches!((message.0.0, message.1.0), (1, 2) | (2, 0)) {
                 world.deliver(message);
             }
         }
