@@ -436,6 +436,10 @@ impl World {
                 call.dot
             );
         }
+        if self.nodes.len() > 3 {
+            // There, a node counts as a copy once it has reported that it is ready. That takes a round and the jitter.
+            (0..30).for_each(|_| self.advance());
+        }
         for at in 0..self.nodes.len() {
             self.read(at);
             self.check_copies(at);
