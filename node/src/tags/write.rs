@@ -1,7 +1,7 @@
 //! Writes, and the other nodes that they wait for.
 //!
-//! By default, a write is acknowledged when a majority has stored it, and a removal first takes in what half of the
-//! members have stored. Those two sets share a node, so a removal finds every tag that was acknowledged before it.
+//! By default, a write is acknowledged when a majority has stored it, and a removal first takes in what a majority
+//! has stored. Those two sets share a node, so a removal finds every tag that was acknowledged before it.
 
 use std::time::Duration;
 
@@ -99,7 +99,8 @@ impl TagNode {
                 return Err(TagError::CutOff { needed });
             }
         }
-        let sources = needed.min(members.div_ceil(2));
+        // Half of an even number would be too few after a member was removed, which may have held a copy.
+        let sources = needed.min(members / 2 + 1);
         if options.catches_up && sources > 1 {
             let passed = timeout_at(deadline, self.pass_barrier(sources)).await;
             passed.map_err(|_| TagError::CutOff { needed })??;

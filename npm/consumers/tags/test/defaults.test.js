@@ -79,6 +79,20 @@ test("a write that both adds and removes finds a tag that has not reached its no
   assert.deepEqual((await ok(one, "GET /objects/a")).labels, ["y"]);
 });
 
+test("a removal finds a tag that a lost and removed member has helped to acknowledge", async (t) => {
+  const nodes = await distantCluster(t, 3, {});
+  const [one, two, three] = nodes;
+  await settle(nodes);
+  three.allowance = 0;
+  await ok(one, "PATCH /objects/a?timeout=60", LABEL);
+  await two.stop();
+  for (const node of [one, three]) await ok(node, "PUT /members", { 1: one.address, 3: three.address });
+  await refused(/504 cut_off/, three, "DELETE /objects/a?timeout=0.2");
+  three.allowance = Infinity;
+  assert.equal((await ok(three, "DELETE /objects/a?timeout=60")).changed, 1);
+  await refused(/404 not_found/, one, "GET /objects/a");
+});
+
 test("a repeated batch is skipped by a node that its first attempt has not reached", async (t) => {
   const nodes = await distantCluster(t, 3, {});
   const [one, , three] = nodes;

@@ -26,7 +26,7 @@ impl TagStore {
     /// Begins to find out what the other nodes have stored. It makes an empty write, which the next commit sends.
     ///
     /// Pass a barrier before a removal, so that it finds the tags that other nodes have acknowledged. If writes wait
-    /// for a majority of [`copies`](Self::copies), it is enough to [reach](Barrier::reached) half of the members.
+    /// for a majority of [`copies`](Self::copies), let the barrier [reach](Barrier::reached) a majority too.
     ///
     /// # Errors
     ///
