@@ -10,7 +10,8 @@ export default defineConfig({
   forbidOnly: Boolean(process.env.CI),
   fullyParallel: false,
   workers: 1,
-  timeout: 180_000,
+  // This only ends a test that hangs. On a busy machine, one with several page loads or scans takes minutes.
+  timeout: 360_000,
   expect: { timeout: 60_000 },
   reporter: "list",
   // `tests/tags.mjs` explains the tags.

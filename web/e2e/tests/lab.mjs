@@ -5,6 +5,9 @@ import { currentAddress } from "./address.mjs";
 /** The parts of a panel of a few nodes. */
 const MOST_PARTS = 10;
 
+/** Lets an assertion wait as long as its test, because a busy machine can simulate for more than a minute. */
+export const LONG_SIMULATION = { timeout: 0 };
+
 /** Where the laboratory is, below the site's root. */
 export const PATH = "/lab.html";
 
@@ -135,7 +138,7 @@ export class Lab {
     // The page writes the speed after the time, and the destination of a seek as soon as that begins.
     const addressed = () => Number(/&t=([\d.]+)&speed=/.exec(this.page.url())?.[1]);
     await expect.poll(addressed).toBe(seconds);
-    await expect(this.time.locator("progress")).toHaveAttribute("hidden");
+    await expect(this.time.locator("progress")).toHaveAttribute("hidden", "", LONG_SIMULATION);
   }
 
   get story() {

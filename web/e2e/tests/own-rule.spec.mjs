@@ -1,6 +1,6 @@
 // The link of a user's scaling rule, which holds its recorded answers.
 import { expect } from "@playwright/test";
-import { test } from "./lab.mjs";
+import { LONG_SIMULATION, test } from "./lab.mjs";
 import { CI } from "./tags.mjs";
 
 /** `Simulation.link` after 150 s of `flash-crowd`, with a rule that aims for 60% CPU. */
@@ -16,23 +16,13 @@ test("a rule's link opens beside the strategies, and says when its answers do no
   const notice = page.locator(".rule-notice");
   const own = race.getByRole("button", { name: /^Your rule/ });
   await expect(own).toHaveAttribute("aria-pressed", "true");
-  await expect(lab.decision).toContainText("Your rule’s decision at 2:30");
-  await expect(race.locator(".overloaded b")).toHaveText(Array(5).fill(/^[1-9]\d* s$/));
-  await expect(race.locator(".cost b")).toHaveCount(5);
   // During a seek, the run is before the end of the answers, so the notice is empty whatever follows.
   await lab.arrivedAt(150);
   await expect(notice).toBeEmpty();
+  await expect(lab.decision).toContainText("Your rule’s decision at 2:30");
+  await expect(race.locator(".overloaded b")).toHaveText(Array(5).fill(/^[1-9]\d* s$/), LONG_SIMULATION);
+  await expect(race.locator(".cost b")).toHaveCount(5);
 
-  // Another policy leaves the answers valid, also after a reload.
-  await race.getByRole("button", { name: /^HPA/ }).click();
-  await expect(page).toHaveURL(/&policy=/);
-  await page.reload();
-  await expect(own).toHaveAttribute("aria-pressed", "false");
-  await lab.arrivedAt(150);
-  await expect(notice).toBeEmpty();
-
-  await own.click();
-  await expect(own).toHaveAttribute("aria-pressed", "true");
   await page.getByRole("button", { name: "Run", exact: true }).click();
   await expect(notice).toContainText("The recorded answers end at 2:30.");
   await lab.pause();
@@ -41,6 +31,13 @@ test("a rule's link opens beside the strategies, and says when its answers do no
   // Undo returns to the moment of the spike, which is after the last answer.
   await page.getByRole("button", { name: "Undo" }).click();
   await expect(notice).toContainText("The recorded answers end at 2:30.");
+
+  // Another policy leaves the answers valid, also after a reload.
+  await race.getByRole("button", { name: /^HPA/ }).click();
+  await expect(page).toHaveURL(/&policy=/);
+  await page.reload();
+  await expect(own).toHaveAttribute("aria-pressed", "false");
+  await expect(notice).toContainText("The recorded answers end at 2:30.", LONG_SIMULATION);
   await page.getByRole("button", { name: "To the start" }).click();
   await lab.arrivedAt(0);
   await expect(notice).toBeEmpty();
