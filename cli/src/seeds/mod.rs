@@ -177,7 +177,8 @@ impl Sweep<'_> {
             let verdict = Self::verdict(cases, rows);
             report["subject"] = subject.name().into();
             report["rows"] = cases.iter().zip(rows).map(row_json).collect();
-            report["best_row"] = verdict.best().into();
+            let only_row = (rows.len() == 1).then_some(0);
+            report["best_row"] = only_row.or(verdict.best()).into();
             report["verdict"] = table::verdict_json(&verdict);
             report["assumptions"] = assumed(cases).into();
             report["exceeded_limits"] = exceeded.into();

@@ -15,6 +15,13 @@ fn words(line: &str) -> Vec<&str> {
 }
 
 #[test]
+fn a_single_row_is_the_best_one() {
+    let report = json(&words("run failover --seeds 2 --json"));
+    assert_eq!(report["verdict"]["outcome"], "single");
+    assert_eq!(report["best_row"], 0);
+}
+
+#[test]
 fn json_and_csv_have_the_values_of_the_simulator_for_each_run() {
     let path = file("runs.csv", "");
     let report = json(&[&words(SWEEP)[..], &["--json", "--csv", &path]].concat());
