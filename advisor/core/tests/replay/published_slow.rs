@@ -156,15 +156,20 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
 
 #[test]
 fn every_cell_of_the_table_is_as_published() {
+    let mut differences = Vec::new();
     // The last trace is the shortest.
     for (name, oracle, cells) in sampled(ROWS.into_iter().rev()) {
         let service = series(name).service();
         for (contender, expected) in CONTENDERS.iter().zip(cells) {
             let score = play(name, prompt(), &mut *(contender.fresh)(service));
-            assert_eq!(axes(&score), expected, "{} on {name}", contender.name);
+            let (found, contender) = (axes(&score), contender.name);
+            if found != expected {
+                differences.push(format!("{contender} on {name}: {found}, not {expected}"));
+            }
             assert_eq!(score.oracle_node_hours(), oracle, "the oracle on {name}");
         }
     }
+    assert!(differences.is_empty(), "{differences:#?}");
 }
 
 #[test]
@@ -226,6 +231,7 @@ fn start_up_times_matter_as_published() {
             [(480, 11_517), (1_858, 6_595), (1_891, 6_431), (263, 7_287)],
         ),
     ];
+    let (mut found, mut published) = (Vec::new(), Vec::new());
     for (seconds, expected) in sampled(rows) {
         let start_up = Micros::from_secs(seconds);
         let model = Model {
@@ -237,15 +243,17 @@ fn start_up_times_matter_as_published() {
             ..QuorateSettings::default()
         };
         let scalers = ["threshold", "hpa, CPU 70", "kpa"].map(|name| contender(name, "WC whole"));
-        let found = scalers
+        let scalers = scalers
             .into_iter()
             .chain([Box::new(quorate(settings)) as Box<dyn Scaler>]);
-        let found = found.map(|mut scaler| {
+        let scores = scalers.map(|mut scaler| {
             let score = play("WC whole", model, &mut *scaler);
             (score.minutes(), score.node_hours())
         });
-        assert_eq!(found.collect::<Vec<_>>(), expected, "{seconds} s to start");
+        found.push((seconds, scores.collect::<Vec<_>>()));
+        published.push((seconds, expected.to_vec()));
     }
+    assert_eq!(found, published);
 }
 
 #[test]
