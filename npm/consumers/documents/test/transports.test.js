@@ -8,8 +8,9 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 
 const IN_CI = "access admission limits serving storage";
-const OTHERS = "batches cluster crashes deletions erasure follow neighbours postgres schema standby websocket";
-const files = Number(process.env.QUORATE_EFFORT) >= 100 ? `${IN_CI} ${OTHERS}` : IN_CI;
+const OTHERS = "batches deletions erasure postgres schema websocket";
+const SLOW = "cluster.slow crashes.slow follow.slow neighbours.slow standby.slow";
+const files = Number(process.env.QUORATE_EFFORT) >= 100 ? `${IN_CI} ${OTHERS} ${SLOW}` : IN_CI;
 
 for (const name of files.split(" ")) {
   test(`${name}.test.js passes on shared sockets`, async ({ signal }) => {
