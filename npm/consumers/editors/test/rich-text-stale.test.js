@@ -64,6 +64,17 @@ test("another reader does not make a rebuilt document look current", () => {
   assert.equal(text.toString(), "A one\ntwo typed\n");
 });
 
+test("further readers who agree do not make a rebuilt document look current", () => {
+  for (const readers of [2, 3]) {
+    const text = article();
+    const rebuilt = throughJson(prefixed(readNode(text, schema), "A "));
+    text.insert(7, " typed");
+    for (let reader = 0; reader < readers; reader++) readNode(text, schema);
+    assert.throws(() => writeNode(text, rebuilt), UNKNOWN);
+    assert.equal(text.toString(), "one\ntwo typed\n");
+  }
+});
+
 test("a rebuilt document that was refused stays refused after another read", () => {
   const text = article();
   const rebuilt = throughJson(prefixed(readNode(text, schema), "A "));

@@ -258,6 +258,23 @@ test("a write to an object that a restore has replaced keeps the log", LIMIT, as
   }
 });
 
+test("a write to a replaced object is noticed in every kind of state", LIMIT, async (t) => {
+  for (const around of [(inner) => [inner], (inner) => new Map([["inner", inner]]), (inner) => new Set([inner])]) {
+    function machine() {
+      const inner = { count: 0 };
+      return { state: around(inner), apply: () => ++inner.count };
+    }
+    const first = await startHost(t, "create", { machine: machine() });
+    await first.propose(1);
+    await first.checkpoint();
+    await first.close();
+    const second = await startHost(t, "open", { machine: machine(), storage: first.storage });
+    await second.propose(1);
+    await assert.rejects(second.checkpoint(), { code: "snapshot-failed", message: /through `machine.state`/ });
+    await second.close();
+  }
+});
+
 test("an initial state that contains itself is saved again after a restore", LIMIT, async (t) => {
   function machine() {
     const state = { count: 0 };

@@ -57,6 +57,18 @@ test("behind one address, a read gets past a frozen node, a slow one goes on, an
   assert.deepEqual(await outcomeOf((client) => client.delete("a"), freeze), ["unknown_outcome", 1]);
 });
 
+test("the error of a frozen node says that it timed out, with and without a signal", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  for (const options of [{}, { signal: new AbortController().signal }]) {
+    const outcome = new TagClient(URLS[0], { fetch: freeze }).delete("a", options).catch((error) => error);
+    for (let second = 0; second < 12; second++) {
+      await nextTurn();
+      t.mock.timers.tick(1_000);
+    }
+    assert.match((await outcome).message, /did not answer \(it timed out\)/);
+  }
+});
+
 test("a signal ends all of its calls without a listener, and keeps nothing of a finished one", async () => {
   const stop = new AbortController();
   let request;
