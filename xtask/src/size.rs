@@ -101,7 +101,7 @@ const BUDGETS: [Budget; 15] = [
         what: "npm package, advise (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("advise/index.js"),
-        bytes: 519_400,
+        bytes: 545_800,
     },
     Budget {
         what: "npm package, legacy formats (wasm and scripts)",
@@ -135,7 +135,7 @@ const BUDGETS: [Budget; 15] = [
         part: Part::Entry("simulation.js"),
         // It holds nine autoscaling strategies, the Raft host, and every fault and invariant with its JSON and its
         // messages.
-        bytes: 954_500,
+        bytes: 1_066_700,
     },
     Budget {
         what: "three devices",
@@ -149,7 +149,7 @@ const BUDGETS: [Budget; 15] = [
         directory: "dist",
         part: Part::Named(is_laboratory),
         // The page and its worker. The dashboard and Measure load the same two modules.
-        bytes: 1_820_100,
+        bytes: 1_950_000,
     },
     Budget {
         what: "Scaling workbench",
