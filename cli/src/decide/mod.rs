@@ -71,13 +71,14 @@ fn answer_all(
     policy: &Policy,
     saved: &mut Saved<State>,
 ) -> Result<(), Failure> {
-    let mut input = BufReader::new(io::stdin().lock());
+    // The state is saved after each read, so a file is read in large pieces.
+    let mut input = BufReader::with_capacity(1 << 20, io::stdin().lock());
     let mut output = io::stdout().lock();
     let mut bytes = Vec::new();
     let mut clock = Clock::default();
     for number in 1.. {
         // A command that runs beside a fleet ends by a signal, usually while it waits here for the next line.
-        if number > 1 && input.buffer().is_empty() {
+        if number > 1 && !input.buffer().contains(&b'\n') {
             save(arguments, saved)?;
         }
         bytes.clear();

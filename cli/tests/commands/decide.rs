@@ -405,7 +405,8 @@ fn a_killed_command_keeps_its_cooldown() {
     let mut answers = BufReader::new(child.stdout.take().unwrap()).lines();
     // The answer to the second write shows that the command has waited for input after the first.
     for lines in [[EXECUTED, &busy(2)].concat(), busy(3)] {
-        input.write_all(lines.as_bytes()).unwrap();
+        // A writer that buffers its output stops in the middle of a line.
+        input.write_all((lines + " ").as_bytes()).unwrap();
         answers.next().unwrap().unwrap();
     }
     child.kill().unwrap();
