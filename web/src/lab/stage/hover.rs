@@ -5,7 +5,7 @@ use quorate_sim::{FlightView, History, LaneRole, LinkState, Snapshot};
 
 use super::pick::link_at;
 use super::scene::Scene;
-use super::trip::{Motion, Trip};
+use super::trip::Motion;
 use crate::format;
 use crate::lab::why;
 use crate::shared::canvas::Point;
@@ -37,8 +37,7 @@ pub(super) fn message_position(
     now: Micros,
     motion: Motion,
 ) -> Option<Point> {
-    let trip = Trip::between(&scene.ring, flight.from, flight.to)?;
-    Some(trip.position(flight, now, &scene.division, motion).at)
+    Some(scene.locate(flight, now, motion)?.1.at)
 }
 
 /// Describes the state of the link between two nodes. The lower ID must come first.

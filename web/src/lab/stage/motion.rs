@@ -48,10 +48,9 @@ pub(super) fn draw(
     draw_busy_links(pen, scene, snapshot);
     let (mut labelled, mut occupied) = (Vec::new(), Vec::new());
     for flight in &snapshot.flights {
-        let Some(trip) = Trip::between(&scene.ring, flight.from, flight.to) else {
+        let Some((trip, position)) = scene.locate(flight, snapshot.now, motion) else {
             continue;
         };
-        let position = trip.position(flight, snapshot.now, &scene.division, motion);
         draw_flight(pen, flight, &trip, position);
         occupied.push(position.area());
         if has_room && is_readable(flight) {

@@ -262,6 +262,19 @@ impl Ring {
         })
     }
 
+    /// The areas of the names and the labels that a message between two nodes could cover on its way.
+    ///
+    /// A crowded ring has none, because few of its messages could be clear of all nodes.
+    pub(super) fn texts_beside(&self, ends: [NodeId; 2]) -> Vec<Rect> {
+        if self.places.len() > MAX_ON_ONE_RING {
+            return Vec::new();
+        }
+        let others = self.places.iter().filter(|it| !ends.contains(&it.node));
+        others
+            .flat_map(|place| [Rect::around(place.at, self.radius), self.label_box(place)])
+            .collect()
+    }
+
     /// The approximate rectangle that a node's label covers.
     pub(super) fn label_box(&self, place: &Place) -> Rect {
         self.density.label_box(place.label, place.align)

@@ -6,13 +6,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use quorate_base::NodeId;
+use quorate_base::{Micros, NodeId};
 use quorate_sim::{FlightView, LinkState, Snapshot};
 
 use super::division::{self, Division};
 use super::figure::{Cluster, Figure};
 use super::ring::Ring;
-use super::trip::{Motion, Trip};
+use super::trip::{Motion, Position, Trip};
 use crate::lab::state::Selection;
 use crate::shared::canvas::{Extent, Point, Rect};
 
@@ -59,6 +59,8 @@ pub(super) struct Scene {
     pub(super) link_buttons: Vec<Point>,
     /// The areas of the messages of a paused run, which labels avoid. Moving messages pass over everything.
     pub(super) resting_messages: Vec<Rect>,
+    /// Whether the messages rest, and so must not cover the nodes that they pass.
+    is_paused: bool,
 }
 
 impl Scene {
@@ -102,18 +104,29 @@ impl Scene {
             selected_link,
             link_buttons,
             resting_messages: Vec::new(),
+            is_paused: false,
         }
+    }
+
+    /// The path of a message and its position at `now`, or `None` if its sender or its receiver has left the cluster.
+    pub(super) fn locate(
+        &self,
+        flight: &FlightView,
+        now: Micros,
+        motion: Motion,
+    ) -> Option<(Trip, Position)> {
+        let trip = Trip::between(&self.ring, flight.from, flight.to)?;
+        let mut position = trip.position(flight, now, &self.division, motion);
+        if self.is_paused {
+            position = trip.clear_of(position, &self.ring.texts_beside([flight.from, flight.to]));
+        }
+        Some((trip, position))
     }
 
     /// Makes room for the messages of a paused run.
     pub(super) fn avoid_messages(&mut self, snapshot: &Snapshot, motion: Motion, extent: Extent) {
-        let area = |flight: &FlightView| {
-            let trip = Trip::between(&self.ring, flight.from, flight.to)?;
-            Some(
-                trip.position(flight, snapshot.now, &self.division, motion)
-                    .area(),
-            )
-        };
+        self.is_paused = true;
+        let area = |flight| Some(self.locate(flight, snapshot.now, motion)?.1.area());
         self.resting_messages = snapshot.flights.iter().filter_map(area).collect();
         self.division
             .move_caption_off(&self.resting_messages, &self.ring, extent);
@@ -289,7 +302,7 @@ pub(super) mod tests {
     fn the_scene_does_not_change_with_time_alone() {
         let before = fresh();
         let mut after = before.clone();
-        after.now = quorate_base::Micros(999);
+        after.now = Micros(999);
         for node in &mut after.nodes {
             node.raft.as_mut().unwrap().timer_permille = Some(3);
         }

@@ -8,12 +8,14 @@ use quorate_sim::FlightView;
 
 use super::division::Division;
 use super::ring::Ring;
-use crate::shared::canvas::{Point, Rect, ReducedMotion, progress};
+use crate::shared::canvas::{Point, Rect, ReducedMotion, progress, real};
 
 /// How far to the right of its link a message travels.
 const LANE_OFFSET: f64 = 6.0;
 /// How far before a partition's border a lost message stops.
 const BORDER_GAP: f64 = 9.0;
+/// How many pixels a resting message may move along its path, to uncover another node.
+const MAX_SHIFT: u64 = 100;
 
 /// How messages move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -110,6 +112,27 @@ impl Trip {
         }
     }
 
+    /// The position nearest to `position` at which a message covers none of `areas`, or `position` if there is none.
+    pub(super) fn clear_of(&self, position: Position, areas: &[Rect]) -> Position {
+        // A lost message must not cross the border at which it has stopped.
+        let end = if position.is_lost {
+            position.travelled
+        } else {
+            self.length
+        };
+        let shifts = (0..MAX_SHIFT).step_by(2).map(real);
+        shifts
+            .flat_map(|shift| [position.travelled - shift, position.travelled + shift])
+            .filter(|travelled| (0.0..=end).contains(travelled))
+            .map(|travelled| Position {
+                at: self.start.moved(self.direction, travelled),
+                travelled,
+                ..position
+            })
+            .find(|moved| !areas.iter().any(|area| area.overlaps(moved.area())))
+            .unwrap_or(position)
+    }
+
     /// The distance that a lost message travels before it stops.
     fn loss_distance(&self, division: &Division) -> f64 {
         let to_border = match division {
@@ -199,6 +222,19 @@ mod tests {
             lost.is_lost && inside.dot(border.beyond) > 0.0,
             "n2 is the minority"
         );
+    }
+
+    #[test]
+    fn a_resting_message_moves_the_shortest_way_off_an_area() {
+        let trip = Trip::between(&ring(), NodeId(2), NodeId(3)).unwrap();
+        let half = at(6_000, false, &Division::None, Motion::Smooth);
+        assert_eq!(trip.clear_of(half, &[]), half);
+        let area = Rect::around(half.at.moved(trip.direction, -5.0), 6.0);
+        let moved = trip.clear_of(half, &[area]);
+        assert!(!moved.area().overlaps(area));
+        assert!(half.travelled < moved.travelled && moved.travelled < half.travelled + 20.0);
+        let lost = at(9_000, true, &Division::None, Motion::Smooth);
+        assert!(trip.clear_of(lost, &[area]).travelled < lost.travelled);
     }
 
     #[test]
