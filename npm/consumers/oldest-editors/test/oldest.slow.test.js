@@ -2,26 +2,27 @@
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { register } from "node:module";
+import { registerHooks } from "node:module";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 
 const editors = pathToFileURL(`${process.env.QUORATE_ROOT}/npm/consumers/editors/`).href;
-const hookOf = (body) =>
-  `data:text/javascript,export const resolve = (name, context, next) => ${encodeURIComponent(body)}`;
 
-register(
-  hookOf(`next(name, context.parentURL.startsWith("${editors}") && !context.parentURL.includes("/node_modules/") &&
-    !name.startsWith(".") ? { parentURL: "${import.meta.url}" } : context)`),
-);
+// The imported tests must find this folder's packages, and not those beside them.
+registerHooks({
+  resolve(name, context, next) {
+    const isFromTest = context.parentURL?.startsWith(editors) && !context.parentURL.includes("/node_modules/");
+    return next(name, isFromTest && !name.startsWith(".") ? { ...context, parentURL: import.meta.url } : context);
+  },
+});
 for (const name of ["tiptap", "plugin", "positions"]) await import(`${editors}test/rich-text-${name}.test.js`);
 
 /** Opens an editor in a process that uses another package in place of one. */
 function warningsWith(name, replacement) {
   const script = `
-    import { register } from "node:module";
+    import { registerHooks } from "node:module";
     import { JSDOM } from "jsdom";
-    register(${JSON.stringify(hookOf(`next(name === "${name}" ? "${replacement}" : name, context)`))});
+    registerHooks({ resolve: (name, context, next) => next(name === "${name}" ? "${replacement}" : name, context) });
     const { window } = new JSDOM();
     for (const name of ["window", "document", "navigator"]) globalThis[name] ??= window[name];
     const { Editor, Node } = await import("@tiptap/core");
