@@ -47,7 +47,8 @@ pub(crate) fn wasm_bindgen_cli(version: &str) -> CargoTool {
 
 /// The launcher of WebAssembly tests.
 pub(crate) fn wasm_pack() -> CargoTool {
-    CargoTool::new("wasm-pack", "0.15.2", "1.5")
+    // The lock file of 0.15.2 names a version of `webpki-roots` that not every registry offers.
+    CargoTool::new("wasm-pack", "0.15.1", "1.5")
 }
 
 /// The mutation tester.
@@ -152,20 +153,8 @@ impl CargoTool {
             root.display(),
             self.minutes
         );
-        // A published lock file can name a version that a registry's mirror lacks.
-        let outcome = create(cache).and_then(|()| {
-            process::run_aside(self.install_command(root, &build).arg("--locked")).or_else(|_| {
-                let package = self.package;
-                eprintln!(
-                    "warning: {package} cannot be installed with its lock file, for the reason above; trying the \
-                     newest versions of its dependencies"
-                );
-                process::run_aside(&mut self.install_command(root, &build))?;
-                // The first warning has scrolled away.
-                eprintln!("warning: {package} was built without its lock file");
-                Ok(())
-            })
-        });
+        let outcome = create(cache)
+            .and_then(|()| process::run_aside(&mut self.install_command(root, &build)));
         if outcome.is_ok() && self.is_in(&root.join("bin")) {
             // Only disk space is at stake, so a failure to remove it is no reason to stop.
             let _ = fs::remove_dir_all(&build);
