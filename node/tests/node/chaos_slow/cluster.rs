@@ -84,7 +84,7 @@ impl Cluster {
         let mut child = Command::new("sh")
             .args(["-c", r#"trap "" XFSZ; exec "$@""#, "sh"])
             .arg(&self.program)
-            .args([TEST, "--exact", "--nocapture"])
+            .args([TEST, "--nocapture"])
             .env(child::ARGUMENTS, arguments)
             .envs(self.is_upgraded.then_some((child::UPGRADED, "yes")))
             .process_group(0)

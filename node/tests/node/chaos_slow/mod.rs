@@ -19,8 +19,8 @@ use self::child::Exit;
 use self::clients::{Clients, Record};
 use self::cluster::Cluster;
 
-/// The name under which the child processes run this test.
-const TEST: &str = "chaos_slow::no_acknowledged_write_is_lost";
+/// The filter with which the child processes run this test. It names no module, so that it fits earlier releases too.
+const TEST: &str = "::no_acknowledged_write_is_lost";
 
 #[derive(Clone, Copy, Debug)]
 enum Fault {
