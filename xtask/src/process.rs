@@ -183,7 +183,8 @@ pub(crate) fn is_at_least(version: &str, oldest: &[u32]) -> bool {
     numbers.ge(oldest.iter().copied())
 }
 
-fn version_in(text: &str) -> Option<&str> {
+/// The first word of `text` from its first digit on.
+pub(crate) fn version_in(text: &str) -> Option<&str> {
     let start = text.find(|it: char| it.is_ascii_digit())?;
     text[start..].split_whitespace().next()
 }

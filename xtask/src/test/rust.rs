@@ -184,10 +184,16 @@ pub(super) fn fuzz(context: &Context) -> Result<Counts, Error> {
     Ok(counts)
 }
 
+/// Whether a nightly toolchain is installed that is new enough to build the crates.
 fn has_nightly() -> bool {
+    let numbers = env!("CARGO_PKG_RUST_VERSION").split('.');
+    let oldest: Vec<u32> = numbers.filter_map(|it| it.parse().ok()).collect();
     let mut rustup = process::command("rustup");
-    rustup.args(["run", "nightly", "cargo", "--version"]);
-    rustup.output().is_ok_and(|output| output.status.success())
+    rustup.args(["run", "nightly", "rustc", "--version"]);
+    rustup.output().is_ok_and(|output| {
+        let text = String::from_utf8_lossy(&output.stdout);
+        process::version_in(&text).is_some_and(|version| process::is_at_least(version, &oldest))
+    })
 }
 
 /// The tests of `wasm-tests`, and the unit tests of the pages and the bindings, in Node.
