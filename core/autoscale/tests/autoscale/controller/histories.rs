@@ -165,8 +165,8 @@ impl<'a> History<'a> {
         let term = progress.first_possible_term.max(1);
         let open = progress.open.as_ref();
         let mut order = open.map_or(OrderId { term, number: 1 }, |order| order.id);
-        order.number -= u64::from(random.chance(80));
-        order.term -= u64::from(random.chance(80));
+        order.number = order.number.saturating_sub(u64::from(random.chance(80)));
+        order.term = order.term.saturating_sub(u64::from(random.chance(80)));
         let draining = open.and_then(|it| it.draining.get(random.index(it.draining.len() + 1)));
         match random.below(100) {
             0..=59 if self.leads.is_none() => Input::Lead { term },
