@@ -11,6 +11,7 @@ use crate::doc::containers::counter::label::Label;
 use crate::doc::migrations::is_repair;
 use crate::doc::paths::ancestors::Ancestors;
 use crate::doc::paths::layout::{MOVE, entries_around, item_entry, parent, register_path};
+use crate::doc::paths::register::is_stand_in;
 use crate::doc::{Doc, DocError, Held, Place, RegisterWrite as _, Shape};
 
 impl Doc {
@@ -163,7 +164,8 @@ impl Doc {
         deleted
     }
 
-    /// A container that lost a conflict counts too: it was not deleted, and it can still be uncovered.
+    /// A container that lost a conflict counts too: it was not deleted, and it can still be uncovered. A stand-in
+    /// does not count, because it outlives the deletion of its container.
     fn names_container(&self, entry: &Path, shape: Shape) -> bool {
         let container = Some(Held::Container(shape));
         let (held, register) = (self.held(entry), register_path(entry.as_ref()));
@@ -171,6 +173,6 @@ impl Doc {
             || held.is_some()
                 && self
                     .contents(&register)
-                    .any(|live| live.held() == container)
+                    .any(|live| live.held() == container && !is_stand_in(live))
     }
 }

@@ -112,6 +112,26 @@ fn outdated_repairs_change_nothing_that_a_document_shows() {
 }
 
 #[test]
+fn a_stand_in_does_not_keep_a_hidden_edit_for_new_readers() {
+    let ([mut replacer, mut editor], inner) = ([1, 2].map(doc), within(&map(), "a", Shape::Map));
+    let write = |doc: &mut Doc, place: &Place, key, json| {
+        doc.put(NOW, place, Key::Name(key), Held::Json(json))
+            .unwrap();
+    };
+    write(&mut replacer, &inner, "draft", "1");
+    editor.merge(&replacer).unwrap();
+    write(&mut editor, &inner, "note", r#""secret""#);
+    write(&mut replacer, &map(), "a", "2");
+    editor.merge(&replacer).unwrap();
+    editor.apply(&stand_in(3, Shape::Map)).unwrap();
+
+    let has_secret = |bytes: Vec<u8>| bytes.windows(6).any(|part| part == b"secret");
+    assert_eq!(editor.json(&map()).text, r#"{"a":2}"#);
+    assert!(has_secret(editor.store().encode()));
+    assert!(!has_secret(editor.encode()));
+}
+
+#[test]
 fn the_tombstone_of_a_repair_removes_a_repair_but_no_sum_with_the_same_dot() {
     for (label, at) in COUNTER_REPAIRS {
         let [mut repairer, mut adder] = [9, 1].map(doc);
