@@ -118,7 +118,8 @@ fn failovers(mut frames: &[Frame], latency: Micros) -> Vec<Micros> {
             let (leader, then) = (frame.leader.unwrap(), regained.leader.unwrap());
             let is_new = leader.term > term || leader.commit_index > then.last_index;
             // Without clients, a leader shows that it is still in office only by staying there.
-            let has_stayed = frame.at >= regained.at + Micros::from_secs(1);
+            // The wait must end before the next fault of a long episode, which is another failover.
+            let has_stayed = frame.at >= regained.at + Micros::from_millis(700);
             has_majority(frame) && leader.has_own_commit && (is_new || has_stayed)
         };
         let end = frames.iter().position(commits).unwrap();
