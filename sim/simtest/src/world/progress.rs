@@ -252,6 +252,13 @@ mod durable {
             let leader = world.leader().unwrap();
             let term = world.status(leader).term;
             let nodes = world.active_nodes();
+            // An entry in progress would not take its duration from the list, and the next command would be slow.
+            let is_busy = |it: Status| it.applied_index < it.commit_index;
+            for millis in 2_001..2_500 {
+                if nodes.iter().any(|node| is_busy(world.status(*node))) {
+                    world.run_until(Micros::from_millis(millis)).unwrap();
+                }
+            }
             let last = world.status(leader).commit_index + 5;
             // A slow command ends a little later on the followers, which hear of it later.
             for node in nodes {
