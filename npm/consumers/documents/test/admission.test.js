@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 
 import { Doc, init } from "quorate";
 
-import { Recorder, TOKEN, contentsOf, dial, enter, namesOf, save, serve, visit } from "../hosts.js";
+import { Recorder, TOKEN, contentsOf, dial, enter, namesOf, save, serve, until, visit } from "../hosts.js";
 import { Postgres } from "../postgres.js";
 import { storagesOn } from "../storages.js";
 
@@ -89,7 +89,8 @@ testEach("a reader creates no document, and syncs once a writer has", async (t, 
     assert.deepEqual([await namesOf(server, { prefix: name }), server.warnings.all], [[], []]);
     await save(await enter(t, server, `/${name}`), "status", "final");
     await reader.connection.synced;
-    assert.equal(reader.doc.toJSON().m.status, "final");
+    // The reader may have retried between the writer's arrival and its edit.
+    await until(reader.doc, () => reader.doc.toJSON().m?.status === "final");
     await server.close();
   }
 });
