@@ -12,12 +12,13 @@
 //! * A user's rule: none, because only its one answer is known.
 //! * Any other strategy: wait until the strategy acts, or else change the load as little as possible.
 
-use super::ordered::CurrentSize;
+use super::evaluate::guard_input;
 use super::policy::threshold::{Reading, Threshold, ThresholdRecord};
 use super::policy::{Strategy, StrategyRecord};
+use super::situation::Situation;
 use super::{
-    Action, Bounds, Change, Counterfactual, Evaluation, GuardInput, GuardReason, Observation,
-    Policy, State, evaluate,
+    Action, Bounds, Change, Counterfactual, Evaluation, GuardReason, Observation, Policy, State,
+    evaluate,
 };
 use crate::Micros;
 
@@ -54,21 +55,19 @@ impl CounterfactualSearch<'_> {
         threshold: &Threshold,
         record: &ThresholdRecord,
     ) -> Option<Counterfactual> {
-        let since_last_action = self
-            .state_before
-            .last_action()
-            .map(|last| self.now.since(last.at));
-        let reading = Reading {
-            current: self.evaluation.current,
-            ..Reading::of(&self.evaluation.chain.fleet, since_last_action)
-        };
-        let bounds = self.bounds();
-        let (change, nodes) = threshold.after_smallest_change(&reading, record, bounds)?;
-        // As in a real evaluation, adjust the proposal if the observed node count differs from the requested size.
-        let mut ordered = self.state_before.ordered;
-        let fleet = &self.evaluation.chain.fleet;
-        let size = CurrentSize::of(&mut ordered, self.observation, fleet, self.now);
-        let target = self.apply_guards(size.adjust(nodes, bounds));
+        // As in a real evaluation, the proposal is adjusted to the evidence, and then meets the guards.
+        let mut state = self.state_before.clone();
+        let situation = Situation::of(self.policy, &mut state, self.observation, self.now);
+        let reading = Reading::judged(
+            &situation.fleet,
+            situation.verdict,
+            self.evaluation.current,
+            record.cooldown.since_last_action,
+        );
+        let (change, changed) = threshold.after_smallest_change(&reading, record, self.bounds())?;
+        let (proposed, _) = situation.adjust(&StrategyRecord::Threshold(changed));
+        let input = guard_input(&situation, proposed, self.now);
+        let target = self.policy.guards.apply(&mut state.guards, &input).target();
         let is_cooldown = matches!(change, Change::CooldownOver { .. });
         (is_cooldown || target != self.evaluation.target)
             .then_some(Counterfactual { change, target })
@@ -78,19 +77,6 @@ impl CounterfactualSearch<'_> {
     fn bounds(&self) -> Bounds {
         let guards = &self.state_before.guards;
         guards.bounds(self.policy.bounds(), self.evaluation.current)
-    }
-
-    /// Returns the target that the guards would allow if the strategy had proposed `proposed` nodes.
-    fn apply_guards(&self, proposed: u32) -> u32 {
-        let input = GuardInput {
-            observation: self.observation,
-            fleet: &self.evaluation.chain.fleet,
-            current: self.evaluation.current,
-            proposed,
-            now: self.now,
-        };
-        let mut state = self.state_before.guards.clone();
-        self.policy.guards.apply(&mut state, &input).target()
     }
 
     /// Tries waiting until the binding guard's limit expires at `frees_at`, and then relaxing that guard.

@@ -3,12 +3,9 @@
 //! The rule is called once, before anything changes. Its answer then takes the same path as any strategy's proposal, so
 //! it cannot bypass a guard.
 
-use super::ordered::CurrentSize;
 use super::policy::custom::Custom;
-use super::{
-    Bounds, Corrections, Decision, Executed, Fleet, Observation, Policy, State, Strategy, decide,
-    validity,
-};
+use super::situation::Situation;
+use super::{Bounds, Decision, Executed, Fleet, Observation, Policy, State, Strategy, decide};
 use crate::Micros;
 
 /// A scaling rule of your own. It returns the number of nodes that it proposes, or `None` if it cannot decide.
@@ -26,9 +23,10 @@ pub struct RuleInput<'a> {
     pub current: u32,
     /// The minimum and the maximum size, which the guards apply to the answer.
     pub bounds: Bounds,
-    /// The last resize that was reported to [`State::executed`].
+    /// The last resize that was reported to [`State::executed`], or that an observation has shown.
     pub last_change: Option<Executed>,
-    /// The number of nodes in each state, and the usage of the ready ones.
+    /// The number of nodes in each state, and the usage of the ready ones. A new node counts as starting until it has a
+    /// sample, and the CPU that nodes burn while they start is left out.
     pub fleet: Fleet,
     /// Every node and custom metric. A value that is old, dated in the future or negative is marked as stale.
     pub observation: &'a Observation,
@@ -106,18 +104,17 @@ fn ask(
     now: Micros,
     rule: &mut Rule<'_>,
 ) -> Option<u32> {
-    state.fix_time_unit_of_initial_change(policy, now);
-    state.follow_clock(policy, now);
-    let observation = &*validity::screen(observation, policy, now, &mut Corrections::default());
-    let fleet = Fleet::of(observation);
-    let current = CurrentSize::of(&mut state.ordered, observation, &fleet, now).current;
+    let situation = Situation::of(policy, &mut state, observation, now);
+    let mut fleet = situation.fleet;
+    fleet.ready -= situation.verdict.hidden;
+    fleet.starting += situation.verdict.hidden;
     rule(&RuleInput {
         now,
         interval: policy.evaluation_interval(),
-        current,
-        bounds: state.guards.bounds(policy.bounds(), current),
+        current: situation.size.current,
+        bounds: situation.bounds,
         last_change: state.last_action(),
         fleet,
-        observation,
+        observation: &situation.observation,
     })
 }

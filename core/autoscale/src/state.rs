@@ -6,6 +6,7 @@
 
 use core::mem::discriminant;
 
+use super::evidence::Evidence;
 use super::ordered::Ordered;
 use super::policy::StrategyState;
 use super::{Executed, GuardState, Policy};
@@ -30,7 +31,7 @@ use crate::{Micros, clock};
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct State {
-    /// The last size change that the host reported.
+    /// The last size change that the host reported, or that an observation showed.
     last_action: Option<Executed>,
     /// The time with which `last_action` was reported, if a step of the clock has moved it since.
     #[cfg_attr(
@@ -38,6 +39,15 @@ pub struct State {
         serde(rename = "reported_at_micros", skip_serializing_if = "Option::is_none")
     )]
     reported_at: Option<Micros>,
+    /// Whether `last_action` was only seen in an observation, so that its report may still come.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "core::ops::Not::not"))]
+    is_unreported: bool,
+    /// The requested size in the last observation, if that had one.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub(super) shown_size: Option<u32>,
+    /// What earlier observations have shown. A strategy that imitates another autoscaler has none.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub(super) evidence: Option<Evidence>,
     /// The time of the last evaluation.
     #[cfg_attr(feature = "serde", serde(rename = "last_evaluation_micros"))]
     last_evaluation: Option<Micros>,
@@ -65,7 +75,8 @@ impl State {
     ///
     /// You may report the same change again. A report counts as a repeat if it has the same `from`, `to` and time as
     /// the last one. A time in the wrong unit counts as the same, unless it is in milliseconds and not before the last
-    /// evaluation. A repeat neither restarts a cooldown nor counts against a budget.
+    /// evaluation. A repeat neither restarts a cooldown nor counts against a budget. Neither does the report of a
+    /// change that an observation has already shown.
     pub fn executed(&mut self, policy: &Policy, mut change: Executed) {
         self.ordered = Some(Ordered::exactly(change.to));
         let mut may_be_earlier_change = false;
@@ -82,14 +93,47 @@ impl State {
         // report would keep restarting the cooldown, and the fleet would never scale again.
         let repeated = self.last_action.filter(|last| {
             let has_same_time = last.at == change.at || self.reported_at == Some(change.at);
-            (last.from, last.to) == (change.from, change.to)
-                && (has_same_time || may_be_earlier_change)
+            let has_same_sizes = (last.from, last.to) == (change.from, change.to);
+            // A report can arrive after the observation that showed its change, or after that of a later change.
+            let was_shown = self.is_unreported && (has_same_sizes || change.at < last.at);
+            was_shown || has_same_sizes && (has_same_time || may_be_earlier_change)
         });
         if let Some(last) = repeated {
             return self.inform_new_parts(policy, last);
         }
+        self.record_change(policy, change);
+    }
+
+    /// Records a resize that only the requested size `shown` reveals, as if it had been reported.
+    #[inline]
+    pub(super) fn notice_resize(&mut self, policy: &Policy, shown: Option<u32>, now: Micros) {
+        let earlier = core::mem::replace(&mut self.shown_size, shown);
+        // An observation may lag behind a report. So only a change between two observations counts, and only if it was
+        // not reported.
+        let (Some(earlier), Some(to), Some(ordered)) = (earlier, shown, self.ordered) else {
+            return;
+        };
+        let is_known = self.last_action.is_some_and(|last| last.to == to);
+        if earlier == to || ordered.nodes() == to || is_known {
+            return;
+        }
+        let at = if ordered.has_asked_for(to) {
+            self.last_evaluation.unwrap_or(now)
+        } else if policy.strategy.is_imitation() {
+            // Other autoscalers count only their own resizes.
+            return;
+        } else {
+            now
+        };
+        let from = ordered.nodes();
+        self.record_change(policy, Executed { from, to, at });
+        self.is_unreported = true;
+    }
+
+    fn record_change(&mut self, policy: &Policy, change: Executed) {
         self.last_action = Some(change);
         self.reported_at = None;
+        self.is_unreported = false;
         policy.strategy.executed(&mut self.strategy, change);
         self.guards.executed(&policy.guards, change);
     }
@@ -106,7 +150,7 @@ impl State {
         self.guards.inform_new_budget(&policy.guards, last);
     }
 
-    /// Returns the last size change reported to [`State::executed`], or `None` if there was none.
+    /// Returns the last size change that was reported to [`State::executed`] or shown by an observation, if any.
     pub const fn last_action(&self) -> Option<Executed> {
         self.last_action
     }

@@ -14,7 +14,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::policy::quorate::{BACKLOG, SERVED};
-use super::text::{Span, join};
+use super::text::{Nodes, Span, join};
 use super::{Bug, Metric, MetricName, NodeSample, Observation, Policy, Resource, clock};
 use crate::Micros;
 
@@ -35,6 +35,9 @@ pub struct Corrections {
     pub sample_ahead: Option<Micros>,
     /// The names of the metrics whose negative values were ignored.
     pub negative: Vec<String>,
+    /// The number of nodes that have just started, and whose CPU usage was clearly above what older nodes show.
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "is_zero"))]
+    pub warming_up: u32,
 }
 
 impl Corrections {
@@ -61,7 +64,11 @@ impl Corrections {
             let names = join(self.negative.iter().cloned(), ", ");
             format!("Negative values of {names} count as missing: check the exporter.")
         });
-        [step, ahead, negative].into_iter().flatten()
+        let warming_up = (self.warming_up > 0).then(|| {
+            let nodes = Nodes(self.warming_up.into());
+            format!("The start-up CPU of {nodes} does not count as load.")
+        });
+        [step, ahead, negative, warming_up].into_iter().flatten()
     }
 
     fn ignore_negative(&mut self, name: &impl ToString, metric: &mut Metric) {
@@ -170,6 +177,15 @@ impl Screen<'_> {
         is_negative(metric) && [SERVED, BACKLOG].contains(&name.as_str())
             || self.is_failed(name, metric)
     }
+}
+
+#[cfg(feature = "serde")]
+#[expect(
+    clippy::trivially_copy_pass_by_ref,
+    reason = "the signature that a serializer calls"
+)]
+const fn is_zero(count: &u32) -> bool {
+    *count == 0
 }
 
 const fn is_negative(metric: Metric) -> bool {

@@ -382,10 +382,14 @@ impl Controller {
     fn evaluate(&mut self, now: Micros, observation: &Observation, rule: Option<&mut Rule<'_>>) {
         let adjusted = order::with_pending_size(self.state.open.as_ref(), observation);
         let (policy, state) = (&self.policy, &mut self.state.autoscaler);
+        // The size of an open order is no resize yet, and neither is the return to the old size if the order fails.
+        let is_open = self.state.open.is_some();
+        state.shown_size.take_if(|_| is_open);
         let decision = match rule {
             Some(rule) => decide_with(policy, state, &adjusted, now, rule),
             None => Some(decide(policy, state, &adjusted, now)),
         };
+        state.shown_size.take_if(|_| is_open);
         let Some(decision) = decision else {
             return self.skip_evaluation(now);
         };

@@ -2,6 +2,7 @@
 
 use crate::Micros;
 use crate::bugs::InjectedBugs;
+use crate::evidence::Verdict;
 use crate::{Bounds, Executed, Fleet, Observation};
 
 /// The input to one evaluation of a strategy.
@@ -11,6 +12,8 @@ pub(crate) struct Input<'a> {
     pub(crate) observation: &'a Observation,
     /// The node counts and resource usage, aggregated from `observation`.
     pub(crate) fleet: &'a Fleet,
+    /// What the observation proves.
+    pub(crate) verdict: Verdict,
     /// The minimum and maximum fleet size.
     pub(crate) bounds: Bounds,
     /// The size that the fleet is supposed to have now, like `spec.replicas` in Kubernetes. It can differ from the

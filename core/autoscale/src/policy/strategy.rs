@@ -114,6 +114,14 @@ impl Strategy {
         }
     }
 
+    /// Returns whether the strategy makes the decisions of another autoscaler.
+    pub(crate) const fn is_imitation(&self) -> bool {
+        !matches!(
+            self,
+            Self::Quorate(_) | Self::Threshold(_) | Self::Custom(_)
+        )
+    }
+
     /// Records an executed size change in the strategy's state.
     pub(crate) fn executed(&self, state: &mut StrategyState, change: Executed) {
         match self {

@@ -272,6 +272,7 @@ mod tests {
             interval: Micros::from_secs(15),
             last_action: None,
             was_stopped: false,
+            verdict: crate::evidence::Verdict::default(),
             bugs: crate::bugs::InjectedBugs::default(),
         };
         hpa.evaluate(state, &input)

@@ -7,9 +7,8 @@ use super::demand::Sample;
 use super::peaks::Peaks;
 use super::{Context, QuorateRule, Tick};
 use crate::Micros;
+use crate::evidence::Readiness;
 
-/// An outage is the loss of more than one in this many nodes.
-const OUTAGE_DIVISOR: u32 = 4;
 /// The longest queue of a node that keeps up with its work, in thousandths of a job.
 const SHORT_QUEUE: i64 = 5_000;
 /// The length of the two windows whose longest queues are compared.
@@ -23,8 +22,9 @@ const METRIC_MEMORY: Micros = Micros::from_secs(86_400);
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(super) struct Evidence {
-    /// The number of the requested nodes that have been ready together.
-    reached: Option<u32>,
+    /// The nodes that have been ready, for a caller that passes ticks instead of observations.
+    #[cfg_attr(feature = "serde", serde(flatten))]
+    readiness: Readiness,
     /// The age of the last measurement during an outage.
     outage_at: Option<Micros>,
     /// The recent lengths of a queue whose work is unknown, in thousandths of a job.
@@ -53,7 +53,8 @@ impl Evidence {
         context: Context,
         hold: Micros,
     ) -> Doubt {
-        if self.is_outage(tick, context.unready) {
+        let of_tick = || (self.readiness).is_outage(tick.ready, tick.current, sample.step);
+        if context.is_outage.unwrap_or_else(of_tick) {
             self.note_outage(sample.age);
         }
         // Traffic returns later than the nodes do, and the recent peak is that of the outage.
@@ -79,21 +80,6 @@ impl Evidence {
     /// Records that there is an outage at this age.
     pub(super) fn note_outage(&mut self, age: Micros) {
         self.outage_at = Some(age);
-    }
-
-    /// Returns whether many nodes are unready, or have stopped being ready.
-    ///
-    /// A node that has yet to start is no loss. If it counted, an order that the platform cannot fill, such as one
-    /// above a quota, would keep the whole fleet for ever.
-    fn is_outage(&mut self, tick: &Tick, unready: u32) -> bool {
-        // Without a history, any requested node may have been ready before.
-        let earlier = self.reached.unwrap_or(tick.current);
-        let reached = earlier.max(tick.ready).min(tick.current);
-        self.reached = Some(reached);
-        // The new nodes of a rolling update can be unready while all requested nodes serve.
-        let failing = unready.min(tick.current.saturating_sub(tick.ready));
-        reached.saturating_sub(tick.ready) > reached / OUTAGE_DIVISOR
-            || failing > tick.current / OUTAGE_DIVISOR
     }
 
     /// Returns the length of the queue if it is long or growing, and the demand does not include it.

@@ -50,6 +50,7 @@ impl QuorateRecord {
             QuorateRule::Demand
             | QuorateRule::Forecast
             | QuorateRule::Ramp
+            | QuorateRule::Spike
             | QuorateRule::Backlog => self.cause(),
             _ if upper == 0 => self.cause(),
             QuorateRule::Outage if self.ready < self.current => {
@@ -89,6 +90,10 @@ impl QuorateRecord {
             QuorateRule::Ramp => format!(
                 "{load}, is rising by {} within {horizon}, and needs {} if that rise continues",
                 self.in_nodes(self.band.rise),
+                self.band.lower
+            ),
+            QuorateRule::Spike => format!(
+                "{load}, but a spike that comes at regular times will soon need {}",
                 self.band.lower
             ),
             QuorateRule::Backlog => format!(
@@ -183,7 +188,7 @@ impl QuorateRule {
             | Self::Estimate
             | Self::Queue
             | Self::LostMetric => StepName::Demand,
-            Self::Forecast => StepName::Forecast,
+            Self::Forecast | Self::Spike => StepName::Forecast,
             Self::Ramp | Self::Backlog | Self::Band | Self::Spare | Self::Idle => StepName::Band,
             Self::Hold | Self::TooEarly | Self::Wait => StepName::Stabilized,
         }
@@ -196,6 +201,7 @@ impl_display!(QuorateRule {
     Demand => "the present demand",
     Forecast => "the forecast",
     Ramp => "the rising load",
+    Spike => "a regular spike",
     Backlog => "the backlog",
     Band => "the band",
     Hold => "a recent peak",

@@ -13,7 +13,7 @@ use super::{Proposal, Reading, Threshold, ThresholdRecord, ThresholdRule, Verdic
 use crate::{Bounds, Change, Level, Resource};
 
 impl Threshold {
-    /// Returns a hypothetical change to `reading`, and the fleet size that would be proposed after that change.
+    /// Returns a hypothetical change to `reading`, and the evaluation after that change.
     ///
     /// `record` is the result of evaluating the unchanged `reading`.
     pub(crate) fn after_smallest_change(
@@ -21,21 +21,18 @@ impl Threshold {
         reading: &Reading,
         record: &ThresholdRecord,
         bounds: Bounds,
-    ) -> Option<(Change, u32)> {
+    ) -> Option<(Change, ThresholdRecord)> {
         let change = smallest_change(reading.current, record, bounds)?;
-        Some((
-            change,
-            self.nodes_after(change, *reading, &record.proposals)?,
-        ))
+        Some((change, self.after(change, *reading, &record.proposals)?))
     }
 
-    /// Returns the size proposed after `change`, or `None` if `change` affects neither the load nor the cooldown.
-    fn nodes_after(
+    /// Returns the evaluation after `change`, or `None` if `change` affects neither the load nor the cooldown.
+    fn after(
         &self,
         change: Change,
         mut reading: Reading,
         proposals: &[Proposal],
-    ) -> Option<u32> {
+    ) -> Option<ThresholdRecord> {
         match change {
             Change::CooldownOver { .. } => reading.since_last_action = None,
             // Every high resource falls to just below its upper threshold.
@@ -67,7 +64,7 @@ impl Threshold {
             }
             _ => return None,
         }
-        Some(self.evaluate(&reading).nodes)
+        Some(self.evaluate(&reading))
     }
 }
 

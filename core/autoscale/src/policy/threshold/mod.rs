@@ -10,7 +10,8 @@
 //! - The number of added nodes does not depend on how far the threshold was exceeded.
 //! - The cooldown after a scale-in delays the scale-out that a burst needs.
 //!
-//! This implementation adds two safeguards: only ready nodes are averaged, and missing data never removes a node.
+//! This implementation counts only measured nodes. It averages the ready ones that have a sample, grows by half of
+//! those, and removes no node while a resource is unknown or over a quarter of the fleet is not measured.
 //!
 //! # Choosing types
 //!

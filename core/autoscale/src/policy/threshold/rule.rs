@@ -15,6 +15,7 @@ use core::fmt;
 use super::{Band, Threshold};
 use crate::Micros;
 use crate::bugs::InjectedBugs;
+use crate::evidence;
 use crate::policy::Input;
 use crate::{Bug, Fleet, Level, Resource};
 
@@ -50,6 +51,26 @@ impl Reading {
         }
     }
 
+    /// Creates the reading of an evaluation. Unless too many nodes are silent, the others stand for the whole fleet.
+    pub(crate) fn judged(
+        fleet: &Fleet,
+        verdict: evidence::Verdict,
+        current: u32,
+        since_last_action: Option<Micros>,
+    ) -> Self {
+        let judged = |level| match level {
+            Level::Partial(value) if !verdict.is_lacking => Level::Complete(value),
+            level => level,
+        };
+        Self {
+            current,
+            cpu: judged(fleet.cpu),
+            memory: judged(fleet.memory),
+            queue_total: judged(fleet.queue_total),
+            ..Self::of(fleet, since_last_action)
+        }
+    }
+
     /// Returns the level to compare with the thresholds of `resource`. The queue's level is in whole requests per node.
     pub(super) fn level(&self, resource: Resource) -> Level {
         match resource {
@@ -79,6 +100,18 @@ pub struct ThresholdRecord {
     pub nodes: u32,
     /// The rule that determined the proposed size.
     pub rule: ThresholdRule,
+}
+
+impl ThresholdRecord {
+    /// Returns the size that the nodes justify which report a high resource. `reporting` counts them for each resource.
+    ///
+    /// Half of the requested size would also count the nodes that are still starting, and order their capacity again.
+    pub(crate) fn justified(&self, reporting: [u32; 3]) -> u32 {
+        let high = (self.proposals.iter().zip(reporting))
+            .filter(|(proposal, _)| proposal.verdict == Verdict::High);
+        let sizes = high.map(|(_, nodes)| grown_by_half(nodes, InjectedBugs::default()));
+        sizes.max().unwrap_or(0)
+    }
 }
 
 /// The rule that determined the size proposed by the threshold strategy.
@@ -138,7 +171,7 @@ pub enum Verdict {
     High,
     /// Between the thresholds.
     Between,
-    /// At or below the lower threshold, with every ready node reporting.
+    /// At or below the lower threshold, with enough ready nodes reporting.
     Low,
     /// Not proven to be low, so no node may be removed. Either the level is unknown, or it is low but only some ready
     /// nodes reported it.
@@ -188,10 +221,8 @@ impl Threshold {
 
     /// Applies the threshold rule to the observed fleet.
     pub(crate) fn evaluate_input(&self, input: &Input<'_>) -> ThresholdRecord {
-        let reading = Reading {
-            current: input.current,
-            ..Reading::of(input.fleet, since_last_action(input))
-        };
+        let since = since_last_action(input);
+        let reading = Reading::judged(input.fleet, input.verdict, input.current, since);
         self.evaluate_with_bugs(&reading, input.bugs)
     }
 

@@ -1,0 +1,91 @@
+//! Leaves out the CPU that nodes burn while they start, where the host reports when they started.
+//!
+//! That CPU looks like load, so each order would cause the next. But nodes share the real load about evenly. So the
+//! *young* nodes count as no busier than the older ones.
+
+use super::{Moment, ready_samples};
+use crate::fixed::scaled;
+use crate::{Fleet, Level, Micros, NodeSample};
+
+/// The time for which a node is young. It is also the longest that a sample's window is assumed to be.
+pub(crate) const SETTLE_TIME: Micros = Micros::from_secs(300);
+/// A node that becomes ready this long after it was requested has recovered, and has not just started.
+const LONGEST_BOOT: Micros = Micros::from_secs(1_800);
+/// A cut of up to one in this many parts of the young nodes' CPU is taken for uneven load.
+const UNEVEN_DIVISOR: i64 = 4;
+
+/// What is known for the time when all nodes are young, as after a rolling update.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", serde(default))]
+pub(super) struct WarmUp {
+    /// The total CPU usage that counted at the last evaluation, in thousandths of a node.
+    cpu_total: i64,
+    /// The time for which all nodes have been young.
+    young_for: Micros,
+}
+
+/// The CPU that does not count.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Cut {
+    /// The young nodes, if they clearly burn CPU.
+    pub(super) nodes: u32,
+    /// The amount, in thousandths of a node.
+    pub(super) cpu: i64,
+}
+
+/// Some nodes, and their total CPU usage.
+#[derive(Clone, Copy, Debug, Default)]
+struct Usage {
+    nodes: u32,
+    cpu: i64,
+}
+
+impl WarmUp {
+    /// Lowers the CPU usage of `fleet` by what its young nodes burn.
+    pub(super) fn limit(&mut self, moment: &Moment<'_>, fleet: &mut Fleet) -> Cut {
+        let (mut young, mut old) = (Usage::default(), Usage::default());
+        for sample in ready_samples(moment.observation) {
+            let Some(cpu) = sample.cpu.fresh() else {
+                continue;
+            };
+            let is_young = start(sample).is_some_and(|at| moment.now.since(at) < SETTLE_TIME);
+            let usage = if is_young { &mut young } else { &mut old };
+            usage.nodes += sample.count;
+            usage.cpu = (usage.cpu).saturating_add(cpu.saturating_mul(sample.count.into()));
+        }
+        let most = if old.nodes > 0 {
+            self.young_for = Micros::ZERO;
+            scaled(old.cpu, young.nodes.into(), old.nodes.into())
+        } else if young.nodes > 0 {
+            self.young_for = (self.young_for + moment.elapsed).min(SETTLE_TIME);
+            // Nodes that keep crashing under their load never get old. They must not be left without help for ever.
+            match self.young_for {
+                SETTLE_TIME => young.cpu,
+                _ => self.cpu_total,
+            }
+        } else {
+            return Cut::default();
+        };
+        let cut = young.cpu.saturating_sub(most).max(0);
+        self.cpu_total = old.cpu.saturating_add(young.cpu - cut);
+        if cut > 0 {
+            let mean = self.cpu_total / i64::from(old.nodes + young.nodes);
+            fleet.cpu_total = Level::map(fleet.cpu_total, |_| self.cpu_total);
+            fleet.cpu = Level::map(fleet.cpu, |_| mean);
+        }
+        let is_burning = cut > young.cpu / UNEVEN_DIVISOR;
+        Cut {
+            nodes: if is_burning { young.nodes } else { 0 },
+            cpu: cut,
+        }
+    }
+}
+
+/// Returns the time at which a ready node has finished its start, as far as the host reports it.
+fn start(sample: &NodeSample) -> Option<Micros> {
+    match (sample.started_at, sample.state_since) {
+        (Some(started), Some(ready)) if ready.since(started) > LONGEST_BOOT => Some(started),
+        (started, ready) => ready.or(started),
+    }
+}
