@@ -13,9 +13,9 @@ const schema = JSON.parse(await readFile(source, "utf8"));
 const isTime = (part) => part.format === "micros";
 
 /** The same schema in words that the compiler of types understands. */
-function simplified(part) {
+function simplified(part, key = "") {
   if (Array.isArray(part)) {
-    return part.map(simplified);
+    return part.map((item) => simplified(item));
   }
   if (typeof part !== "object" || part === null) {
     return part;
@@ -29,14 +29,16 @@ function simplified(part) {
   const types = [part.type].flat();
   const scalar = types.find((type) => ["integer", "number", "string"].includes(type));
   if (scalar && !part.const && !part.enum) {
-    const type = scalar === "string" ? "string" : isTime(part) ? "Micros" : "number";
+    // A setting of a policy, whose name ends in `_micros`, also takes text with a unit.
+    const time = key.endsWith("_micros") ? "Duration" : "Micros";
+    const type = scalar === "string" ? "string" : isTime(part) ? time : "number";
     // Without a default `null` says no more than leaving the field out, and readers need not expect it.
     return { ...about, tsType: types.includes("null") && usual !== undefined ? `${type} | null` : type };
   }
   // With limits, a list would become a tuple, and a choice of types an object.
   const dropped = ["minItems", "maxItems", "minimum", "maximum", "default"];
   const kept = Object.entries(part).filter(([name]) => !dropped.includes(name));
-  const simple = Object.fromEntries(kept.map(([name, value]) => [name, simplified(value)]));
+  const simple = Object.fromEntries(kept.map(([name, value]) => [name, simplified(value, name)]));
   if (simple.properties) {
     simple.additionalProperties = false;
   }
@@ -66,7 +68,7 @@ const text = await compile(
 );
 const head = `// Written by \`npm/types.js\` out of \`docs/scenario.schema.json\`.
 
-import type { Micros } from "./types.js";
+import type { Duration, Micros } from "./types.js";
 `;
 const declarations = text
   .replace("export interface Unused {}\n", "")

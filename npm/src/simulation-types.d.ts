@@ -5,7 +5,7 @@
 import type { Scenario as WrittenScenario, ThresholdStrategy } from "./scenario-types.js";
 import type { TraceFile as RecordedLoad } from "./advise/advice-types.js";
 import type { Rule, RuleInput, RuleNode } from "./rule-types.js";
-import type { Micros, Version } from "./types.js";
+import type { Duration, Micros, Version } from "./types.js";
 
 export type { Action, DiskSettings, LinkSettings, Load, Region, ThresholdStrategy } from "./scenario-types.js";
 export type { Micros, Rule, RuleInput, RuleNode, Version };
@@ -19,7 +19,7 @@ export interface Scenario extends Omit<WrittenScenario, "autoscale"> {
 export interface Policy {
   strategy: ThresholdStrategy | OtherStrategy;
   guards?: Guards;
-  evaluation_interval_micros?: Micros;
+  evaluation_interval_micros?: Duration;
 }
 
 export interface OtherStrategy {

@@ -25,6 +25,12 @@ export type Bytes = ReturnType<typeof Uint8Array.of>;
 /** A duration or a time, as a whole number of microseconds. */
 export type Micros = number;
 
+/** A duration of scaling: whole microseconds, or text with a unit, such as `"500ms"`, `"30m"` or `"1h30m"`. */
+export type Duration = Micros | string;
+
+/** Settings as a result has them, with every duration in microseconds. */
+export type InMicros<T> = { [K in keyof T]: K extends `${string}_micros` ? Exclude<T[K], string> : InMicros<T[K]> };
+
 /** A version vector: the number of events seen from each replica, such as `{ "n1": 4 }`. */
 export type Version = Record<string, number>;
 

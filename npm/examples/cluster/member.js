@@ -43,7 +43,7 @@ raft.closed.catch(reportError);
 
 // Scaling. Each job takes half of a node.
 /** @type {import("quorate/autoscale").Policy} */
-const policy = { strategy: { kind: "threshold", cooldown_micros: 15_000_000 }, evaluation_interval_micros: 1_000_000 };
+const policy = { strategy: { kind: "threshold", cooldown_micros: "15s" }, evaluation_interval_micros: "1s" };
 const size = () => machine.state.size;
 let decision = "";
 

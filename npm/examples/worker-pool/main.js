@@ -13,10 +13,10 @@ const policy = {
     memory_up: 850,
     queue_up: 20, // Whole jobs for each worker.
     queue_down: 0,
-    cooldown_micros: 1e6, // A service would wait much longer.
+    cooldown_micros: "1s", // A service would wait much longer.
   },
   guards: { bounds: { min_nodes: 1, max_nodes: 3 } },
-  evaluation_interval_micros: 1e6,
+  evaluation_interval_micros: "1s",
 };
 
 await init();

@@ -1,6 +1,7 @@
 // The arguments and the results of `replay` and `advise`.
 
-import type { Micros, Policy, StrategyName } from "../autoscale/autoscale-types.js";
+import type { Policy, StrategyName } from "../autoscale/autoscale-types.js";
+import type { Duration, InMicros } from "../types.js";
 
 /**
  * A recorded load: a table with a time column and a numeric column.
@@ -36,7 +37,7 @@ export interface Fleet {
   /** The highest use of a node that meets the service level, in thousandths. 800 by default. */
   slo_utilization?: number;
   /** The time from the order of a node to its first request. Two minutes by default. */
-  start_up_micros?: Micros;
+  start_up_micros?: Duration;
   /** Limits every policy, and the demand that the scores count. By default, it limits neither. */
   bounds?: { min_nodes?: number; max_nodes?: number };
   /**
@@ -45,7 +46,7 @@ export interface Fleet {
    */
   timing?: "prompt" | "strict" | "exact";
   /** Two opposite changes within this time count as a flip. 15 minutes by default. */
-  flip_window_micros?: Micros;
+  flip_window_micros?: Duration;
 }
 
 /** The result of replaying one policy. */
@@ -91,10 +92,10 @@ export interface AdviseOptions {
   cpu_limit?: number | string;
   /** The utilization above which replicas count as overloaded. */
   slo_percent?: number;
-  start_up_micros?: number;
-  request_duration_micros?: number;
+  start_up_micros?: Duration;
+  request_duration_micros?: Duration;
   /** The overload that a saving may add to each day of the recording. One minute by default. */
-  overload_budget_micros?: number;
+  overload_budget_micros?: Duration;
   /** The source of each custom metric, such as `{ memory: "40" }`. */
   metrics?: Record<string, string>;
 }
@@ -120,7 +121,7 @@ export interface Offer {
     whole: Outcome;
     diff: string | null;
     manifest: string | null;
-    policy: Policy;
+    policy: InMicros<Policy>;
   } | null;
 }
 

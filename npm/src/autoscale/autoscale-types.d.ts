@@ -2,9 +2,10 @@
 
 import type { Rule, RuleInput, RuleNode } from "../rule-types.js";
 import type { Decision, Micros } from "../simulation-types.js";
+import type { Duration } from "../types.js";
 import type { Guards, Strategy, StrategyName } from "./policy-types.js";
 
-export type { Decision, Micros, Rule, RuleInput, RuleNode };
+export type { Decision, Duration, Micros, Rule, RuleInput, RuleNode };
 export type {
   Clock,
   ControllerEvent,
@@ -23,7 +24,7 @@ export interface Policy {
   /** By default, the only limit is a size of 1 to 100 nodes. */
   guards?: Guards;
   /** How often you call `decide`. Each strategy has its own default. */
-  evaluation_interval_micros?: Micros;
+  evaluation_interval_micros?: Duration;
 }
 
 /** A policy whose proposals come from a rule of your own. Its default interval is 15 seconds. */
@@ -40,7 +41,7 @@ export type Metric =
   | null
   | "absent"
   | { fresh: number }
-  | { stale: { value: number; age: Micros } };
+  | { stale: { value: number; age: Duration } };
 
 /** One node, or several that are alike. `{ cpu: 850 }` is a ready node at 85 %. */
 export interface NodeSample {
@@ -55,7 +56,7 @@ export interface NodeSample {
   /** When its metrics were read; the time of the decision by default. */
   sampled_at_micros?: Micros;
   /** The span over which the processor time is an average. */
-  window_micros?: Micros;
+  window_micros?: Duration;
   /** CPU usage in whole thousandths, such as `Math.round(usage * 1000)`. 850 is 85%. */
   cpu?: Metric;
   /** Memory usage in whole thousandths. 850 is 85%. */

@@ -1,6 +1,6 @@
 // The options, callbacks and events of a `Controller`.
 
-import type { Decision, Micros, Seen } from "./autoscale-types.js";
+import type { Decision, Duration, Micros, Seen } from "./autoscale-types.js";
 
 /** `AbortSignal`, in programs that have the types of Node or of the DOM. */
 type Signal = typeof globalThis extends { AbortSignal: { prototype: infer T } } ? T : { readonly aborted: boolean };
@@ -34,15 +34,15 @@ export interface ScalingExecutor {
 /** The timeouts and the retry backoff of a controller. */
 export interface ControllerSettings {
   /** How long nodes may take to drain before the scale-in is cancelled. 10 minutes by default. */
-  drain_timeout_micros?: Micros;
+  drain_timeout_micros?: Duration;
   /** How long any call other than `drain` may take. `scaleTo` is then repeated. 30 seconds by default. */
-  report_timeout_micros?: Micros;
+  report_timeout_micros?: Duration;
   /** How long to wait for an observation to show a completed order, before the next order. 1 minute by default. */
-  settle_timeout_micros?: Micros;
+  settle_timeout_micros?: Duration;
   /** The delay after a failed order, which doubles with each further failure. 10 seconds by default. */
-  backoff_micros?: Micros;
+  backoff_micros?: Duration;
   /** The longest delay. 10 minutes by default. */
-  backoff_cap_micros?: Micros;
+  backoff_cap_micros?: Duration;
   /** The largest share by which a delay is randomly shortened, in thousandths. 500 by default. */
   jitter_permille?: number;
   /** The random seed for the jitter. 0 by default. */

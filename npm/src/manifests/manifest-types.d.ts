@@ -1,6 +1,7 @@
 // Policies as files of other systems.
 
 import type { Micros, Policy } from "../autoscale/autoscale-types.js";
+import type { Duration, InMicros } from "../types.js";
 
 export type { Micros, Policy };
 
@@ -41,7 +42,7 @@ export interface MetricSource {
 
 /** A policy that was read from a manifest. */
 export interface Manifest {
-  policy: Policy;
+  policy: InMicros<Policy>;
   name: string;
   namespace: string | null;
   target: ScaleTarget;
@@ -63,7 +64,7 @@ export interface ManifestOptions extends NodeSize {
   /** Kubernetes: as `readManifest` returns it. */
   sources?: (MetricSource | null)[];
   /** EC2: the time from the order of a node to its first request. Two minutes by default. */
-  start_up_micros?: Micros;
+  start_up_micros?: Duration;
 }
 
 /** The result of `writeManifest`. */

@@ -16,6 +16,7 @@
 #![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
+mod duration;
 mod field_error;
 mod policy;
 mod reader;
@@ -26,10 +27,11 @@ mod units;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
+pub use duration::{duration, scaled};
 pub use field_error::{Fault, FieldError};
 pub use policy::{policy, policy_text, policy_tree};
 pub use reader::Reader;
-pub use units::{check_unit, check_units};
+pub use units::{check_unit, check_units, read_duration, read_durations};
 
 /// Parses `text` into an untyped `serde_json::Value`.
 ///

@@ -8,18 +8,19 @@ use quorate_autoscale::{Policy, Strategy};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-use super::{FieldError, object, read};
+use super::{FieldError, object, read, read_durations};
 
 /// The fields of a policy.
 const FIELDS: [&str; 3] = ["strategy", "guards", "evaluation_interval_micros"];
 
-/// Deserializes an autoscaling policy from a JSON tree.
+/// Deserializes an autoscaling policy from a JSON tree. A duration may be text with a unit, such as `"30m"`.
 ///
 /// # Errors
 ///
 /// Fails if a field is missing, unknown or invalid, or if the settings conflict. The error names
 /// the setting and its allowed values.
-pub fn policy(tree: Value) -> Result<Policy, FieldError> {
+pub fn policy(mut tree: Value) -> Result<Policy, FieldError> {
+    read_durations(&mut tree)?;
     let mut fields = object(tree)?;
     if let Some(name) = fields.keys().find(|name| !FIELDS.contains(&name.as_str())) {
         let known = FIELDS.map(|field| format!("`{field}`")).join(", ");

@@ -1,12 +1,13 @@
 //! Converts values with a unit, such as `400ms`, `15%` and `50/s`, to the whole numbers that a scenario stores.
 
 use quorate_base::Micros;
+pub(super) use quorate_json::scaled;
 
 /// The duration that `never` stands for: 285 years, the largest that JavaScript represents exactly.
 pub(super) const NEVER: Micros = Micros((1 << 53) - 1);
 
 /// The endings of the paths of the settings that are durations in microseconds.
-const DURATIONS: [&str; 16] = [
+const DURATIONS: [&str; 18] = [
     "_micros",
     "timeout",
     "interval",
@@ -21,6 +22,8 @@ const DURATIONS: [&str; 16] = [
     "/stability_threshold",
     "/tail_mean",
     "/startup",
+    "_window",
+    "_delay",
     "/jitter",
     "/jitter_from",
 ];
@@ -80,26 +83,7 @@ impl Quantity {
 
 /// Reads a duration such as `400ms`, `1.5 s` or `6h5m`.
 pub(super) fn duration(text: &str) -> Option<Micros> {
-    let (mut rest, mut total) = (text.trim(), 0_u64);
-    loop {
-        let (number, after) = rest.split_at(rest.find(char::is_alphabetic)?);
-        let end = after.find(|next: char| !next.is_alphabetic());
-        let (unit, after) = after.split_at(end.unwrap_or(after.len()));
-        let micros = match unit {
-            "us" | "µs" => 1,
-            "ms" => 1_000,
-            "s" | "sec" | "second" | "seconds" => 1_000_000,
-            "m" | "min" | "minute" | "minutes" => 60_000_000,
-            "h" | "hour" | "hours" => 3_600_000_000,
-            "d" | "day" | "days" => 86_400_000_000,
-            _ => return None,
-        };
-        total = total.checked_add(scaled(number, micros)?)?;
-        if after.is_empty() {
-            return Some(Micros(total));
-        }
-        rest = after;
-    }
+    quorate_json::duration(text).map(Micros)
 }
 
 /// Writes a duration exactly, in a unit that fits it: `0.5 ms`, `1.5 s`, `10 min` or `6 h`.
@@ -125,14 +109,4 @@ pub(super) fn decimal(number: u64, divisor: u64) -> String {
     let places = divisor.ilog10() as usize;
     let text = format!("{whole}.{rest:0places$}");
     text.trim_end_matches('0').into()
-}
-
-/// Multiplies a decimal number by `factor`. Returns `None` unless the result is a whole number.
-pub(super) fn scaled(number: &str, factor: u64) -> Option<u64> {
-    let number = number.trim();
-    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    let digits: u64 = format!("{whole}{fraction}").parse().ok()?;
-    let divisor = 10_u64.checked_pow(fraction.len().try_into().ok()?)?;
-    let product = digits.checked_mul(factor)?;
-    product.is_multiple_of(divisor).then(|| product / divisor)
 }

@@ -127,6 +127,9 @@ impl Scenario {
         fields.retain(|name, value| {
             ![LABORATORY, CLUSTER].contains(&name.as_str()) || !value.is_string()
         });
+        if let Some(policy) = fields.get_mut("autoscale") {
+            json::read_durations(policy).map_err(|error| error.within("autoscale"))?;
+        }
         if let Some(load) = fields.get("load") {
             tagged::read::<LoadSpec>(load.clone()).map_err(|error| error.within("load"))?;
         }

@@ -68,6 +68,26 @@ test("a program with a mistake is noticed, and one as in the manual is fine", as
   assert.match(await complaints(t, program("cpuu")), /'cpuu' does not exist in type 'NodeSample'/);
 });
 
+test("a duration may have a unit, and that of a result is a number", async (t) => {
+  const program = `
+    import { advise, replay, type TraceFile } from "quorate/advise";
+    import { Autoscaler, type ControllerSettings, type Duration, type Policy } from "quorate/autoscale";
+    import { readManifest, writeManifest } from "quorate/manifests";
+    declare const trace: TraceFile, hold_micros: Duration;
+    const policy: Policy = { strategy: { kind: "quorate", hold_micros }, evaluation_interval_micros: "500ms" };
+    new Autoscaler(policy).decide({ nodes: [{ cpu: 500, window_micros: "2m" }] });
+    replay(trace, [policy], { start_up_micros: "2m" });
+    advise(trace, "", { request_duration_micros: "20ms" });
+    export const settings: ControllerSettings = { backoff_micros: "10s" };
+    const read = readManifest("").policy;
+    writeManifest(read, { to: "hpa", name: "web", start_up_micros: "2m" });
+    export const interval: number | undefined = read.evaluation_interval_micros;
+    export const hold: number | undefined = read.strategy.kind === "quorate" ? read.strategy.hold_micros : 0;
+    // @ts-expect-error: a time is no duration.
+    new Autoscaler(policy).decide({ nodes: [{ sampled_at_micros: "2m" }] });`;
+  assert.equal(await complaints(t, program), "");
+});
+
 test("a controller's callbacks and events have the declared types", async (t) => {
   await init();
   const { fleet, clock, events, controller } = setUp({ load: 3600 });

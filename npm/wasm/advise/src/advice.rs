@@ -11,7 +11,7 @@ use quorate_traces::LoadUnit;
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::plain::plain;
-use quorate_wasm::policy::optional_setting;
+use quorate_wasm::policy::{optional_duration, optional_setting};
 use quorate_wasm::trace;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -92,6 +92,7 @@ fn subject(manifest: String, options: &Fields<'_>) -> Result<Subject, QuorateErr
 
 fn inputs(options: &Fields<'_>) -> Result<Inputs, QuorateError> {
     let whole = |name| argument::optional_whole(&options.get(name)?, name);
+    let duration = |name| optional_duration(&options.get(name)?, name);
     let mut inputs = Inputs::default();
     inputs.capacity = thousandths(options, "capacity")?.map(Capacity::RateMilli);
     inputs.cpu_request_milli = thousandths(options, "cpu_request")?;
@@ -100,8 +101,8 @@ fn inputs(options: &Fields<'_>) -> Result<Inputs, QuorateError> {
         whole("slo_percent")?.map(|percent| u32::try_from(percent * 10).unwrap_or(u32::MAX));
     inputs.start_up =
         optional_setting(&options.get("start_up_micros")?, "start_up_micros")?.map(Micros);
-    inputs.request_duration = whole("request_duration_micros")?.map(Micros);
-    inputs.overload_budget = whole("overload_budget_micros")?.map(Micros);
+    inputs.request_duration = duration("request_duration_micros")?.map(Micros);
+    inputs.overload_budget = duration("overload_budget_micros")?.map(Micros);
     let metrics = options.get("metrics")?;
     if !metrics.is_undefined() {
         for name in argument::keys(&metrics, "options.metrics")? {

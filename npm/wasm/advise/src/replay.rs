@@ -41,7 +41,11 @@ pub fn replay(file: &JsValue, policies: &JsValue, fleet: &JsValue) -> Result<JsV
         let text = stringify(fleet, "fleet").map_err(QuorateError::bad_argument)?;
         model = tree(&text)
             .inspect(|tree| has_min_nodes = tree["bounds"].get("min_nodes").is_some())
-            .and_then(|tree| json::check_units(&tree).and_then(|()| json::read(&tree)))
+            .and_then(|mut tree| {
+                json::check_units(&tree)?;
+                json::read_durations(&mut tree)?;
+                json::read(&tree)
+            })
             .map_err(|error| QuorateError::bad_argument(error.within("fleet").to_string()))?;
     }
     let contenders = contenders(policies, model.with_room_for_peak())?;

@@ -1,7 +1,8 @@
 //! Reads the observation of a fleet.
 //!
-//! Everything that `quorate decide` reads is read here, and three things may be shorter: a node without a
-//! number gets the next one, a node without a state is ready, and a value may be a plain number.
+//! Everything that `quorate decide` reads is read here, and four things may be shorter: a node without a
+//! number gets the next one, a node without a state is ready, a value may be a plain number, and a duration may be text
+//! with a unit.
 
 use quorate_autoscale::Observation;
 use quorate_json::{self as json, FieldError};
@@ -46,6 +47,9 @@ fn spell_out(node: &mut Map<String, Value>, next: &mut u64) -> Result<(), FieldE
         *next = number.saturating_add(count);
     }
     node.entry("state").or_insert_with(|| json!("ready"));
+    if let Some(window) = node.get_mut("window_micros") {
+        spell_out_duration(window).map_err(|error| error.within("window_micros"))?;
+    }
     for name in VALUES {
         if let Some(value) = node.get_mut(name) {
             spell_out_value(value).map_err(|error| error.within(name))?;
@@ -81,7 +85,19 @@ fn spell_out_value(value: &mut Value) -> Result<(), FieldError> {
             return Err(FieldError::at("", &"expected a number, not a string"));
         }
         Value::Number(_) => *value = json!({ "fresh": value }),
+        Value::Object(fields) => {
+            if let Some(age) = fields.get_mut("stale").and_then(|it| it.get_mut("age")) {
+                spell_out_duration(age).map_err(|error| error.within("stale.age"))?;
+            }
+        }
         _ => {}
+    }
+    Ok(())
+}
+
+fn spell_out_duration(value: &mut Value) -> Result<(), FieldError> {
+    if let Some(text) = value.as_str() {
+        *value = json::read_duration(text)?.into();
     }
     Ok(())
 }

@@ -57,10 +57,23 @@ fn read(value: &JsValue, name: &str, has_rule: bool) -> Result<Policy, QuorateEr
         .map_err(|error| refuse(error.within(name).to_string()))
 }
 
-/// Reads a whole number among the options of scaling, whose `path` tells whether it is in microseconds.
+/// Reads a whole number among the options of scaling. If `path` ends in `_micros`, it may be text with a unit.
 pub fn optional_setting(value: &JsValue, path: &str) -> Result<Option<u64>, QuorateError> {
+    if value.is_string() && path.ends_with("_micros") {
+        return optional_duration(value, path);
+    }
     let number = optional_whole(value, path)?;
     json::check_unit(path, number.unwrap_or(0))
         .map_err(|error| QuorateError::bad_argument(error.within(path).to_string()))?;
     Ok(number)
+}
+
+/// Reads a duration for which a fraction of a second is usual: any number of microseconds, or text with a unit.
+pub fn optional_duration(value: &JsValue, path: &str) -> Result<Option<u64>, QuorateError> {
+    let Some(text) = value.as_string() else {
+        return optional_whole(value, path);
+    };
+    json::read_duration(&text)
+        .map(Some)
+        .map_err(|error| QuorateError::bad_argument(error.within(path).to_string()))
 }
