@@ -63,6 +63,7 @@ mod pause;
 mod queue;
 mod reports;
 mod scenario;
+mod sensor;
 mod service;
 mod situation;
 mod snapshot;
@@ -88,7 +89,9 @@ pub use machine::{Operation, Reply};
 pub use mutant::Mutant;
 pub use notice::{Notice, NoticeKind, Recording};
 pub use orders::{AbandonedOrder, Orders};
-pub use scenario::action::{Action, DiskChange, LinkChange, Target, TimedAction, load_at};
+pub use scenario::action::{
+    Action, DiskChange, LinkChange, Target, TimedAction, load_at, with_noise,
+};
 #[cfg(feature = "schema")]
 pub use scenario::schema::scenario_schema;
 pub use scenario::{

@@ -11,14 +11,15 @@ use quorate_base::{Micros, NodeId};
 use quorate_crdt::{Epoch, VersionVector};
 
 use crate::machine::{Fleet, WorkerState};
+use crate::scenario::ServiceSpec;
+use crate::service::Usage;
 
 /// One node's metrics and status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Report {
     pub(crate) node: NodeId,
-    pub(crate) cpu_permille: u32,
-    pub(crate) memory_permille: u32,
-    pub(crate) queue: u64,
+    /// `None` until the first metrics of a new node have arrived.
+    pub(crate) usage: Option<Usage>,
     /// The epoch of the node's replica, or `None` while the replica is retired and waits to be admitted.
     pub(crate) epoch: Option<Epoch>,
     pub(crate) duty: Duty,
@@ -47,18 +48,22 @@ pub(crate) struct Reports {
     /// Since when this node, as the leader, has waited for each leaving worker to be closed.
     closing: BTreeMap<NodeId, Micros>,
     max_age: Micros,
+    metrics_delay: Micros,
+    metrics_window: Micros,
     /// The time at which this node began to collect reports.
     since: Micros,
 }
 
 impl Reports {
-    /// Creates an empty collection, in which a report becomes stale after three times `interval`.
-    pub(crate) fn new(interval: Micros, now: Micros) -> Self {
+    /// Creates an empty collection, in which a report becomes stale after three report intervals.
+    pub(crate) fn new(spec: &ServiceSpec, now: Micros) -> Self {
         Self {
             latest: BTreeMap::new(),
             admitted: BTreeMap::new(),
             closing: BTreeMap::new(),
-            max_age: Micros(interval.0.saturating_mul(3)),
+            max_age: Micros(spec.report_interval.0.saturating_mul(3)),
+            metrics_delay: spec.metrics_delay,
+            metrics_window: spec.metrics_window,
             since: now,
         }
     }
@@ -122,15 +127,22 @@ impl Reports {
     }
 
     fn sample(&self, now: Micros, node: NodeId, state: NodeState) -> NodeSample {
-        let Some((at, report)) = self.latest.get(&node) else {
+        let Some((
+            at,
+            Report {
+                usage: Some(usage), ..
+            },
+        )) = self.latest.get(&node)
+        else {
             return NodeSample::unmeasured(node, state);
         };
         let metric = |value| Metric::reported(value, now.since(*at), self.max_age);
         NodeSample {
-            sampled_at: Some(*at),
-            cpu: metric(i64::from(report.cpu_permille)),
-            memory: metric(i64::from(report.memory_permille)),
-            queue: metric(i64::try_from(report.queue.saturating_mul(1_000)).unwrap_or(i64::MAX)),
+            sampled_at: Some(at.since(self.metrics_delay)),
+            window: self.metrics_window,
+            cpu: metric(i64::from(usage.cpu_permille)),
+            memory: metric(i64::from(usage.memory_permille)),
+            queue: metric(i64::try_from(usage.queue.saturating_mul(1_000)).unwrap_or(i64::MAX)),
             ..NodeSample::unmeasured(node, state)
         }
     }

@@ -172,6 +172,50 @@ const SERVICE: &[Setting] = &[
     ),
 ];
 
+const METRICS: &[Setting] = &[
+    ("/service/metrics_delay", |scenario| {
+        match scenario.service.metrics_delay {
+            Micros::ZERO => "Metrics have no delay, unlike real ones.".into(),
+            delay => format!("Metrics are {} old when they are reported.", time(delay)),
+        }
+    }),
+    ("/service/metrics_window", |scenario| {
+        match scenario.service.metrics_window {
+            Micros::ZERO => "CPU usage is that of the last second, and no average.".into(),
+            window => format!("CPU usage is an average over {}.", time(window)),
+        }
+    }),
+    ("/service/startup_cpu_permille", |scenario| {
+        match scenario.service.startup_cpu_permille {
+            0 => "A new node uses no CPU to start up.".into(),
+            cpu => format!(
+                "A new node reports {}% more CPU while it starts up.",
+                decimal(cpu.into(), 10)
+            ),
+        }
+    }),
+    ("/service/load_noise_permille", |scenario| {
+        match scenario.service.load_noise_permille {
+            0 => "The load has no noise, which favours a policy that follows every change.".into(),
+            noise => format!(
+                "The load has a noise of up to {}%, drawn every 10 s.",
+                decimal(noise.into(), 10)
+            ),
+        }
+    }),
+];
+
+/// This matters only if a new node uses CPU to start up.
+const START_UP: &[Setting] = &[(
+    "/service/startup_cpu_time",
+    |Scenario { service, .. }| {
+        format!(
+            "Start-up CPU lasts {} after the boot.",
+            time(service.startup_cpu_time)
+        )
+    },
+)];
+
 /// The settings that every scenario file has to state.
 const FLEET: &[Setting] = &[
     ("/autoscale/strategy", |scenario| {
@@ -195,12 +239,16 @@ impl Facts<'_> {
         all.extend(self.actions());
         all.extend(self.workload());
         let is_own = matches!(self.origin, Origin::Scenario(_));
+        let start_up = match self.scenario.service.startup_cpu_permille {
+            0 => &[],
+            _ => START_UP,
+        };
         let groups: &[&[Setting]] = match self.subject {
             Subject::Merges => &[SYNC, NETWORK],
             Subject::Tombstones => &[PRUNING, SYNC, NETWORK],
             Subject::Elections => &[RAFT, NETWORK],
-            Subject::Scaling if is_own => &[SERVICE],
-            Subject::Scaling => &[FLEET, SERVICE],
+            Subject::Scaling if is_own => &[SERVICE, METRICS, start_up],
+            Subject::Scaling => &[FLEET, SERVICE, METRICS, start_up],
         };
         // A file does not tell a default from the same value written out, so both count as not set.
         let trees = [self.scenario, &Scenario::quiet("", self.scenario.voters)]

@@ -112,5 +112,12 @@ fn allow_scaling(scenario: &mut Scenario) {
     scenario.autoscale = Policy::new(strategy, guards).expect("the smallest fleet is not empty");
     scenario.raft.max_voters = voters;
     scenario.raft.max_learners = 0;
-    scenario.service.startup_jitter = Micros::from_secs(20);
+    let service = &mut scenario.service;
+    service.startup_jitter = Micros::from_secs(20);
+    // As through metrics-server, whose CPU usage covers about 15 s, and has waited for cAdvisor and for a scrape.
+    service.metrics_window = Micros::from_secs(15);
+    service.metrics_delay = Micros::from_secs(15);
+    service.startup_cpu_permille = 300;
+    service.startup_cpu_time = Micros::from_secs(30);
+    service.load_noise_permille = 100;
 }

@@ -138,7 +138,10 @@ impl Knob {
             "raft.heartbeat_interval" => {
                 "the heartbeat interval must be above zero and below the election timeout".into()
             }
-            "network.loss_permille" => "it must be at most 100%".into(),
+            "network.loss_permille"
+            | "service.startup_cpu_permille"
+            | "service.load_noise_permille" => "it must be at most 100%".into(),
+            "service.startup_cpu_time" => "it must be at most an hour".into(),
             "network.latency_max" => "it must be from the minimum latency to an hour".into(),
             "sets.sync_interval" | "service.report_interval" => "it must be at least 1 ms".into(),
             "sets.fence_after" => "healthy nodes would report too seldom to stay members".into(),
@@ -202,7 +205,10 @@ impl Change {
             (FAILURE, what) => format!("the action {what}"),
             (PAUSE, _) => format!("a pause of {label}"),
             (ABSENCE, _) => format!("an absence of {label}"),
-            _ => format!("a {} of {label}", knob.title.to_lowercase()),
+            _ => format!(
+                "a {} of {label}",
+                knob.title.to_lowercase().replace("cpu", "CPU")
+            ),
         }
     }
 
@@ -337,5 +343,30 @@ pub(super) const SCALING: &[Knob] = &[
         "Metrics interval",
         "/service/report_interval",
         &["2s", "5s", "15s"],
+    ),
+    Knob::new(
+        "Metrics delay",
+        "/service/metrics_delay",
+        &["0s", "15s", "60s"],
+    ),
+    Knob::new(
+        "Metrics window",
+        "/service/metrics_window",
+        &["0s", "15s", "2m"],
+    ),
+    Knob::new(
+        "Start-up CPU",
+        "/service/startup_cpu_permille",
+        &["0%", "30%", "100%"],
+    ),
+    Knob::new(
+        "Start-up CPU time",
+        "/service/startup_cpu_time",
+        &["10s", "30s", "3m"],
+    ),
+    Knob::new(
+        "Load noise",
+        "/service/load_noise_permille",
+        &["0%", "10%", "30%"],
     ),
 ];

@@ -92,6 +92,8 @@ pub struct Run {
     pub watch_until: Micros,
     /// The end of the run. It is later than the scenario's if the cluster had not recovered by then.
     pub ended_at: Micros,
+    /// Whether an overload ended only because the load fell. Its length is then that of the load.
+    pub never_caught_up: bool,
 }
 
 wire_struct!(Run {
@@ -99,7 +101,8 @@ wire_struct!(Run {
     values,
     watch_from,
     watch_until,
-    ended_at
+    ended_at,
+    never_caught_up
 });
 
 impl Run {
@@ -207,11 +210,13 @@ fn measure(
         values.fill(f64::INFINITY);
         period = meters::Period::between(finding.at, finding.at);
     }
+    let never_caught_up = meter.never_caught_up() && values[0].is_finite();
     Run {
         overview,
         values,
         watch_from: period.from.since(LEAD_IN),
         watch_until: period.to.unwrap_or(world.scenario().until),
         ended_at: world.scenario().until,
+        never_caught_up,
     }
 }

@@ -21,7 +21,8 @@ impl Verdict {
         };
         let is_pruning =
             touches(rows, knobs::PRUNING.path) || touches(rows, knobs::TOMBSTONE_LIMIT.path);
-        if verdict.outcome == Outcome::NoEffect {
+        let is_cut_off = rows.len() > 1 && rows.iter().all(Row::is_cut_off);
+        if verdict.outcome == Outcome::NoEffect || is_cut_off {
             verdict.details.splice(..0, no_effect(rows, scenarios));
         } else if is_separated && is_pruning && rows[0].subject() == Subject::Tombstones {
             verdict.add_price_of_pruning(rows);
@@ -54,7 +55,7 @@ fn touches(rows: &[Row], start: &str) -> bool {
 /// Says why the compared setting had no effect, if the reason is known.
 fn no_effect(rows: &[Row], scenarios: &[&Scenario]) -> Option<String> {
     let (subject, scenario) = (rows[0].subject(), scenarios.first()?);
-    let (fewest, most) = scenario.fleet_bounds();
+    let is_fixed = |scenario: &&Scenario| scenario.fleet_bounds().0 == scenario.fleet_bounds().1;
     let interval = scenario.sets.prune.interval;
     let is_about_age = subject == Subject::Tombstones && touches(rows, knobs::PRUNING.path);
     let is_about_sync = subject == Subject::Merges && touches(rows, "/sets/sync_interval");
@@ -64,7 +65,7 @@ fn no_effect(rows: &[Row], scenarios: &[&Scenario]) -> Option<String> {
     } else if !rows.iter().all(|row| values(row).eq(values(&rows[0]))) {
         // The other reasons say that the setting never came into play, which even a small difference disproves.
         return None;
-    } else if subject == Subject::Scaling && fewest == most {
+    } else if subject == Subject::Scaling && scenarios.iter().all(is_fixed) {
         "The fleet cannot grow. Raise the scenario’s max_nodes."
     } else if is_about_age && (interval == Micros::ZERO || interval >= posing::ABSENCE) {
         "The replicas do not prune while the node is away. Shorten the scenario’s sets.prune.interval."

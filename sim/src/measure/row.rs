@@ -111,6 +111,12 @@ impl Row {
         self.runs.iter().filter(|run| run.is_unrecovered()).count()
     }
 
+    /// Returns whether the fleet never caught up in the median run, whose overload is then only a lower bound.
+    pub(super) fn is_cut_off(&self) -> bool {
+        let count = self.runs.iter().filter(|run| run.never_caught_up).count();
+        2 * count > self.runs.len()
+    }
+
     /// Returns whether there are runs, and none had a failover. Their value of zero is then no time to show.
     pub fn lacks_failover(&self) -> bool {
         let longest = self.values(Measure::Failover).reduce(f64::max);

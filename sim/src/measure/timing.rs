@@ -155,7 +155,8 @@ fn warm_up(subject: Subject, scenario: &Scenario) -> Micros {
 /// Returns the longest time from a change of the load until the nodes that were ordered for it serve.
 fn scaling_step(scenario: &Scenario) -> Micros {
     let service = &scenario.service;
-    let decision = service.report_interval + scenario.autoscale.evaluation_interval();
+    let metrics = service.metrics_window + service.metrics_delay + service.report_interval;
+    let decision = metrics + scenario.autoscale.evaluation_interval();
     decision + service.startup + service.startup_jitter
 }
 

@@ -72,6 +72,7 @@ impl Verdict {
             let tail = Ranking::of(rows, median.measure, Some(TAIL));
             verdict.add_other_results(median, &tail, prices);
         }
+        verdict.add_cut_off_overloads(rows);
         verdict.details.extend(missing_results(rows));
         verdict
     }
@@ -81,6 +82,21 @@ impl Verdict {
         match &self.outcome {
             Outcome::Better(rows) if rows.len() == 1 => Some(rows[0]),
             _ => None,
+        }
+    }
+
+    /// Says in which runs the fleet never caught up. That is part of the headline if it decides a median.
+    fn add_cut_off_overloads(&mut self, rows: &[Row]) {
+        let Some(shares) = shares(rows, &|run| run.never_caught_up) else {
+            return;
+        };
+        let sentence = format!(
+            "The fleet never caught up in {shares}: the overload ended only when the load fell."
+        );
+        if rows.iter().any(Row::is_cut_off) {
+            self.headline = format!("{} {sentence}", self.headline);
+        } else {
+            self.details.push(sentence);
         }
     }
 
@@ -260,6 +276,14 @@ impl<'a> Ranking<'a> {
                 let headline = format!("The {title} is lowest with {names}: {figure}.");
                 (Outcome::Better(self.lowest.clone()), headline)
             }
+            // Such rows are equal because they have the same load. Under a longer one, they could differ by any amount.
+            Some(figure) if self.rows.iter().any(Row::is_cut_off) => {
+                details.push("To compare these values, measure a longer rise of the load.".into());
+                let headline = format!(
+                    "These runs cannot tell the values apart in their {title}, which is {figure}."
+                );
+                (Outcome::CannotTell(self.lowest.clone()), headline)
+            }
             Some(figure) => {
                 let effect = if self.are_lowest_identical() {
                     let noun = self.measure.noun();
@@ -388,16 +412,7 @@ fn is_negligible(low: f64, high: f64) -> bool {
 /// Counts the runs that have no ordinary value, in a sentence for each cause.
 fn missing_results(rows: &[Row]) -> Vec<String> {
     let sentence = |counts: &dyn Fn(&Run) -> bool, start: &str, end: &str| {
-        let share = |row: &Row| {
-            let count = row.runs().iter().filter(|run| counts(run)).count();
-            let share = format!("{count} of {} runs", row.runs().len());
-            (count > 0).then(|| match row.changes() {
-                [] => share,
-                _ => format!("{share} with {}", name(row)),
-            })
-        };
-        let shares: Vec<String> = rows.iter().filter_map(share).collect();
-        (!shares.is_empty()).then(|| format!("{start} in {}.{end}", listed(&shares)))
+        shares(rows, counts).map(|shares| format!("{start} in {shares}.{end}"))
     };
     let is_stopped = |run: &Run| run.overview.finding.is_some();
     let is_failover = rows[0].subject().measures()[0] == Measure::Failover;
@@ -415,6 +430,20 @@ fn missing_results(rows: &[Row]) -> Vec<String> {
         ),
     ];
     sentences.into_iter().flatten().collect()
+}
+
+/// Lists how many runs of each row count, if any does: `3 of 200 runs with 5 nodes`.
+fn shares(rows: &[Row], counts: &dyn Fn(&Run) -> bool) -> Option<String> {
+    let share = |row: &Row| {
+        let count = row.runs().iter().filter(|run| counts(run)).count();
+        let share = format!("{count} of {} runs", row.runs().len());
+        (count > 0).then(|| match row.changes() {
+            [] => share,
+            _ => format!("{share} with {}", name(row)),
+        })
+    };
+    let shares: Vec<String> = rows.iter().filter_map(share).collect();
+    (!shares.is_empty()).then(|| listed(&shares))
 }
 
 fn name(row: &Row) -> String {

@@ -7,6 +7,7 @@ use super::{Node, Process};
 use crate::environment::Environment;
 use crate::notice::NoticeKind;
 use crate::reports::{Duty, Report};
+use crate::scenario::ServiceSpec;
 
 impl Node {
     /// Accepts a leader's instruction unless it is older than the last accepted one, by term and then by send time.
@@ -64,7 +65,7 @@ impl Node {
     }
 
     /// Returns the node's report for the members of the group, or `None` if the node is down or paused.
-    pub(crate) fn report(&self, capacity: u32) -> Option<Report> {
+    pub(crate) fn report(&self, spec: &ServiceSpec) -> Option<Report> {
         if !self.can_step() {
             return None;
         }
@@ -88,9 +89,7 @@ impl Node {
         };
         Some(Report {
             node: self.id,
-            cpu_permille: self.service.cpu_permille(),
-            memory_permille: self.service.memory_permille(capacity),
-            queue: self.service.queue(),
+            usage: self.service.usage(spec),
             epoch: store.retired().is_none().then(|| store.epoch()),
             duty,
             drained,
@@ -123,7 +122,11 @@ mod tests {
         node.replica = Some(replica);
         node.process = Process::Draining;
         node.handover = Some(OrderId { term: 1, number: 1 });
-        let (_, made) = node.report(100).unwrap().drained.unwrap();
+        let (_, made) = node
+            .report(&ServiceSpec::default())
+            .unwrap()
+            .drained
+            .unwrap();
         assert!(made.contains(dot));
     }
 

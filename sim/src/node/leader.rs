@@ -242,9 +242,7 @@ mod tests {
         let made: VersionVector = [(ReplicaId::first(WORKER), 56)].into_iter().collect();
         let report = Report {
             node: WORKER,
-            cpu_permille: 0,
-            memory_permille: 0,
-            queue: 0,
+            usage: None,
             epoch: None,
             duty: Duty::Drain,
             drained: Some((order(1), made.clone())),

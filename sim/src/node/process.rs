@@ -29,7 +29,8 @@ impl Node {
         self.note_lost_disks(env);
         let scenario = Arc::clone(&env.scenario);
         self.life += 1;
-        self.reports = Reports::new(scenario.service.report_interval, env.now);
+        self.reports = Reports::new(&scenario.service, env.now);
+        self.service = Service::started(env.now);
         if self.id.0 <= u64::from(scenario.voters) || self.has_joined_group() {
             self.start_raft(env)?;
         }
@@ -125,7 +126,7 @@ impl Node {
         self.raft_disk.lose_pending();
         self.read_stored();
         self.replica_disk.lose_pending();
-        self.service = Service::IDLE;
+        self.service = Service::default();
         self.last.fresh.clear();
     }
 

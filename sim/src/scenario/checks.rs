@@ -8,7 +8,7 @@ use quorate_json::FieldError;
 
 use super::limits::{
     CLIENT_IDS, CLIENTS, DRIFT, ELEMENT_BYTES, ELEMENTS, ENTRIES, JUMP, KEYS, MAX_VOTERS,
-    MIN_INTERVAL, NODES, REPLACEMENTS, REQUEST_TIMEOUT, SHARE, SPAN, VOTERS,
+    METRICS_LAG, MIN_INTERVAL, NODES, REPLACEMENTS, REQUEST_TIMEOUT, SHARE, SPAN, VOTERS,
 };
 use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, format, regions};
 use crate::scenario::action::{Action, DiskChange, LinkChange, Target};
@@ -118,6 +118,24 @@ impl Scenario {
         )?;
         require_share("workload.registers_permille", workload.registers_permille)?;
         require_positive("sets.batch_events", sets.batch_events)?;
+        self.check_service()
+    }
+
+    fn check_service(&self) -> Result<(), FieldError> {
+        let service = &self.service;
+        for (path, lag) in [
+            ("service.metrics_window", service.metrics_window),
+            ("service.metrics_delay", service.metrics_delay),
+        ] {
+            require(
+                path,
+                METRICS_LAG.contains(&lag),
+                "must be at most 10 minutes",
+            )?;
+        }
+        require_share("service.startup_cpu_permille", service.startup_cpu_permille)?;
+        require_duration("service.startup_cpu_time", service.startup_cpu_time)?;
+        require_share("service.load_noise_permille", service.load_noise_permille)?;
         require_positive("service.capacity_per_node", service.capacity_per_node)?;
         require_duration("service.startup_jitter", service.startup_jitter)?;
         require_interval("service.report_interval", service.report_interval)

@@ -15,6 +15,8 @@ pub(crate) const CLIENT_IDS: RangeInclusive<u64> = 1_001..=2_000;
 pub(crate) const SHARE: RangeInclusive<u32> = 0..=1_000;
 /// The duration of a latency, a disk sync or a fault. With longer ones, a run would never end.
 pub(crate) const SPAN: RangeInclusive<Micros> = Micros::ZERO..=Micros::from_secs(3_600);
+/// The window and the delay of metrics. The autoscaler ignores a sample that is more than 15 minutes old.
+pub(crate) const METRICS_LAG: RangeInclusive<Micros> = Micros::ZERO..=Micros::from_secs(600);
 /// The magnitude of a clock's drift, in parts per million. The limit keeps every clock running forward.
 pub(crate) const DRIFT: RangeInclusive<u32> = 0..=499_999;
 /// The magnitude of a clock jump, in microseconds: up to a year.

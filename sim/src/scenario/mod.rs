@@ -88,7 +88,7 @@ pub struct Scenario {
     /// The rate and mix of client operations.
     #[serde(default)]
     pub workload: WorkloadSpec,
-    /// The capacity and boot time of the autoscaled service's nodes.
+    /// The capacity, boot time and metrics of the autoscaled service's nodes, and the noise of its load.
     #[serde(default)]
     pub service: ServiceSpec,
     /// The service's request rate over time.

@@ -288,8 +288,8 @@ settings! {
 }
 
 settings! {
-    /// The simulated service that the autoscaler resizes: each node's capacity, boot time and metric reporting
-    /// interval.
+    /// The simulated service that the autoscaler resizes: each node's capacity and boot time, the quality of its
+    /// metrics, and the noise of its load.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct ServiceSpec {
@@ -305,5 +305,26 @@ settings! {
         /// The time between a node's metric reports, in microseconds.
         #[cfg_attr(feature = "schema", schemars(range(min = limits::MIN_INTERVAL.0)))]
         pub report_interval: Micros = Micros::from_secs(5),
+        /// The time over which CPU usage is averaged, in microseconds. Zero means the last second.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::METRICS_LAG), extend("default" = 0)))]
+        pub metrics_window: Micros = Micros::ZERO,
+        /// The age that metrics have when they are reported, in microseconds. A new node has none for this time.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::METRICS_LAG), extend("default" = 0)))]
+        pub metrics_delay: Micros = Micros::ZERO,
+        /// The CPU usage that a node reports in addition to its work after it has started, in thousandths.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE), extend("default" = 0)))]
+        pub startup_cpu_permille: u32 = 0,
+        /// How long `startup_cpu_permille` lasts, in microseconds from the end of the boot.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN), extend("default" = 0)))]
+        pub startup_cpu_time: Micros = Micros::ZERO,
+        /// The most that the load deviates from its planned rate, in thousandths. The seed draws a deviation for every
+        /// ten seconds.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE), extend("default" = 0)))]
+        pub load_noise_permille: u32 = 0,
     }
 }

@@ -171,8 +171,7 @@ impl World {
             .map(|node| node.id)
             .collect();
         for from in scenario.node_ids() {
-            let capacity = scenario.service.capacity_per_node;
-            let Some(report) = self.nodes[from].report(capacity) else {
+            let Some(report) = self.nodes[from].report(&scenario.service) else {
                 continue;
             };
             for &to in &listeners {

@@ -54,7 +54,7 @@ use crate::node::Node;
 use crate::notice::Recording;
 use crate::orders::Orders;
 use crate::queue::Event;
-use crate::scenario::action::{Action, Target, TimedAction, load_at};
+use crate::scenario::action::{Action, Target, TimedAction, load_at, with_noise};
 use crate::scenario::{Scenario, ScenarioError};
 use crate::situation::Situations;
 use action_list::ActionList;
@@ -193,6 +193,11 @@ impl World {
 
     /// Returns the current load, in thousandths of a request per second.
     pub(crate) fn load(&self) -> u64 {
+        with_noise(self.scenario(), self.now(), self.planned_load())
+    }
+
+    /// Returns the current load without its noise.
+    pub(crate) fn planned_load(&self) -> u64 {
         let done = &self.actions.all[..self.actions.done];
         load_at(done, self.now(), self.platform.load.rate_at(self.now()))
     }

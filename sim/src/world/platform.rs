@@ -21,6 +21,8 @@ use crate::notice::NoticeKind;
 use crate::observer::ObservedOrderId;
 use crate::orders::{AbandonedOrder, Orders, Stage};
 use crate::queue::NodeEvent;
+use crate::scenario::ServiceSpec;
+use crate::sensor::Sensor;
 use crate::situation::Situation;
 use crate::snapshot::{DecisionView, LoadPoint};
 use crate::totals::{FleetSample, Totals};
@@ -39,6 +41,27 @@ pub struct Scalings {
     pub stopped: u64,
 }
 
+/// The load balancer's metrics of the whole fleet.
+#[derive(Clone, Debug, Default)]
+pub(super) struct FleetSensors {
+    pub(super) rate_milli: Sensor,
+    /// The busy nodes, in thousandths.
+    pub(super) served_milli: Sensor,
+    /// The requests that wait at ready nodes.
+    pub(super) waiting: Sensor,
+}
+
+impl FleetSensors {
+    fn record(&mut self, spec: &ServiceSpec, point: &LoadPoint) {
+        let ready = u64::from(point.ready);
+        self.rate_milli.record(spec, point.rate_milli);
+        self.served_milli
+            .record(spec, u64::from(point.cpu_permille) * ready);
+        self.waiting
+            .record(spec, point.queue_per_node.saturating_mul(ready));
+    }
+}
+
 /// The platform's state, and the history that the charts show.
 #[derive(Clone, Debug)]
 pub(crate) struct Platform {
@@ -47,6 +70,7 @@ pub(crate) struct Platform {
     pub(crate) decisions: VecDeque<DecisionView>,
     pub(super) scalings: Scalings,
     pub(super) totals: Totals,
+    pub(super) sensors: FleetSensors,
     /// The number of ready nodes, from each second in which it changed.
     pub(super) ready_counts: Vec<(Micros, u32)>,
     pub(super) samples: Vec<(Micros, FleetSample)>,
@@ -77,6 +101,7 @@ impl Platform {
             decisions: VecDeque::new(),
             scalings: Scalings::default(),
             totals: Totals::default(),
+            sensors: FleetSensors::default(),
             ready_counts: Vec::new(),
             samples: Vec::new(),
             orders: Orders::default(),
@@ -94,11 +119,13 @@ impl Platform {
             // A paused node serves nothing, but the load balancer still sends it requests.
             let capacity = if node.can_step() { capacity } else { 0 };
             node.service.serve(arrivals, capacity);
+            node.service.measure(&env.scenario.service);
         }
         if self.points.len() == POINTS {
             self.points.pop_front();
         }
         let point = measure(env.now, rate_milli, nodes);
+        self.sensors.record(&env.scenario.service, &point);
         let sample = FleetSample {
             paid: point.ready + point.starting + point.draining,
             waiting: nodes.iter().map(|node| node.service.queue()).sum(),

@@ -36,21 +36,21 @@ impl World {
         }
     }
 
-    /// The load balancer's metrics of the last second, with the names and the units that a replay gives them.
+    /// The load balancer's metrics, with the names and the units that a replay gives them. They are as late and as
+    /// averaged as those of the nodes.
     pub(super) fn metrics_for_rule(&self) -> BTreeMap<MetricName, Metric> {
-        let Some(point) = self.platform.points.back() else {
+        if self.platform.points.is_empty() {
             return BTreeMap::new();
-        };
+        }
         let scenario = &self.env.scenario;
-        let ready = u64::from(point.ready);
+        let (sensors, spec) = (&self.platform.sensors, &scenario.service);
         // The capacity is in requests a second and the interval in microseconds, and the result is in milli-nodes.
         let capacity = u128::from(scenario.service.capacity_per_node)
             * u128::from(scenario.autoscale.evaluation_interval().0);
-        let backlog =
-            u128::from(point.queue_per_node) * u128::from(ready) * 1_000_000_000 / capacity;
+        let backlog = u128::from(sensors.waiting.latest(spec)) * 1_000_000_000 / capacity;
         let metrics = [
-            ("rps", point.rate_milli.into()),
-            (SERVED, u128::from(point.cpu_permille) * u128::from(ready)),
+            ("rps", sensors.rate_milli.mean(spec).into()),
+            (SERVED, sensors.served_milli.mean(spec).into()),
             (BACKLOG, backlog),
         ];
         let named = |(name, value): (&str, u128)| {

@@ -162,6 +162,50 @@ fn a_spike_meets_the_fleet_that_fits_the_load() {
 }
 
 #[test]
+fn a_verdict_says_when_the_fleet_never_caught_up() {
+    let question = Question::built_in(Subject::Scaling);
+    let strategies = ["/autoscale/strategy=quorate", "/autoscale/strategy=hpa"];
+    let verdict = Verdict::of(&rows(&question, "/service/startup=120s", &strategies, 3));
+    assert_eq!(verdict.outcome, Outcome::CannotTell(vec![0, 1]));
+    assert_eq!(verdict.more_seeds, None);
+    let sentence =
+        "The fleet never caught up in 3 of 3 runs with the Quorate strategy and 3 of 3 runs with";
+    assert!(verdict.headline.contains(sentence), "{verdict:?}");
+
+    // The spike needs five nodes. With four, dips of this noise end the overload only for a moment.
+    let fixed = "/autoscale/strategy=threshold /service/load_noise_permille=20%";
+    let limits = [4, 12].map(|nodes| format!("/autoscale/guards/bounds/max_nodes={nodes}"));
+    let rows = rows(&question, fixed, &[&limits[0], &limits[1]], 3);
+    assert!(rows[0].runs().iter().all(|run| run.never_caught_up));
+    assert!(rows[1].runs().iter().all(|run| !run.never_caught_up));
+    assert!(!Verdict::of(&rows[1..]).headline.contains("caught up"));
+}
+
+#[test]
+fn the_question_on_scaling_has_real_metrics_and_a_scenario_keeps_perfect_ones() {
+    let assumed = |question: Question| question.prepare(&[]).unwrap().assumptions.join(" ");
+    for question in [
+        Question::built_in(Subject::Scaling),
+        about(Subject::Scaling, "a:3"),
+    ] {
+        let text = assumed(question);
+        for fact in [
+            "are 15 s old",
+            "over 15 s",
+            "30% more CPU",
+            "lasts 30 s",
+            "noise of up to 10%",
+        ] {
+            assert!(text.contains(fact), "{fact}: {text}");
+        }
+    }
+    let text = assumed(own(Subject::Scaling, 3, json!([])));
+    for fact in ["no delay", "no average", "no CPU to start up", "no noise"] {
+        assert!(text.contains(fact), "{fact}: {text}");
+    }
+}
+
+#[test]
 fn traffic_leaves_out_the_first_copy_of_the_set() {
     let question = about(Subject::Merges, THREE_REGIONS);
     let rows = rows(

@@ -27,6 +27,7 @@ mod paths;
 mod pauses;
 mod scaling;
 mod seeds;
+mod sensors;
 mod travel;
 mod validation;
 mod waves;

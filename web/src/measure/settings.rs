@@ -27,6 +27,7 @@ pub(super) fn view(state: MeasureState) -> AnyView {
             {menu(state, MenuKind::Cluster, "Cluster")}
             {menu(state, MenuKind::Loss, "Lost messages")}
             {menu(state, MenuKind::Failure, "Leader’s failure")}
+            {menu(state, MenuKind::Metrics, "Metrics")}
             {description::summary(state)}
             <h2>"Runs"</h2>
             {menu(state, MenuKind::Runs, "Runs")}

@@ -35,7 +35,8 @@ test("a link holds the rule's answers and no code, and repeats the run", () => {
 });
 
 test("the rule gets the load balancer's metrics", () => {
-  const simulation = new Simulation("spike");
+  // Without its own settings of the service, the scenario has perfect metrics.
+  const simulation = new Simulation({ ...new Simulation("spike").scenario(), service: {} });
   const inputs = new Map();
   simulation.act({ do: "set_load", requests_per_second: 450 });
   simulation.scaleWith((input) => (inputs.set(input.now, input), input.current));

@@ -22,6 +22,11 @@ pub(super) trait Meter {
 
     /// Returns the measurements at the end of the run.
     fn read(&mut self, world: &mut World) -> Reading;
+
+    /// Returns whether an overload has ended only because the load fell.
+    fn never_caught_up(&self) -> bool {
+        false
+    }
 }
 
 /// The measurements of a run.

@@ -21,6 +21,11 @@ pub(super) struct Scaling {
     /// The start of the first overloaded second, and the end of the last one.
     from: Option<Micros>,
     to: Micros,
+    /// The end of the last second that was observed.
+    observed: Micros,
+    /// The capacity in that second, if the planned load exceeded it.
+    short_capacity: Option<u64>,
+    never_caught_up: bool,
 }
 
 impl Scaling {
@@ -33,12 +38,32 @@ impl Scaling {
             overloaded_seconds: 0,
             from: None,
             to: Micros::ZERO,
+            observed: Micros::ZERO,
+            short_capacity: None,
+            never_caught_up: false,
         }
+    }
+
+    /// Notes an overload that ends although the fleet has not grown enough. It uses the planned load, because a dip of
+    /// the noise ends no overload for good.
+    fn observe_capacity(&mut self, world: &World) {
+        let points = &world.platform.points;
+        let Some(point) = points.back().filter(|point| point.at > self.observed) else {
+            return;
+        };
+        self.observed = point.at;
+        let load = world.planned_load();
+        let per_node = u64::from(world.scenario().service.capacity_per_node) * 1_000;
+        let capacity = u64::from(point.ready) * per_node;
+        let has_fallen = self.short_capacity.is_some_and(|short| load <= short);
+        self.never_caught_up |= has_fallen && self.from.is_some();
+        self.short_capacity = (load > capacity).then_some(capacity);
     }
 }
 
 impl Meter for Scaling {
     fn observe(&mut self, world: &mut World) {
+        self.observe_capacity(world);
         let (now, totals) = (world.now(), world.totals());
         if now <= self.planned_end {
             self.node_seconds = totals.node_seconds;
@@ -63,6 +88,10 @@ impl Meter for Scaling {
     fn is_answered(&self, world: &World) -> bool {
         let latest = self.to.max(self.start.unwrap_or_default());
         latest + SERVE_INTERVAL <= world.scenario().until
+    }
+
+    fn never_caught_up(&self) -> bool {
+        self.never_caught_up
     }
 
     fn read(&mut self, world: &mut World) -> Reading {

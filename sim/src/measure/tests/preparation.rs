@@ -29,6 +29,8 @@ fn generated(random: &mut Random) -> Scenario {
     own.service.report_interval = secs(pick(random, &[1, 40]));
     own.service.startup = secs(pick(random, &[10, 200]));
     own.service.startup_jitter = secs(pick(random, &[0, 7]));
+    own.service.metrics_window = secs(pick(random, &[0, 60]));
+    own.service.metrics_delay = secs(pick(random, &[0, 25]));
     own.autoscale = threshold_policy(3, pick(random, &[3, 9, 9]));
     own.workload.set_operations_per_second_milli = pick(random, &[0, 500, 4_000]);
     own.workload.until = secs(pick(random, &[0, 20, 60]));
@@ -117,7 +119,8 @@ struct Times {
 fn times(subject: Subject, own: &Scenario) -> Times {
     let (service, first_election) = (&own.service, own.raft.election_timeout.times(3));
     let evaluation = own.autoscale.evaluation_interval();
-    let step = service.report_interval + evaluation + service.startup + service.startup_jitter;
+    let metrics = service.metrics_window + service.metrics_delay + service.report_interval;
+    let step = metrics + evaluation + service.startup + service.startup_jitter;
     let is_overloaded = matches!(
         own.load,
         LoadSpec::Constant {

@@ -36,6 +36,7 @@ pub(super) fn row_of(change: Change, values: impl Iterator<Item = [f64; 3]>) -> 
             watch_from: Micros::ZERO,
             watch_until: Micros::ZERO,
             ended_at: Micros::from_secs(3_600),
+            never_caught_up: false,
         });
     }
     row

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use crate::scenario::{limits, restrictions};
 
 pub use change::{DiskChange, LinkChange};
-pub use load::load_at;
+pub use load::{load_at, with_noise};
 pub use target::Target;
 
 /// A fault or an operation that a scenario applies to the simulated cluster, such as a crash, a partition or a write.

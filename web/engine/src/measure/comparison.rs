@@ -13,6 +13,14 @@ pub(super) const LOSS: &str = "/network/loss_permille";
 /// The kind of the leader's failure in the built-in scenario of Elections.
 pub(super) const FAILURE: &str = "/actions/0/do";
 
+/// The changes that make the metrics of the question on scaling perfect, and its load smooth.
+const PERFECT_METRICS: [(&str, &str); 4] = [
+    ("/service/metrics_delay", "0s"),
+    ("/service/metrics_window", "0s"),
+    ("/service/startup_cpu_permille", "0%"),
+    ("/service/load_noise_permille", "0%"),
+];
+
 /// The choices of the drop-downs. A link can have no others.
 pub(super) const NODE_COUNTS: [u32; 3] = [3, 5, 7];
 pub(super) const LOSS_PERCENTS: [u32; 5] = [0, 1, 5, 15, 30];
@@ -32,6 +40,8 @@ pub(super) struct Comparison {
     pub loss_percent: Option<u32>,
     /// With `None`, the leader fails as the scenario says.
     pub failure: Option<Failure>,
+    /// It has an effect only if the comparison [offers that choice](Self::offers_metrics).
+    pub metrics: Metrics,
     /// The seeds of each row are 1 to this number.
     pub runs: u64,
     pub selection: Option<Selection>,
@@ -49,6 +59,14 @@ pub(super) struct Layout {
 pub(super) struct Selection {
     pub row: usize,
     pub seed: u64,
+}
+
+/// The quality of the metrics in the question on scaling.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Metrics {
+    /// Late and averaged, with start-up CPU and a noisy load.
+    Real,
+    Perfect,
 }
 
 /// The way in which the leader fails in the question on elections.
@@ -81,6 +99,7 @@ impl Comparison {
             layout: Layout::default(),
             loss_percent: None,
             failure: None,
+            metrics: Metrics::Real,
             runs: question.seeds(),
             selection: None,
             is_table: false,
@@ -98,6 +117,11 @@ impl Comparison {
             Source::Cluster(cluster) => Some(cluster),
             Source::BuiltIn | Source::Scenario(_) => None,
         }
+    }
+
+    /// Whether the visitor can choose the quality of the metrics. A scenario brings its own.
+    pub(super) fn offers_metrics(&self) -> bool {
+        self.subject() == Subject::Scaling && !matches!(self.question.source, Source::Scenario(_))
     }
 
     /// Compares another setting, with its first values.
@@ -198,8 +222,14 @@ impl Comparison {
             .held
             .iter()
             .map(|(knob, value)| Change::new(knob.path, value));
-        let changes = changes.into_iter().flatten().chain(failures).chain(held);
+        let is_perfect = self.offers_metrics() && self.metrics == Metrics::Perfect;
+        let is_held = |path: &str| self.held.iter().any(|(knob, _)| knob.path == path);
+        let metrics = (PERFECT_METRICS.into_iter())
+            .filter(|(path, _)| is_perfect && !is_held(path))
+            .map(|(path, value)| Change::new(path, value));
+        let changes = changes.into_iter().flatten().chain(failures).chain(metrics);
         changes
+            .chain(held)
             .filter(|change| change.path != self.knob.path)
             .collect()
     }

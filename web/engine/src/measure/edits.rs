@@ -164,6 +164,7 @@ fn choose(
         }
         Choice::Loss(percent) => comparison.loss_percent = percent,
         Choice::Failure(failure) => comparison.failure = failure,
+        Choice::Metrics(metrics) => comparison.metrics = metrics,
         Choice::Runs(runs) => comparison.runs = runs,
         Choice::Hold(Some(knob)) => hold(comparison, knob)?,
         Choice::Own | Choice::File | Choice::Hold(None) => {}

@@ -9,8 +9,8 @@ use quorate_sim::Scenario;
 use quorate_sim::measure::{Change, Cluster, Question, Run, Source, Subject};
 
 use super::comparison::{
-    Comparison, Failure, LOSS_PERCENTS, MAX_VALUES, NODE_COUNTS, RUN_COUNTS, Selection, is_plain,
-    runnable,
+    Comparison, Failure, LOSS_PERCENTS, MAX_VALUES, Metrics, NODE_COUNTS, RUN_COUNTS, Selection,
+    is_plain, runnable,
 };
 use crate::shared::speed::Speed;
 
@@ -22,6 +22,7 @@ pub(super) fn write(comparison: &Comparison, own_fragment: Option<&str>) -> Stri
     let Comparison {
         layout, selection, ..
     } = comparison;
+    let has_real_metrics = comparison.offers_metrics() && comparison.metrics == Metrics::Real;
     let parameters = [
         ("compare", Some(comparison.knob.path.to_owned())),
         (
@@ -36,6 +37,7 @@ pub(super) fn write(comparison: &Comparison, own_fragment: Option<&str>) -> Stri
             comparison.loss_percent.map(|percent| percent.to_string()),
         ),
         ("failure", comparison.failure.map(|it| it.name().into())),
+        ("metrics", has_real_metrics.then(|| "real".into())),
         ("runs", Some(comparison.runs.to_string())),
         (
             "dot",
@@ -99,6 +101,10 @@ pub(super) fn read(fragment: &str) -> Result<Comparison, String> {
     // The cluster decides which settings and values the other parameters may name.
     let source = source(&parameters)?;
     let mut comparison = Comparison::first(Question { subject, source });
+    // A link that states its comparison keeps its assumptions. Only the subject's bare name follows the defaults.
+    if comparison.offers_metrics() && !parameters.is_empty() {
+        comparison.metrics = Metrics::Perfect;
+    }
     for (name, value) in parameters {
         if set(&mut comparison, name, value).is_none() {
             let name: String = name.chars().take(20).collect();
@@ -170,6 +176,9 @@ fn set(comparison: &mut Comparison, name: &str, value: &str) -> Option<()> {
         "loss" => comparison.loss_percent = Some(one_of(&LOSS_PERCENTS, value)?),
         "failure" if comparison.subject() == Subject::Elections => {
             comparison.failure = Some(Failure::ALL.into_iter().find(|it| it.name() == value)?);
+        }
+        "metrics" if value == "real" && comparison.offers_metrics() => {
+            comparison.metrics = Metrics::Real;
         }
         "runs" => comparison.runs = one_of(&RUN_COUNTS, value)?,
         "dot" => {

@@ -4,7 +4,8 @@ use quorate_sim::Scenario;
 use quorate_sim::measure::{Field, Knob, Source};
 
 use super::comparison::{
-    Comparison, FAILURE, Failure, LOSS, LOSS_PERCENTS, Layout, NODE_COUNTS, RUN_COUNTS, VOTERS,
+    Comparison, FAILURE, Failure, LOSS, LOSS_PERCENTS, Layout, Metrics, NODE_COUNTS, RUN_COUNTS,
+    VOTERS,
 };
 use super::protocol::{Menu, MenuKind};
 use crate::shared::format;
@@ -29,6 +30,7 @@ pub(super) enum Choice {
     Loss(Option<u32>),
     /// With `None`, the leader fails as the scenario says.
     Failure(Option<Failure>),
+    Metrics(Metrics),
     Runs(u64),
     /// A setting to give one value for all rows. `None` is the title of that menu.
     Hold(Option<Knob>),
@@ -74,6 +76,7 @@ pub(super) fn dropdowns(comparison: &Comparison) -> Vec<Dropdown> {
     if comparison.knob.path != FAILURE {
         dropdowns.extend(failures(comparison));
     }
+    dropdowns.extend(comparison.offers_metrics().then(|| metrics(comparison)));
     dropdowns.extend(holdable(comparison));
     dropdowns
 }
@@ -84,6 +87,19 @@ fn holdable(comparison: &Comparison) -> Option<Dropdown> {
     let knobs = comparison.holdable().into_iter();
     options.extend(knobs.map(|knob| (Choice::Hold(Some(knob)), knob.title.to_owned())));
     (options.len() > 1).then(|| Dropdown::new(MenuKind::Hold, options, Choice::Hold(None)))
+}
+
+fn metrics(comparison: &Comparison) -> Dropdown {
+    let options = [
+        (Metrics::Real, "Late metrics, noisy load"),
+        (Metrics::Perfect, "Perfect metrics, smooth load"),
+    ];
+    let options = options.map(|(metrics, label)| (Choice::Metrics(metrics), label.to_owned()));
+    Dropdown::new(
+        MenuKind::Metrics,
+        options.into(),
+        Choice::Metrics(comparison.metrics),
+    )
 }
 
 /// The ways in which the leader can fail, if the question is about that.

@@ -151,6 +151,12 @@ static GROUPS: [(&str, &[Setting]); 7] = [
         number!(MIN_NODES, COUNT, Range(3, 100), min_nodes),
         number!(MAX_NODES, COUNT, Range(3, 100), max_nodes),
         number!("Start-up time", SECONDS, Range(0, HOUR), scenario.service.startup),
+        number!("Start-up CPU", PERCENT, Range(0, 1_000), scenario.service.startup_cpu_permille),
+        number!("Start-up CPU lasts", SECONDS, Range(0, HOUR), scenario.service.startup_cpu_time)
+            .when(|draft| draft.scenario.service.startup_cpu_permille > 0),
+        number!("Metrics delay", SECONDS, Range(0, 600 * SECOND), scenario.service.metrics_delay),
+        number!("Metrics window", SECONDS, Range(0, 600 * SECOND), scenario.service.metrics_window),
+        number!("Load noise", PERCENT, Range(0, 1_000), scenario.service.load_noise_permille),
     ]),
 ];
 

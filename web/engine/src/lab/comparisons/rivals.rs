@@ -7,6 +7,7 @@ use quorate_autoscale::{Policy, StrategyRecord};
 use quorate_base::Micros;
 use quorate_sim::{
     Answers, DecisionView, FleetSample, Lab, Mutant, Recording, Scenario, Totals, World, load_at,
+    with_noise,
 };
 use quorate_traces::LoadCurve;
 
@@ -192,11 +193,9 @@ impl Rivals {
         }
         let curve = LoadCurve::build(&lab.scenario().load, driver.trace.clone());
         let rate_at = |at| {
-            load_at(
-                &lab.scenario().actions,
-                at,
-                curve.as_ref().map_or(0, |curve| curve.rate_at(at)),
-            )
+            let scenario = lab.scenario();
+            let base = curve.as_ref().map_or(0, |curve| curve.rate_at(at));
+            with_noise(scenario, at, load_at(&scenario.actions, at, base))
         };
         let wait_reason_at = |at| wait_at(lab, at, ready_at(lab.world(), at), rate_at(at));
         // During a story, the chart reaches one start-up time past the next pause, rounded up to a minute.

@@ -115,6 +115,8 @@ pub enum MenuKind {
     Runs,
     /// The way in which the leader fails.
     Failure,
+    /// The quality of the metrics that a policy gets.
+    Metrics,
     /// A further setting to give one value for all rows.
     Hold,
 }
@@ -372,6 +374,7 @@ wire_enum!(MenuKind {
     3 Runs,
     4 Failure,
     5 Hold,
+    6 Metrics,
 });
 wire_enum!(Export {
     0 Csv,

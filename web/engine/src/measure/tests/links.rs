@@ -6,7 +6,7 @@ use quorate_sim::{Lab, MarkKind, Scenario};
 
 use super::{Page, TWO_TIMEOUTS};
 use crate::lab::protocol::Link;
-use crate::measure::protocol::{Edit, Export, Job, Pick, Request};
+use crate::measure::protocol::{Edit, Export, Job, MenuKind, Pick, Request};
 use crate::measure::{link, runner};
 
 /// The links have every parameter of release 0.8.0.
@@ -23,6 +23,24 @@ fn stored_links_open_with_their_settings() {
         let view = Page::open(link).view;
         assert_eq!((view.link_problem, &*view.link), (None, link));
     }
+}
+
+#[test]
+fn a_link_without_metrics_has_perfect_ones_and_a_new_comparison_has_real_ones() {
+    let lags = |page: &Page| {
+        let job = page.jobs.iter().flatten().next().unwrap();
+        let service = Scenario::parse(&job.scenario).unwrap().service;
+        let cpu = service.startup_cpu_permille;
+        let times = [service.metrics_delay, service.metrics_window].map(Micros::as_secs);
+        (times, cpu, service.load_noise_permille)
+    };
+    for stored in ["scaling&view=chart", "scaling&cluster=a:3&view=chart"] {
+        assert_eq!(lags(&Page::open(stored)), ([0, 0], 0, 0), "{stored}");
+    }
+    let mut page = Page::open("scaling");
+    assert_eq!(lags(&Page::open(&page.view.link)), ([15, 15], 300, 100));
+    page.choose(MenuKind::Metrics, "Perfect metrics, smooth load");
+    assert_eq!(lags(&Page::open(&page.view.link)), ([0, 0], 0, 0));
 }
 
 #[test]
@@ -96,7 +114,8 @@ fn a_link_keeps_your_cluster_and_the_dot_and_says_if_it_is_cut_short() {
 #[test]
 fn watch_opens_the_run_that_the_dot_measured() {
     for subject in Subject::ALL {
-        let mut page = Page::open(&format!("{}&runs=20&dot=2.13&view=chart", subject.name()));
+        let first = Page::open(subject.name()).view.link;
+        let mut page = Page::open(&first.replace("runs=200", "runs=20&dot=2.13"));
         let job = page.jobs[1].take().unwrap();
         page.ask(runner::run(
             &Job {
