@@ -1,14 +1,16 @@
 // Builds the argument of a user's scaling rule, and notes which missing metrics the rule reads.
+//
+// The kernel judges a metric that only some nodes lack. It cannot see that a rule needs one which no node reports.
 
 /** @typedef {import("./rule-types.js").RuleInput} RuleInput */
 
-const RESOURCES = ["cpu", "memory", "queue"];
+const RESOURCES = /** @type {const} */ (["cpu", "memory", "queue"]);
 
 /** The language reads these of any object that it serializes or awaits. */
 const PROTOCOL = ["toJSON", "then"];
 
 /**
- * Returns the rule's argument. A missing metric has no field in it, so neither `in` nor a copy counts as reading it.
+ * Returns the rule's argument. A missing metric has no field in it, so a test with `in` does not count as reading it.
  *
  * @param {Omit<RuleInput, "state">} input
  * @param {RuleInput["state"]} state
@@ -16,27 +18,48 @@ const PROTOCOL = ["toJSON", "then"];
  * @returns {RuleInput}
  */
 export function watchedInput(input, state, missing) {
-  /** @type {(fields: any, onMissing: (name: string) => unknown) => any} */
-  const watched = (fields, onMissing) =>
-    new Proxy(Object.fromEntries(Object.entries(fields).filter(isPresent)), {
-      get(target, name) {
-        const value = Reflect.get(target, name);
-        if (value === undefined && typeof name === "string" && !PROTOCOL.includes(name)) onMissing(name);
-        return value;
+  const reported = reportedMetrics(input);
+  /** @type {(name: string) => unknown} */
+  const read = (name) => reported.has(name) || missing.add(name);
+  /** @type {(onAbsent: (key: string) => unknown) => (fields: object) => any} */
+  const watcher = (onAbsent) => {
+    /** @type {ProxyHandler<object>} */
+    const handler = {
+      get(target, key) {
+        if (typeof key === "string" && !(key in target) && !PROTOCOL.includes(key)) onAbsent(key);
+        return Reflect.get(target, key);
       },
-    });
-  const ready = input.nodes.filter((node) => node.state === "ready");
-  // One silent node is normal, and the averages leave it out too. A metric is missing if no ready node reports it.
-  const resource = (/** @type {string} */ name) =>
-    RESOURCES.includes(name) && Reflect.get(input, name) === undefined && missing.add(name);
-  const custom = (/** @type {string} */ name) =>
-    ready.every((node) => node.custom[name] === undefined) && missing.add(`custom.${name}`);
-  const nodes = input.nodes.map((node) => watched({ ...node, custom: watched(node.custom, custom) }, resource));
-  const metrics = watched(input.metrics, (name) => missing.add(`metrics.${name}`));
-  return watched({ ...input, nodes, metrics, state }, resource);
+      // Reads from a copy cannot be seen. Without any metric, whichever one the rule reads there is missing.
+      ownKeys(target) {
+        if (reported.size === 0) RESOURCES.forEach(read);
+        return Reflect.ownKeys(target);
+      },
+    };
+    return (fields) => new Proxy(Object.fromEntries(presentEntries(fields)), handler);
+  };
+  const withResources = watcher((key) => RESOURCES.some((name) => name === key) && read(key));
+  const custom = watcher((key) => read(`custom.${key}`));
+  const metrics = watcher((key) => read(`metrics.${key}`))(input.metrics);
+  const nodes = input.nodes.map((node) => withResources({ ...node, custom: custom(node.custom) }));
+  return withResources({ ...input, nodes, metrics, state });
 }
 
-/** @param {[string, unknown]} entry */
-function isPresent([, value]) {
-  return value !== undefined;
+/**
+ * Returns the names of the metrics that the fleet or any ready node reports.
+ *
+ * @param {Omit<RuleInput, "state">} input
+ */
+function reportedMetrics(input) {
+  /** @type {Set<string>} */
+  const names = new Set(RESOURCES.filter((name) => input[name] !== undefined));
+  for (const [name] of presentEntries(input.metrics)) names.add(`metrics.${name}`);
+  for (const node of input.nodes.filter(({ state }) => state === "ready")) {
+    for (const [name] of presentEntries(node.custom)) names.add(`custom.${name}`);
+  }
+  return names;
+}
+
+/** @param {object} fields */
+function presentEntries(fields) {
+  return Object.entries(fields).filter(([, value]) => value !== undefined);
 }

@@ -7,7 +7,7 @@ export type Rule = (input: RuleInput) => number;
 
 /**
  * What a rule knows about the fleet. Metrics are in thousandths. A metric that is missing, old or negative is
- * `undefined`, and a call that reads it cannot remove nodes. Test an optional metric with `in` first.
+ * `undefined`, and a call that reads it removes no node. Test an optional metric with `in` first.
  */
 export interface RuleInput {
   /** The time of the decision. */

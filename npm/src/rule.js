@@ -9,6 +9,13 @@ import { copyState, isPlainObject } from "./rule-state.js";
 
 const MAX_NODES = 100_000_000;
 
+/**
+ * The missing metrics that each rule was warned of. A measurement has a run for each seed, and should warn only once.
+ *
+ * @type {WeakMap<Rule, Set<string>>}
+ */
+const warned = new WeakMap();
+
 /** One run of a rule, which starts with an empty state. */
 export class RuleRun {
   #rule;
@@ -68,9 +75,8 @@ export class RuleRun {
     }
     // Every comparison with a missing metric is false, so a busy fleet can look idle.
     if (missing.size > 0 && Math.max(answer, input.min_nodes) < input.current) {
-      const read = `read the missing metric \`${[...missing].join("`, `")}\``;
-      const remedy = "Report it, or test an optional metric with `in` before you read it";
-      throw this.#error(input, `returned ${answer}, but cannot remove nodes, because it ${read}. ${remedy}`);
+      this.#warnOfMissing(answer, missing);
+      answer = input.current;
     }
     this.#state = state;
     return answer;
@@ -85,6 +91,17 @@ export class RuleRun {
   /** Adds the rule's state to that of the kernel. @param {string} text */
   save(text) {
     return JSON.stringify({ ...JSON.parse(text), rule: this.#state });
+  }
+
+  /** @param {number} answer @param {Set<string>} missing */
+  #warnOfMissing(answer, missing) {
+    const known = warned.get(this.#rule) ?? new Set();
+    const names = [...missing].filter((name) => !known.has(name));
+    if (names.length === 0) return;
+    warned.set(this.#rule, new Set([...known, ...names]));
+    const cause = `it read the missing metric \`${names.join("`, `")}\``;
+    const remedy = "Report it, or test an optional metric with `in` before you read it";
+    console.warn(`quorate: ${this.#name} returned ${answer}, but no node is removed, because ${cause}. ${remedy}.`);
   }
 
   /** @param {Omit<RuleInput, "state">} input @param {string} what @param {ErrorOptions} [options] */

@@ -134,7 +134,8 @@ test("an assigned state is kept, and the deepest one loads", () => {
   assert.equal(new Autoscaler(rule, saved).decide(busy, 15e6).target, 2);
 });
 
-test("a rule that reads a missing metric cannot remove nodes", () => {
+test("a rule that reads a missing metric removes no node, and is told so once", (t) => {
+  const warn = t.mock.method(console, "warn", () => {});
   const seen = { nodes: [{ count: 9, cpu: 500, custom: { lag: 1 } }, {}], metrics: { failed: -1 }, ordered: 10 };
   const target = (rule) => new Autoscaler(rule).decide(seen, 0).target;
   const readers = {
@@ -145,14 +146,32 @@ test("a rule that reads a missing metric cannot remove nodes", () => {
     "custom.jobs": ({ nodes }) => nodes[0].custom.jobs,
   };
   for (const [name, read] of Object.entries(readers)) {
-    const { code, message } = refusal(() => target((input) => (read(input) >= 300 ? 10 : 1)));
-    assert.equal(code, "bad-rule");
-    assert.ok(message.includes(`returned 1, but cannot remove nodes, because it read the missing metric \`${name}\`.`));
+    warn.mock.resetCalls();
+    const rule = (input) => ((read(input) ?? 0) >= 300 ? 10 : 1);
+    assert.deepEqual([target(rule), target(rule)], [10, 10]);
+    assert.equal(warn.mock.callCount(), 1);
+    const [text] = warn.mock.calls[0].arguments;
+    assert.ok(text.includes(`returned 1, but no node is removed, because it read the missing metric \`${name}\`.`));
     assert.equal(target((input) => read(input) ?? 12), 12);
   }
   assert.equal(target(({ metrics }) => ("rps" in metrics ? metrics.rps : 2)), 2);
   assert.equal(target(({ nodes, last_change }) => last_change ?? nodes[1].cpu ?? nodes[1].custom.lag ?? 2), 2);
   assert.equal(target((input) => JSON.stringify(input) && 2), 2);
+});
+
+test("without any metric, a rule that copies its input removes no node, and a schedule does", (t) => {
+  t.mock.method(console, "warn", () => {});
+  const target = (rule, node) => new Autoscaler(rule).decide({ nodes: [{ count: 10, ...node }] }, 0).target;
+  const copiers = [
+    (input) => ({ ...input }).cpu,
+    ({ nodes }) => ({ ...nodes[0] }).cpu,
+    ({ metrics }) => Object.values(metrics)[0],
+  ];
+  for (const read of copiers) {
+    const rule = (input) => (read(input) > 800 ? 12 : 2);
+    assert.deepEqual([target(rule, {}), target(rule, { cpu: 100 })], [10, 2]);
+  }
+  assert.equal(target(({ now }) => (now < 60e6 ? 2 : 10), {}), 2);
 });
 
 test("a fleet that has no metrics yet is restored to its minimum", () => {
