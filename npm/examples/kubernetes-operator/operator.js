@@ -12,6 +12,13 @@ import { parseArgs } from "node:util";
 
 import { Autoscaler, init } from "quorate/autoscale";
 
+/** The period over which the default query averages CPU usage. */
+const WINDOW = "2m";
+/** The age in microseconds above which a sample is stale. It allows for Prometheus' default of one scrape a minute. */
+const MAX_AGE = 120e6;
+/** A pod's readiness is first recorded within this many microseconds of its start. The HPA assumes the same. */
+const FIRST_PROBE = 30e6;
+
 const { env } = process;
 const { values: options } = parseArgs({
   options: {
@@ -45,7 +52,7 @@ const pods = `(kube_pod_owner{${scope},owner_kind="ReplicaSet"} and on (owner_na
   kube_replicaset_owner{${scope},owner_kind="Deployment",owner_name="${deployment}"},
   "owner_name", "$1", "replicaset", "(.+)"))`;
 const samples = `container_cpu_usage_seconds_total{${scope},container!=""}`;
-const used = `max by (pod, container) (rate(${samples}[2m]))`;
+const used = `max by (pod, container) (rate(${samples}[${WINDOW}]))`;
 // Native sidecars are init containers. A container counts if it has both a request and recent samples.
 const requested = `max by (pod, container) (kube_pod_container_resource_requests{${scope},resource="cpu"}
   or kube_pod_init_container_resource_requests{${scope},resource="cpu"})`;
@@ -92,13 +99,43 @@ async function request(url, { headers, ...rest } = {}) {
   throw Object.assign(error, { status: response.status });
 }
 
-async function kubernetes(method, scale) {
+async function kubernetes(kind, url, method = "GET", body = undefined) {
   const headers = { "content-type": "application/json" };
   // Read every time: Kubernetes replaces it.
   if (env.TOKEN_FILE) headers.authorization = `Bearer ${(await readFile(env.TOKEN_FILE, "utf8")).trim()}`;
-  const answer = await request(scaleUrl, { method, headers, body: scale && JSON.stringify(scale) });
-  if (answer.kind !== "Scale") throw new Error(`${scaleUrl} did not return a Scale object`);
+  const answer = await request(url, { method, headers, body: body && JSON.stringify(body) });
+  if (answer.kind !== kind) throw new Error(`${url} did not return a ${kind} object`);
   return answer;
+}
+
+/** Returns the Deployment's pods that have not ended, or `undefined` if they cannot be listed. */
+async function listPods(scale) {
+  if (!scale.status?.selector) return undefined;
+  const url = endpoint(options.kubernetes, `api/v1/namespaces/${namespace}/pods`);
+  url.searchParams.set("labelSelector", scale.status.selector);
+  try {
+    const { items } = await kubernetes("PodList", url);
+    return items.filter(({ status }) => !["Succeeded", "Failed"].includes(status?.phase));
+  } catch (error) {
+    if (error.status !== 403) throw error;
+    console.error("cannot list pods, so all of them count as ready: give the service account `list` on `pods`");
+    return undefined;
+  }
+}
+
+/** Returns a pod's state, and the times that Kubernetes has for it. */
+function lifecycle({ metadata, status = {} }) {
+  const micros = (text) => (text ? Date.parse(text) * 1000 : undefined);
+  const readiness = status.conditions?.find(({ type }) => type === "Ready");
+  const started = micros(status.startTime ?? metadata.creationTimestamp);
+  const changed = micros(readiness?.lastTransitionTime);
+  const node = (state, since) => ({ state, started_at_micros: started, state_since_micros: since });
+  if (metadata.deletionTimestamp) return node("draining");
+  if (readiness?.status === "True") return node("ready", changed);
+  // A pod that has served or crashed is a sign of an outage, and one that is still starting is not.
+  const hasFailed = changed - started > FIRST_PROBE || status.containerStatuses?.some((it) => it.restartCount > 0);
+  if (hasFailed && status.phase !== "Pending") return node("unready", changed);
+  return node("starting", micros(metadata.creationTimestamp));
 }
 
 /** Runs an instant query, and returns a `[pod, number]` pair for each series. */
@@ -110,30 +147,41 @@ async function prometheus(expression) {
   return data.result.map(({ metric, value: [, text] }) => [metric.pod, parseFloat(text)]);
 }
 
-/** The pods, as far as Prometheus knows them. A pod without a number has no reading, which is not zero. */
-async function readPods(count) {
+/** Returns the CPU sample of each pod, by name. A pod without a number has no reading, which is not zero. */
+async function readSamples(now) {
   const usage = await prometheus(query);
   const ages = ageQuery && new Map(await prometheus(ageQuery));
-  const nodes = usage.map(([pod, number]) => {
+  const sample = (pod, number) => {
     const value = Math.round(number);
-    const age = ages ? Math.round(ages.get(pod) * 1e6) : 0;
-    if (!Number.isSafeInteger(value) || !Number.isSafeInteger(age)) return {};
-    return { cpu: age > Math.max(60e6, 2000 * interval) ? { stale: { value, age } } : value };
-  });
-  const unknown = count - nodes.length;
-  return unknown > 0 ? [...nodes, { count: unknown }] : nodes;
+    const age = ages ? Math.max(0, Math.round(ages.get(pod) * 1e6)) : 0;
+    if (!Number.isSafeInteger(value) || !(age <= now)) return {};
+    return {
+      cpu: age > Math.max(MAX_AGE, 2000 * interval) ? { stale: { value, age } } : value,
+      sampled_at_micros: ages ? now - age : undefined,
+      window_micros: options.query ? undefined : WINDOW,
+    };
+  };
+  return new Map(usage.map(([pod, number]) => [pod, sample(pod, number)]));
+}
+
+/** Returns a node for each pod. Prometheus learns of a new pod late, and remembers a deleted one for minutes. */
+async function readNodes(scale, now) {
+  const [listed, measured] = [await listPods(scale), await readSamples(now)];
+  if (listed) return listed.map((pod) => ({ ...lifecycle(pod), ...measured.get(pod.metadata.name) }));
+  const unknown = (scale.status?.replicas ?? 0) - measured.size;
+  return [...measured.values(), ...(unknown > 0 ? [{ count: unknown }] : [])];
 }
 
 /** The size that was seen last. If there is another one, it was ordered elsewhere, and a cooldown follows, too. */
 let known;
 
 async function round() {
-  const scale = await kubernetes("GET");
+  const scale = await kubernetes("Scale", scaleUrl);
   // Kubernetes leaves out a zero.
   const replicas = scale.spec.replicas ?? 0;
   if (replicas === 0) return console.log("0 replicas: the deployment is scaled to zero, so it is left alone");
-  const nodes = await readPods(scale.status?.replicas ?? 0);
   const now = Date.now() * 1000;
+  const nodes = await readNodes(scale, now);
   if (known !== undefined && known !== replicas) {
     autoscaler.executed({ from: known, to: replicas, at_micros: now });
   }
@@ -144,7 +192,7 @@ async function round() {
   if (target !== replicas && apply) {
     try {
       // With the `resourceVersion` that was read: if it was changed since, Kubernetes answers 409.
-      await kubernetes("PUT", { ...scale, spec: { ...scale.spec, replicas: target } });
+      await kubernetes("Scale", scaleUrl, "PUT", { ...scale, spec: { ...scale.spec, replicas: target } });
     } catch (error) {
       if (error.status) throw error;
       // Only the answer may be lost. Then the next round finds the new size, and the cooldown begins.

@@ -11,6 +11,8 @@ import { createInterface } from "node:readline";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 
+import { Cluster } from "../cluster.js";
+
 const SCALE = "/apis/apps/v1/namespaces/default/deployments/web/scale";
 
 /** A line that never comes must end the test; how long the others take does not matter. */
@@ -30,7 +32,7 @@ after(() => rm(scratch, { recursive: true }));
 
 const newStateFile = async () => join(await mkdtemp(join(scratch, "state-")), "memory.json");
 
-/** A server on loopback whose answers `answer` gives: a status and a body, or none at all. */
+/** A server on loopback whose answers `answer` gives: a status, a body and headers, or none at all. */
 async function serve(t, answer) {
   const server = createServer(async (request, response) => {
     let body = "";
@@ -40,8 +42,8 @@ async function serve(t, answer) {
     // It never answers.
     if (!answered) return;
     if (answered === HANGS_UP) return void response.destroy();
-    const [status, reply] = answered;
-    response.writeHead(status, { "content-type": "application/json" });
+    const [status, reply, headers] = answered;
+    response.writeHead(status, { "content-type": "application/json", ...headers });
     response.end(typeof reply === "string" ? reply : JSON.stringify(reply));
   });
   server.listen(0, "127.0.0.1");
@@ -95,13 +97,13 @@ const servePrometheus = (t, answer, age = () => 5) =>
   );
 
 /** Starts the operator; `line` waits for the next line of it that matches. */
-async function operate(t, { kubernetes, prometheus, memory, policy = "threshold" }, ...more) {
+async function operate(t, { kubernetes, prometheus, memory, policy = "threshold", node = [] }, ...more) {
   memory ??= await newStateFile();
   const servers = ["--kubernetes", kubernetes, "--prometheus", prometheus];
   // No answer is late because the machine is busy.
   const times = ["--interval", "0.1", "--timeout", "600"];
   const options = [...servers, "--policy", policy, "--memory", memory, ...times, ...more];
-  const child = spawn(process.execPath, [program, ...options], { stdio: ["ignore", "pipe", "pipe"], env: {} });
+  const child = spawn(process.execPath, [...node, program, ...options], { stdio: ["ignore", "pipe", "pipe"], env: {} });
   // Unlike `exit`, this follows the last line of output.
   const exited = once(child, "close");
   const lines = [];
@@ -133,6 +135,87 @@ async function operate(t, { kubernetes, prometheus, memory, policy = "threshold"
     });
   return { line, stop, memory };
 }
+
+const preload = (name) => ["--import", new URL(`../${name}`, import.meta.url).href];
+
+/** Lets the operator scale `cluster` with its default policy for `minutes` of simulated time. Returns each second. */
+async function closedLoop(t, cluster, minutes) {
+  const over = Promise.withResolvers();
+  const answer = (request) => (cluster.second < minutes * 60 ? cluster.answer(request) : over.resolve());
+  const server = await serve(t, answer);
+  const options = { kubernetes: server, prometheus: server, policy: "quorate", node: preload("mock-clock.js") };
+  const { line, stop } = await operate(t, options, "--apply", "--interval", "0.001");
+  await Promise.race([over.promise, line(/^round failed/).then(assert.fail)]);
+  await stop();
+  return cluster.history;
+}
+
+/** The pods that serve `load` at the default strategy's 80%. */
+const need = (load) => Math.ceil(load / 0.8);
+
+// A load of 14 saturates the ten pods, so it is hidden, and the strategy may overshoot.
+for (const [high, overshoot] of [[9, 1.5], [14, 3]]) {
+  test(`with late metrics and start-up CPU, the fleet follows a load of ${high} pods up and down`, HANGS, async (t) => {
+    const load = (second) => (second < 600 ? 7 : second < 3000 ? high : 5);
+    const history = await closedLoop(t, new Cluster(10, load), 90);
+    const sizes = history.map(({ replicas }) => replicas);
+    const course = `${sizes.filter((size, second) => size !== sizes[second - 1])}`;
+    assert.ok(Math.max(...sizes) <= overshoot * need(high), course);
+    assert.ok(history.slice(1500).every(({ ready, load }) => ready >= load), course);
+    for (const { ready, load } of [history[2990], history.at(-1)]) {
+      assert.ok(need(load) <= ready && ready <= 1.5 * need(load), `${ready} pods for a load of ${load}: ${course}`);
+    }
+  });
+}
+
+test("no pod is removed while most fail their readiness probes", HANGS, async (t) => {
+  const isOut = (second) => second >= 60;
+  const load = (second) => (isOut(second) ? 0.1 : 7);
+  const cluster = new Cluster(10, load, (second, index) => isOut(second) && index > 0);
+  const history = await closedLoop(t, cluster, 15);
+  assert.equal(Math.min(...history.map(({ replicas }) => replicas)), 10);
+});
+
+test("pods are reported with their states and times, and count as ready if they cannot be listed", HANGS, async (t) => {
+  const at = (second) => new Date(second * 1000).toISOString();
+  const pod = (phase, ready, since, metadata = {}, restartCount = 0) => ({
+    metadata: { creationTimestamp: at(100), ...metadata },
+    status: {
+      phase,
+      conditions: ready && [{ type: "Ready", status: ready, lastTransitionTime: at(since) }],
+      containerStatuses: [{ restartCount }],
+    },
+  });
+  const cases = [
+    [pod("Running", "True", 160, { name: "web-0" }), "ready", 160e6],
+    [pod("Pending"), "starting", 100e6],
+    [pod("Pending", "False", 500), "starting", 100e6],
+    [pod("Running", "False", 101), "starting", 100e6],
+    [pod("Running", "False", 500), "unready", 500e6],
+    [pod("Running", "False", 101, {}, 3), "unready", 101e6],
+    [pod("Running", "True", 160, { deletionTimestamp: at(600) }), "draining", undefined],
+  ];
+  let list = [200, { kind: "PodList", items: [...cases.map(([item]) => item), pod("Failed", "False", 500)] }];
+  const scale = { kind: "Scale", spec: { replicas: 6 }, status: { replicas: 6, selector: "app=web" } };
+  const kubernetes = await serve(t, ({ pathname, searchParams }) => {
+    if (pathname === SCALE) return [200, scale];
+    const isOwn = pathname === "/api/v1/namespaces/default/pods" && searchParams.get("labelSelector") === "app=web";
+    return isOwn ? list : [404, ""];
+  });
+  // Prometheus still knows a second pod, which has been deleted.
+  const prometheus = await servePrometheus(t, () => pods(500, 990));
+  const { line } = await operate(t, { kubernetes, prometheus, node: preload("show-observations.js") });
+  const { nodes, now } = JSON.parse(await line(/^\{|round failed/));
+  const states = nodes.map(({ state, state_since_micros }) => [state, state_since_micros]);
+  assert.deepEqual(states, cases.map(([, ...expected]) => expected));
+  const { cpu, started_at_micros, sampled_at_micros, window_micros } = nodes[0];
+  assert.deepEqual([cpu, started_at_micros, sampled_at_micros, window_micros], [500, 100e6, now - 5e6, "2m"]);
+  assert.equal(nodes.filter((node) => "cpu" in node).length, 1);
+
+  list = [403, { kind: "Status", reason: "Forbidden" }];
+  await line(/^cannot list pods.*`list` on `pods`/);
+  assert.match(await line(/Samples|round failed/), /6 nodes, 6 ready/);
+});
 
 test("it says what it would do, and does it only when it is told to", HANGS, async (t) => {
   const deployment = new Deployment(4);
@@ -182,7 +265,7 @@ test("answers that are missing, wrong or old remove no node, and it goes on", HA
   ];
   let answer = answers[0][0];
   const respond = () => {
-    age = answer === old ? 90 : 5;
+    age = answer === old ? 150 : 5;
     return answer();
   };
   const prometheus = await servePrometheus(t, respond, () => age);
