@@ -1,4 +1,4 @@
-// Builds the argument of a user's scaling rule, and notes which missing metrics the rule reads.
+// Builds the argument of a user's scaling rule, and notes which metrics the rule reads.
 //
 // The kernel judges a metric that only some nodes lack. It cannot see that a rule needs one which no node reports.
 
@@ -15,18 +15,22 @@ const PROTOCOL = ["toJSON", "then"];
  * @param {Omit<RuleInput, "state">} input
  * @param {RuleInput["state"]} state
  * @param {Set<string>} missing Receives the name of each missing metric that the rule reads.
+ * @param {Set<string>} reads Receives the name of each metric of the nodes that the rule reads.
  * @returns {RuleInput}
  */
-export function watchedInput(input, state, missing) {
+export function watchedInput(input, state, missing, reads) {
   const reported = reportedMetrics(input);
   /** @type {(name: string) => unknown} */
   const read = (name) => reported.has(name) || missing.add(name);
-  /** @type {(onAbsent: (key: string) => unknown) => (fields: object) => any} */
-  const watcher = (onAbsent) => {
+  /** @type {(onAbsent: (key: string) => unknown, onRead?: (key: string) => unknown) => (fields: object) => any} */
+  const watcher = (onAbsent, onRead) => {
     /** @type {ProxyHandler<object>} */
     const handler = {
       get(target, key) {
-        if (typeof key === "string" && !(key in target) && !PROTOCOL.includes(key)) onAbsent(key);
+        if (typeof key === "string" && !PROTOCOL.includes(key)) {
+          onRead?.(key);
+          if (!(key in target)) onAbsent(key);
+        }
         return Reflect.get(target, key);
       },
       // Reads from a copy cannot be seen. Without any metric, whichever one the rule reads there is missing.
@@ -37,8 +41,14 @@ export function watchedInput(input, state, missing) {
     };
     return (fields) => new Proxy(Object.fromEntries(presentEntries(fields)), handler);
   };
-  const withResources = watcher((key) => RESOURCES.some((name) => name === key) && read(key));
-  const custom = watcher((key) => read(`custom.${key}`));
+  const withResources = watcher(
+    (key) => isResource(key) && read(key),
+    (key) => isResource(key) && reads.add(key),
+  );
+  const custom = watcher(
+    (key) => read(`custom.${key}`),
+    (key) => reads.add(key),
+  );
   const metrics = watcher((key) => read(`metrics.${key}`))(input.metrics);
   const nodes = input.nodes.map((node) => withResources({ ...node, custom: custom(node.custom) }));
   return withResources({ ...input, nodes, metrics, state });
@@ -57,6 +67,11 @@ function reportedMetrics(input) {
     for (const [name] of presentEntries(node.custom)) names.add(`custom.${name}`);
   }
   return names;
+}
+
+/** @param {string} key */
+function isResource(key) {
+  return RESOURCES.some((name) => name === key);
 }
 
 /** @param {object} fields */

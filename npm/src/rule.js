@@ -51,11 +51,13 @@ export class RuleRun {
     let state = this.#state;
     /** @type {Set<string>} */
     const missing = new Set();
+    /** @type {Set<string>} */
+    const reads = new Set();
     /** @type {any} */
     let answer;
     try {
       if (this.copiesState) state = JSON.parse(JSON.stringify(state));
-      const given = watchedInput(input, state, missing);
+      const given = watchedInput(input, state, missing, reads);
       answer = rule(given);
       if (!isPlainObject(given.state)) throw new TypeError("`state` must stay a plain object");
       state = this.copiesState ? copyState(given.state) : given.state;
@@ -79,6 +81,8 @@ export class RuleRun {
       answer = input.current;
     }
     this.#state = state;
+    // The kernel takes only a node that lacks one of these for silent.
+    Object.assign(input, { reads: [...reads] });
     return answer;
   };
 

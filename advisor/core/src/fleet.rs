@@ -19,6 +19,8 @@ pub(super) struct Fleet {
     ready: u32,
     /// Ready and ordered.
     nodes: u32,
+    /// The time at which nodes last became ready.
+    grown_at: Micros,
     /// Ascending by time.
     orders: VecDeque<Order>,
 }
@@ -29,6 +31,7 @@ impl Fleet {
         Self {
             ready: nodes,
             nodes,
+            grown_at: Micros::ZERO,
             orders: VecDeque::new(),
         }
     }
@@ -43,6 +46,11 @@ impl Fleet {
         self.nodes
     }
 
+    /// The time at which nodes last became ready.
+    pub(super) const fn grown_at(&self) -> Micros {
+        self.grown_at
+    }
+
     /// The time at which the next ordered nodes become ready.
     pub(super) fn next_due(&self) -> Option<Micros> {
         self.orders.front().map(|order| order.due)
@@ -53,6 +61,7 @@ impl Fleet {
     pub(super) fn advance(&mut self, now: Micros) {
         while let Some(order) = self.orders.front().filter(|order| order.due <= now) {
             self.ready += order.nodes;
+            self.grown_at = now;
             self.orders.pop_front();
         }
     }

@@ -35,7 +35,7 @@
 //! 2. the fleet is compared with the demand: the fewest nodes that hold this tick's arrivals
 //!    within [`Model::slo_utilization`],
 //! 3. the ready nodes do as much as they can, the rest waits for the next tick,
-//! 4. the [`Scaler`] sees the [`Tick`] and answers with a size,
+//! 4. the [`Scaler`] sees the [`Tick`] and answers with a size; a [`PolicyScaler`] sees it through [`Model::sensors`],
 //! 5. missing nodes are ordered; surplus ones are cancelled, newest orders first, and then
 //!    taken away at once.
 //!
@@ -54,10 +54,13 @@ mod fleet;
 mod model;
 mod number;
 mod oracle;
+mod pipeline;
 mod policy_scaler;
+mod reading;
 mod run;
 mod scaler;
 mod score;
+mod sensors;
 mod tally;
 
 pub use model::{Model, ModelError, Timing};
@@ -68,3 +71,4 @@ pub use quorate_manifests::unmeasured::{MEASURED, reads_metric, unmeasured};
 pub use run::{Replay, replay};
 pub use scaler::{Scaler, Tick};
 pub use score::{Elasticity, Score, Share};
+pub use sensors::Sensors;

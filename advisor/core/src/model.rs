@@ -6,6 +6,8 @@ use quorate_base::Micros;
 use quorate_traces::arithmetic::{product, scaled_up};
 use serde::{Deserialize, Serialize};
 
+use super::Sensors;
+
 /// The parameters of the simulated fleet against which a recorded load is replayed, such as its capacity and its nodes'
 /// start-up time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,6 +29,13 @@ pub struct Model {
     /// The time within which two scaling actions in opposite directions count as a flip.
     #[serde(rename = "flip_window_micros")]
     pub flip_window: Micros,
+    /// The metrics that a policy gets. A model that was stored without them had perfect ones.
+    #[serde(default = "perfect_sensors")]
+    pub sensors: Sensors,
+}
+
+const fn perfect_sensors() -> Sensors {
+    Sensors::PERFECT
 }
 
 /// Whether a scaling decision in a load replay takes effect at the start or the end of the time step that it observed.
@@ -53,7 +62,7 @@ pub(crate) const MAX_UTILIZATION: u32 = 1_000_000;
 
 impl Default for Model {
     /// 40 nodes at the peak, 80 % utilization, two minutes to start, 1 to 100 nodes, flips within
-    /// a quarter of an hour.
+    /// a quarter of an hour, and metrics as through metrics-server.
     fn default() -> Self {
         Self {
             peak_nodes: 40,
@@ -62,6 +71,7 @@ impl Default for Model {
             bounds: Bounds::default(),
             timing: Timing::default(),
             flip_window: Micros::from_secs(900),
+            sensors: Sensors::default(),
         }
     }
 }
@@ -158,6 +168,9 @@ impl Model {
         if self.bounds.max_nodes() == 0 || self.bounds.max_nodes() > MAX_NODES {
             return Err(ModelError::Bounds(self.bounds));
         }
+        if let Some(range) = self.sensors.first_error() {
+            return Err(ModelError::Sensors(range));
+        }
         Ok(())
     }
 
@@ -199,6 +212,9 @@ pub enum ModelError {
     /// The maximum fleet size is not between 1 and 10,000.
     #[error("the fleet's maximum must be from 1 to {MAX_NODES} nodes, but its bounds are {0}")]
     Bounds(Bounds),
+    /// A setting of the sensors is out of range.
+    #[error("the sensors are invalid: {0}")]
+    Sensors(&'static str),
     /// The tick length is zero.
     #[error("the tick length must not be 0")]
     NoInterval,

@@ -1,27 +1,29 @@
 //! Runs a whole policy, with its guards, against a replayed fleet.
 //!
-//! The policy gets the observation that a real fleet would have reported. A replay knows no single nodes, so one sample
-//! stands for all ready nodes and another for all starting ones. A tick therefore costs the same for any fleet size.
+//! The policy gets the observation that a real fleet would have reported through its sensors. A replay knows no single
+//! nodes, so each sample stands for a group of them.
 
 use std::collections::BTreeMap;
 
 use quorate_autoscale::quorate::{BACKLOG, Band, SERVED};
 use quorate_autoscale::{
-    Decision, Executed, Metric, MetricName, NodeSample, NodeState, Observation, Policy,
-    PolicyError, Rule, Signal, State, Strategy, StrategyRecord, decide, decide_with, evaluate,
-    target,
+    Decision, Executed, Metric, MetricName, Observation, Policy, PolicyError, Rule, Signal, State,
+    Strategy, StrategyRecord, decide, decide_with, evaluate, target,
 };
-use quorate_base::{Micros, NodeId};
+use quorate_base::Micros;
 use quorate_manifests::unmeasured::{RPS, reads_metric, signals};
 
-use super::feed::{Feed, Formula, Rows, in_whole_millicores, utilization};
+use super::feed::{Feed, Formula, Rows, utilization};
+use super::pipeline::{Group, Pipeline, Scrape};
+use super::reading::{FleetMetric, Reading};
 use super::{MetricMapping, Scaler, Source, Tick};
 
 /// A [`Scaler`] that evaluates an autoscaling [`Policy`] in every time step of a load replay and applies its decisions
 /// immediately.
 ///
-/// Every ready node reports its CPU usage and its share of the queue. The fleet reports `served` and `backlog` in
-/// milli-nodes, and `requests` in thousandths of a request. A policy that reads `rps` or `concurrency` gets them too.
+/// Every ready node reports its CPU usage and its share of the queue. The fleet reports `requests` in thousandths of a
+/// request. A policy that reads `rps` or `concurrency` gets them too. The [`Sensors`](crate::Sensors) of the model say
+/// how late all these are, and whether the fleet also reports `served` and `backlog`.
 /// For `concurrency`, a request takes 100 ms. Use a [`Study`](crate::study::Study) to change that, or to supply other
 /// metrics. The [crate documentation](crate) has an example.
 #[derive(Clone, Debug)]
@@ -38,18 +40,13 @@ pub struct PolicyScaler {
     ceiling: u32,
     millicores: Option<u64>,
     rows: Option<Rows>,
+    pipeline: Pipeline,
+    /// Whether the policy can do without the nodes' queues, so that it gets them only from a fleet that has `backlog`.
+    is_queue_optional: bool,
     /// The time in the recording at which this replay began.
     origin: Micros,
     /// The time in the recording at which the next tick begins.
     played: Micros,
-}
-
-#[derive(Clone, Debug)]
-enum FleetMetric {
-    Backlog,
-    Requests,
-    Served,
-    Mapped(Formula),
 }
 
 impl PolicyScaler {
@@ -91,7 +88,13 @@ impl PolicyScaler {
         let metrics = fleet.keys().map(|name| (name.clone(), Metric::Absent));
         let observation = Observation::with_metrics(Vec::new(), metrics.collect())
             .expect("an empty fleet has no node twice");
+        let is_queue_optional = match policy.strategy() {
+            Strategy::Quorate(quorate) => quorate.settings().node_throughput.is_none(),
+            _ => false,
+        };
         Ok(Self {
+            is_queue_optional,
+            pipeline: Pipeline::default(),
             policy,
             state: State::new(),
             observation,
@@ -183,30 +186,37 @@ impl PolicyScaler {
         self.played = self.played + tick.interval;
         let last_moment = self.played.since(Micros(1));
         let row = self.rows.as_ref().map_or(0, |rows| rows.row(last_moment));
-        let exact = utilization(tick, self.ceiling);
-        let cpu = self
-            .millicores
-            .map_or(exact, |request| in_whole_millicores(exact, request));
-        let value = |formula: &Formula| formula.value(tick, self.request_duration, cpu, row);
+        let cpu = utilization(tick, self.ceiling);
+        // Keeping no history makes a replay with exact sensors faster.
+        let is_exact = tick.sensors.is_exact();
+        let (scrape, age) = if is_exact {
+            (Scrape { tick: *tick, cpu }, Micros::ZERO)
+        } else {
+            self.pipeline.record(tick, cpu)
+        };
+        let reading = Reading {
+            seen: &scrape.tick,
+            now: self.now(tick),
+            age: (!is_exact).then_some(age),
+            row,
+            request_duration: self.request_duration,
+            millicores: self.millicores,
+            has_queue: tick.sensors.backlog || !self.is_queue_optional,
+            per_node: &self.per_node,
+        };
         let updated = self.observation.update(|nodes, metrics| {
-            if let Some(sample) = report_nodes(nodes, tick, cpu) {
-                for (name, formula) in &self.per_node {
-                    match name {
-                        Some(name) => {
-                            sample.custom.insert(name.clone(), read(value(formula)));
-                        }
-                        // From thousandths of a percent to thousandths of a node.
-                        None => sample.memory = read(value(formula).map(|milli| milli / 100)),
-                    }
-                }
+            if is_exact {
+                let all = Group {
+                    count: tick.ready,
+                    age: None,
+                    cpu: Some(cpu),
+                };
+                reading.report_nodes(nodes, tick, (tick.ready > 0).then_some(all));
+            } else {
+                reading.report_nodes(nodes, tick, self.pipeline.groups(self.ceiling));
             }
             for (metric, source) in metrics.values_mut().zip(&self.fleet) {
-                *metric = read(match source {
-                    FleetMetric::Backlog => Some(tick.queue_milli()),
-                    FleetMetric::Requests => Some(tick.load / tick.work_per_request),
-                    FleetMetric::Served => Some(tick.served_milli()),
-                    FleetMetric::Mapped(formula) => value(formula),
-                });
+                *metric = reading.of_fleet(source, scrape.cpu);
             }
         });
         updated
@@ -228,9 +238,19 @@ impl Scaler for PolicyScaler {
 /// The fleet metrics that need no mapping. Those that take a formula are computed only for a policy that reads them.
 fn built_in(policy: &Policy) -> BTreeMap<MetricName, FleetMetric> {
     let mut metrics = vec![
-        (BACKLOG, FleetMetric::Backlog),
+        (
+            BACKLOG,
+            FleetMetric::Backlog {
+                is_required: reads_metric(policy, BACKLOG),
+            },
+        ),
         ("requests", FleetMetric::Requests),
-        (SERVED, FleetMetric::Served),
+        (
+            SERVED,
+            FleetMetric::Served {
+                is_required: reads_metric(policy, SERVED),
+            },
+        ),
     ];
     for (name, source) in [(RPS, Source::Rate), ("concurrency", Source::Concurrency)] {
         if policy.needs_rule() || reads_metric(policy, name) {
@@ -240,41 +260,4 @@ fn built_in(policy: &Policy) -> BTreeMap<MetricName, FleetMetric> {
     }
     let named = |(name, metric)| (MetricName::new(name).expect("the name is valid"), metric);
     metrics.into_iter().map(named).collect()
-}
-
-/// Updates the samples of the ready and the starting nodes, and returns the former if there are any.
-#[inline]
-fn report_nodes<'a>(
-    nodes: &'a mut Vec<NodeSample>,
-    tick: &Tick,
-    cpu: u64,
-) -> Option<&'a mut NodeSample> {
-    let (has_ready, has_starting) = (tick.ready > 0, tick.starting() > 0);
-    let starting = || NodeSample::unmeasured(NodeId(0), NodeState::Starting);
-    if !has_ready {
-        nodes.clear();
-    }
-    let samples = usize::from(has_ready) + usize::from(has_starting);
-    if nodes.len() != samples {
-        nodes.resize_with(samples, starting);
-    }
-    if let Some(sample) = nodes.last_mut().filter(|_| has_starting) {
-        sample.node = NodeId(u64::from(tick.ready));
-        sample.count = tick.starting();
-    }
-    let sample = nodes.first_mut().filter(|_| has_ready)?;
-    let waiting = tick.queue / tick.work_per_request;
-    sample.state = NodeState::Ready;
-    sample.count = tick.ready;
-    sample.cpu = read(Some(cpu));
-    // The work of the model takes no memory. That is known, not missing.
-    sample.memory = Metric::Fresh(0);
-    sample.queue = read(Some(waiting / u64::from(tick.ready)));
-    Some(sample)
-}
-
-fn read(value: Option<u64>) -> Metric {
-    value.map_or(Metric::Absent, |value| {
-        Metric::Fresh(i64::try_from(value).unwrap_or(i64::MAX))
-    })
 }

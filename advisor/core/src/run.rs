@@ -162,6 +162,9 @@ impl Replay {
             queue: self.queue,
             node_capacity: self.capacity,
             work_per_request: u64::from(model.peak_nodes),
+            newest_age: next - fleet.grown_at(),
+            start_up: model.start_up,
+            sensors: model.sensors,
         };
         let wanted = model.bounds.clamp(scaler.decide(&tick));
         self.tally.act(nodes, wanted, decided_at, model.flip_window);

@@ -3,6 +3,8 @@
 use quorate_base::Micros;
 use quorate_traces::arithmetic::{product, scaled};
 
+use super::Sensors;
+
 /// An autoscaler that chooses the size of a simulated fleet in each time step of a load replay.
 pub trait Scaler {
     /// Returns the desired fleet size after `tick`. The replay clamps it to the model's bounds.
@@ -33,6 +35,12 @@ pub struct Tick {
     pub node_capacity: u64,
     /// Units of work per thousandth of a request.
     pub work_per_request: u64,
+    /// The time for which the newest ready node had served at the end of this tick.
+    pub newest_age: Micros,
+    /// The time from the order of a node until it is ready.
+    pub start_up: Micros,
+    /// The sensors through which a policy sees the fleet. The other fields are exact.
+    pub sensors: Sensors,
 }
 
 impl Tick {

@@ -6,6 +6,7 @@ use quorate_advisor::study::{Capacity, Inputs};
 use quorate_base::Micros;
 
 use super::controls::{fact, live, marked, number, select, slider, text_button, with_code};
+use super::sensors;
 use super::state::State;
 use crate::parameters::{NODES, PER_MILLE, SECONDS};
 use crate::protocol::{Fact, Scores, Sizes};
@@ -173,6 +174,7 @@ pub fn settings(state: State) -> impl IntoView {
             {number("Price per replica-hour", "$", state.setting(|it| it.price), Callback::new(set_price))}
             {budget(state)}
             {timing(state)}
+            {sensors::controls(state)}
         </section>
     }
 }
@@ -256,6 +258,7 @@ pub fn model(state: State) -> impl IntoView {
                     <b>"Replicas. "</b>"All replicas are equal and never fail. CPU is proportional to the load. "
                     "Load that cannot be served waits in a queue."
                 </li>
+                <li><b>"Sensors. "</b>{sensors::description(state)}</li>
                 <li>
                     <b>"Cost. "</b>"You pay for a replica from the moment it is ordered. A removed replica stops at once. "
                     "The oracle knows the future, and pays the least that avoids overload."

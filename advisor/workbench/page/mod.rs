@@ -11,6 +11,7 @@ mod metrics;
 mod policies;
 mod scatter;
 mod scores;
+mod sensors;
 mod state;
 mod sweep;
 mod tuning;

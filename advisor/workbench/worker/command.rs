@@ -1,7 +1,7 @@
 //! The command line that gives the page's numbers.
 
 use quorate_advisor::study::{Capacity, Inputs};
-use quorate_advisor::{Timing, decimal};
+use quorate_advisor::{Sensors, Timing, decimal};
 use quorate_autoscale::Strategy;
 use quorate_base::Micros;
 use quorate_manifests::Pod;
@@ -103,7 +103,40 @@ pub fn of(results: &Results) -> String {
         Timing::Strict => option("timing", Some("strict".into())),
         _ => {}
     }
+    parts.extend(inputs.sensors.map(sensor_options));
     parts.join(" ")
+}
+
+/// The nearest preset, and an option for each difference from it.
+fn sensor_options(sensors: Sensors) -> String {
+    let name = sensors.pipeline().unwrap_or(Sensors::PRESETS[0].0);
+    let preset = Sensors::named(name).expect("it is a preset");
+    let values = |it: Sensors| {
+        let time = |time: Micros| format!("{}ms", time.as_millis());
+        let percent = |per_mille: u32| decimal(u64::from(per_mille) * 100);
+        let reports = match (it.served, it.backlog) {
+            (true, true) => "served,backlog",
+            (true, false) => "served",
+            (false, true) => "backlog",
+            (false, false) => "none",
+        };
+        [
+            ("reports", reports.to_owned()),
+            ("scrape-interval", time(it.scrape_interval)),
+            ("sample-window", time(it.window)),
+            ("sample-delay", time(it.delay)),
+            ("missing-samples", percent(it.missing)),
+            ("start-up-cpu", percent(it.start_up_cpu)),
+            ("warm-up", time(it.warm_up)),
+        ]
+    };
+    let mut options = vec![format!("--sensors {name}")];
+    for ((option, value), (_, usual)) in values(sensors).into_iter().zip(values(preset)) {
+        if value != usual {
+            options.push(format!("--{option} {value}"));
+        }
+    }
+    options.join(" ")
 }
 
 /// The pod that the options have to describe, because an export lacks the workload.

@@ -21,6 +21,8 @@ use super::recording::Recording;
 const SETTLING: Micros = Micros::from_secs(20);
 /// The traffic starts this long before the moment, so that the nodes have reported it by then.
 const LEAD_IN: Micros = Micros::from_secs(10);
+/// The longest window and delay of a simulated node's metrics.
+const MAX_METRICS_LAG: Micros = Micros::from_secs(600);
 const LENGTH: Micros = Micros::from_secs(1_800);
 const STEP: Micros = Micros::from_secs(5);
 const MAX_NODES: u32 = 100;
@@ -76,6 +78,13 @@ impl Cluster<'_> {
         scenario.load = LoadSpec::Trace(TraceSpec::of(&excerpt));
         scenario.service.capacity_per_node = (self.capacity * factor).round() as u32;
         scenario.service.startup = self.model.start_up;
+        let (service, sensors) = (&mut scenario.service, self.model.sensors);
+        service.metrics_window = sensors.window.min(MAX_METRICS_LAG);
+        service.metrics_delay = sensors.delay.min(MAX_METRICS_LAG);
+        if sensors.start_up_cpu > 0 {
+            service.startup_cpu_permille = sensors.start_up_cpu.min(1_000);
+            service.startup_cpu_time = sensors.warm_up;
+        }
         scenario.check()?;
 
         let time = recording.time(tick);

@@ -2,6 +2,7 @@
 
 use quorate::Micros;
 use quorate::autoscale::Policy;
+use quorate_advisor::Sensors;
 use quorate_advisor::Timing;
 use quorate_advisor::comparison::{Figures, OracleRow};
 use quorate_advisor::study::{Findings, Subject};
@@ -101,6 +102,7 @@ struct ReplayFacts {
     max_nodes: u32,
     timing: &'static str,
     flip_window_s: f64,
+    sensors: Sensors,
 }
 
 impl ReplayFacts {
@@ -129,6 +131,7 @@ impl ReplayFacts {
                 _ => "prompt",
             },
             flip_window_s: seconds(model.flip_window),
+            sensors: model.sensors,
         }
     }
 }

@@ -5,6 +5,7 @@ mod json;
 mod namespace;
 mod options;
 mod overview;
+mod sensors;
 mod study;
 mod table;
 mod words;

@@ -11,6 +11,7 @@ use quorate_advisor::{MetricMapping, Model, Timing, thousandths};
 use quorate_manifests::Quantity;
 use quorate_traces::{GapRule, Interpolation, LoadUnit, Refinement, Trace};
 
+use super::sensors::SensorArguments;
 use crate::input::{Delay, Span};
 use crate::load::LoadArguments;
 use crate::prometheus::options::PrometheusArguments;
@@ -77,6 +78,8 @@ pub(crate) struct StudyArguments {
     /// How to treat missing rows.
     #[arg(long, value_enum, default_value_t = Gaps::Skip)]
     gaps: Gaps,
+    #[command(flatten)]
+    sensors: SensorArguments,
     #[command(flatten)]
     pub(crate) reading: LoadArguments,
     /// Print the result as one JSON object.
@@ -262,6 +265,7 @@ impl StudyArguments {
         inputs.start_up = self.start_up.map(|Delay(time)| time);
         (inputs.min_nodes, inputs.max_nodes) = (self.min_nodes, self.max_nodes);
         inputs.overload_budget = self.overload_budget.map(|Delay(time)| time);
+        inputs.sensors = self.sensors.given();
         inputs.timing = match self.timing {
             When::Exact => Timing::Exact,
             When::Strict => Timing::Strict,

@@ -124,6 +124,7 @@ pub(super) fn assumption(it: &Assumption) -> String {
         Topic::RequestDuration => "--request-duration",
         Topic::Metric => "--metric",
         Topic::StartUp => "--start-up",
+        Topic::Sensors => "--sensors",
         Topic::ServiceLevel => "--slo",
         Topic::BusiestPod => return format!("derived {}", it.text),
         _ => "--interval",

@@ -57,7 +57,7 @@ impl CounterfactualSearch<'_> {
     ) -> Option<Counterfactual> {
         // As in a real evaluation, the proposal is adjusted to the evidence, and then meets the guards.
         let mut state = self.state_before.clone();
-        let situation = Situation::of(self.policy, &mut state, self.observation, self.now);
+        let mut situation = Situation::of(self.policy, &mut state, self.observation, self.now);
         let reading = Reading::judged(
             &situation.fleet,
             situation.verdict,
@@ -65,6 +65,10 @@ impl CounterfactualSearch<'_> {
             record.cooldown.since_last_action,
         );
         let (change, changed) = threshold.after_smallest_change(&reading, record, self.bounds())?;
+        if change == Change::AllLow {
+            // This change includes that every ready node reports every resource.
+            situation.verdict.is_lacking = situation.verdict.is_outage;
+        }
         let (proposed, _) = situation.adjust(&StrategyRecord::Threshold(changed));
         let input = guard_input(&situation, proposed, self.now);
         let target = self.policy.guards.apply(&mut state.guards, &input).target();

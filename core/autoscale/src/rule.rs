@@ -3,7 +3,10 @@
 //! The rule is called once, before anything changes. Its answer then takes the same path as any strategy's proposal, so
 //! it cannot bypass a guard.
 
-use super::policy::custom::Custom;
+use core::cell::Cell;
+
+use super::evidence;
+use super::policy::custom::{Answer, Custom};
 use super::situation::Situation;
 use super::{Bounds, Decision, Executed, Fleet, Observation, Policy, State, Strategy, decide};
 use crate::Micros;
@@ -30,9 +33,32 @@ pub struct RuleInput<'a> {
     pub fleet: Fleet,
     /// Every node and custom metric. A value that is old, dated in the future or negative is marked as stale.
     pub observation: &'a Observation,
+    /// Receives the result of [`Self::reads_only`].
+    reads: &'a Cell<Option<Reads>>,
+}
+
+/// What a rule has said of the nodes' metrics that it reads.
+#[derive(Clone, Copy, Debug)]
+struct Reads {
+    is_empty: bool,
+    /// The most ready nodes that lack one of them.
+    silent: u32,
 }
 
 impl RuleInput<'_> {
+    /// Says which metrics of the nodes the rule reads in this call: `cpu`, `memory`, `queue` or custom ones.
+    ///
+    /// No node is removed while over a quarter of the fleet lacks such a metric. Without this call, that holds for
+    /// every metric that any ready node reports.
+    pub fn reads_only<'n>(&self, metrics: impl IntoIterator<Item = &'n str>) {
+        let lacking = |name| evidence::lacks_metric(self.observation, name);
+        let silent = metrics.into_iter().map(lacking).max();
+        self.reads.set(Some(Reads {
+            is_empty: silent.is_none(),
+            silent: silent.unwrap_or(0),
+        }));
+    }
+
     /// Returns the average CPU usage of the ready nodes that report it, in thousandths.
     pub const fn cpu(&self) -> Option<i64> {
         self.fleet.cpu.value()
@@ -103,12 +129,13 @@ fn ask(
     observation: &Observation,
     now: Micros,
     rule: &mut Rule<'_>,
-) -> Option<u32> {
+) -> Option<Answer> {
     let situation = Situation::of(policy, &mut state, observation, now);
     let mut fleet = situation.fleet;
-    fleet.ready -= situation.verdict.hidden;
-    fleet.starting += situation.verdict.hidden;
-    rule(&RuleInput {
+    let (hidden, reads) = (situation.verdict.hidden, Cell::new(None));
+    fleet.ready -= hidden;
+    fleet.starting += hidden;
+    let nodes = rule(&RuleInput {
         now,
         interval: policy.evaluation_interval(),
         current: situation.size.current,
@@ -116,5 +143,12 @@ fn ask(
         last_change: state.last_action(),
         fleet,
         observation: &situation.observation,
+        reads: &reads,
+    })?;
+    let counts_nodes = reads.get().is_none_or(|it| !it.is_empty);
+    Some(Answer {
+        nodes,
+        silent: reads.get().map(|it| it.silent),
+        hidden: if counts_nodes { hidden } else { 0 },
     })
 }

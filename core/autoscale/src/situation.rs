@@ -5,7 +5,7 @@ use alloc::borrow::Cow;
 use super::evidence::{Moment, Verdict};
 use super::ordered::CurrentSize;
 use super::policy::{SizeDoubt, SizeRecord, StrategyRecord};
-use super::{Bounds, Corrections, Fleet, Observation, Policy, State, validity};
+use super::{Bounds, Bug, Corrections, Fleet, Observation, Policy, State, validity};
 use crate::Micros;
 
 /// The fleet as a strategy sees it.
@@ -52,6 +52,7 @@ impl<'a> Situation<'a> {
             };
             let evidence = state.evidence.get_or_insert_default();
             verdict = evidence.judge(&policy.strategy, &moment, &mut fleet, &mut corrections);
+            verdict.is_lacking &= !policy.bugs().injects(Bug::QuorateScalesInOnPartialData);
         }
         Self {
             bounds: state.guards.bounds(policy.bounds(), size.current),
@@ -75,12 +76,14 @@ impl<'a> Situation<'a> {
                 proposed.saturating_add(self.verdict.hidden).min(current),
                 SizeDoubt::Unsampled,
             ),
-            StrategyRecord::Threshold(record) if proposed > current => (
-                record
-                    .justified(self.verdict.reporting)
-                    .clamp(current, proposed),
-                SizeDoubt::Unsampled,
-            ),
+            StrategyRecord::Threshold(record) if proposed > current => {
+                // A draining node that is still requested has done its share of the work, and may return.
+                let returning =
+                    (self.fleet.draining).min(current.saturating_sub(self.fleet.size()));
+                let measured = self.verdict.reporting.map(|nodes| nodes + returning);
+                let justified = record.justified(measured);
+                (justified.clamp(current, proposed), SizeDoubt::Unsampled)
+            }
             _ => (proposed, SizeDoubt::Unsampled),
         };
         let nodes = self.size.adjust(supported, self.bounds);

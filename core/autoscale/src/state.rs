@@ -110,14 +110,14 @@ impl State {
         let earlier = core::mem::replace(&mut self.shown_size, shown);
         // An observation may lag behind a report. So only a change between two observations counts, and only if it was
         // not reported.
-        let (Some(earlier), Some(to), Some(ordered)) = (earlier, shown, self.ordered) else {
+        let (Some(from), Some(to)) = (earlier, shown) else {
             return;
         };
         let is_known = self.last_action.is_some_and(|last| last.to == to);
-        if earlier == to || ordered.nodes() == to || is_known {
+        if from == to || is_known {
             return;
         }
-        let at = if ordered.has_asked_for(to) {
+        let at = if self.ordered.is_some_and(|it| it.has_asked_for(to)) {
             self.last_evaluation.unwrap_or(now)
         } else if policy.strategy.is_imitation() {
             // Other autoscalers count only their own resizes.
@@ -125,7 +125,6 @@ impl State {
         } else {
             now
         };
-        let from = ordered.nodes();
         self.record_change(policy, Executed { from, to, at });
         self.is_unreported = true;
     }

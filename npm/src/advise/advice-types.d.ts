@@ -30,6 +30,31 @@ export interface TraceFile {
   times?: "microseconds" | "milliseconds" | "seconds" | "minutes" | "hours" | "days";
 }
 
+/** A system through which metrics reach an autoscaler. No real one is `perfect`. */
+export type SensorsPreset = "metrics-server" | "prometheus" | "cloudwatch" | "perfect";
+
+/** The metrics that a policy gets in a replay, and their faults. Each field changes the `preset`. */
+export interface Sensors {
+  /** `metrics-server` by default. */
+  preset?: SensorsPreset;
+  /** The time between two samples. */
+  scrape_interval_micros?: Duration;
+  /** The time over which a sample is averaged. */
+  window_micros?: Duration;
+  /** The time until a sample reaches the autoscaler. */
+  delay_micros?: Duration;
+  /** The share of the nodes' samples that get lost, in thousandths. */
+  missing?: number;
+  /** The CPU that a new node burns besides its work, in thousandths. */
+  start_up_cpu?: number;
+  /** The time for which it does so. One minute by default. */
+  warm_up_micros?: Duration;
+  /** Whether the fleet reports the metric `served`. */
+  served?: boolean;
+  /** Whether the fleet reports the metric `backlog`. */
+  backlog?: boolean;
+}
+
 /** The fleet of a replay. */
 export interface Fleet {
   /** The number of fully used nodes that the peak load needs. 40 by default. */
@@ -47,10 +72,14 @@ export interface Fleet {
   timing?: "prompt" | "strict" | "exact";
   /** Two opposite changes within this time count as a flip. 15 minutes by default. */
   flip_window_micros?: Duration;
+  /** The metrics that the policies get. As through metrics-server by default. */
+  sensors?: SensorsPreset | Sensors;
 }
 
 /** The result of replaying one policy. */
 export interface Report<Name = StrategyName> {
+  /** The sensors that the replay assumed. */
+  sensors: InMicros<Required<Omit<Sensors, "preset">>>;
   /** The strategy; with a number if it is not the first policy with that strategy. */
   name: string;
   strategy: Name;
@@ -98,6 +127,8 @@ export interface AdviseOptions {
   overload_budget_micros?: Duration;
   /** The source of each custom metric, such as `{ memory: "40" }`. */
   metrics?: Record<string, string>;
+  /** The metrics that the autoscaler gets. As through metrics-server by default. */
+  sensors?: SensorsPreset | Sensors;
 }
 
 /** The cost and the overload of a replay. */

@@ -338,7 +338,7 @@ pub(super) fn method(report: &Report<'_>, keys: &[Key], out: &mut Markup) {
          <li>A decision takes effect at {timing}. A new replica is ready {} later. \
          Surplus replicas are removed at once, starting replicas first.</li>\
          <li>Each policy is evaluated once per tick. It sees the metrics of its own \
-         fleet, not the recording.</li><li>Unfinished work waits for the next tick. Overload counts only newly \
+         fleet, not the recording. {}</li><li>Unfinished work waits for the next tick. Overload counts only newly \
          arriving work.</li><li>The replay is deterministic: the same file, policies and options produce \
          an identical report.</li></ul>",
         Grouped(trace.rows),
@@ -352,7 +352,8 @@ pub(super) fn method(report: &Report<'_>, keys: &[Key], out: &mut Markup) {
                 Grouped(trace.missing_rows)
             )
         },
-        Span(comparison.model.start_up)
+        Span(comparison.model.start_up),
+        Escaped(&comparison.model.sensors.to_string())
     ));
     for (run, key) in comparison.policies.iter().zip(keys) {
         let json = quorate_json::policy_text(&run.policy);

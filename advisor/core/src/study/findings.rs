@@ -78,6 +78,8 @@ pub enum Topic {
     CpuLimit,
     /// The usage of the busiest replica.
     BusiestPod,
+    /// The metrics that the policies get, and how late they are.
+    Sensors,
 }
 
 /// The origin of an [`Assumption`].

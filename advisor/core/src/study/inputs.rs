@@ -6,7 +6,7 @@ use quorate_manifests::{Found, Note, NoteKind, Pod};
 use quorate_recordings::{Choices, Opened, TextFile};
 use serde::{Deserialize, Serialize};
 
-use crate::{MetricMapping, Timing};
+use crate::{MetricMapping, Sensors, Timing};
 
 /// A named policy in a study.
 #[derive(Clone, Debug, PartialEq)]
@@ -176,6 +176,14 @@ pub struct Inputs {
     pub overload_budget: Option<Micros>,
     /// When a decision takes effect. The default is [`Timing::Exact`].
     pub timing: Timing,
+    /// The metrics that the policies get. Inputs that were stored without this field had perfect ones.
+    #[serde(default = "perfect_sensors")]
+    pub sensors: Option<Sensors>,
+}
+
+#[expect(clippy::unnecessary_wraps, reason = "the type of the field")]
+const fn perfect_sensors() -> Option<Sensors> {
+    Some(Sensors::PERFECT)
 }
 
 impl Inputs {

@@ -352,6 +352,7 @@ fn model(
         slo_utilization: levels.overload,
         start_up: inputs.start_up.or(recorded).unwrap_or(default.start_up),
         timing: inputs.timing,
+        sensors: inputs.sensors.unwrap_or_default(),
         ..default
     };
     model.check()?;

@@ -165,7 +165,7 @@ pub(super) fn fleet_assumptions(
     interval: Micros,
     pod: Pod,
     inputs: &Inputs,
-) -> [Assumption; 3] {
+) -> [Assumption; 4] {
     let start_up = format!("A replica takes {} to start.", Span(model.start_up));
     let percent = Milli(u64::from(model.slo_utilization) * 100);
     let level = format!("The fleet is overloaded above {percent}% utilization.");
@@ -190,6 +190,11 @@ pub(super) fn fleet_assumptions(
             level,
         ),
         Assumption::new(Topic::Interval, Basis::Derived, decisions),
+        Assumption::new(
+            Topic::Sensors,
+            given_or_assumed(inputs.sensors.is_some()),
+            model.sensors.to_string(),
+        ),
     ]
 }
 

@@ -9,7 +9,6 @@ mod bounds;
 mod contenders;
 mod events;
 mod flash_day;
-mod generated;
 mod harm;
 mod model;
 mod pods;
@@ -17,6 +16,7 @@ mod pods;
 mod published_slow;
 mod quorate_scaler;
 mod rounds_slow;
+mod sensors;
 mod study;
 mod timing;
 #[cfg(feature = "traces")]

@@ -3,7 +3,7 @@
 use quorate::Micros;
 use quorate::autoscale::{Bounds, Metric, NodeState, Policy};
 use quorate_advisor::{
-    Model, ModelError, PolicyScaler, Replay, Scaler, Score, Tick, Timing, replay,
+    Model, ModelError, PolicyScaler, Replay, Scaler, Score, Sensors, Tick, Timing, replay,
 };
 
 const MINUTE: Micros = Micros::from_secs(60);
@@ -22,10 +22,11 @@ impl Scaler for Scripted {
     }
 }
 
-/// The default model with the timing for which scores are pinned.
+/// The default model with the timing and the sensors for which scores are pinned.
 pub(crate) fn prompt() -> Model {
     Model {
         timing: Timing::Prompt,
+        sensors: Sensors::PERFECT,
         ..Model::default()
     }
 }
@@ -205,6 +206,9 @@ fn extreme_counts_neither_panic_nor_wrap() {
 fn a_policy_sees_what_a_fleet_would_report() {
     let mut scaler = PolicyScaler::new(&Policy::default(), MINUTE).unwrap();
     let tick = Tick {
+        newest_age: MINUTE,
+        start_up: MINUTE,
+        sensors: Sensors::PERFECT,
         at: Micros::ZERO,
         interval: MINUTE,
         nodes: 5,

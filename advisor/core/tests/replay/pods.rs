@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use quorate::Micros;
+use quorate_advisor::Sensors;
 use quorate_advisor::comparison::{Figures, Timeline};
 use quorate_advisor::study::{Capacity, Findings, Inputs, Study, Tuning, WarningKind, own_period};
 use quorate_manifests::Pod;
@@ -258,6 +259,7 @@ fn the_replay_costs_what_the_real_controller_did() {
     let mut inputs = Inputs::default();
     inputs.capacity = Some(Capacity::RateMilli(100_000));
     inputs.start_up = Some(Micros::from_secs(60));
+    inputs.sensors = Some(Sensors::PERFECT);
     for name in [
         "plain",
         "window",
@@ -274,6 +276,29 @@ fn the_replay_costs_what_the_real_controller_did() {
         let fit = study.findings().fit.as_ref().unwrap();
         assert!(fit.error_percent < 0.01, "{name}: {}", fit.text);
     }
+}
+
+#[test]
+fn a_replay_with_the_real_delay_is_closest_to_the_controller_with_late_metrics() {
+    let [csv, manifest] = [
+        include_str!("../controller/late-metrics.csv"),
+        include_str!("../controller/late-metrics.yaml"),
+    ];
+    let errors = [0, 15, 30, 45, 60].map(|delay| {
+        let mut inputs = Inputs::default();
+        inputs.capacity = Some(Capacity::RateMilli(100_000));
+        inputs.start_up = Some(Micros::from_secs(60));
+        inputs.sensors = Some(Sensors {
+            delay: Micros::from_secs(delay),
+            ..Sensors::PERFECT
+        });
+        let (_, study) = open(csv, &Choices::default(), manifest, &inputs).unwrap();
+        study.findings().fit.as_ref().unwrap().error_percent
+    });
+    println!("errors in percent: {errors:.2?}");
+    let real = errors[2];
+    assert!(errors.iter().all(|other| real <= *other), "{errors:?}");
+    assert!(real < errors[0] / 2.0, "{errors:?}");
 }
 
 #[test]

@@ -138,11 +138,13 @@ fn every_set_of_points_is_as_likely_as_any_other() {
 #[test]
 fn the_test_part_is_played_for_what_was_chosen_alone() {
     let texts = ["/strategy/cover=100..2000/100"];
+    let mut unsplit = SweepOptions::default();
+    unsplit.model.sensors = quorate_advisor::Sensors::PERFECT;
     let options = SweepOptions {
         split: Some(Split {
             training_permille: 600,
         }),
-        ..SweepOptions::default()
+        ..unsplit
     };
     let found = search(&texts, options).unwrap();
     let split = found.split.unwrap();
@@ -152,7 +154,7 @@ fn the_test_part_is_played_for_what_was_chosen_alone() {
             place == 0 || found.front.contains(&place) || found.front_with_flips.contains(&place);
         assert_eq!(point.test.is_some(), chosen, "point {place}");
     }
-    let whole = search(&texts, SweepOptions::default()).unwrap();
+    let whole = search(&texts, unsplit).unwrap();
     let hours = |axes: quorate_advisor::sweep::Axes| axes.node_seconds;
     let parts = hours(found.points[0].axes) + hours(found.points[0].test.unwrap());
     // The second part starts without the forecast error that the first has learned.

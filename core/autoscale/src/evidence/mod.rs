@@ -11,8 +11,10 @@ pub(crate) use readiness::Readiness;
 pub(crate) use warm_up::SETTLE_TIME;
 
 use alloc::collections::BTreeMap;
+use alloc::string::ToString;
 
 use self::warm_up::WarmUp;
+use super::policy::custom::Answer;
 use super::policy::quorate::SERVED;
 use super::{Corrections, Fleet, Level, NodeSample, NodeState, Observation, Resource, Strategy};
 use crate::Micros;
@@ -74,11 +76,24 @@ impl Evidence {
         let lacking = reporting.map(|nodes| silent(fleet.ready, nodes));
         let [lacks_cpu, lacks_memory, lacks_queue] = lacking;
         let lacks_resource = lacks_cpu.max(lacks_memory).max(lacks_queue);
-        let (silent, reads_cpu) = match strategy {
-            Strategy::Quorate(_) if observation.metric(SERVED).fresh().is_some() => (0, false),
-            Strategy::Quorate(_) => (lacks_cpu, true),
+        let answer = match strategy {
+            Strategy::Custom(custom) => custom.answer,
+            _ => None,
+        };
+        let (silent, reads_cpu) = match (strategy, answer) {
+            (Strategy::Quorate(_), _) if observation.metric(SERVED).fresh().is_some() => (0, false),
+            (Strategy::Quorate(_), _) => (lacks_cpu, true),
+            (
+                _,
+                Some(Answer {
+                    silent: Some(silent),
+                    ..
+                }),
+            ) => (silent, true),
             // Any metric that the nodes report may be one that the rule reads.
-            Strategy::Custom(_) => (lacks_resource.max(lacks_custom(observation, fleet)), true),
+            (Strategy::Custom(_), _) => {
+                (lacks_resource.max(lacks_custom(observation, fleet)), true)
+            }
             _ => (lacks_resource, true),
         };
         let cut = if reads_cpu {
@@ -90,15 +105,21 @@ impl Evidence {
         let measured = (fleet.ready - silent).saturating_sub(cut.nodes);
         let is_lacking = readiness::is_too_few(measured, expected);
         let new = self.count_new(fleet.ready, moment.elapsed);
+        // A new node may have other metrics before its CPU usage, which takes two readings.
+        let unsampled = match fleet.cpu {
+            Level::Unknown => lacks_resource,
+            _ => lacks_cpu,
+        };
         Verdict {
             is_outage: readiness::is_too_few(fleet.ready, expected),
             is_lacking,
             reporting,
             // A rule that multiplies the mean by the ready nodes would take a new, silent node for a busy one, and order
             // its capacity again. An old node that lost a sample stays ready, or its share of the work would vanish.
-            hidden: match strategy {
-                Strategy::Custom(_) if is_lacking => lacks_resource,
-                Strategy::Custom(_) => lacks_resource.min(new),
+            hidden: match (strategy, answer) {
+                (_, Some(answer)) => answer.hidden,
+                (Strategy::Custom(_), _) if is_lacking => unsampled,
+                (Strategy::Custom(_), _) => unsampled.min(new),
                 _ => 0,
             },
             start_up_cpu: cut.cpu,
@@ -146,6 +167,18 @@ fn reporting(observation: &Observation, fleet: &Fleet, resource: Resource) -> u3
 /// Returns the nodes that lack a metric. If no node has it, the policy either does not use it or sees that it is missing.
 const fn silent(ready: u32, reporting: u32) -> u32 {
     if reporting == 0 { 0 } else { ready - reporting }
+}
+
+/// Returns the ready nodes that lack the metric `name`, although others have it.
+pub(crate) fn lacks_metric(observation: &Observation, name: &str) -> u32 {
+    let resource = (Resource::ALL.into_iter()).find(|resource| resource.to_string() == name);
+    let (mut ready, mut reporting) = (0, 0);
+    for sample in ready_samples(observation) {
+        let metric = resource.map_or_else(|| sample.custom(name), |it| sample.metric(it));
+        ready += sample.count;
+        reporting += metric.fresh().map_or(0, |_| sample.count);
+    }
+    silent(ready, reporting)
 }
 
 /// Returns the most ready nodes that lack one custom metric.

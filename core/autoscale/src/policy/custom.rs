@@ -19,13 +19,23 @@ use crate::{Step, StepName};
 pub struct Custom {
     /// The rule's answer. It is set only in the copy of the policy that one decision uses.
     #[cfg_attr(feature = "serde", serde(skip))]
-    pub(crate) answer: Option<u32>,
+    pub(crate) answer: Option<Answer>,
+}
+
+/// The size that a rule has returned, and what it knew.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Answer {
+    pub(crate) nodes: u32,
+    /// The ready nodes that lack a metric which the rule has read, if the rule has said which those are.
+    pub(crate) silent: Option<u32>,
+    /// The silent nodes that the rule saw as starting.
+    pub(crate) hidden: u32,
 }
 
 impl Custom {
     pub(super) fn evaluate(self, current: u32) -> CustomRecord {
         let (nodes, rule) = match self.answer {
-            Some(nodes) => (nodes, CustomRule::Answer),
+            Some(answer) => (answer.nodes, CustomRule::Answer),
             None => (current, CustomRule::NoRule),
         };
         CustomRecord { nodes, rule }

@@ -144,8 +144,7 @@ fn an_idle_fleet_loses_one_node() {
 
 #[test]
 fn the_steps_tell_the_whole_chain() {
-    let mut nodes = fleet(6, 943, 620, 148);
-    nodes.push(NodeSample::unmeasured(NodeId(7), NodeState::Starting));
+    let mut nodes = fleet(7, 943, 620, 148);
     nodes.push(NodeSample::unmeasured(NodeId(8), NodeState::Starting));
     let decision = decide_with(bounded(5, 10), nodes);
     let steps: Vec<_> = decision
@@ -156,13 +155,14 @@ fn the_steps_tell_the_whole_chain() {
     assert_eq!(
         steps,
         [
-            "Samples: 8 nodes, 6 ready; all ready nodes report cpu, memory, queue = 8",
-            "Classified: 6 ready, 2 starting, 0 draining = 6 + 2",
+            "Samples: 8 nodes, 7 ready; all ready nodes report cpu, memory, queue = 8",
+            "Classified: 7 ready, 1 starting, 0 draining = 7 + 1",
             "Proposals: CPU is at 94.3%, above the 80% limit → 12 \
              · memory is at 62%, between 40% and 85% → 8 \
              · the queue per node is at 148, above the 100-request limit → 12 = 12 · 8 · 12",
             "Winner: CPU is high: add 50% more nodes = 12",
             "Cooldown: no earlier scaling action = 12",
+            "Ordered: 8 nodes requested, some without a sample; the strategy proposes 12 = 11",
             "Bounded: 5 to 10 nodes: lowered to 10 = 10",
             "Proposed: add 2 nodes = 10",
         ]
@@ -185,13 +185,13 @@ fn the_steps_tell_the_whole_chain() {
             "100",
             "adding 2",
             "8 to 10",
-            "proposed 12",
+            "proposed 11",
             "max_nodes",
         ],
     );
     assert_states(
         &decision.what_would_change_it(),
-        &["max_nodes", "12", "scale to 12"],
+        &["max_nodes", "11", "scale to 11"],
     );
 }
 
@@ -310,12 +310,12 @@ fn only_ready_nodes_are_averaged_but_starting_ones_count() {
     let decision = decide_first(nodes);
     assert_eq!(decision.chain.fleet.cpu, Level::Complete(900));
     assert_eq!(decision.chain.fleet.queue_total, Level::Complete(0));
-    assert_eq!((decision.current, decision.target), (4, 6));
+    assert_eq!((decision.current, decision.target), (4, 4));
 }
 
 #[test]
 fn absent_stale_and_zero_are_three_things() {
-    let mut nodes = fleet(4, 100, 100, 0);
+    let mut nodes = fleet(3, 100, 100, 0);
     assert_eq!(
         decide_first(nodes.clone()).action,
         Action::In,
@@ -331,7 +331,7 @@ fn absent_stale_and_zero_are_three_things() {
     assert_eq!(absent.chain.fleet.samples.absent, 1);
     assert_states(
         &absent.what_would_change_it(),
-        &["queue", "at or below 10", "every ready node", "scale to 3"],
+        &["queue", "at or below 10", "every ready node", "scale to 2"],
     );
 
     nodes[2].queue = Metric::reported(0, Micros::from_secs(31), Micros::from_secs(30));
@@ -361,9 +361,8 @@ fn a_stale_peak_triggers_nothing() {
 #[test]
 fn the_nodes_that_are_seen_may_ask_for_more() {
     let mut nodes = fleet(5, 950, 500, 0);
-    nodes[3] = NodeSample::unmeasured(NodeId(4), NodeState::Ready);
     nodes[4] = NodeSample::unmeasured(NodeId(5), NodeState::Ready);
-    assert_eq!(decide_first(nodes).target, 8);
+    assert_eq!(decide_first(nodes).target, 6);
 }
 
 #[test]
@@ -551,7 +550,7 @@ fn nodes_that_should_serve_and_do_not_count_towards_the_size() {
         nodes.push(NodeSample::unmeasured(NodeId(id), state));
     }
     let decision = decide_first(nodes);
-    assert_eq!((decision.current, decision.target), (3, 5));
+    assert_eq!((decision.current, decision.target), (3, 3));
     let classified = &decision.steps()[1];
     assert_eq!(
         classified.detail,

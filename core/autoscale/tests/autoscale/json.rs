@@ -90,7 +90,7 @@ fn everything_survives_the_way_there_and_back() {
             },
             ..NodeSample::unmeasured(NodeId(3), NodeState::Ready)
         },
-        NodeSample::unmeasured(NodeId(4), NodeState::Starting),
+        NodeSample::unmeasured(NodeId(4), NodeState::Gone),
     ];
     let metrics = BTreeMap::from([(name("served"), Metric::Fresh(6_000))]);
     let observation = Observation::with_metrics(nodes, metrics).unwrap();

@@ -1,6 +1,6 @@
 //! The laws of the threshold rule, on random settings and fleets. Those of all strategies are in `every`.
 use proptest::prelude::*;
-use quorate_autoscale::threshold::{Reading, ThresholdRecord, ThresholdRule};
+use quorate_autoscale::threshold::{Reading, ThresholdRecord, ThresholdRule, Verdict};
 use quorate_autoscale::{
     Action, BindingRule, Bounds, Change, Decision, Executed, Fleet, Guards, Level, Metric,
     NodeSample, NodeState, Observation, Policy, Resource, State, Strategy as Scaling,
@@ -27,6 +27,45 @@ fn decide_with(settings: (ThresholdSettings, Bounds), nodes: Vec<NodeSample>) ->
 fn target((settings, bounds): (ThresholdSettings, Bounds), reading: &Reading) -> u32 {
     let record = Threshold::new(settings).unwrap().evaluate(reading);
     bounds.clamp(record.nodes)
+}
+
+/// The same for a fleet without a history, of which only the measured nodes count.
+fn judged_target(
+    (settings, bounds): (ThresholdSettings, Bounds),
+    mut reading: Reading,
+    observation: &Observation,
+    change: Change,
+) -> u32 {
+    let ready = || (observation.nodes().iter()).filter(|it| it.state == NodeState::Ready);
+    let count = |nodes: usize| u32::try_from(nodes).unwrap();
+    let reporting = Resource::ALL.map(|resource| match change {
+        Change::AllLow => count(ready().count()),
+        _ => count(
+            ready()
+                .filter(|it| it.metric(resource).fresh() >= Some(0))
+                .count(),
+        ),
+    });
+    let fewest = reporting.into_iter().filter(|nodes| *nodes > 0).min();
+    let current = reading.current;
+    let is_lacking = 4 * (current - fewest.unwrap_or(count(ready().count()))) > current;
+    for level in [
+        &mut reading.cpu,
+        &mut reading.memory,
+        &mut reading.queue_total,
+    ] {
+        *level = level.value().map_or(Level::Unknown, Level::Complete);
+    }
+    let record = Threshold::new(settings).unwrap().evaluate(&reading);
+    let high =
+        (record.proposals.iter().zip(reporting)).filter(|(it, _)| it.verdict == Verdict::High);
+    let measured = high.map(|(_, nodes)| nodes).max().unwrap_or(0);
+    let most = current.max(measured + measured.div_ceil(2).max(1));
+    bounds.clamp(
+        record
+            .nodes
+            .clamp(if is_lacking { current } else { 0 }, most),
+    )
 }
 
 fn record(decision: &Decision) -> ThresholdRecord {
@@ -255,7 +294,7 @@ proptest! {
         let low = BindingRule::Strategy(StrategyRule::Threshold(ThresholdRule::DownThresholds));
         if decision.action == Action::In && decision.binding == low {
             prop_assert!(nodes.iter().filter(|sample| sample.state == NodeState::Ready).all(
-                |sample| Resource::ALL.iter().all(|&each| sample.metric(each).fresh().is_some())
+                |sample| Resource::ALL.iter().all(|&each| sample.metric(each).fresh() >= Some(0))
             ));
         }
     }
@@ -291,12 +330,14 @@ proptest! {
             state.executed(&policy, Executed { from: 1, to, at });
         }
         let decision = decide(&policy, &mut state, &observation, now);
-        if let Some(offered) = decision.counterfactual {
+        // A proposal that the evidence has changed gets the counterfactuals of any other strategy.
+        let is_own = matches!(decision.chain.strategy, StrategyRecord::Threshold(_));
+        if let Some(offered) = decision.counterfactual.filter(|_| is_own) {
             let (rule, mut bounds) = settings;
             let since = record(&decision).cooldown.since_last_action;
             let mut reading = Reading::of(&decision.chain.fleet, since);
             changed(offered.change, &decision, &mut bounds, &mut reading);
-            let target = target((rule, bounds), &reading);
+            let target = judged_target((rule, bounds), reading, &observation, offered.change);
             prop_assert_eq!(offered.target, target, "{:?}", decision);
             let waits = matches!(offered.change, Change::CooldownOver { .. });
             prop_assert!(waits || target != decision.target);

@@ -23,6 +23,8 @@ pub mod keda;
 pub mod kpa;
 pub mod laws;
 #[cfg(feature = "serde")]
+pub mod measured;
+#[cfg(feature = "serde")]
 pub mod nomad;
 #[cfg(feature = "serde")]
 pub mod ordered;

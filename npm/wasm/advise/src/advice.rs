@@ -1,22 +1,26 @@
 //! `quorate advise` for JavaScript.
 
+use quorate_advisor::Sensors;
 use quorate_advisor::study::{
     Capacity, Inputs, Manifest, Study, StudyError, Subject, Tuning, own_period,
 };
 use quorate_base::Micros;
+use quorate_json as json;
 use quorate_manifests::Quantity;
 use quorate_manifests::hpa::NodeSize;
 use quorate_recordings::Choices;
 use quorate_traces::LoadUnit;
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::json::stringify;
 use quorate_wasm::plain::plain;
 use quorate_wasm::policy::{optional_duration, optional_setting};
 use quorate_wasm::trace;
+use quorate_wasm::tree::tree;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-const OPTIONS: [&str; 10] = [
+const OPTIONS: [&str; 11] = [
     "name",
     "file",
     "capacity",
@@ -27,6 +31,7 @@ const OPTIONS: [&str; 10] = [
     "request_duration_micros",
     "overload_budget_micros",
     "metrics",
+    "sensors",
 ];
 
 /// Replays a recording under the autoscaler of a manifest, and returns the findings.
@@ -103,6 +108,7 @@ fn inputs(options: &Fields<'_>) -> Result<Inputs, QuorateError> {
         optional_setting(&options.get("start_up_micros")?, "start_up_micros")?.map(Micros);
     inputs.request_duration = duration("request_duration_micros")?.map(Micros);
     inputs.overload_budget = duration("overload_budget_micros")?.map(Micros);
+    inputs.sensors = sensors(&options.get("sensors")?)?;
     let metrics = options.get("metrics")?;
     if !metrics.is_undefined() {
         for name in argument::keys(&metrics, "options.metrics")? {
@@ -117,6 +123,21 @@ fn inputs(options: &Fields<'_>) -> Result<Inputs, QuorateError> {
         }
     }
     Ok(inputs)
+}
+
+fn sensors(value: &JsValue) -> Result<Option<Sensors>, QuorateError> {
+    if value.is_undefined() {
+        return Ok(None);
+    }
+    let text = stringify(value, "options.sensors").map_err(QuorateError::bad_argument)?;
+    let sensors = tree(&text).and_then(|mut tree| {
+        json::check_units(&tree)?;
+        json::read_durations(&mut tree)?;
+        json::read(&tree)
+    });
+    sensors
+        .map(Some)
+        .map_err(|error| QuorateError::bad_argument(error.within("options.sensors").to_string()))
 }
 
 fn text(fields: &Fields<'_>, name: &'static str) -> Result<Option<String>, QuorateError> {

@@ -2,18 +2,19 @@
 
 use js_sys::Array;
 use quorate_advisor::comparison::{Figures, Recording};
-use quorate_advisor::{Model, unmeasured};
+use quorate_advisor::{Model, Sensors, unmeasured};
 use quorate_autoscale::{Bounds, Policy, RuleInput};
 use quorate_json as json;
 use quorate_traces::Refinement;
-use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
+use wasm_bindgen::{JsCast, JsValue};
 
 use quorate_wasm::argument::{Fields, shown};
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::json::stringify;
 use quorate_wasm::plain::plain;
 use quorate_wasm::policy::policy_and_rule;
+use quorate_wasm::record::set;
 use quorate_wasm::rule::ScriptRule;
 use quorate_wasm::trace;
 use quorate_wasm::tree::tree;
@@ -22,13 +23,14 @@ use quorate_wasm::tree::tree;
 type Contender = (String, Policy, Option<ScriptRule>);
 
 /// What may be said of the fleet.
-const FLEET: [&str; 6] = [
+const FLEET: [&str; 7] = [
     "peak_nodes",
     "slo_utilization",
     "start_up_micros",
     "bounds",
     "timing",
     "flip_window_micros",
+    "sensors",
 ];
 
 /// Replays a recorded load against each policy on a simulated fleet. Reports the cost and the time spent
@@ -37,7 +39,7 @@ const FLEET: [&str; 6] = [
 pub fn replay(file: &JsValue, policies: &JsValue, fleet: &JsValue) -> Result<JsValue, JsValue> {
     let (mut model, mut has_min_nodes) = (Model::default(), false);
     if !fleet.is_undefined() {
-        Fields::of(fleet, "fleet", &FLEET)?;
+        let fields = Fields::of(fleet, "fleet", &FLEET)?;
         let text = stringify(fleet, "fleet").map_err(QuorateError::bad_argument)?;
         model = tree(&text)
             .inspect(|tree| has_min_nodes = tree["bounds"].get("min_nodes").is_some())
@@ -47,6 +49,10 @@ pub fn replay(file: &JsValue, policies: &JsValue, fleet: &JsValue) -> Result<JsV
                 json::read(&tree)
             })
             .map_err(|error| QuorateError::bad_argument(error.within("fleet").to_string()))?;
+        // In JSON, a model without sensors is a stored one, whose metrics were perfect.
+        if fields.get("sensors")?.is_undefined() {
+            model.sensors = Sensors::default();
+        }
     }
     let contenders = contenders(policies, model.with_room_for_peak())?;
     model.bounds = fleet_bounds(model, has_min_nodes, &contenders);
@@ -67,7 +73,9 @@ pub fn replay(file: &JsValue, policies: &JsValue, fleet: &JsValue) -> Result<JsV
         if let Some(rule) = &mut rule {
             rule.take_error()?;
         }
-        reports.push(&plain(&figures)?);
+        let report = plain(&figures)?;
+        set(report.unchecked_ref(), "sensors", &plain(&model.sensors)?);
+        reports.push(&report);
     }
     Ok(reports.into())
 }

@@ -62,7 +62,7 @@ impl Autoscaler {
         let decision = match &mut self.rule {
             Some(rule) => {
                 let decision = decide_with(&self.policy, &mut state, &seen, now, &mut |input| {
-                    rule.ask(input)
+                    rule.ask_and_declare(input)
                 });
                 rule.take_error()?;
                 decision.expect("a rule answers or throws")

@@ -172,7 +172,7 @@ impl ControllerCore {
         // A step whose numbers JavaScript cannot hold must change nothing.
         let mut next = self.controller.clone();
         let has_rule = self.rule.is_some();
-        let mut ask = |input: &RuleInput<'_>| self.rule.as_mut()?.ask(input);
+        let mut ask = |input: &RuleInput<'_>| self.rule.as_mut()?.ask_and_declare(input);
         let effects = next
             .step_with(time(now)?, input, has_rule.then_some(&mut ask))
             .map_err(|error| QuorateError::bad_argument(format!("options.term: {error}")))?;

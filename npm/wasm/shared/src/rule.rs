@@ -1,6 +1,6 @@
 //! Calls a user's scaling rule. `rule.js` wraps that function first: it checks the answer, and words every error.
 
-use js_sys::{Array, Function, Object};
+use js_sys::{Array, Function, Object, Reflect};
 use quorate_autoscale::{Executed, Metric, MetricName, NodeSample, RuleInput};
 use quorate_base::Micros;
 use std::collections::BTreeMap;
@@ -38,10 +38,29 @@ impl ScriptRule {
 
     /// Returns the rule's answer. Once the rule has thrown, it is not called again before [`Self::take_error`].
     pub fn ask(&mut self, input: &RuleInput<'_>) -> Option<u32> {
+        self.call(&show(input))
+    }
+
+    /// Like [`Self::ask`], and tells the kernel which of the nodes' metrics the rule has read.
+    ///
+    /// A simulation must not use this. Its links record only the answers, so they would lead to another run.
+    pub fn ask_and_declare(&mut self, input: &RuleInput<'_>) -> Option<u32> {
+        let shown = show(input);
+        let answer = self.call(&shown)?;
+        let reads: Array = Reflect::get(&shown, &"reads".into())
+            .ok()?
+            .dyn_into()
+            .ok()?;
+        let names: Vec<_> = reads.iter().filter_map(|name| name.as_string()).collect();
+        input.reads_only(names.iter().map(String::as_str));
+        Some(answer)
+    }
+
+    fn call(&mut self, input: &JsValue) -> Option<u32> {
         if self.thrown.is_some() {
             return None;
         }
-        let answer = self.function.call1(&JsValue::UNDEFINED, &show(input));
+        let answer = self.function.call1(&JsValue::UNDEFINED, input);
         let answer = answer.map_err(|thrown| self.thrown = Some(thrown)).ok()?;
         argument::whole(&answer, "the answer").ok()?.try_into().ok()
     }

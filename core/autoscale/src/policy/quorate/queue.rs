@@ -57,7 +57,7 @@ impl Changes {
     pub(super) fn limit(&mut self, demand: i64, growth: i64, elapsed: Micros) -> i64 {
         self.draining_for = match growth {
             ..0 => SETTLE_TIME,
-            0 => self.draining_for - elapsed,
+            0 => self.draining_for.min(SETTLE_TIME) - elapsed,
             1.. => Micros::ZERO,
         };
         if self.draining_for == Micros::ZERO {

@@ -52,6 +52,7 @@ impl From<StoredRecord> for QuorateRecord {
             },
             rise: 0,
             backlog: stored.backlog,
+            spike: 0,
         };
         Self {
             at: stored.at_micros,

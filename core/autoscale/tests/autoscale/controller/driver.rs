@@ -56,13 +56,19 @@ impl Run {
 fn a_burst_comes_and_goes() {
     let mut run = run();
     run.fleet.set_load(3_600);
-    let first = run.until(100);
     assert_eq!(
-        first, 3,
-        "4 -> 6 -> 9 -> 10, as the new ones do not serve yet"
+        run.until(100),
+        1,
+        "4 -> 6, and the new ones do not serve yet"
+    );
+    run.fleet.set_load(9_000);
+    assert_eq!(
+        run.until(400),
+        2,
+        "6 -> 9 -> 10, each once the new ones serve"
     );
     run.fleet.set_load(2_000);
-    assert_eq!(run.until(900), 4);
+    assert_eq!(run.until(1_200), 4);
     assert_eq!(run.fleet.current(), 6, "2 of 6 is not low any more");
     assert_eq!(run.fleet.carried_out().len(), 7);
 }

@@ -32,6 +32,8 @@ pub(super) struct Progress {
     backoffs: [(u32, Micros); 2],
     /// The sizes before and after the last change that counts against the budgets.
     pub(super) last_change: Option<(u32, u32)>,
+    /// The requested size at the last evaluation, unless an order was open.
+    shown: Option<u32>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -190,6 +192,14 @@ impl<'a> Step<'a> {
         });
         let (now, fleet) = (self.model.clock, Fleet::of(observation));
         let lacks_nodes = decision.target > fleet.size();
+        let progress = &mut self.model.progress;
+        let shown = observation.ordered().filter(|_| progress.open.is_none());
+        if let (Some(from), Some(to)) = (std::mem::replace(&mut progress.shown, shown), shown)
+            && from != to
+            && progress.last_change.is_none_or(|(_, known)| known != to)
+        {
+            progress.last_change = Some((from, to));
+        }
         if let Some(order) = self.open().clone() {
             let is_overdue = order.requests > 1 || now >= order.deadline;
             let can_give_way = !order.draining.is_empty() || is_overdue && lacks_nodes;

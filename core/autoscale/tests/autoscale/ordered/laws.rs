@@ -42,6 +42,9 @@ proptest! {
         let mut knows = State::new();
         decide(&policy, &mut knows, &fleet(other, 0, 0, 0).with_ordered(other).unwrap(), at(100));
         let mut before = serde_json::to_value(&knows).unwrap();
+        // A change between two given sizes would be a resize, which starts a cooldown.
+        before["shown_size"] = serde_json::Value::Null;
+        knows = serde_json::from_value(before.clone()).unwrap();
         before["ordered"] = serde_json::Value::Null;
         let mut forgot: State = serde_json::from_value(before).unwrap();
         let (left, right) = (

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_autoscale::{Executed, State, StrategyRecord, evaluate};
+use quorate_autoscale::{Executed, SizeDoubt, State, StrategyRecord, evaluate};
 use quorate_base::{Micros, Random};
 use quorate_testing::scaled;
 
@@ -81,6 +81,14 @@ fn the_requested_size_is_inferred_as_documented() {
             let proposed = match &evaluation.chain.strategy {
                 StrategyRecord::Size(size) => size.proposed.nodes(),
                 record => record.nodes(),
+            };
+            // Starting nodes have no samples, and so justify no scale-out. During an outage, no node is removed.
+            let current = model.adjust(seen, draining, proposed).0;
+            let measured = seen - starting + draining.min(current.saturating_sub(seen));
+            let is_outage = matches!(&evaluation.chain.strategy, StrategyRecord::Size(size) if size.doubt == SizeDoubt::Unmeasured);
+            let proposed = match proposed.min(current.max(measured + measured.div_ceil(2))) {
+                _ if is_outage => current,
+                supported => supported,
             };
             let (current, adjusted, case) = model.adjust(seen, draining, proposed);
             let actual = (evaluation.current, evaluation.chain.proposed());

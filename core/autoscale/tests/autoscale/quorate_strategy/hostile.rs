@@ -149,7 +149,7 @@ fn a_state_that_nobody_wrote_is_survived() {
         0.into(),
         (-1).into(),
     ] {
-        for chosen in 0..140 {
+        for chosen in 0..170 {
             let mut tree = serde_json::to_value(&learned.state).unwrap();
             let mut numbers = Vec::new();
             numbers_of(&mut tree, &mut numbers);

@@ -1,5 +1,5 @@
 //! The measured demand, the band and the decision of every evaluation, calculated again from the documented rules. Only
-//! the forecast is taken from the strategy.
+//! the forecast and the spikes are taken from the strategy.
 
 use std::collections::BTreeSet;
 
@@ -18,6 +18,8 @@ struct Model {
     demands: Vec<i64>,
     queue: Option<i64>,
     growth: i64,
+    /// The time at which the queue last shrank, unless it has grown since, and the demand before that.
+    draining: Option<(u64, i64)>,
     reached: Option<u32>,
     outage_at: Option<u64>,
     grown_at: Option<u64>,
@@ -41,8 +43,9 @@ impl Model {
         u32::try_from(work.cast_unsigned().div_ceil(capacity)).unwrap()
     }
 
-    /// The growth of the queue counts in full up to the served work or the growth before it. More is spread out.
-    fn measure(&mut self, tick: &Tick) -> i64 {
+    /// The growth of the queue counts in full up to the served work or the growth before it. More is spread out. For
+    /// five minutes after the queue has shrunk, the demand is no higher than before.
+    fn measure(&mut self, tick: &Tick, now: u64) -> i64 {
         let (served, queue) = (1_000 * tick.served_milli, 1_000 * tick.queue_milli.unwrap());
         let growth = queue - self.queue.replace(queue).unwrap_or(queue);
         let horizon = Self::seconds(self.settings.start_up + tick.interval);
@@ -50,6 +53,17 @@ impl Model {
         let spread = growth * Self::seconds(tick.interval) / time;
         let earlier = std::mem::replace(&mut self.growth, growth);
         let demand = (served + growth.min(served.max(earlier).max(spread))).max(0);
+        self.draining
+            .take_if(|(at, _)| growth > 0 || growth == 0 && now >= *at + 300);
+        if growth < 0 {
+            let before = self
+                .draining
+                .map_or(*self.demands.last().unwrap(), |it| it.1);
+            self.draining = Some((now, before));
+        }
+        let demand = self
+            .draining
+            .map_or(demand, |(_, before)| demand.min(before));
         self.demands.push(demand);
         demand
     }
@@ -63,7 +77,8 @@ impl Model {
             forecast.demand + for_error.max(for_rise) * i64::from(settings.cover) / 1_000;
         let drain_time = Self::seconds(settings.drain_time.max(tick.interval));
         let backlog = self.queue.unwrap() * Self::seconds(tick.interval) / drain_time;
-        let work = ramp.max(predicted) + backlog;
+        let spike = self.with_headroom(record.band.spike);
+        let work = ramp.max(predicted).max(spike) + backlog;
         let width = forecast.error * 22 / 10 + forecast.scale * 4 / 100;
         [work, work + width]
             .map(|it| self.nodes_for(it).max(1))
@@ -142,6 +157,7 @@ fn every_evaluation_follows_the_documented_rules() {
             demands: Vec::new(),
             queue: None,
             growth: 0,
+            draining: None,
             reached: None,
             outage_at: None,
             grown_at: None,
@@ -167,7 +183,11 @@ fn every_evaluation_follows_the_documented_rules() {
             };
             let at = Micros::from_secs(now);
             let record = strategy.evaluate(&mut state, &tick, at);
-            assert_eq!(record.demand, model.measure(&tick), "seed {seed}, {now} s");
+            assert_eq!(
+                record.demand,
+                model.measure(&tick, now),
+                "seed {seed}, {now} s"
+            );
             let band = (record.band.lower, record.band.upper);
             assert_eq!(band, model.band(&record, &tick), "seed {seed}, {now} s");
             model.check_held(record.held);

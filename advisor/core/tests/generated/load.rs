@@ -1,4 +1,4 @@
-//! Seeded loads of ten days, for a service of 2 to 30 nodes.
+//! Seeded loads of several days.
 //!
 //! A load combines some of these: a daily cycle, a nightly job, lasting steps, ramps, bursts, a random walk and noise.
 //! Times are in minutes, and loads in fully used nodes.
@@ -8,7 +8,6 @@ use std::f64::consts::TAU;
 use quorate::Random;
 
 pub(crate) const DAY: u32 = 1_440;
-const LENGTH: u32 = 10 * DAY;
 
 /// The load of each minute, and a description of its parts.
 #[derive(Clone, Debug)]
@@ -18,11 +17,16 @@ pub(crate) struct Load {
 }
 
 impl Load {
+    /// Returns ten days of a service of 2 to 30 nodes.
     pub(crate) fn generate(seed: u64) -> Self {
+        Self::sized(seed, 10, 30.0)
+    }
+
+    pub(crate) fn sized(seed: u64, days: u32, largest_base: f64) -> Self {
         let dice = &mut Dice(Random::new(seed));
-        let base = dice.factor(2.0, 30.0);
+        let base = dice.factor(2.0, largest_base);
         let mut load = Self {
-            rows: vec![base; LENGTH as usize],
+            rows: vec![base; (days * DAY) as usize],
             parts: vec![format!("{base:.0} nodes")],
         };
         let parts: [(u32, Part); 7] = [
@@ -43,8 +47,20 @@ impl Load {
         load
     }
 
+    /// Returns `count` minutes with the given loads.
+    pub(crate) fn of(count: u32, load: impl FnMut(u32) -> f64) -> Self {
+        Self {
+            rows: (0..count).map(load).collect(),
+            parts: Vec::new(),
+        }
+    }
+
     pub(crate) fn peak(&self) -> f64 {
         self.rows.iter().copied().fold(0.0, f64::max)
+    }
+
+    fn minutes(&self) -> u32 {
+        u32::try_from(self.rows.len()).unwrap()
     }
 
     fn multiply(&mut self, mut factor: impl FnMut(u32) -> f64) {
@@ -70,8 +86,9 @@ impl Load {
             (usual_start - 60, ", moves an hour earlier"),
             (usual_start + 60, ", moves an hour later"),
         ][dice.0.index(3)];
-        let day_of_move = dice.whole(3, 9);
-        for day in 0..LENGTH / DAY {
+        let days = self.minutes() / DAY;
+        let day_of_move = dice.whole(3, days - 1);
+        for day in 0..days {
             let planned = if day < day_of_move {
                 usual_start
             } else {
@@ -86,8 +103,9 @@ impl Load {
     }
 
     fn steps(&mut self, dice: &mut Dice) -> String {
+        let length = self.minutes();
         let steps = (0..dice.whole(1, 2)).map(|_| {
-            let (start, size) = (dice.whole(DAY, LENGTH - DAY), dice.factor(0.05, 4.0));
+            let (start, size) = (dice.whole(DAY, length - DAY), dice.factor(0.05, 4.0));
             self.multiply(|minute| if minute < start { 1.0 } else { size });
             format!("{size:.2}×")
         });
@@ -97,9 +115,9 @@ impl Load {
     /// Adds linear rises, each of which stays for a while and then falls as fast.
     fn ramps(&mut self, dice: &mut Dice) -> String {
         let (count, size) = (dice.whole(1, 4), dice.factor(1.5, 5.0));
-        let rise = dice.whole(10, 240);
+        let (rise, length) = (dice.whole(10, 240), self.minutes());
         for part in 0..count {
-            let start = (part * LENGTH + dice.whole(0, LENGTH / 2)) / count;
+            let start = (part * length + dice.whole(0, length / 2)) / count;
             let end = start + 2 * rise + dice.whole(0, 360);
             self.multiply(|minute| {
                 let inside = minute.saturating_sub(start).min(end.saturating_sub(minute));
@@ -113,7 +131,10 @@ impl Load {
         let (count, largest) = (dice.whole(2, 40), dice.factor(1.5, 6.0));
         let calm = self.rows.clone();
         for _ in 0..count {
-            let (start, size) = (dice.whole(0, LENGTH - 30), dice.factor(1.3, largest));
+            let (start, size) = (
+                dice.whole(0, self.minutes() - 30),
+                dice.factor(1.3, largest),
+            );
             for minute in start..start + dice.whole(1, 20) {
                 self.rows[minute as usize] = size * calm[minute as usize];
             }
@@ -140,25 +161,26 @@ impl Load {
 /// Adds one part to a load, and describes it.
 type Part = fn(&mut Load, &mut Dice) -> String;
 
-struct Dice(Random);
+/// Draws numbers from a seeded generator.
+pub(crate) struct Dice(pub(crate) Random);
 
 impl Dice {
     /// Returns a whole number from `low` to `high`.
-    fn whole(&mut self, low: u32, high: u32) -> u32 {
+    pub(crate) fn whole(&mut self, low: u32, high: u32) -> u32 {
         low + u32::try_from(self.0.below((high - low + 1).into())).unwrap()
     }
 
-    fn between(&mut self, low: f64, high: f64) -> f64 {
+    pub(crate) fn between(&mut self, low: f64, high: f64) -> f64 {
         low + (high - low) * f64::from(self.whole(0, 1_000_000)) / 1e6
     }
 
     /// Returns a number whose logarithm is evenly distributed.
-    fn factor(&mut self, low: f64, high: f64) -> f64 {
+    pub(crate) fn factor(&mut self, low: f64, high: f64) -> f64 {
         self.between(low.ln(), high.ln()).exp()
     }
 
     /// Returns a nearly normal number with a standard deviation of 1.
-    fn normal(&mut self) -> f64 {
+    pub(crate) fn normal(&mut self) -> f64 {
         (0..3).map(|_| self.between(-1.0, 1.0)).sum()
     }
 }

@@ -5,17 +5,9 @@ use quorate::{Micros, Random};
 use quorate_testing::scaled;
 
 use super::load::{DAY, Load};
-use super::peer::{play, scaler};
-use super::{RARE, USUAL, Watched};
+use super::replayed::{RARE, USUAL, Watched, play, scaler};
 
 const MINUTE: Micros = Micros::from_secs(60);
-
-fn minutes(count: u32, load: impl FnMut(u32) -> f64) -> Load {
-    Load {
-        rows: (0..count).map(load).collect(),
-        parts: Vec::new(),
-    }
-}
 
 /// Returns a whole number below `bound`.
 fn below(random: &mut Random, bound: u32) -> u32 {
@@ -25,7 +17,7 @@ fn below(random: &mut Random, bound: u32) -> u32 {
 /// Returns the minutes of overload in the first `days` of `load`.
 fn overload_until(days: u32, load: impl FnMut(u32) -> f64) -> f64 {
     play(
-        &minutes(days * DAY, load),
+        &Load::of(days * DAY, load),
         MINUTE,
         &mut Watched::new(true, |_| ()),
     )
@@ -53,7 +45,7 @@ fn a_job_that_starts_early_gets_at_most_twice_its_nodes() {
     for seed in 0..scaled(100) {
         let random = &mut Random::new(seed);
         let (size, early) = (f64::from(20 + below(random, 100)), 1 + below(random, 60));
-        let load = minutes(6 * DAY, |minute| {
+        let load = Load::of(6 * DAY, |minute| {
             let start = if minute < 5 * DAY { 120 } else { 120 - early };
             if (start..start + 60).contains(&(minute % DAY)) {
                 size
@@ -136,7 +128,7 @@ fn a_daily_pattern_is_kept_for_ten_weeks_and_learned_again_after_it_moves() {
 
 #[test]
 fn a_burst_of_three_minutes_does_not_double_the_fleet_that_it_needs() {
-    let load = minutes(200, |minute| match minute {
+    let load = Load::of(200, |minute| match minute {
         100..103 => 10.0 + 4.0 * f64::from(minute - 99),
         _ => 10.0,
     });
@@ -148,7 +140,7 @@ fn a_burst_of_three_minutes_does_not_double_the_fleet_that_it_needs() {
 fn rare_decisions_follow_a_steady_rise_nearly_as_well_as_knative() {
     let (mut own, mut peer) = (0.0, 0.0);
     for slope in [0.1, 0.2, 0.3, 0.5, 1.0] {
-        let load = minutes(240, |minute| {
+        let load = Load::of(240, |minute| {
             7.0 + slope * f64::from(minute.clamp(60, 180) - 60)
         });
         own += play(&load, RARE, &mut Watched::new(true, |_| ())).overload;
