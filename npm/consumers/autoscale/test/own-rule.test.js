@@ -52,7 +52,8 @@ test("the rule gets every count and every fresh metric", () => {
   autoscaler.decide({ nodes, metrics: { jobs: 0, failed: -1 }, ordered: 5 }, 2_000e6);
   assert.equal(inputs.length, 1);
   assert.deepEqual(without("nodes", inputs[0]), {
-    ...{ now: 2_000e6, current: 5, ready: 3, starting: 1, unready: 1, draining: 1 },
+    // The ready node without a sample counts as starting.
+    ...{ now: 2_000e6, current: 5, ready: 2, starting: 2, unready: 1, draining: 1 },
     ...{ cpu: 800, queue: 3_000, metrics: { jobs: 0 } },
     ...{ min_nodes: 1, max_nodes: 100, interval_micros: 15e6, state: {} },
     last_change: { from: 3, to: 5, at_micros: 1_990e6 },
@@ -154,9 +155,10 @@ test("a rule that reads a missing metric removes no node, and is told so once", 
     assert.ok(text.includes(`returned 1, but no node is removed, because it read the missing metric \`${name}\`.`));
     assert.equal(target((input) => read(input) ?? 12), 12);
   }
-  assert.equal(target(({ metrics }) => ("rps" in metrics ? metrics.rps : 2)), 2);
-  assert.equal(target(({ nodes, last_change }) => last_change ?? nodes[1].cpu ?? nodes[1].custom.lag ?? 2), 2);
-  assert.equal(target((input) => JSON.stringify(input) && 2), 2);
+  // The silent node stays, in addition to the two that these rules ask for.
+  assert.equal(target(({ metrics }) => ("rps" in metrics ? metrics.rps : 2)), 3);
+  assert.equal(target(({ nodes, last_change }) => last_change ?? nodes[1].cpu ?? nodes[1].custom.lag ?? 2), 3);
+  assert.equal(target((input) => JSON.stringify(input) && 2), 3);
 });
 
 test("without any metric, a rule that copies its input removes no node, and a schedule does", (t) => {
@@ -172,6 +174,13 @@ test("without any metric, a rule that copies its input removes no node, and a sc
     assert.deepEqual([target(rule, {}), target(rule, { cpu: 100 })], [10, 2]);
   }
   assert.equal(target(({ now }) => (now < 60e6 ? 2 : 10), {}), 2);
+});
+
+test("a rule removes no node while most are unready or silent", () => {
+  for (const rest of [{ state: "unready" }, {}]) {
+    const seen = { nodes: [{ cpu: 50 }, { count: 9, ...rest }], ordered: 10 };
+    assert.equal(new Autoscaler(proportional).decide(seen, 0).target, 10);
+  }
 });
 
 test("a fleet that has no metrics yet is restored to its minimum", () => {
