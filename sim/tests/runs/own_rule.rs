@@ -5,7 +5,7 @@ use quorate_base::{Micros, NodeId, Random};
 use quorate_sim::measure::{Change, Question, Subject, run, run_with};
 use quorate_sim::{Action, Answers, Lab, Progress, Scenario, TimedAction, presets};
 
-const END: Micros = Micros::from_secs(210);
+const END: Micros = Micros::from_secs(300);
 
 fn spike() -> Scenario {
     presets::find("spike").unwrap().scenario
