@@ -4,13 +4,15 @@
 //! *young* nodes count as no busier than the older ones.
 
 use super::{Moment, ready_samples};
-use crate::fixed::scaled;
+use crate::fixed::{per_mille, scaled};
 use crate::{Fleet, Level, Micros, NodeSample};
 
 /// The time for which a node is young. It is also the longest that a sample's window is assumed to be.
 pub(crate) const SETTLE_TIME: Micros = Micros::from_secs(300);
 /// A node that becomes ready this long after it was requested has recovered, and has not just started.
 const LONGEST_BOOT: Micros = Micros::from_secs(1_800);
+/// The usage, per mille of that of the old nodes, above which young nodes are visibly busier.
+const BUSIER: i64 = 1_100;
 /// A cut of up to one in this many parts of the young nodes' CPU is taken for uneven load.
 const UNEVEN_DIVISOR: i64 = 4;
 
@@ -56,7 +58,14 @@ impl WarmUp {
         }
         let most = if old.nodes > 0 {
             self.young_for = Micros::ZERO;
-            scaled(old.cpu, young.nodes.into(), old.nodes.into())
+            let even = scaled(old.cpu, young.nodes.into(), old.nodes.into());
+            // The means of the old nodes may date from before the young ones took a share. So while those are visibly
+            // busier, their share must not raise the total.
+            if young.cpu > per_mille(even, BUSIER) {
+                even.min(self.cpu_total.saturating_sub(old.cpu).max(0))
+            } else {
+                even
+            }
         } else if young.nodes > 0 {
             self.young_for = (self.young_for + moment.elapsed).min(SETTLE_TIME);
             // Nodes that keep crashing under their load never get old. They must not be left without help for ever.

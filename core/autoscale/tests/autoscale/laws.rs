@@ -294,7 +294,7 @@ proptest! {
         let low = BindingRule::Strategy(StrategyRule::Threshold(ThresholdRule::DownThresholds));
         if decision.action == Action::In && decision.binding == low {
             prop_assert!(nodes.iter().filter(|sample| sample.state == NodeState::Ready).all(
-                |sample| Resource::ALL.iter().all(|&each| sample.metric(each).fresh() >= Some(0))
+                |sample| Resource::ALL.iter().all(|&each| sample.metric(each).fresh().is_some())
             ));
         }
     }

@@ -165,6 +165,23 @@ fn the_cpu_of_a_reported_start_justifies_no_more_nodes_and_no_fewer() {
 }
 
 #[test]
+fn start_up_cpu_adds_nothing_while_the_means_of_the_old_nodes_lag() {
+    for_generated_fleets(|mut scaler, size, random, case| {
+        let busy = measured(size, 850);
+        let ordered = scaler.target(size, std::slice::from_ref(&busy));
+        let burning = NodeSample {
+            state_since: Some(at(scaler.second)),
+            ..measured(ordered - size, between(random, 950, 2_000).into())
+        };
+        let (_, without) = scaler
+            .clone()
+            .range(4, ordered, std::slice::from_ref(&busy));
+        let (_, most) = scaler.range(4, ordered, &[busy, burning]);
+        assert!(most <= without, "{case}: {most}, not {without}");
+    });
+}
+
+#[test]
 fn nodes_that_keep_restarting_under_their_load_get_help() {
     for kind in KINDS {
         let mut scaler = Scaler::settled(kind, 10);

@@ -56,7 +56,7 @@ impl Changes {
     /// further rise. But a queue shrinks only while the fleet keeps up, so no more arrives than while it grew.
     pub(super) fn limit(&mut self, demand: i64, growth: i64, elapsed: Micros) -> i64 {
         self.draining_for = match growth {
-            ..0 => SETTLE_TIME,
+            ..0 => SETTLE_TIME - elapsed,
             0 => self.draining_for.min(SETTLE_TIME) - elapsed,
             1.. => Micros::ZERO,
         };

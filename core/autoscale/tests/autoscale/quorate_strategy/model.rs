@@ -54,7 +54,7 @@ impl Model {
         let earlier = std::mem::replace(&mut self.growth, growth);
         let demand = (served + growth.min(served.max(earlier).max(spread))).max(0);
         self.draining
-            .take_if(|(at, _)| growth > 0 || growth == 0 && now >= *at + 300);
+            .take_if(|(at, _)| growth > 0 || growth == 0 && now + INTERVAL >= *at + 300);
         if growth < 0 {
             let before = self
                 .draining
