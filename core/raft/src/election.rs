@@ -20,7 +20,6 @@
 
 use super::Raft;
 use super::bugs::Bug;
-use super::config::ReadPolicy;
 use super::effects::{Role, RoleChangeReason};
 use super::error::StepError;
 use super::membership::Standing;
@@ -61,18 +60,6 @@ impl Raft {
             return Err(StepError::NotElectable);
         }
         self.validate_lease_expired(now)
-    }
-
-    /// With lease reads, checks that this node has not heard from its leader within the election timeout. If this node
-    /// campaigned or voted sooner, a new leader could commit writes while the old leader still serves reads under its
-    /// lease.
-    pub(super) fn validate_lease_expired(&self, now: Micros) -> Result<(), StepError> {
-        if let ReadPolicy::Lease { .. } = self.config.reads
-            && let Some(until) = self.leader_presumed_alive_until(now)
-        {
-            return Err(StepError::LeaseHeld { until });
-        }
-        Ok(())
     }
 
     /// Starts an election, beginning with the pre-vote if that is enabled.
@@ -271,6 +258,7 @@ impl Raft {
             self.follow_new_leader(leader);
         }
         self.election_timer.started = self.now;
+        self.lease_promise.renew(&self.config, self.now);
     }
 
     #[inline(never)]

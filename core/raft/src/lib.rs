@@ -140,7 +140,7 @@ extern crate alloc;
 // - Data structures: `quorum`, `membership`, `progress`, `entry` and `log`.
 // - The protocol: `validation` (checks each input before any state changes), `receive`, `role`, `election`, `voting`,
 //   `timer`, `requests`, `yielding`, `disconnection`, `follower`, `applied`, `storage`, `compaction`, `reads`,
-//   `quiesce` and `leader`.
+//   `lease`, `quiesce` and `leader`.
 // - Inputs and outputs: `config`, `limits`, `effects`, `message`, `snapshot`, `error` and `encoding`.
 //
 // In a group of three, each entry takes about a dozen very short steps, so call overhead matters. The common path of
@@ -159,6 +159,7 @@ mod entry;
 mod error;
 mod follower;
 mod leader;
+mod lease;
 mod limits;
 mod log;
 mod membership;
@@ -206,6 +207,7 @@ pub use snapshot::{Snapshot, SnapshotContent, SnapshotOutcome};
 pub use voting::VoteDecision;
 
 use self::disconnection::Disconnections;
+use self::lease::LeasePromise;
 use self::limits::TERM_AND_INDEX_LIMIT;
 use self::membership::History;
 use self::reads::LocalReads;
@@ -263,9 +265,7 @@ pub struct Raft {
     /// How often this node's timeout as a candidate has been doubled since it last followed a leader.
     timeout_doublings: u32,
     disconnections: Disconnections,
-    /// With lease reads, a restarted node ignores vote requests until this time. The node may have acknowledged a
-    /// heartbeat just before the restart, and the leader's lease relies on the node not voting yet.
-    no_votes_until: Micros,
+    lease_promise: LeasePromise,
     /// Whether all timers are suspended because the group is idle.
     is_quiesced: bool,
     log: Log,
@@ -337,10 +337,7 @@ impl Raft {
         }
         let mut random = Random::new(config.seed);
         let is_restart = hard_state != HardState::default() || log.last_index() > 0;
-        let no_votes_until = match config.reads {
-            ReadPolicy::Lease { .. } if is_restart => now + config.election_timeout,
-            _ => now,
-        };
+        let lease_promise = is_restart.then(|| LeasePromise::after_restart(&config, now));
         let mut raft = Self {
             election_timer: ElectionTimer::with_random_timeout(
                 now,
@@ -359,7 +356,7 @@ impl Raft {
             may_yield: true,
             timeout_doublings: 0,
             disconnections: Disconnections::default(),
-            no_votes_until,
+            lease_promise: lease_promise.unwrap_or_default(),
             is_quiesced: false,
             storage: Storage::restored(&hard_state, log.last_index()),
             recent_batch: None,
@@ -566,7 +563,7 @@ impl Raft {
 
     /// Returns the time at which the election timer expires, or `None` if this node is the leader.
     pub fn election_deadline(&self) -> Option<Micros> {
-        (self.role() != Role::Leader).then(|| self.election_timer.deadline())
+        (self.role() != Role::Leader).then(|| self.campaign_deadline())
     }
 
     /// Overrides the current election timeout, so that a test or a demo can choose which node campaigns first. The next
@@ -613,7 +610,7 @@ impl Raft {
             // The early phase of a pre-vote ends by the first repeat, and both end before the timer can expire.
             _ if self.is_electable() => (self.early_deadline())
                 .or(self.repeat_deadline())
-                .or(Some(self.election_timer.deadline())),
+                .or(Some(self.campaign_deadline())),
             _ => None,
         }
     }
@@ -624,7 +621,7 @@ impl Raft {
         }
         if let RoleState::Leader(_) = self.role_state {
             self.tick_as_leader();
-        } else if self.now >= self.election_timer.deadline() && self.is_electable() {
+        } else if self.now >= self.campaign_deadline() && self.is_electable() {
             self.election_timer_expired();
         } else {
             self.end_early_phase_if_due();

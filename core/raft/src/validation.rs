@@ -44,7 +44,7 @@ impl Raft {
             }
             Input::Read { .. } => self.leader.map(|_| ()).ok_or(StepError::NoLeader),
             Input::TransferLeadership { to } => self.validate_transfer(*to),
-            Input::ForgetLeader if self.role() == Role::Follower => {
+            Input::ForgetLeader if self.role() == Role::Follower && self.leader.is_some() => {
                 self.validate_lease_expired(now)
             }
             Input::Quiesce => self.validate_quiesce(),

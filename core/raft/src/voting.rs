@@ -7,7 +7,8 @@ use crate::{Micros, NodeId};
 
 /// The result of [`Raft::vote_decision`]: a node's answer to a vote or pre-vote request, with the reason.
 ///
-/// If several reasons apply, the decision is the first of them in this list.
+/// If several reasons apply, the decision is the first of them in this list. The exception is a vote request for the
+/// node's current term, to which `AlreadyVoted` and `TermHasLeader` apply first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum VoteDecision {
@@ -26,6 +27,10 @@ pub enum VoteDecision {
     /// heartbeat just before. A leader's lease relies on that acknowledgement. This happens only with
     /// [`ReadPolicy::Lease`](crate::ReadPolicy::Lease).
     RecentlyRestarted,
+    /// The node ignores the request, because it has heard from a leader within the election timeout, and that leader's
+    /// lease relies on it. The node has since entered a higher term. This happens only with
+    /// [`ReadPolicy::Lease`](crate::ReadPolicy::Lease).
+    LeaseHeld,
     /// The node refuses, because it has voted for another candidate in this term.
     AlreadyVoted {
         /// The candidate that the node voted for, which may be the node itself.
@@ -47,7 +52,7 @@ impl VoteDecision {
     /// Returns the verdict that the node sends in its reply, or `None` if it sends no reply.
     pub fn verdict(self) -> Option<Verdict> {
         match self {
-            Self::HearsLeader { .. } | Self::RecentlyRestarted => None,
+            Self::HearsLeader { .. } | Self::RecentlyRestarted | Self::LeaseHeld => None,
             _ => Some((self == Self::Granted).into()),
         }
     }
@@ -97,11 +102,21 @@ impl Raft {
         }
         // A pre-vote is for the term after the sender's, so it cannot conflict with a vote in the current term.
         let is_pre_vote = cause.is_none();
-        let refusal = if !is_pre_vote && request.term == self.term {
-            self.conflict_in_current_term(request.from)
         // A vote request in a leadership transfer is never ignored, because the leader itself asked for the election.
-        } else if self.config.check_quorum && cause != Some(Cause::Transfer) {
-            self.reason_to_ignore(self.now.max(now))
+        let may_ignore = self.config.check_quorum && cause != Some(Cause::Transfer);
+        let now = self.now.max(now);
+        let refusal = if !is_pre_vote && request.term == self.term {
+            // Any message can raise the term, so a node can be in the candidate's term while it still owes its promise
+            // to the leader of an earlier one.
+            let is_bound = may_ignore && self.vote.is_none();
+            let promise = || {
+                self.lease_promise
+                    .reason_to_ignore(now)
+                    .filter(|_| is_bound)
+            };
+            self.conflict_in_current_term(request.from).or_else(promise)
+        } else if may_ignore {
+            self.reason_to_ignore(now)
         } else {
             None
         };
@@ -136,7 +151,7 @@ impl Raft {
         let is_heard = self.is_quiesced || self.leader_presumed_alive_until(now).is_some();
         match self.leader {
             Some(leader) if is_heard => Some(VoteDecision::HearsLeader { leader }),
-            _ => (now < self.no_votes_until).then_some(VoteDecision::RecentlyRestarted),
+            _ => self.lease_promise.reason_to_ignore(now),
         }
     }
 }

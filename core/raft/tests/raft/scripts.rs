@@ -62,8 +62,11 @@ scripts! {
     lagging_commit
     lease
     lease_after_transfer
+    lease_campaign_after_restart
     lease_drift
     lease_restart
+    lease_short_timeout
+    lease_vote_after_refusal
     left_alone_after_an_election
     left_alone_by_a_leader
     left_alone_by_a_pair

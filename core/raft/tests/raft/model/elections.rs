@@ -17,8 +17,8 @@ pub(super) struct Elections {
     failures: u32,
     term_leader: Option<NodeId>,
     yielded_to: Vec<NodeId>,
-    /// A lease from before a restart may last until then.
-    silent_until: Micros,
+    /// A lease may last until then.
+    pub(super) silent_until: Micros,
     pub(super) campaign: Option<Campaign>,
 }
 
@@ -155,7 +155,7 @@ impl Model {
         let decision = self.decide(request, log_end);
         let verdict = match decision {
             VoteDecision::HearsLeader { .. } => return self.keep_request(request),
-            VoteDecision::RecentlyRestarted => {
+            VoteDecision::RecentlyRestarted | VoteDecision::LeaseHeld => {
                 self.note("a request just after a restart");
                 return self.keep_request(request);
             }
@@ -193,6 +193,11 @@ impl Model {
                     return VoteDecision::AlreadyVoted { candidate };
                 }
                 (None, Some(leader)) => return VoteDecision::TermHasLeader { leader },
+                (None, None)
+                    if cause != Some(Cause::Transfer) && self.now < self.elections.silent_until =>
+                {
+                    return VoteDecision::LeaseHeld;
+                }
                 _ => {}
             }
         } else if self.config.check_quorum && cause != Some(Cause::Transfer) {
@@ -246,6 +251,9 @@ impl Model {
             self.forward_deferred(leader);
         }
         self.elections.started = self.now;
+        if self.uses_leases() {
+            self.elections.silent_until = self.now + self.config.election_timeout;
+        }
     }
 
     pub(super) fn check_timer(&mut self, new: &Raft) {

@@ -32,7 +32,7 @@ impl Model {
                 require(self.is_electable(), StepError::NotElectable)?;
                 self.refuse_during_lease()
             }
-            Input::ForgetLeader if !leads => self.refuse_during_lease(),
+            Input::ForgetLeader if !leads && self.leader.is_some() => self.refuse_during_lease(),
             Input::Quiesce if leads => require(self.is_idle(), StepError::NotIdle),
             Input::Quiesce => Err(self.not_leader()),
             &Input::SnapshotTaken { index } => {
@@ -129,7 +129,7 @@ impl Model {
     }
 
     fn refuse_during_lease(&self) -> Refusal {
-        let until = self.promised_until().filter(|_| self.uses_leases());
+        let until = Some(self.elections.silent_until).filter(|until| self.now < *until);
         until.map_or(Ok(()), |until| Err(StepError::LeaseHeld { until }))
     }
 

@@ -188,6 +188,7 @@ impl Objection {
                         format!("{it} had just heard from {leader}")
                     }
                     VoteDecision::RecentlyRestarted => format!("{it} had just restarted"),
+                    VoteDecision::LeaseHeld => "an earlier leader's lease had not ended".into(),
                     _ => "of a voting rule".into(),
                 };
                 let has_replied = decision.verdict().is_some();
@@ -323,6 +324,7 @@ fn decision_reason(
         VoteDecision::RecentlyRestarted => {
             "It had just restarted, and a lease may depend on it.".into()
         }
+        VoteDecision::LeaseHeld => "An earlier leader's lease still depended on it.".into(),
         _ => "A voting rule forbids it.".into(),
     }
 }
