@@ -1,4 +1,4 @@
-# The full tier, long sweeps of seeds, the licences of the dependencies, and other versions of Rust and Node.
+# The full tier, long sweeps of seeds, deeper searches of Raft, the licences of the dependencies, and other versions of Rust and Node.
 name: Nightly
 
 on:
@@ -33,6 +33,19 @@ jobs:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
       - run: cargo xtask sweep tags replicas members documents histories host cluster --seeds 0..20000
+
+  searches:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    container:
+      image: rust:bookworm
+      options: --init
+    env:
+      QUORATE_DEPTH: 1
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test -p quorate-raft --test raft_search -- --nocapture
 
   # A failure here announces what the next update of the pinned versions needs.
   newest:

@@ -13,8 +13,13 @@ use std::process::Command;
 /// The variable that selects Clippy.
 const LINT: &str = "QUORATE_LINT";
 
-/// The test programs that stay optimized, because each has a simulator and an oracle of its own.
-const OPTIMIZED: [&str; 3] = ["doc_simulation", "store_simulation", "tag_simulation"];
+/// The test programs that stay optimized, because each has a simulator or a search of its own.
+const OPTIMIZED: [&str; 4] = [
+    "doc_simulation",
+    "raft_search",
+    "store_simulation",
+    "tag_simulation",
+];
 
 /// Makes a Cargo command compile the workspace's crates through this program.
 pub(crate) fn install(cargo: &mut Command) {

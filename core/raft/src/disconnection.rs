@@ -35,6 +35,7 @@ const BURST: u64 = 3;
 
 /// The recent closes and ignored requests of a node.
 #[derive(Clone, Debug, Default)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) struct Disconnections {
     /// The time at which each voter's connection last closed.
     closed_at: Vec<(NodeId, Micros)>,

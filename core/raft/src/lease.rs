@@ -15,6 +15,7 @@ use crate::Micros;
 
 /// The time until which a node does not vote. Without leases, it is always in the past.
 #[derive(Clone, Copy, Debug, Default)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) struct LeasePromise {
     until: Micros,
     /// Whether the node only assumes that it made the promise before a restart.

@@ -149,6 +149,8 @@ extern crate alloc;
 mod applied;
 pub mod audit;
 mod bugs;
+#[cfg(feature = "checking")]
+mod checking;
 mod compaction;
 mod config;
 mod disconnection;
@@ -298,6 +300,8 @@ pub struct Raft {
     deferred_bytes: u64,
     storage: Storage,
     effects: Effects,
+    #[cfg(feature = "checking")]
+    last_input: Option<Input>,
 }
 
 impl Raft {
@@ -373,6 +377,8 @@ impl Raft {
             deferred_bytes: 0,
             log,
             effects: Effects::default(),
+            #[cfg(feature = "checking")]
+            last_input: None,
         };
         #[cfg(feature = "mutants")]
         {
@@ -394,6 +400,8 @@ impl Raft {
     // constructed.
     #[inline(always)]
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&mut Effects, StepError> {
+        #[cfg(feature = "checking")]
+        let copy = input.clone();
         match input {
             Input::Receive(message) => self.receive(now, message),
             Input::Persisted { io } => self.step_persisted(now, io),
@@ -401,6 +409,8 @@ impl Raft {
             Input::Propose { payload } => self.step_propose(now, payload),
             input => self.step_other(now, input),
         }?;
+        #[cfg(feature = "checking")]
+        self.last_input.replace(copy);
         Ok(&mut self.effects)
     }
 

@@ -17,6 +17,7 @@ use crate::NodeId;
 
 /// The pending reads of this node's own clients.
 #[derive(Clone, Debug, Default)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) struct LocalReads {
     /// The IDs of the reads that were forwarded to the leader and have no reply yet.
     forwarded: Vec<u64>,

@@ -13,6 +13,7 @@ use crate::{Micros, NodeId};
 /// `repr(u8)` gives the enum an explicit tag, which is cheap to read. Every step checks the role several times.
 #[derive(Clone, Debug)]
 #[repr(u8)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) enum RoleState {
     Follower,
     PreCandidate(Campaign),
@@ -39,6 +40,7 @@ impl RoleState {
 
 /// One round of asking for votes or pre-votes.
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) struct Campaign {
     /// The request. A repeat is an exact copy, because voters would ignore a leadership transfer without its cause.
     pub(super) request: Body,
@@ -54,6 +56,7 @@ pub(super) struct Campaign {
 /// Once a voter has granted the request, its later replies are ignored. A refusal can be replaced by a later grant,
 /// because the refusal may have been a delayed reply to an earlier request.
 #[derive(Clone, Debug, Default)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) struct Votes {
     answers: Vec<(NodeId, Verdict)>,
 }

@@ -271,6 +271,24 @@ impl Storage {
     }
 }
 
+/// Counts writes back from the latest, so that the number of past writes does not make equal states differ.
+#[cfg(feature = "checking")]
+impl core::hash::Hash for Storage {
+    fn hash<H: core::hash::Hasher>(&self, state: &mut H) {
+        let pending = |io: u64| io.saturating_sub(self.persisted_io);
+        let writes = [self.requested_io, self.ballot_io, self.snapshot_io];
+        (writes.map(pending), self.requested_ballot).hash(state);
+        (self.requested_index, self.stable_index, self.truncate_from).hash(state);
+        (&self.snapshot, self.may_need_write, &self.held).hash(state);
+        for write in &self.in_flight {
+            write.covered_index.hash(state);
+        }
+        for group in &self.held_groups {
+            (pending(group.io), group.messages).hash(state);
+        }
+    }
+}
+
 impl Raft {
     /// Handles the host's report that the writes up to `io` are durable.
     #[inline(always)]

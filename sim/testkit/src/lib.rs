@@ -11,6 +11,8 @@ mod cluster;
 mod consensus;
 mod invariant;
 mod ledger;
+#[cfg(feature = "checking")]
+mod spec;
 
 #[doc(hidden)]
 pub use cluster::Step;
@@ -18,3 +20,6 @@ pub use cluster::{Cluster, ELECTION, HEARTBEAT, Node, Selector, config, group, k
 pub use consensus::{Confirmation, Consensus, Disturbance, Reach};
 pub use invariant::{Invariant, InvariantGroup};
 pub use ledger::{Finding, Ledger, Tally, Violation};
+#[cfg(feature = "checking")]
+#[doc(hidden)]
+pub use spec::{Rule, RuleSet, Spec, Specs};

@@ -45,7 +45,7 @@ const LAYERS: &[(&str, &str)] = &[
         "sim/src",
         "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab measure exercise presets fuzz shrink mutation",
     ),
-    ("sim/testkit/src", "consensus cluster"),
+    ("sim/testkit/src", "consensus spec cluster"),
     ("tags/src", "json http commands"),
     ("tags/store/src", "index store"),
     ("web/src", "shared dashboard lab measure"),

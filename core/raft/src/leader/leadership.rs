@@ -13,6 +13,7 @@ use crate::{Micros, NodeId};
 
 /// The state of a leader. It is discarded when the leader steps down.
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(crate) struct Leadership {
     /// All members, sorted by ID. The list includes the leader, unless the leader was removed from the group. A
     /// `member_index` is an index into this list.
@@ -53,6 +54,7 @@ pub(crate) struct Leadership {
 
 /// A member of the group, with the leader's record of its replication progress.
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) struct Member {
     pub(super) id: NodeId,
     /// Whether the member is a witness. The leader sends a witness only entries that are already durable (see

@@ -18,6 +18,7 @@ use crate::{Micros, NodeId};
 
 /// The reads that wait to be confirmed.
 #[derive(Clone, Debug, Default)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) struct LeaderReads {
     /// The number of the last heartbeat round.
     round: u64,
@@ -29,6 +30,7 @@ pub(super) struct LeaderReads {
 
 /// A read with the ID `id`, requested by node `from`, that waits for a heartbeat round.
 #[derive(Clone, Copy, Debug)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 struct WaitingRead {
     from: NodeId,
     id: u64,

@@ -16,6 +16,7 @@ use crate::{Micros, NodeId};
 
 /// A leadership transfer in progress.
 #[derive(Clone, Copy, Debug)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(super) struct Transfer {
     pub(super) to: NodeId,
     /// The time at which the leader aborts the transfer and resumes appending proposals.

@@ -11,6 +11,7 @@ use super::{Membership, MembershipChange};
 
 /// The membership of the last snapshot, and one for every change in the log after it.
 #[derive(Clone, Debug)]
+#[cfg_attr(feature = "checking", derive(Hash))]
 pub(crate) struct History {
     /// Each membership with the log index at which it starts, in log order. This is never empty.
     memberships: VecDeque<(u64, Membership)>,

@@ -1,4 +1,4 @@
-//! The record of a cluster's steps, for tests that compare each with a model.
+//! The record of a cluster's steps, for tests that check each of them.
 
 use quorate_base::Micros;
 use quorate_raft::{Effects, Input, Raft, StepError};
