@@ -4,11 +4,14 @@
 //! passes through phases, most of which let the group work. Some messages are also kept for a long time.
 
 use quorate_base::{Micros, NodeId, Random};
-use quorate_raft::{Body, Input, MemberChange, MembershipChange, Message};
+use quorate_raft::{Body, Cause, Input, MemberChange, MembershipChange, Message};
 use quorate_testkit::Cluster;
 
 use super::changing::{add_voter, any_change};
 use super::faults::pick;
+
+/// A node of an earlier group, which the cluster does not run.
+const LEFTOVER: NodeId = NodeId(9);
 
 #[derive(Clone, Copy, Default, PartialEq)]
 enum Phase {
@@ -42,6 +45,9 @@ impl Phases {
         }
         if random.chance(20) && !self.late.is_empty() {
             cluster.deliver(self.late.swap_remove(random.index(self.late.len())));
+        }
+        if random.chance(2) {
+            ask_joining_node(cluster, random, any);
         }
         if self.phase == Phase::Rough {
             return;
@@ -99,6 +105,18 @@ impl Phases {
     }
 }
 
+/// A leftover node asks a node that waits to join for its vote. It had a member with the same ID.
+fn ask_joining_node(cluster: &mut Cluster, random: &mut Random, id: NodeId) {
+    if cluster.is_up(id) && cluster.raft(id).membership().members().is_empty() {
+        let body = Body::Vote {
+            last_index: 1,
+            last_term: 1,
+            cause: Cause::Election,
+        };
+        cluster.forge(LEFTOVER, id, 2 + random.below(20), body);
+    }
+}
+
 /// Now and then ends a leader's term of office, while it has work to do.
 pub(crate) fn unseat(cluster: &mut Cluster, random: &mut Random) {
     if !random.chance(15) {
@@ -120,7 +138,6 @@ pub(crate) fn unseat(cluster: &mut Cluster, random: &mut Random) {
             return close_everywhere(cluster, random, other);
         }
     };
-    // The model says whether the node must refuse them.
     let _refused = cluster.input(leader, input);
     let _refused = cluster.propose(leader, "last");
 }
@@ -174,7 +191,6 @@ fn request(cluster: &mut Cluster, random: &mut Random, id: NodeId, other: NodeId
             return;
         }
     };
-    // The model says whether the node must refuse it.
     let _refused = cluster.input(id, input);
 }
 

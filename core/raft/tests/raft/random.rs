@@ -1,53 +1,21 @@
-//! Random histories of groups that change, whose hosts and links fail as in `faults`. The checker and the model look
-//! at every step. At the end everything is healed, and the group must serve.
+//! Random histories of groups that change, whose hosts and links fail as in `faults`. The checker and the specification
+//! look at every step. At the end everything is healed, and the group must serve.
 //!
 //! To run other seeds, set `QUORATE_SEEDS`, as in `QUORATE_SEEDS=0..10000 cargo xtask test -p quorate-raft random::`.
 
+use std::collections::BTreeSet;
+
 use quorate_base::{Micros, Random};
 use quorate_raft::{Config, Forwarding, ReadPolicy, RemovalPolicy};
-use quorate_testing::sweep;
-use quorate_testkit::Cluster;
+use quorate_testing::{operations_of, sweep};
+use quorate_testkit::{Cluster, Rule, Specs};
 
 use super::changing::{ACTIONS, Tried, group, history_of, mixed_group};
 use super::faults::pick;
-use super::model::{Models, check_restart};
 use super::phases::{Phases, unseat};
+use super::steps::{Judge, check_restart};
 
 const SEEDS: u64 = 600;
-
-const SITUATIONS: [&str; 31] = [
-    "a candidacy that times out",
-    "a deferred proposal that is appended",
-    "a deferred proposal that is forwarded",
-    "a full pipeline",
-    "a joint configuration that ends by itself",
-    "a leader that has removed itself",
-    "a leader whose connection flaps",
-    "a leader without a quorum",
-    "a lost election",
-    "a node that yields",
-    "a read after a failed transfer",
-    "a read before the first commit",
-    "a read by lease",
-    "a repeated request",
-    "a request just after a restart",
-    "a request that is answered after a close",
-    "a rival that has had its turn",
-    "a snapshot that is not needed",
-    "a snapshot that is outdated when it arrives",
-    "a stale rejection",
-    "a term without a leader",
-    "a timeout during the write of a vote",
-    "a transfer that times out",
-    "a truncated log",
-    "a wait for a rival",
-    "a witness that commits",
-    "an abandoned read",
-    "an append from before a compaction",
-    "an early election that loses its quorum",
-    "an installed snapshot",
-    "the end of quiescence",
-];
 
 /// Without both pre-vote and check-quorum, a node that was removed and does not know it deposes every leader. Each
 /// alone is enough, and nodes need not agree on their limits.
@@ -79,7 +47,7 @@ fn configure(seed: u64, config: &mut Config) {
     }
 }
 
-fn run(seed: u64) -> (Tried, Vec<&'static str>) {
+fn run(seed: u64) -> (Tried, BTreeSet<String>) {
     let cluster = group(|config| configure(seed, config));
     run_from(cluster, seed, ACTIONS, |_, _| {})
 }
@@ -90,10 +58,10 @@ fn run_from(
     seed: u64,
     actions: u64,
     disturb: fn(&mut Cluster, &mut Random),
-) -> (Tried, Vec<&'static str>) {
-    let (mut models, mut phases) = (Models::default(), Phases::default());
+) -> (Tried, BTreeSet<String>) {
+    let (mut judge, mut phases) = (Judge::default(), Phases::default());
     let (mut cluster, tried) = history_of(cluster, seed, actions, |cluster, random| {
-        models.check(cluster);
+        judge.check(cluster);
         if random.chance(30) {
             let node = &cluster.nodes[pick(&cluster.ids(), random).unwrap()];
             check_restart(node, random.below(node.disk.snapshot.position.index + 3));
@@ -101,12 +69,26 @@ fn run_from(
         phases.act(cluster, random);
         disturb(cluster, random);
     });
-    models.check(&mut cluster);
-    (tried, models.situations.into_iter().collect())
+    judge.check(&mut cluster);
+    let reasons = judge
+        .reasons
+        .iter()
+        .map(|it| format!("RoleChangeReason::{it}"));
+    let rules = Rule::ALL
+        .iter()
+        .filter(|it| judge.specs.tested().contains(**it));
+    let situations = judge.specs.situations().map(String::from);
+    (
+        tried,
+        reasons
+            .chain(rules.map(|it| format!("{it:?}")))
+            .chain(situations)
+            .collect(),
+    )
 }
 
 #[test]
-fn leaders_come_and_go_among_witnesses_and_learners_as_the_model_says() {
+fn leaders_come_and_go_among_witnesses_and_learners_within_the_rules() {
     sweep(SEEDS, |seed| {
         let cluster = mixed_group(seed, |config| configure(seed, config));
         run_from(cluster, seed, ACTIONS / 2, unseat);
@@ -114,7 +96,7 @@ fn leaders_come_and_go_among_witnesses_and_learners_as_the_model_says() {
 }
 
 #[test]
-fn no_seed_is_unsafe_or_departs_from_the_model_and_every_situation_occurs() {
+fn no_seed_is_unsafe_or_breaks_a_rule_and_every_situation_occurs() {
     let runs = sweep(SEEDS, run);
     // The faults must leave room for work and cause elections, or nothing was tested.
     let mean = |count: fn(&Tried) -> u64| {
@@ -131,7 +113,10 @@ fn no_seed_is_unsafe_or_departs_from_the_model_and_every_situation_occurs() {
         is_sample || means.iter().all(|mean| *mean > 10),
         "{means:?}"
     );
-    for situation in SITUATIONS {
+    let mut situations = operations_of(&["quorate::raft::RoleChangeReason"]);
+    situations.extend(Rule::ALL.iter().map(|it| format!("{it:?}")));
+    situations.extend(Specs::SITUATIONS.map(String::from));
+    for situation in situations {
         let seen = runs
             .iter()
             .filter(|(_, it)| it.contains(&situation))

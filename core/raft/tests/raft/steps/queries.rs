@@ -1,56 +1,20 @@
 //! What a node tells its host about the group, and what a restart would find.
 
-use quorate_base::{Micros, NodeId};
-use quorate_raft::{
-    Input, MemberChange, MembershipChange, ProgressState, Raft, Record, Restored, Standing,
-};
+use quorate_base::Micros;
+use quorate_raft::{Input, ProgressState, Raft, Record, Restored, Standing};
 use quorate_testkit::Node;
 
-use super::{Model, is_quorum};
-
-impl Model {
-    /// Asks about one node and one set of limits, which vary with the time.
-    pub(super) fn check_queries(&self, new: &Raft) {
-        let group = self.membership_at(self.applied_index);
-        assert_eq!(
-            (new.membership(), new.counted_membership()),
-            (group, self.counted())
-        );
-        assert_eq!(new.standing(), group.standing(self.config.id));
-        let transfer = self.lead.as_ref().and_then(|it| it.transfer);
-        assert_eq!(new.transferring_to(), transfer.map(|(to, _)| to));
-
-        let choice = self.now.as_millis();
-        let id = NodeId(1 + choice % 7);
-        let peer = self.lead.as_ref().and_then(|it| it.peers.get(&id));
-        assert_eq!(new.progress(id).is_some(), peer.is_some());
-        let is_responsive = peer.is_some_and(|peer| {
-            let is_recent = self.now < peer.heard_at + self.config.election_timeout;
-            peer.is_active && (is_recent || self.is_quiesced || id == self.config.id)
-        });
-        assert_eq!(new.is_responsive(id), is_responsive, "{id}");
-        if self.lead.is_some() || choice.is_multiple_of(8) {
-            let step = [MemberChange::Remove(id), MemberChange::AddVoter(id)];
-            self.check_quorum_query(new, step[usize::from(choice.is_multiple_of(2))]);
-            check_compaction_index(new, choice % 5, choice % 31);
-        }
-    }
-
-    fn check_quorum_query(&self, new: &Raft, step: MemberChange) {
-        let change = MembershipChange::one(step);
-        let Some(lead) = &self.lead else {
-            return assert_eq!(new.keeps_quorum(&change, self.now), Err(self.not_leader()));
-        };
-        // A heartbeat that was sent at exactly this time does not count.
-        let since = (lead.peers.get(&step.node())).map_or(Micros::ZERO, |it| it.acked.1);
-        let has_answered = |id| {
-            let peer = lead.peers.get(&id);
-            peer.is_some_and(|it| id == self.config.id || it.acked.1 > since)
-        };
-        let expected = self
-            .refuse_change(&change.encode())
-            .map(|()| is_quorum(&new.membership().changed(&change).unwrap(), &has_answered));
-        assert_eq!(new.keeps_quorum(&change, since), expected);
+/// Checks what a node reports after a step. `choice` varies the limits that it is asked about.
+pub(super) fn check(old: &Raft, new: &Raft, choice: u64) {
+    let reported = new.effects().role.map(|it| (it.from, it.to, it.term));
+    let has_changed = old.role() != new.role();
+    assert_eq!(
+        reported,
+        has_changed.then(|| (old.role(), new.role(), new.term()))
+    );
+    assert_eq!(new.standing(), new.membership().standing(new.id()));
+    if choice.is_multiple_of(4) {
+        check_compaction_index(new, choice % 5, choice % 31);
     }
 }
 
