@@ -68,6 +68,10 @@ pub struct Setup {
     /// The bug to inject into every node, for mutation tests.
     #[cfg(feature = "mutants")]
     pub injected_bug: Option<quorate_host::Bug>,
+    /// Whether replies can overtake each other, and leftover nodes ask joining nodes for votes.
+    #[cfg(feature = "mutants")]
+    #[doc(hidden)]
+    pub has_stragglers: bool,
 }
 
 impl Setup {
@@ -81,6 +85,8 @@ impl Setup {
             faults: Faults::all(),
             #[cfg(feature = "mutants")]
             injected_bug: None,
+            #[cfg(feature = "mutants")]
+            has_stragglers: false,
         }
     }
 }

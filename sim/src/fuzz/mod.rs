@@ -30,6 +30,8 @@ pub use coverage::{Coverage, Reached};
 pub use long::{campaign_scenario, long_swarm};
 #[cfg(feature = "mutants")]
 pub(crate) use outcome::panic_message;
+#[cfg(feature = "checking")]
+pub use outcome::run_with_specification;
 pub use outcome::{ExpectedLoss, Outcome, Signature, Violation, explore, run};
 pub use ranges::Ranges;
 pub use record::RunRecord;

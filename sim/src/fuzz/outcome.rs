@@ -102,12 +102,38 @@ pub fn explore(
     mutant: Mutant,
 ) -> Result<(Outcome, Situations), ScenarioError> {
     let mut world = World::with_mutant(scenario.clone(), None, Recording::Off, mutant)?;
+    let outcome = outcome_of(&mut world, mutant);
+    Ok((outcome, world.situations()))
+}
+
+/// Runs a scenario like [`run`], while the specification of a Raft node judges every step.
+///
+/// # Errors
+///
+/// Fails if the scenario is invalid, or if its load needs a trace file.
+#[cfg(feature = "checking")]
+#[doc(hidden)]
+pub fn run_with_specification(
+    scenario: &Scenario,
+) -> Result<(Outcome, quorate_testkit::Specs), ScenarioError> {
+    let mut world = World::with_mutant(scenario.clone(), None, Recording::Off, Mutant::NONE)?;
+    // The nodes have started, but have not written anything.
+    let mut specs = quorate_testkit::Specs::default();
+    for raft in world.nodes.iter().filter_map(|node| node.raft()) {
+        specs.started(raft);
+    }
+    world.env.observer.specs = Some(specs);
+    let outcome = outcome_of(&mut world, Mutant::NONE);
+    Ok((outcome, world.env.observer.specs.take().unwrap_or_default()))
+}
+
+fn outcome_of(world: &mut World, mutant: Mutant) -> Outcome {
     // The kernel panics when it reaches an impossible state, which counts as a failure like any other. After a panic,
     // only the world's counters and records are read.
-    let ended = catch_unwind(AssertUnwindSafe(|| run_to_end(&mut world, mutant)));
+    let ended = catch_unwind(AssertUnwindSafe(|| run_to_end(world, mutant)));
     let found = ended.unwrap_or_else(|panic| {
         let message = panic_message(&*panic).to_owned();
-        Some(Finding::outside_invariants(&world, PANIC, message))
+        Some(Finding::outside_invariants(world, PANIC, message))
     });
     let (violation, loss) = match found {
         None => (None, None),
@@ -116,14 +142,13 @@ pub fn explore(
             Some(breach) => (None, Some(ExpectedLoss { breach, violation })),
         },
     };
-    let outcome = Outcome {
+    Outcome {
         events: world.events(),
         simulated: world.now(),
         digest: world.digest(),
         violation,
         loss,
-    };
-    Ok((outcome, world.situations()))
+    }
 }
 
 /// Returns the message of a caught panic.

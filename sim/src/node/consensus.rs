@@ -60,6 +60,10 @@ impl Node {
         let (raft, effects) = (host.raft(), host.raft().effects());
         let (consensus, ledger) = env.consensus();
         consensus.stepped(ledger, raft, effects);
+        #[cfg(feature = "checking")]
+        if let Some(specs) = &mut env.observer.specs {
+            specs.stepped(raft);
+        }
         env.report(RaftEvent::Stepped(raft));
         if let Some(persist) = &effects.persist {
             if persist.truncate_from.is_some() {

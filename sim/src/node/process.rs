@@ -108,6 +108,10 @@ impl Node {
         if let Some(raft) = self.raft() {
             let (consensus, ledger) = env.consensus();
             consensus.started(ledger, raft);
+            #[cfg(feature = "checking")]
+            if let Some(specs) = &mut env.observer.specs {
+                specs.started(raft);
+            }
         }
     }
 
@@ -198,6 +202,10 @@ impl Node {
             consensus.rolled_back(ledger, self.id, &self.stored);
         }
         consensus.crashed(ledger, self.id);
+        #[cfg(feature = "checking")]
+        if let Some(specs) = env.observer.specs.as_mut().filter(|_| log.lost > 0) {
+            specs.forget(self.id);
+        }
     }
 
     /// Replaces both disks with empty ones.
@@ -224,6 +232,10 @@ impl Node {
         if is_log_lost {
             let (consensus, ledger) = env.consensus();
             consensus.disk_lost(ledger, self.id);
+            #[cfg(feature = "checking")]
+            if let Some(specs) = &mut env.observer.specs {
+                specs.forget(self.id);
+            }
         }
         for (is_lost, loss) in [(is_log_lost, Loss::Log), (is_replica_lost, Loss::Replica)] {
             if is_lost {

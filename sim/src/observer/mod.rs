@@ -42,6 +42,9 @@ pub(crate) struct Observer {
     pub(crate) scaling: Scaling,
     /// The record of checks and violations.
     pub(crate) ledger: Ledger,
+    /// The specification of each Raft node, if a test has asked for it.
+    #[cfg(feature = "checking")]
+    pub(crate) specs: Option<quorate_testkit::Specs>,
 }
 
 /// The facts about a simulated cluster that its invariant checker ([`Observer`]) needs, such as the nodes, initial
@@ -80,6 +83,8 @@ impl Observer {
             scaling: Scaling::new(&setting.policy),
             sets: Sets::new(setting.nodes.into_iter()),
             ledger: Ledger::default(),
+            #[cfg(feature = "checking")]
+            specs: None,
         }
     }
 

@@ -5,6 +5,7 @@
     reason = "the helpers of tests may panic like the tests"
 )]
 
+mod leases;
 mod long;
 #[cfg(feature = "mutants")]
 mod mutants;

@@ -44,7 +44,14 @@ fn seeds_differ_in_what_they_have() {
 #[test]
 fn no_seed_breaks_an_invariant_or_fails_to_recover() {
     sweep(250, |seed| {
+        #[cfg(not(feature = "checking"))]
         let outcome = run(&swarm(seed), Mutant::NONE).unwrap();
+        #[cfg(feature = "checking")]
+        let outcome = {
+            let (outcome, specs) = quorate_sim::fuzz::run_with_specification(&swarm(seed)).unwrap();
+            assert_eq!(specs.finding(), None, "seed {seed}");
+            outcome
+        };
         assert_eq!(outcome.violation, None, "seed {seed}");
         if seed < scaled(5) {
             assert_eq!(

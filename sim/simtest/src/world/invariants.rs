@@ -1,4 +1,5 @@
-//! Holds every step of every node against Raft's invariants, with the checker of `quorate-testkit`.
+//! Holds every step of every node against Raft's invariants, with the checker of `quorate-testkit`, and
+//! against the specification of one node.
 //!
 //! The [oracle](super::oracle) sees a bug only once a client or a state machine does, which can take a second fault at
 //! the right moment. The checker sees the step that makes it possible, such as a vote that leaves before it is stored.
@@ -9,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use quorate_base::NodeId;
 use quorate_host::{Observer, Options};
 use quorate_raft::{Bug, Input, Membership, Raft, ReadPolicy};
-use quorate_testkit::{Consensus, Ledger};
+use quorate_testkit::{Consensus, Ledger, Specs};
 
 use super::{Checked, World};
 
@@ -34,6 +35,7 @@ struct Group {
 struct Checker {
     consensus: Consensus,
     ledger: Ledger,
+    specs: Specs,
     /// The nodes whose start has been reported, and that have not crashed since.
     running: BTreeSet<NodeId>,
     /// The founder, while it restores a backup. If a crash makes it start again, it continues at another index.
@@ -83,6 +85,14 @@ impl Invariants {
         findings.map_or(Ok(()), Err)
     }
 
+    /// Fails if any step so far has broken a rule of the specification. Call it at the end of a run, so that the harm
+    /// of a bug is reported if there is any.
+    pub(super) fn check_rules(&self) -> Checked {
+        let mut groups = self.groups.iter();
+        let finding = groups.find_map(|group| group.checker().specs.finding().map(String::from));
+        finding.map_or(Ok(()), Err)
+    }
+
     fn group_of(&self, node: NodeId) -> &Arc<Group> {
         let group = self.groups.iter().rfind(|group| group.first <= node);
         group.expect("the first group starts at the first ID")
@@ -108,6 +118,7 @@ impl Group {
             // Faults come at any time, so no election is too late or too many.
             consensus: Consensus::new(voters, None),
             ledger: Ledger::default(),
+            specs: Specs::default(),
             running: BTreeSet::new(),
             restoring: None,
         });
@@ -124,9 +135,11 @@ impl Observer for Group {
         let checker = &mut *self.checker();
         if checker.restoring.take_if(|it| *it == raft.id()).is_some() {
             checker.consensus.restored(raft);
+            checker.specs.forget(raft.id());
         }
         checker.running.insert(raft.id());
         checker.consensus.started(&mut checker.ledger, raft);
+        checker.specs.started(raft);
     }
 
     fn stepping(&self, raft: &Raft, input: &Input) {
@@ -148,6 +161,7 @@ impl Observer for Group {
             let (ledger, effects) = (&mut checker.ledger, raft.effects());
             checker.consensus.stepped(ledger, raft, effects);
             checker.consensus.handed_out(ledger, raft.id(), effects);
+            checker.specs.stepped(raft);
         }
     }
 }

@@ -65,6 +65,10 @@ impl World {
         self.input(life, Input::Connected { link, peer });
         let mut frames = vec![Frame::Roster(vec![(victim, Disk::Known(DiskId(0)))])];
         frames.extend(is_member.then(|| Frame::Excluded("a stranger says so".into())));
+        #[cfg(feature = "mutants")]
+        if self.setup.has_stragglers && !is_member {
+            frames = vec![self.leftover_vote_request(STRANGER, node)];
+        }
         for frame in frames {
             self.input(life, Input::Frame { link, frame });
         }

@@ -24,6 +24,8 @@ mod progress;
 #[cfg(feature = "mutants")]
 mod raft_bugs;
 #[cfg(feature = "mutants")]
+mod stragglers;
+#[cfg(feature = "mutants")]
 mod watch;
 
 use std::collections::BTreeMap;
@@ -189,6 +191,8 @@ impl World {
 
     fn run(&mut self) -> Checked {
         if self.run_until(RECOVERY_END)? {
+            #[cfg(feature = "mutants")]
+            self.invariants.check_rules()?;
             return Ok(());
         }
         let running = self.servers.iter().filter_map(|it| it.process.as_ref());

@@ -39,6 +39,9 @@ pub(super) enum Packet {
     Frame(u8, Vec<u8>),
     Snapshot(Message, Option<Vec<u8>>),
     Close,
+    /// A reply that later packets have overtaken.
+    #[cfg(feature = "mutants")]
+    Late(Frame),
 }
 
 impl Network {
@@ -109,9 +112,19 @@ impl World {
         match packet {
             Packet::Close => self.input(to, Input::Disconnected(link)),
             _ if self.network.links[&link].state == State::Reset => {}
+            #[cfg(feature = "mutants")]
+            Packet::Late(frame) => {
+                if self.network.links[&link].state == State::Open {
+                    self.input(to, Input::Frame { link, frame });
+                }
+            }
             Packet::Frame(kind, contents) => {
                 let frame = Frame::decode(kind, &contents).ok().flatten();
                 let frame = frame.ok_or_else(|| format!("frame type {kind} cannot be decoded"))?;
+                #[cfg(feature = "mutants")]
+                if self.holds_back(to, link, &frame) {
+                    return Ok(());
+                }
                 self.input(to, Input::Frame { link, frame });
             }
             Packet::Snapshot(message, contents) => {

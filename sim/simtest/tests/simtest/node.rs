@@ -8,7 +8,14 @@ type Count = fn(&Coverage) -> usize;
 const SEEDS: u64 = 1_000;
 
 fn setup(seed: u64) -> Setup {
-    Setup::new([3, 3, 5, 3, 1, 3, 2, 3, 4, 3][(seed % 10) as usize])
+    let setup = Setup::new([3, 3, 5, 3, 1, 3, 2, 3, 4, 3][(seed % 10) as usize]);
+    #[cfg(feature = "mutants")]
+    let setup = {
+        let mut setup = setup;
+        setup.has_stragglers = seed % 3 == 1;
+        setup
+    };
+    setup
 }
 
 #[test]
