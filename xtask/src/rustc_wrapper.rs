@@ -17,6 +17,10 @@ const LINT: &str = "QUORATE_LINT";
 const OPTIMIZED: [&str; 4] = [
     "doc_simulation",
     "generated",
+/// The test programs that stay optimized, because each has a simulator or a search of its own.
+const OPTIMIZED: [&str; 4] = [
+    "doc_simulation",
+    "raft_search",
     "store_simulation",
     "tag_simulation",
 ];
