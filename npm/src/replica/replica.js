@@ -29,6 +29,8 @@ export class TagReplica extends generated.TagReplica {
   #durableIo = 0;
   /** The callers of `whenDurable`, oldest first. @type {{ io: number, resolve(): void }[]} */
   #waiting = [];
+  /** The callers of `whenReplicated`, oldest first. @type {{ wait: number, resolve(): void }[]} */
+  #replicating = [];
 
   /**
    * Starts a member from `options.saved`, or without any tags. A damaged file throws `bad-bytes`.
@@ -57,6 +59,11 @@ export class TagReplica extends generated.TagReplica {
       const later = this.#waiting.findIndex(({ io }) => io > input.io);
       for (const { resolve } of this.#waiting.splice(0, later < 0 ? Infinity : later)) resolve();
     }
+    if (this.#replicating.length > 0) {
+      const ended = generated.lastEndedWait(this);
+      const later = this.#replicating.findIndex(({ wait }) => wait > ended);
+      for (const { resolve } of this.#replicating.splice(0, later < 0 ? Infinity : later)) resolve();
+    }
     return effects;
   }
 
@@ -68,6 +75,17 @@ export class TagReplica extends generated.TagReplica {
   async whenDurable() {
     const io = this.lastIo;
     if (io > this.#durableIo) await new Promise((resolve) => this.#waiting.push({ io, resolve: () => resolve(io) }));
+  }
+
+  /**
+   * Resolves once every member has reported, after this call, that it has stored everything that this one holds now.
+   * That needs further steps, and a write.
+   *
+   * @returns {Promise<void>}
+   */
+  async whenReplicated() {
+    const wait = generated.beginWait(this);
+    await new Promise((resolve) => this.#replicating.push({ wait, resolve: () => resolve(wait) }));
   }
 }
 

@@ -5,8 +5,8 @@
 
 use alloc::vec::Vec;
 
-use quorate_crdt::ReplicaId;
 use quorate_crdt::internal::version_vector::position;
+use quorate_crdt::{ReplicaId, VersionVector};
 
 use super::link::{Link, Mode, Offer};
 use super::{Replica, Signal, SyncMessage};
@@ -44,6 +44,12 @@ impl Flow {
 
     pub(super) fn has_link(&self, peer: ReplicaId) -> bool {
         position(&self.links, peer, |row| row.0).is_ok()
+    }
+
+    /// The peer's latest acknowledgement.
+    pub(super) fn acked_by(&self, peer: ReplicaId) -> Option<&VersionVector> {
+        let index = position(&self.links, peer, |row| row.0).ok()?;
+        self.links[index].1.acked()
     }
 
     pub(super) fn heard(&mut self, peer: ReplicaId) {

@@ -100,6 +100,25 @@ test("`close` stores the edits so far, and ends the wait for other members", LIM
   assert.deepEqual([again.of("mail"), again.lacking(), again.stability().waitingFor], [["urgent"], [2], [2]]);
 });
 
+test("the member with the last copy of another's edit waits until that author has it again", LIMIT, async (t) => {
+  const open = opener(t);
+  const [old, two] = [await open(1), await open(2)];
+  old.add("mail", "urgent");
+  await old.whenReplicated();
+  await until(t, () => two.lacking().length === 0);
+  await old.close();
+
+  const replicated = two.whenReplicated();
+  assert.deepEqual(two.lacking(), [1]);
+  const storage = new Disk();
+  const starting = open(1, { storage });
+  await replicated;
+  const stored = storage.afterPowerCut();
+  assert.deepEqual(two.lacking(), []);
+  await Promise.all([two.close(), (await starting).close()]);
+  assert.deepEqual((await open(1, { storage: stored })).of("mail"), ["urgent"]);
+});
+
 test("a second host on one storage or transport is refused, and the first continues", LIMIT, async (t) => {
   const open = opener(t);
   const one = await open(1);

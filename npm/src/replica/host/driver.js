@@ -1,7 +1,7 @@
 // Drives a `TagReplica`, which makes all decisions: performs its effects, and runs its timer.
 
 import { QuorateError } from "../../error.js";
-import { editCount, isReplicated, seal, tornBytes } from "../../quorate_replica.js";
+import { seal, tornBytes } from "../../quorate_replica.js";
 import { TagReplica } from "../replica.js";
 import { readFile, writeFile } from "./file.js";
 import { Links } from "./links.js";
@@ -46,8 +46,8 @@ export class Driver {
    * @type {{ inFlight?: PromiseWithResolvers<void>, next?: PromiseWithResolvers<void> }}
    */
   #waiting = {};
-  /** The callers of `whenReplicated`, oldest first. @type {({ count: number } & PromiseWithResolvers<void>)[]} */
-  #replicating = [];
+  /** The callers of `whenReplicated`. @type {Set<PromiseWithResolvers<void>>} */
+  #replicating = new Set();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   /** The time of the next sync round, in milliseconds. */
@@ -139,12 +139,12 @@ export class Driver {
 
   /** @returns {Promise<void>} */
   async whenReplicated() {
-    const count = editCount(this.replica);
     /** @type {PromiseWithResolvers<void>} */
-    const replicated = Promise.withResolvers();
-    this.#replicating.push({ count, ...replicated });
+    const caller = Promise.withResolvers();
+    this.replica.whenReplicated().then(caller.resolve, caller.reject);
+    this.#replicating.add(caller);
     this.#schedule();
-    await Promise.all([this.whenDurable(), replicated.promise]);
+    await caller.promise.finally(() => this.#replicating.delete(caller));
   }
 
   /** Stores the edits so far, and stops. @returns {Promise<void>} */
@@ -219,9 +219,6 @@ export class Driver {
       for (const change of changed) this.#changes.push(change);
       this.#schedule();
     }
-    while (this.#replicating[0] && isReplicated(this.#replica, this.#replicating[0].count)) {
-      this.#replicating.shift()?.resolve();
-    }
     if (alarm) this.#warn(alarm);
   }
 
@@ -257,7 +254,7 @@ export class Driver {
     this.#isStopped = true;
     this.#refusal = failure ?? this.#refusal;
     clearTimeout(this.#timer);
-    const waiting = [this.#waiting.inFlight, this.#waiting.next, ...this.#replicating.splice(0)];
+    const waiting = [this.#waiting.inFlight, this.#waiting.next, ...this.#replicating];
     for (const caller of waiting) caller?.reject(this.#refusal);
     // The storage stays locked until no write of this host can land in it.
     const network = (async () => this.#network?.close())();

@@ -66,7 +66,8 @@ export class Member {
   }
 
   /**
-   * Resolves when every member has stored this one's edits so far. It waits for as long as a member is away.
+   * Resolves when every member has reported, after this call, that it has stored everything that this one holds now.
+   * It waits for as long as a member is away.
    *
    * @returns {Promise<void>}
    */
@@ -75,7 +76,7 @@ export class Member {
   }
 
   /**
-   * Returns the IDs of the other members that have not reported all of this one's edits as stored.
+   * Returns the IDs of the other members whose latest report lacks something that this one holds.
    *
    * @returns {number[]}
    */

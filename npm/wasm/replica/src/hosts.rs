@@ -1,4 +1,4 @@
-//! The calls that only the package's own hosts make. No entry point exports them.
+//! The calls that only the package's own classes make. No entry point exports them.
 
 use quorate_replica::{Call, TagChange};
 use quorate_wasm::argument;
@@ -37,17 +37,16 @@ pub fn keep_callers(replica: &mut TagReplica, callers: &js_sys::Array) -> Result
     Ok(())
 }
 
-/// Returns the number of edits since the replica started.
-#[wasm_bindgen(js_name = editCount)]
-pub fn edit_count(replica: &TagReplica) -> Result<f64, QuorateError> {
-    exact(replica.inner.edit_count())
+/// Begins to wait until every member has stored what the replica holds now, and returns the number of the wait.
+#[wasm_bindgen(js_name = beginWait)]
+pub fn begin_wait(replica: &mut TagReplica) -> Result<f64, QuorateError> {
+    exact(replica.inner.begin_wait(replica.now())?)
 }
 
-/// Returns whether all members have stored the replica's edits, up to this result of `editCount`.
-#[wasm_bindgen(js_name = isReplicated)]
-pub fn is_replicated(replica: &TagReplica, count: &JsValue) -> Result<bool, QuorateError> {
-    let count = argument::whole(count, "count")?;
-    Ok(replica.inner.lacking(count).is_empty())
+/// Returns the number of the last wait that has ended. Waits end in order.
+#[wasm_bindgen(js_name = lastEndedWait)]
+pub fn last_ended_wait(replica: &TagReplica) -> Result<f64, QuorateError> {
+    exact(replica.inner.last_ended_wait())
 }
 
 /// Requests a last write, after which damage to an edit cannot pass for a torn write.

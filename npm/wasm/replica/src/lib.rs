@@ -137,11 +137,11 @@ impl TagReplica {
         ]))
     }
 
-    /// Returns the other members that have not reported all of this one's edits as stored. Once it is empty, you can
-    /// remove this member without losing an edit.
+    /// Returns the other members whose latest report lacks something that this one holds. A report can be out of date,
+    /// so await `whenReplicated` before you remove this member.
     #[wasm_bindgen(unchecked_return_type = "number[]")]
     pub fn lacking(&self) -> Result<JsValue, QuorateError> {
-        ids(&self.inner.lacking(self.inner.edit_count()))
+        ids(&self.inner.lacking())
     }
 
     /// Replaces the list of members, which must include this one. The file does not store it.

@@ -19,7 +19,7 @@ pub struct Call {
     pub number: u64,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Calls {
     /// The last number of each caller.
     last: BTreeMap<u64, u64>,

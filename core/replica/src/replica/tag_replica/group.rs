@@ -20,7 +20,7 @@ pub struct TagMember<'a> {
 }
 
 /// The hash of a group's name, which precedes each of its messages.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Group([u8; 8]);
 
 impl Group {
@@ -78,6 +78,7 @@ impl TagReplica {
         let is_member = |peer: ReplicaId| members.contains(&peer.node);
         replica.flow.links.retain(|(peer, _)| is_member(*peer));
         replica.held.retain(|(_, envelope)| is_member(envelope.to));
+        self.waits.update(replica);
         Ok(())
     }
 }

@@ -33,7 +33,7 @@ pub struct TagWrite {
     pub bytes: Vec<u8>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Log {
     group: String,
     pub(super) calls: Calls,
@@ -45,6 +45,8 @@ pub(super) struct Log {
     room: usize,
     waiting: Vec<Change>,
     in_flight: Option<u64>,
+    /// The number of the last write that the host was given.
+    pub(super) last_requested: u64,
 }
 
 impl Log {
@@ -103,6 +105,7 @@ impl Log {
         }
         let (io, changes) = (replica.end_write(), mem::take(&mut self.waiting));
         self.in_flight = Some(io);
+        self.last_requested = io;
         // Each change takes at least one byte.
         let record = (changes.len() < self.room).then(|| self.next_record(&changes));
         drop(changes);

@@ -7,6 +7,7 @@ mod calls;
 mod error;
 mod group;
 mod log;
+mod replication;
 mod stability;
 
 use alloc::string::String;
@@ -20,12 +21,13 @@ pub use log::TagWrite;
 pub use stability::Stability;
 
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{Path, ReplicaId, VersionVector};
+use quorate_crdt::{Path, ReplicaId, Store, VersionVector};
 
 use super::{Alarm, Change, Mutation, Replica, ReplicaConfig, ReplicaError, Writes};
 use crate::keyspace::{KeyKind, Operation, Registry};
 use group::Group;
 use log::Log;
+use replication::Waits;
 
 /// The longest name of an object, and the longest tag, in bytes.
 const LONGEST_TEXT: usize = 64 << 10;
@@ -37,17 +39,18 @@ const ALARM_PAUSE: Micros = Micros::from_secs(60);
 /// Tags on objects, replicated between the members of a group.
 ///
 /// Edits and inputs collect their effects, until [`take_effects`](Self::take_effects) returns them.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct TagReplica {
     replica: Replica,
     group: Group,
     log: Log,
+    waits: Waits,
     last_clock_alarm: Option<Micros>,
     effects: TagEffects,
 }
 
 /// The work that the host must do.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct TagEffects {
     /// The messages to send. Every change that they cover is durable.
     pub send: Vec<(NodeId, Vec<u8>)>,
@@ -115,6 +118,7 @@ impl TagReplica {
             replica,
             group,
             log,
+            waits: Waits::default(),
             last_clock_alarm: None,
             effects: TagEffects::default(),
         };
@@ -227,6 +231,11 @@ impl TagReplica {
         keys.filter_map(|key| String::from_utf8(key).ok())
     }
 
+    /// Returns the events behind the tags, including those that are not durable yet.
+    pub fn store(&self) -> &Store {
+        self.replica.store()
+    }
+
     /// Starts a sync round if one is due, and from time to time prunes the tombstones that all members have.
     pub fn tick(&mut self, now: Micros) {
         let ticked = self.step(now, |replica| {
@@ -298,6 +307,7 @@ impl TagReplica {
     ) -> Result<T, TagReplicaError> {
         let (result, outcome) = self.replica.run_step(now, act);
         self.log.add(outcome.changes);
+        self.waits.update(&self.replica);
         if let Some(alarm) = outcome.alarm {
             self.raise(now, alarm);
         }

@@ -1,9 +1,9 @@
-//! Which edits and tombstones every member has, and pruning those tombstones.
+//! Which tombstones every member has, and pruning those tombstones.
 
 use alloc::vec::Vec;
 
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{PruneOptions, PruneTrigger, ReplicaId, VersionVector};
+use quorate_crdt::{PruneOptions, PruneTrigger, VersionVector};
 
 use super::TagReplica;
 use crate::replica::Replica;
@@ -49,37 +49,6 @@ impl TagReplica {
             waiting_for: waiting_for.collect(),
             bytes: store.size().total(),
         }
-    }
-
-    /// Returns the number of edits since this member started, for [`lacking`](Self::lacking).
-    pub fn edit_count(&self) -> u64 {
-        self.replica.store().authored()
-    }
-
-    /// Returns the other members that have not reported this one's edits as stored: those of its earlier starts, and
-    /// the first `edit_count` of this one.
-    ///
-    /// The edits of former members count too, because their authors no longer pass them on.
-    pub fn lacking(&self, edit_count: u64) -> Vec<NodeId> {
-        let (replica, store) = (&self.replica, self.replica.store());
-        let members = replica.config.contacts.iter().map(|member| member.node);
-        let peers: Vec<_> = members.filter(|&node| node != replica.id().node).collect();
-        let mut needed = VersionVector::new();
-        for (author, counter) in store.context().iter() {
-            if author == store.author() {
-                needed.raise(author, counter.min(edit_count));
-            } else if !peers.contains(&author.node) {
-                needed.raise(author, counter);
-            }
-        }
-        // A link has the latest report. Unlike the row for pruning, it goes back if the peer has lost its file.
-        let has_all = |node| {
-            let mut links = replica.flow.links.iter();
-            let link = links.find(|(peer, _)| *peer == ReplicaId::first(node));
-            let report = link.and_then(|(_, link)| link.acked());
-            report.map_or(needed.is_empty(), |report| report.covers(&needed))
-        };
-        peers.into_iter().filter(|&node| !has_all(node)).collect()
     }
 }
 

@@ -207,8 +207,7 @@ fn a_restarted_member_waits_for_every_peer_until_it_is_heard() {
     let mut world = World::new(7, 3, 10_000);
     let lists = |world: &World| {
         let replica = &world.members[0].replica;
-        let lacking = replica.lacking(replica.edit_count());
-        [replica.stability().waiting_for, lacking]
+        [replica.stability().waiting_for, replica.lacking()]
     };
     world.add(0, "mail".into());
     world.settle(1, Some(NodeId(0)));
@@ -220,7 +219,6 @@ fn a_restarted_member_waits_for_every_peer_until_it_is_heard() {
     assert_eq!(lists(&world), [[]; 2]);
 
     world.add(0, "mail".into());
-    assert_eq!(world.members[0].replica.lacking(0), []);
     world.settle(2, None);
     // The peer loses its file. Only its first messages arrive, so it gets nothing back.
     world.members[2] = world.open(2, Vec::new()).unwrap();
@@ -232,23 +230,57 @@ fn a_restarted_member_waits_for_every_peer_until_it_is_heard() {
 }
 
 #[test]
-fn the_edits_of_a_former_member_count_as_those_of_its_heir() {
-    let mut world = World::new(8, 3, 10_000);
+fn a_wait_covers_the_edits_of_an_author_that_has_lost_them_whatever_it_has_reported() {
+    let mut world = World::new(8, 2, 10_000);
     world.add(0, "mail".into());
-    world.settle(2, Some(NodeId(2)));
-    let heir = &mut world.members[1].replica;
-    assert_eq!(heir.lacking(0), []);
-    heir.set_members(&[NodeId(1), NodeId(2)]).unwrap();
-    assert_eq!(heir.lacking(0), [NodeId(2)]);
+    let mut old_reports = Vec::new();
+    for _ in 0..100 {
+        world.advance(None);
+        old_reports.extend(world.network.iter().filter(|it| it.1 == NodeId(1)).cloned());
+    }
+    world.members[0] = world.open(0, Vec::new()).unwrap();
+    world.begin_wait(1);
+    for report in old_reports {
+        world.deliver(report);
+    }
+    world.settle(1, Some(NodeId(0)));
+    assert_eq!(world.members[1].replica.lacking(), [NodeId(0)]);
+
+    for _ in 0..500 {
+        if world.members[1].replica.last_ended_wait() == 0 {
+            world.advance(None);
+        }
+    }
+    let leaver = &world.members[1];
+    assert_eq!(leaver.replica.last_ended_wait(), leaver.last_wait);
+    assert_eq!(leaver.replica.lacking(), []);
+    world.crash(0);
+    assert_eq!(world.members[0].mirror.len(), 1);
+}
+
+#[test]
+fn the_waits_of_one_write_share_a_marker_and_later_ones_do_not_delay_them() {
+    let mut world = World::new(16, 2, 10_000);
+    world.settle(2, None);
+    let numbers = [(); 2].map(|()| {
+        world.add(0, "mail".into());
+        world.begin_wait(0);
+        world.members[0].last_wait
+    });
+    assert_eq!(numbers[0], numbers[1]);
+    for _ in 0..10 {
+        world.advance(None);
+        world.begin_wait(0);
+    }
+    let member = &world.members[0];
+    assert!((numbers[0]..member.last_wait).contains(&member.replica.last_ended_wait()));
+    assert_eq!(world.members[1].mirror.len(), 2);
 }
 
 #[test]
 fn a_removed_member_that_returns_without_its_file_lacks_what_it_had_reported() {
     let mut world = World::new(13, 3, 10_000);
-    let lacking = |world: &World| {
-        let replica = &world.members[0].replica;
-        replica.lacking(replica.edit_count())
-    };
+    let lacking = |world: &World| world.members[0].replica.lacking();
     world.add(0, "mail".into());
     world.settle(2, None);
     assert_eq!(lacking(&world), []);

@@ -51,7 +51,8 @@ fn run(seed: u64) -> usize {
     world.settle(10, None);
     world.assert_converged();
     for member in &world.members {
-        assert_eq!(member.replica.lacking(member.replica.edit_count()), []);
+        assert_eq!(member.replica.lacking(), []);
+        assert_eq!(member.replica.last_ended_wait(), member.last_wait);
     }
     // What the members have merged is in their files too.
     for at in 0..world.ids.len() {
@@ -83,10 +84,11 @@ impl World {
         match self.random.below(200) {
             0 => self.change_members(at, unused_id),
             1 => self.hear_other_group(at),
-            2 => self.assert_peers_have_edits(at),
+            2 => self.check_lacking(at),
             3..5 => self.update_list(at),
             5 => self.check_getters(at),
-            6..30 => {
+            6 => self.begin_wait(at),
+            7..30 => {
                 let object = format!("object {}", self.random.below(8));
                 let caller = habits.has_callers.then(|| self.random.below(3));
                 let now = self.now;
@@ -174,7 +176,7 @@ impl World {
         member.list.clone_from(&self.ids);
     }
 
-    /// Adds a member, or removes this one with its file as soon as it says that no other lacks its edits.
+    /// Adds a member, or removes this one with its file as soon as its wait for the others has ended.
     fn change_members(&mut self, at: usize, unused_id: NodeId) {
         if self.ids.len() < 3 || (self.ids.len() < 6 && self.random.chance(400)) {
             self.ids.push(unused_id);
@@ -182,10 +184,12 @@ impl World {
             return self.members.push(member);
         }
         self.update_list(at);
+        let held = self.members[at].mirror.clone();
+        self.begin_wait(at);
         for _ in 0..self.random.below(40) {
-            let replica = &self.members[at].replica;
-            if replica.lacking(replica.edit_count()).is_empty() {
-                self.assert_peers_have_edits(at);
+            let member = &self.members[at];
+            if member.replica.last_ended_wait() == member.last_wait {
+                (0..self.ids.len()).for_each(|peer| self.assert_file_has(peer, at, &held));
                 self.ids.remove(at);
                 self.members.remove(at);
                 return;

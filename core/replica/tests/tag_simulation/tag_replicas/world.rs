@@ -48,6 +48,8 @@ pub(super) struct Member {
     pub(super) mirror: BTreeSet<Tag>,
     /// The tags that it has added or removed, in any of its starts, and has stored.
     stored: Vec<Edit>,
+    /// The number of this process's last wait for the others, or zero.
+    pub(super) last_wait: u64,
 }
 
 pub(super) struct World {
@@ -121,6 +123,7 @@ impl World {
             calls: Vec::new(),
             file,
             stored: Vec::new(),
+            last_wait: 0,
             write: None,
             unstored: Vec::new(),
         })
@@ -289,29 +292,34 @@ impl World {
         }
     }
 
-    /// Checks the file of each peer that, according to this member, has its edits.
-    pub(super) fn assert_peers_have_edits(&mut self, at: usize) {
-        let replica = &self.members[at].replica;
-        let lacking = replica.lacking(replica.edit_count());
+    pub(super) fn begin_wait(&mut self, at: usize) {
+        let member = &mut self.members[at];
+        member.last_wait = member.call(|it| it.begin_wait(self.now)).unwrap();
+    }
+
+    /// Checks the file of each peer that, according to this member, lacks nothing.
+    pub(super) fn check_lacking(&mut self, at: usize) {
+        let member = &self.members[at];
+        let (lacking, held) = (member.replica.lacking(), member.mirror.clone());
         for peer in 0..self.ids.len() {
             let id = self.ids[peer];
             let is_peer = peer != at && self.members[at].list.contains(&id);
-            if !is_peer || lacking.contains(&id) || self.restored.contains(&id) {
-                continue;
-            }
-            let tags = self
-                .open(peer, self.members[peer].file.clone())
-                .unwrap()
-                .mirror;
-            let member = &self.members[at];
-            for Edit { tag, adds, .. } in member.stored.iter().chain(&member.unstored) {
-                let is_undone = *adds && self.attempted_removals.contains(tag);
-                assert!(
-                    is_undone || tags.contains(tag) == *adds,
-                    "{id} lacks an edit"
-                );
+            if is_peer && !lacking.contains(&id) && !self.restored.contains(&id) {
+                self.assert_file_has(peer, at, &held);
             }
         }
+    }
+
+    /// Checks that a peer's file has the tags that a member held, whoever added them, and that member's removals.
+    pub(super) fn assert_file_has(&mut self, peer: usize, at: usize, held: &BTreeSet<Tag>) {
+        let file = self.members[peer].file.clone();
+        let (id, tags) = (self.ids[peer], self.open(peer, file).unwrap().mirror);
+        let mut lasting = held.difference(&self.attempted_removals);
+        assert!(lasting.all(|tag| tags.contains(tag)), "{id} lacks a tag");
+        let member = &self.members[at];
+        let mut edits = member.stored.iter().chain(&member.unstored);
+        let is_missed = |edit: &Edit| !edit.adds && tags.contains(&edit.tag);
+        assert!(!edits.any(is_missed), "{id} lacks a removal");
     }
 
     pub(super) fn assert_converged(&self) {
