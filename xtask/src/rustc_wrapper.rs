@@ -14,7 +14,12 @@ use std::process::Command;
 const LINT: &str = "QUORATE_LINT";
 
 /// The test programs that stay optimized, because each has a simulator and an oracle of its own.
-const OPTIMIZED: [&str; 3] = ["doc_simulation", "store_simulation", "tag_simulation"];
+const OPTIMIZED: [&str; 4] = [
+    "doc_simulation",
+    "search",
+    "store_simulation",
+    "tag_simulation",
+];
 
 /// Makes a Cargo command compile the workspace's crates through this program.
 pub(crate) fn install(cargo: &mut Command) {

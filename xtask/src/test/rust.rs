@@ -127,7 +127,10 @@ pub(super) fn one_crate(
     }
 }
 
-/// More seeds of each simulation than the `native` suite runs, in the same build.
+/// The crates with exhaustive searches in a test program `search`, which `--tests` leaves out.
+const SEARCHED: [&str; 2] = ["quorate-crdt", "quorate-replica"];
+
+/// More seeds of each simulation than the `native` suite runs, and the exhaustive searches, in the same build.
 pub(super) fn seeds(context: &Context) -> Ran {
     let mut counts = Counts::default();
     let crates = selected_crates(context).map_err(before_counting)?;
@@ -144,6 +147,13 @@ pub(super) fn seeds(context: &Context) -> Ran {
             return Err((counts, Error::Other(format!("{simulation:?} has no test"))));
         }
         counts += ran;
+    }
+    for package in SEARCHED {
+        if crates.iter().any(|name| name == package) {
+            let mut cargo = context.in_background("cargo");
+            cargo::native_tests(context.workspace, cargo.arg("test"), &[package]);
+            counts += counted(cargo.args(["--test", "search"]))?;
+        }
     }
     Ok(counts)
 }

@@ -7,8 +7,10 @@
 //!
 //! Replicas that nothing has happened to are alike, and so are elements: only the first of them may
 //! be the next. That leaves out what is the same history under other names.
+//!
+//! `tests/search/` continues this with the public merges and the restarts of `OrSet`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
@@ -258,10 +260,19 @@ fn hash(message: &Message) -> u128 {
 /// Visits up to `cap` reachable states, and returns their number, or the history after which
 /// something was wrong, and what.
 fn explore(start: Moment, cap: usize) -> Result<usize, String> {
+    explore_in_order(start, cap, VecDeque::pop_back)
+}
+
+/// Depth first reaches long histories before the cap. Breadth first finds a shortest one.
+fn explore_in_order(
+    start: Moment,
+    cap: usize,
+    take_next: fn(&mut VecDeque<Moment>) -> Option<Moment>,
+) -> Result<usize, String> {
     let mut search = Search::default();
-    let mut open = vec![start];
+    let mut open = VecDeque::from([start]);
     while search.visited.len() < cap
-        && let Some(moment) = open.pop()
+        && let Some(moment) = take_next(&mut open)
     {
         for (step, left) in moment.next() {
             let after = || moment.after(step, left, &mut search);
@@ -285,7 +296,8 @@ fn holds(crashes: Crashes, vocabulary: Vocabulary, left: Left, at_least: usize) 
     } else {
         scaled(at_least)
     };
-    match explore(Moment::start(crashes, vocabulary, left), cap) {
+    let start = Moment::start(crashes, vocabulary, left);
+    match explore(start.clone(), cap) {
         Ok(states) => {
             println!("{states} states within {left:?}");
             assert!(
@@ -293,7 +305,10 @@ fn holds(crashes: Crashes, vocabulary: Vocabulary, left: Left, at_least: usize) 
                 "the space shrank: {states} states"
             );
         }
-        Err(violation) => panic!("within {left:?}: {violation}"),
+        Err(violation) => {
+            let shortest = explore_in_order(start, usize::MAX, VecDeque::pop_front).err();
+            panic!("within {left:?}: {}", shortest.unwrap_or(violation));
+        }
     }
 }
 
