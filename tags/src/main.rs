@@ -43,6 +43,8 @@ enum Command {
     Backup(backup::Download),
     /// Create a node's folder from a backup
     Restore(backup::Restore),
+    /// Drop the damaged last record of a stopped node's log
+    Recover(backup::Recover),
 }
 
 fn main() -> ExitCode {
@@ -59,6 +61,7 @@ fn main() -> ExitCode {
         Command::Export(download) => download.run("/export"),
         Command::Backup(download) => download.run("/backup"),
         Command::Restore(restore) => restore.run(),
+        Command::Recover(recover) => recover.run(),
     };
     result
         .inspect_err(|error| eprintln!("error: {error}"))

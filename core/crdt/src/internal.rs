@@ -23,6 +23,10 @@ pub mod store {
     pub use crate::store::{CounterRules, Cutter, Merger, Piece, Repacker};
 }
 
+pub mod torn {
+    pub use crate::encoding::torn::{SECTOR, Unreadable};
+}
+
 pub mod types {
     pub use crate::types::layout::{OWN_EVENT, load};
     pub use crate::types::row::row_path;

@@ -4,7 +4,8 @@
 
 pub mod change_log {
     pub use crate::replica::change_log::{
-        checksum, ends_with_record, put_change, read_change, read_record, read_records, record,
+        checksum, damaged_record, ends_with_record, put_change, read_change, read_record,
+        read_records, record,
     };
 }
 

@@ -1,4 +1,4 @@
-//! The files of a tag node: its log, the draft of the next log, and its members.
+//! The files of a tag node: its log, the draft of the next log, what was dropped from the log, and its members.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -13,6 +13,8 @@ use crate::directory::{Directory, create_with_mode};
 
 const LOG: &str = "tags.log";
 const DRAFT: &str = "tags.draft";
+/// Collects the torn and the damaged records that were dropped from the log.
+pub(super) const DROPPED: &str = "tags.dropped";
 /// Two lines of `ID=ADDRESS` pairs: the members that were configured, and those that have replaced them.
 const MEMBERS: &str = "tags.members";
 const MEMBERS_DRAFT: &str = "tags.members.draft";
@@ -24,6 +26,8 @@ pub(super) struct Files {
     /// The length of the log's complete records.
     pub(super) log_bytes: u64,
     draft_bytes: u64,
+    /// The end of the log that was dropped, until [`DROPPED`] has it.
+    unkept: Vec<u8>,
 }
 
 impl Files {
@@ -36,9 +40,47 @@ impl Files {
                 directory,
                 log_bytes: log.len() as u64,
                 draft_bytes: 0,
+                unkept: Vec::new(),
             },
             log,
         ))
+    }
+
+    /// Drops the end of the log that was opened, and keeps a copy. After a failure, the next write tries again first.
+    pub(super) fn drop_end(&mut self, end: &[u8]) -> io::Result<()> {
+        self.log_bytes -= end.len() as u64;
+        if end.iter().any(|&byte| byte != 0) {
+            self.unkept = end.to_vec();
+        }
+        self.keep_dropped()
+    }
+
+    fn keep_dropped(&mut self) -> io::Result<()> {
+        if self.unkept.is_empty() {
+            return Ok(());
+        }
+        let earlier = self.directory.read(DROPPED)?.unwrap_or_default();
+        // Every start finds the same end, until a write replaces it.
+        if !earlier.ends_with(&self.unkept) {
+            let written = self.write(DROPPED, earlier.len() as u64, &self.unkept);
+            if written.is_err() {
+                // Otherwise each attempt would add a part of the bytes.
+                let _ = self.write(DROPPED, earlier.len() as u64, &[]);
+            }
+            written?;
+        }
+        self.directory.while_locked(File::sync_all)?;
+        self.unkept = Vec::new();
+        Ok(())
+    }
+
+    /// Deletes the dropped records, which may hold values that were deleted since.
+    pub(super) fn erase_dropped(&mut self) -> io::Result<()> {
+        self.unkept = Vec::new();
+        match fs::remove_file(self.directory.path_of(DROPPED)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed.and_then(|()| self.directory.while_locked(File::sync_all)),
+        }
     }
 
     /// The log so far. Appends do not change those bytes, and a rewrite leaves an open file as it is.
@@ -100,7 +142,9 @@ impl Files {
             )));
         }
         if length > offset {
+            // Otherwise a crash could mix the old bytes with the new ones, which looks like damage.
             file.set_len(offset)?;
+            file.sync_data()?;
         }
         file.write_all(bytes)?;
         file.sync_data()?;
@@ -117,6 +161,7 @@ impl LogFiles for Files {
     type Error = io::Error;
 
     fn write_log(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+        self.keep_dropped()?;
         self.log_bytes = self.write(LOG, offset, bytes)?;
         Ok(())
     }
@@ -127,6 +172,7 @@ impl LogFiles for Files {
     }
 
     fn install_draft(&mut self) -> io::Result<()> {
+        self.keep_dropped()?;
         self.rename(DRAFT, LOG)?;
         self.log_bytes = self.draft_bytes;
         Ok(())

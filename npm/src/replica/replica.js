@@ -3,6 +3,7 @@
 import load, * as generated from "../quorate_replica.js";
 import { QuorateError } from "../error.js";
 import { refuseFreed } from "../freed.js";
+import { concatenate } from "../hosting/browser/bytes.js";
 import { Module } from "../module.js";
 
 export const module = new Module(load);
@@ -42,6 +43,19 @@ export class TagReplica extends generated.TagReplica {
   constructor(options, now) {
     module.require("new TagReplica");
     super(options, now);
+  }
+
+  /**
+   * Drops the damaged record from a member's file. It throws `bad-bytes` if the file would still not open.
+   *
+   * @param {Uint8Array} saved
+   * @returns {{ saved: Uint8Array, dropped: Uint8Array }} The file without that record, and the record, which is empty
+   *   if there is no damage.
+   */
+  static recover(saved) {
+    module.require("TagReplica.recover");
+    const [start, end] = generated.damagedRecord(saved);
+    return { saved: concatenate([saved.subarray(0, start), saved.subarray(end)]), dropped: saved.subarray(start, end) };
   }
 
   /**

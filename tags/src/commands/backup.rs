@@ -1,4 +1,4 @@
-//! Saving a node's data to a file, and restoring it.
+//! Saving a node's data to a file, restoring it, and recovering a damaged log.
 
 use std::io::{self, IsTerminal, Read, Write};
 use std::path::{Path, PathBuf};
@@ -42,6 +42,13 @@ pub(crate) struct Restore {
     /// Found a new cluster, to go back in time or for staging. --cluster must be a name that you have never used
     #[arg(long)]
     fork: bool,
+}
+
+#[derive(Args)]
+pub(crate) struct Recover {
+    /// The folder of the stopped node
+    #[arg(long, env = "QUORATE_TAGS_DIR", default_value = DEFAULT_FOLDER)]
+    dir: PathBuf,
 }
 
 impl Download {
@@ -157,6 +164,25 @@ impl Restore {
     }
 }
 
+impl Recover {
+    pub(crate) fn run(&self) -> Result {
+        let dropped = TagNode::recover(&self.dir).map_err(|error| match error {
+            TagError::Store(TagStoreError::Log(why)) => format!(
+                "{why}; dropping the last record does not repair that, so move the folder away, \
+                 and restore a backup or let the node copy its peers"
+            ),
+            error => explain(error),
+        })?;
+        match dropped {
+            0 => eprintln!("The log is not damaged."),
+            bytes => eprintln!(
+                "Moved the last record, of {bytes} bytes, to tags.dropped. Start the node."
+            ),
+        }
+        Ok(())
+    }
+}
+
 /// Gives the library's advice in terms of this program's options.
 pub(super) fn explain(error: TagError) -> String {
     match error {
@@ -166,6 +192,9 @@ pub(super) fn explain(error: TagError) -> String {
         ),
         TagError::Store(TagStoreError::UnnamedLog) => {
             "the log has no cluster name; use `restore --fork` to name it".into()
+        }
+        TagError::Store(TagStoreError::Log(why)) => {
+            format!("{why}; if no newer version wrote the log, try `quorate-tags recover`")
         }
         error => error.to_string(),
     }

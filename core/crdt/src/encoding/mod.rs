@@ -32,6 +32,7 @@ mod single;
 mod smaller;
 mod times;
 mod tombstones;
+pub(crate) mod torn;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

@@ -54,9 +54,10 @@ pub enum Alarm {
         /// How far the write's time is ahead of the local clock.
         ahead: Micros,
     },
-    /// A `TagStore` has dropped an unreadable record at the end of its log.
+    /// A `TagStore` has dropped a torn record at the end of its log.
     ///
-    /// That is expected after a crash, or in a copy of a running node's log. Otherwise the file was damaged.
+    /// That is expected after a crash, or in a copy of a running node's log. Otherwise the file was cut short or
+    /// partly zeroed. Keep these bytes before the next commit, which overwrites them.
     #[non_exhaustive]
     TornLog {
         /// The number of bytes that were dropped.

@@ -8,7 +8,7 @@
 //! The length is little-endian and counts everything after itself. An update has its own checksum. The first two
 //! records are written atomically, and each later write is one record.
 //!
-//! Only the last write can be torn: it is too short, it ends in zeros, or it is not a record at all and none follows.
+//! Only the last write can be torn: it is too short, or has whole sectors of zeros.
 //! Everything else that cannot be read is damage.
 //!
 //! A log of version 0.1.0 is read too, and the next write replaces it.
@@ -18,6 +18,7 @@ use alloc::vec::Vec;
 use quorate_base::NodeId;
 use quorate_base::codec::{DecodeError, hash};
 use quorate_crdt::collections::integers::narrow;
+use quorate_crdt::internal::torn::Unreadable;
 use quorate_crdt::{Delta, EncodingError, ReplicaId, Replicated, Update};
 
 use super::error::SyncError;
@@ -141,8 +142,12 @@ pub(crate) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncE
             }
             Err(cause) => {
                 let is_snapshot = offset == 0 && (!is_old || log_1::starts_with_snapshot(rest));
-                let is_torn = if is_old { log_1::is_torn } else { is_torn };
-                if reports_damage && (is_snapshot || !is_torn(rest)) {
+                let is_torn = if is_old {
+                    log_1::is_torn(rest)
+                } else {
+                    is_torn(bytes, offset)
+                };
+                if reports_damage && (is_snapshot || !is_torn) {
                     return Err(SyncError::Log { offset, cause });
                 }
                 break;
@@ -174,25 +179,16 @@ pub(crate) fn decode(update: &[u8]) -> Result<Update, EncodingError> {
     Received::decode(update).map(Received::into_update)
 }
 
-/// Whether the rest of a log, which starts with an unreadable record, is what a crash leaves of one write.
-fn is_torn(rest: &[u8]) -> bool {
-    let written = without_zeros(rest).len();
-    if let Some(len) = checked_length(rest) {
-        return rest[LENGTH] == FORMAT && rest.len() <= len && written < len;
-    }
-    // If only the header is damaged, its update is whole, or another record follows.
-    let is_record = |offset: usize| checked_length(&rest[offset..]).is_some();
-    !has_whole_update(rest, HEADER, 1) && !(1..written).any(is_record)
-}
-
-/// Whether the last record of a log has a readable update, between a header and a trailer of these lengths.
-pub(super) fn has_whole_update(rest: &[u8], header: usize, trailer: usize) -> bool {
-    let written = without_zeros(rest).len();
-    let mut ends = written.saturating_sub(HEADER + trailer)..=(written + 4).min(rest.len());
-    ends.any(|end| {
-        rest.get(header..end)
-            .is_some_and(|update| decode(update).is_ok())
-    })
+/// Whether the unreadable record at `start` is what a crash leaves of the last write.
+fn is_torn(log: &[u8], start: usize) -> bool {
+    let record = Unreadable {
+        start,
+        header: HEADER,
+        length: checked_length(&log[start..]),
+    };
+    let is_newer = record.length.is_some() && log[start + LENGTH] != FORMAT;
+    let is_record = |offset: usize| checked_length(&log[offset..]).is_some();
+    !is_newer && record.is_torn(log, || (start + 1..log.len()).any(is_record))
 }
 
 /// The length of a record, as its first bytes state it.
@@ -210,11 +206,4 @@ pub(super) fn checked_length(record: &[u8]) -> Option<usize> {
 fn checksum(fields: &[u8]) -> [u8; 4] {
     let [a, b, c, d, ..] = hash(fields).to_le_bytes();
     [a, b, c, d]
-}
-
-pub(super) fn without_zeros(bytes: &[u8]) -> &[u8] {
-    &bytes[..bytes
-        .iter()
-        .rposition(|&byte| byte != 0)
-        .map_or(0, |last| last + 1)]
 }

@@ -117,7 +117,7 @@ test("a log survives a torn write, and refuses to hide damage", async (t) => {
   const whole = await readFile(file);
   await truncate(file, whole.length - 1);
   assert.deepEqual(await write(3), { l: [1, 3] });
-  await appendFile(file, Buffer.alloc(40, 1));
+  await appendFile(file, Buffer.alloc(40));
   assert.deepEqual(await write(4), { l: [1, 3, 4] });
   const damaged = await readFile(file);
   damaged[20] ^= 1;

@@ -119,6 +119,24 @@ test("the member with the last copy of another's edit waits until that author ha
   assert.deepEqual((await open(1, { storage: stored })).of("mail"), ["urgent"]);
 });
 
+test("a torn end is kept before it is overwritten, also if the disk was full at the start", LIMIT, async (t) => {
+  const open = opener(t);
+  const one = await open(1, { members: [1] });
+  await one.add("mail", "urgent");
+  await one.close();
+  const [storage, torn] = [one.storage.afterPowerCut(), Uint8Array.of(81, 82)];
+  await storage.run([{ do: "append", file: "tags", bytes: torn }]);
+  assert.equal(await TagHost.recover(storage), 0);
+  // A start syncs the file and its name.
+  storage.lifetime = 2;
+  const again = await open(1, { storage, members: [1] });
+  assert.deepEqual([again.of("mail"), await storage.read("tags.dropped")], [["urgent"], undefined]);
+  await assert.rejects(TagHost.recover(storage), /running host/);
+  storage.lifetime = Infinity;
+  await again.add("mail", "later");
+  assert.deepEqual([...(await storage.afterPowerCut().read("tags.dropped"))], [...torn]);
+});
+
 test("a second host on one storage or transport is refused, and the first continues", LIMIT, async (t) => {
   const open = opener(t);
   const one = await open(1);

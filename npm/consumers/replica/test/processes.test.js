@@ -98,21 +98,43 @@ test("a second process with a member's ID is reported", LIMIT, async (t) => {
   await until(t, () => /two processes use the ID 2/.test(one.warnings.join()));
 });
 
-test("after `close`, damage to the last edit is refused, and a torn end is reported", LIMIT, async (t) => {
+test("a damaged last edit is refused until a recovery, and a torn one is kept and reported", LIMIT, async (t) => {
   const open = await opener(t);
   const one = await open(1);
-  const file = join(one.dir, "tags");
-  await one.add("mail", "private");
-  await one.remove("mail", "private");
-  const { size } = await stat(file);
+  const [file, dropped, ends] = [join(one.dir, "tags"), join(one.dir, "tags.dropped"), []];
+  for (const tag of ["first", "second", "third"]) {
+    await one.add("mail", tag);
+    ends.push((await stat(file)).size);
+  }
+  await assert.rejects(TagProcess.recover(one.dir), { code: "directory-in-use" });
   await one.close();
-  const whole = await readFile(file);
-  await writeFile(file, whole.map((byte, at) => (at === size - 1 ? byte ^ 1 : byte)));
-  await assert.rejects(open(1), { code: "bad-bytes" });
-  await writeFile(file, whole.subarray(0, -1));
+  assert.equal(await TagProcess.recover(one.dir), 0);
+  const closed = await readFile(file);
+  const flipped = (bytes, place) => bytes.map((byte, at) => (at === place ? byte ^ 1 : byte));
+
+  // The edit is the last record after a kill, and not after `close`.
+  for (const whole of [closed.subarray(0, ends[2]), closed]) {
+    const damaged = flipped(whole, ends[2] - 6);
+    await writeFile(file, damaged);
+    await assert.rejects(open(1), { code: "bad-bytes", message: /`recover`/ });
+    assert.equal(await TagProcess.recover(one.dir), ends[2] - ends[1]);
+    assert.deepEqual(await readFile(dropped), damaged.subarray(ends[1], ends[2]));
+    const recovered = await open(1);
+    assert.deepEqual([recovered.of("mail"), recovered.warnings], [["first", "second"], []]);
+    await Promise.all([recovered.close(), rm(dropped)]);
+  }
+
+  await writeFile(file, flipped(closed, ends[1] - 6));
+  await assert.rejects(TagProcess.recover(one.dir), { code: "bad-bytes", message: /backup/ });
+  assert.deepEqual(await readFile(file), flipped(closed, ends[1] - 6));
+
+  await writeFile(file, closed.subarray(0, ends[2] - 1));
+  await (await open(1)).close();
   const again = await open(1);
-  assert.deepEqual(again.of("mail"), []);
+  await again.add("mail", "fourth");
+  assert.deepEqual(again.of("mail"), ["first", "fourth", "second"]);
   assert.match(again.warnings.join(), /dropped \d+ unreadable bytes/);
+  assert.deepEqual(await readFile(dropped), closed.subarray(ends[1], ends[2] - 1));
 });
 
 test("a start refuses a directory that is in use, foreign or damaged, and leaves it as it is", LIMIT, async (t) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -78,4 +78,29 @@ test("a restore overwrites nothing, and a fork goes back in time", async (t) => 
   await node.start();
   assert.equal(await ok(node, "GET /export"), line("a", {}, ["x"]));
   await refused(/foreign_token/, node, `GET /objects/a?after=${token}`);
+});
+
+test("a damaged last write is refused until a recovery, and what a node drops stays until it erases", async (t) => {
+  const [node] = await cluster(t, 1);
+  const [log, dropped] = ["tags.log", "tags.dropped"].map((name) => join(node.options.DIR, name));
+  await ok(node, "PATCH /objects/a", { addLabels: ["x"] });
+  const start = readFileSync(log).length;
+  await ok(node, "PATCH /objects/b", { addLabels: ["x"] });
+  const written = readFileSync(log);
+  assert.match((await node.run(["recover"])).errors, /in use/);
+  await node.stop();
+  assert.match((await node.run(["recover"])).errors, /not damaged/);
+
+  written[written.length - 6] ^= 1;
+  writeFileSync(log, written);
+  assert.match((await node.run(["serve"])).errors, /cannot be read.*quorate-tags recover/);
+  assert.equal((await node.run(["recover"])).code, 0);
+  const torn = Buffer.from("QR");
+  writeFileSync(log, torn, { flag: "a" });
+  await node.start();
+  assert.equal(await ok(node, "GET /export"), line("a", {}, ["x"]));
+  assert.deepEqual(readFileSync(dropped), Buffer.concat([written.subarray(start), torn]));
+  const { token } = await ok(node, "DELETE /objects/a");
+  await ok(node, `POST /erase?after=${token}`);
+  assert.equal(existsSync(dropped), false);
 });

@@ -2,6 +2,7 @@
 
 import { inUse, refuse, requireId, requireKnown, requireParts } from "../../hosting/checks.js";
 import { Driver } from "../host/driver.js";
+import { recoverFile } from "../host/file.js";
 import { Member, TUNING } from "../host/member.js";
 import { init } from "../index.js";
 
@@ -47,6 +48,20 @@ export class TagHost extends Member {
       close: () => transport.close(),
     }));
     return new TagHost(driver);
+  }
+
+  /**
+   * Drops the damaged record from the file of a stopped member, and moves it to `tags.dropped`. It needs no other
+   * member. If the file would still not open, it rejects with `bad-bytes`, and changes nothing.
+   *
+   * @param {HostStorage} storage It stays open.
+   * @returns {Promise<number>} The length of that record, or 0 if there is no damage.
+   */
+  static async recover(storage) {
+    refuse(typeof storage?.run !== "function", "pass the storage of the member, such as an `IndexedDbStorage`");
+    refuse(inUse.has(storage), "the storage belongs to a running host: close that first");
+    await init();
+    return recoverFile(storage);
   }
 
   /** @private @param {Driver} driver */

@@ -1,9 +1,9 @@
 // Drives a `TagReplica`, which makes all decisions: performs its effects, and runs its timer.
 
 import { QuorateError } from "../../error.js";
-import { seal, tornBytes } from "../../quorate_replica.js";
+import { seal } from "../../quorate_replica.js";
 import { TagReplica } from "../replica.js";
-import { readFile, writeFile } from "./file.js";
+import { DROPPED, keep, readFile, writeFile } from "./file.js";
 import { Links } from "./links.js";
 import { Listeners } from "./listeners.js";
 import { Silences, throttled } from "./warnings.js";
@@ -38,6 +38,8 @@ export class Driver {
   #changes = [];
   /** The end of the write in flight. @type {Promise<void> | undefined} */
   #writing;
+  /** The torn end of the file, while there is no copy of it. @type {Uint8Array | undefined} */
+  #unkept;
   /** The number of the last write that was requested. */
   #lastIo = 0;
   /**
@@ -67,8 +69,9 @@ export class Driver {
   static async open(options, storage, connect) {
     let driver;
     try {
-      driver = new Driver(options, storage, await readFile(storage));
-      driver.#reportTornEnd();
+      const saved = await readFile(storage);
+      driver = new Driver(options, storage, saved);
+      if (saved) await driver.#keepTornEnd(saved);
       driver.#network = connect?.(driver.#links);
       await driver.#network?.open();
       driver.#step({ do: "tick" });
@@ -165,11 +168,16 @@ export class Driver {
     await this.#whenStored();
   }
 
-  #reportTornEnd() {
-    const bytes = tornBytes(this.#replica);
+  /** @param {Uint8Array} saved */
+  async #keepTornEnd(saved) {
+    const bytes = this.#replica.tornBytes;
     if (bytes === 0) return;
     const advice = "After a crash, that was an unfinished write. Otherwise check the disk, and the last edits";
-    this.#warn(`dropped ${bytes} unreadable bytes at the end of the file of tags. ${advice}`);
+    const place = `Unless they are all zeros, they go to ${DROPPED}`;
+    this.#warn(`dropped ${bytes} unreadable bytes at the end of the file of tags. ${advice}. ${place}`);
+    const torn = new Uint8Array(saved.subarray(-bytes));
+    // The tags must be readable on a full disk, so the first write tries again.
+    await keep(this.#storage, torn).catch(() => (this.#unkept = torn));
   }
 
   /** Requests a step after the running code, so that its edits share one write. */
@@ -225,7 +233,8 @@ export class Driver {
   /** @param {import("../types.js").TagWrite} write */
   async #store(write) {
     try {
-      await writeFile(this.#storage, write);
+      await writeFile(this.#storage, write, this.#unkept);
+      this.#unkept = undefined;
     } catch (error) {
       return void this.#stop(error);
     }

@@ -8,6 +8,7 @@ import { DEFAULTS, checkPeers, checkProcess, isPeerUrl } from "../../hosting/nod
 import { Storage } from "../../hosting/node/storage.js";
 import { Transport } from "../../hosting/node/transport.js";
 import { Driver } from "../host/driver.js";
+import { recoverFile } from "../host/file.js";
 import { Member, TUNING } from "../host/member.js";
 import { throttled } from "../host/warnings.js";
 import { init } from "../node.js";
@@ -71,6 +72,20 @@ export class TagProcess extends Member {
       return (transport = new Transport(own, { ...all, warn: throttled(all.warn) }, owner, certificate));
     });
     return new TagProcess(driver, /** @type {Transport} */ (transport), all);
+  }
+
+  /**
+   * Drops the damaged record from the file of a stopped member, and moves it to `tags.dropped`. It needs no other
+   * member. If the file would still not open, it rejects with `bad-bytes`, and changes nothing.
+   *
+   * @param {string} dir
+   * @returns {Promise<number>} The length of that record, or 0 if there is no damage.
+   */
+  static async recover(dir) {
+    refuse(typeof dir !== "string" || dir === "", "pass the directory of the member");
+    await init();
+    const storage = await Storage.open(dir);
+    return recoverFile(storage).finally(() => storage.close());
   }
 
   /** @private @param {Driver} driver @param {Transport} transport @param {ReturnType<typeof checked>} options */

@@ -49,14 +49,15 @@ pub fn last_ended_wait(replica: &TagReplica) -> Result<f64, QuorateError> {
     exact(replica.inner.last_ended_wait())
 }
 
-/// Requests a last write, after which damage to an edit cannot pass for a torn write.
+/// Requests a last write, after which the loss of the last edit cannot pass for a torn write.
 #[wasm_bindgen]
 pub fn seal(replica: &mut TagReplica) {
     replica.inner.seal(replica.now());
 }
 
-/// Returns how many unreadable bytes were dropped from the end of the file.
-#[wasm_bindgen(js_name = tornBytes)]
-pub fn torn_bytes(replica: &TagReplica) -> usize {
-    replica.inner.torn_bytes()
+/// Returns the start and the end of the damaged record in a file. They are equal if there is none.
+#[wasm_bindgen(js_name = damagedRecord)]
+pub fn damaged_record(saved: &JsValue) -> Result<Vec<usize>, QuorateError> {
+    let record = quorate_replica::TagReplica::damaged_record(&argument::bytes(saved, "saved")?)?;
+    Ok(vec![record.start, record.end])
 }

@@ -166,6 +166,12 @@ impl TagReplica {
     pub fn last_io(&self) -> Result<f64, QuorateError> {
         exact(self.inner.last_io())
     }
+
+    /// The length of the torn write that was dropped from the end of `options.saved`. The first write overwrites it.
+    #[wasm_bindgen(getter, js_name = tornBytes)]
+    pub fn torn_bytes(&self) -> usize {
+        self.inner.torn_bytes()
+    }
 }
 
 impl TagReplica {

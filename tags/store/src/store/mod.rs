@@ -55,6 +55,7 @@ pub use write::WriteReceipt;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::internal::store::Repacker;
 use quorate_crdt::{Dot, ReplicaId, Store, VersionVector};
+use quorate_replica::internal::change_log::damaged_record;
 use quorate_replica::{Alarm, Change, Replica, ReplicaError};
 
 use crate::index::TagIndex;
@@ -224,9 +225,18 @@ impl TagStore {
     ///
     /// # Errors
     ///
-    /// Fails if the backup is damaged before its last record.
+    /// Fails if the backup is damaged.
     pub fn restore(backup: &[u8]) -> Result<Vec<u8>, TagStoreError> {
         Log::restored(backup)
+    }
+
+    /// Returns the offset of a log's last record, if that record is damaged and the earlier ones are intact.
+    ///
+    /// To recover the log, pass the bytes before that offset to [`restore`](Self::restore). The record may have held
+    /// an acknowledged write, so the node must catch up like a restored one.
+    pub fn damaged_last_record(log: &[u8]) -> Option<usize> {
+        let record = damaged_record(log).filter(|record| record.end == log.len());
+        record.map(|record| record.start)
     }
 
     /// Replaces the list of the cluster's nodes. Call it on every node, and pass the same list at the next start.

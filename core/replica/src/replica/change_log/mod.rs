@@ -13,11 +13,13 @@ mod change;
 mod record;
 
 use alloc::vec::Vec;
+use core::ops::Range;
 
 pub use self::change::{put_change, read_change};
-use self::record::{First, first, is_anywhere_in};
+use self::record::{First, first, header_length, next_record};
 pub use self::record::{checksum, ends_with_record, record};
 use quorate_base::codec::{DecodeError, Reader, Sink as _, put_bytes, put_varint};
+use quorate_crdt::internal::torn::Unreadable;
 use quorate_crdt::{EncodingError, Store};
 
 use super::{Change, Persist, Replica, ReplicaError};
@@ -154,8 +156,8 @@ impl ChangeLog {
 
     /// Restores a store from a change log by replaying each change with [`Replica::redo`].
     ///
-    /// An incomplete last record, which a crash can leave, is ignored. If a complete record follows it, the log is
-    /// [damaged](ChangeLogError::Damaged).
+    /// A last record that is short, or has whole disk sectors of zeros, is what a crash can leave, and is ignored. With
+    /// any other unreadable record, the log is [damaged](ChangeLogError::Damaged).
     ///
     /// # Errors
     ///
@@ -163,7 +165,7 @@ impl ChangeLog {
     /// earlier records.
     pub fn read(bytes: &[u8]) -> Result<Self, ChangeLogError> {
         let mut store = None;
-        let whole = read_records(bytes, |reader, offset| {
+        let whole = read_records(without_blank_records(bytes), |reader, offset| {
             store = Some(read_record(reader, store.take(), offset)?);
             Ok(())
         })?;
@@ -197,17 +199,52 @@ pub fn read_records<'a>(
                 whole += length;
             }
             First::CutOff => break,
-            First::Damaged { why, next } => {
-                let is_newer = matches!(why, DecodeError::UnknownVersion { .. });
-                let is_torn = whole > 0 && !is_newer && !is_anywhere_in(&rest[next..]);
-                if !is_torn {
-                    return Err(damaged(why.into()));
+            First::Damaged { why, length } => {
+                let record = Unreadable {
+                    start: offset,
+                    header: header_length(rest),
+                    length,
+                };
+                let is_followed = || next_record(rest).is_some();
+                // The first record is written atomically.
+                if offset > 0 && !is_newer(&why) && record.is_torn(bytes, is_followed) {
+                    break;
                 }
-                break;
+                return Err(damaged(why.into()));
             }
         }
     }
     Ok(whole)
+}
+
+/// Returns the place of the first damaged record, which a recovery can drop. It is `None` for the record with the
+/// state, and for one of a newer version.
+#[doc(hidden)]
+pub fn damaged_record(bytes: &[u8]) -> Option<Range<usize>> {
+    let Err(ChangeLogError::Damaged { offset, .. }) = read_records(bytes, |_, _| Ok(())) else {
+        return None;
+    };
+    let rest = &bytes[offset..];
+    match first(rest) {
+        First::Damaged { why, length } if offset > 0 && !is_newer(&why) => {
+            let length = length.or_else(|| next_record(rest)).unwrap_or(rest.len());
+            Some(offset..offset + length)
+        }
+        _ => None,
+    }
+}
+
+/// A zero in place of the version is a sector that was not written.
+fn is_newer(why: &DecodeError) -> bool {
+    matches!(why, DecodeError::UnknownVersion { found: 1.., .. })
+}
+
+/// The host of a [`ChangeLog`] may append several records before it syncs, so zeros can follow a torn one.
+fn without_blank_records(bytes: &[u8]) -> &[u8] {
+    match damaged_record(bytes) {
+        Some(record) if bytes[record.end..].iter().all(|&byte| byte == 0) => &bytes[..record.end],
+        _ => bytes,
+    }
 }
 
 /// The state after a record, of which there is none before the first.

@@ -21,8 +21,11 @@ pub(super) enum First<'a> {
     Whole(Reader<'a>, usize),
     /// The beginning of a record. Its last bytes were never written.
     CutOff,
-    /// No record. Nothing before `next` can be the beginning of another one.
-    Damaged { why: DecodeError, next: usize },
+    /// No record. Its length is known if its header is intact.
+    Damaged {
+        why: DecodeError,
+        length: Option<usize>,
+    },
 }
 
 /// Puts a content into a record.
@@ -41,7 +44,7 @@ pub(super) fn first(bytes: &[u8]) -> First<'_> {
     let (content, end) = match read_head(bytes) {
         Ok(bounds) => bounds,
         Err(DecodeError::Truncated { .. }) => return First::CutOff,
-        Err(why) => return First::Damaged { why, next: 1 },
+        Err(why) => return First::Damaged { why, length: None },
     };
     let Some(record) = bytes.get(..end) else {
         return First::CutOff;
@@ -49,7 +52,10 @@ pub(super) fn first(bytes: &[u8]) -> First<'_> {
     let covered = end - CHECK;
     if record[covered..] != checksum(&record[..covered]) {
         let why = DecodeError::Checksum;
-        return First::Damaged { why, next: end };
+        return First::Damaged {
+            why,
+            length: Some(end),
+        };
     }
     // Offsets in errors count from the first byte of the record.
     let mut reader = Reader::new(&record[..covered]);
@@ -58,17 +64,19 @@ pub(super) fn first(bytes: &[u8]) -> First<'_> {
     First::Whole(reader, end)
 }
 
-/// Whether a whole record begins anywhere, or one of a version that cannot be read here.
-pub(super) fn is_anywhere_in(bytes: &[u8]) -> bool {
-    let is_kind = |bytes: &[u8]| bytes[..3] == HEAD[..3] && bytes[3] > 0;
-    let mut rest = bytes;
-    while let Some(at) = rest.windows(HEAD.len()).position(is_kind) {
-        if rest[at + 3] != VERSION || matches!(first(&rest[at..]), First::Whole(..)) {
-            return true;
-        }
-        rest = &rest[at + 1..];
-    }
-    false
+/// The length of the header, according to its own bytes, which may be damaged.
+pub(super) fn header_length(bytes: &[u8]) -> usize {
+    let length = bytes.iter().skip(HEAD.len()).take(9);
+    HEAD.len() + length.take_while(|&&byte| byte >= 0x80).count() + 1 + CHECK
+}
+
+/// The first place after the first byte where a whole record begins, or one of a version that cannot be read here.
+pub(super) fn next_record(bytes: &[u8]) -> Option<usize> {
+    (1..bytes.len()).find(|&at| match bytes[at..] {
+        [b'Q', b'R', KIND, VERSION, ..] => matches!(first(&bytes[at..]), First::Whole(..)),
+        [b'Q', b'R', KIND, 1..=u8::MAX, ..] => true,
+        _ => false,
+    })
 }
 
 /// Whether a whole record ends at the last byte.

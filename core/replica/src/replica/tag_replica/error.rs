@@ -33,8 +33,14 @@ pub enum TagReplicaError {
     #[error("this is the file of node {}: pass this node's own file, or none", .0.0)]
     OtherNode(NodeId),
     /// The file cannot be read.
-    #[error("{0}; without the file, the replica gets all tags that its peers have")]
+    #[error("{0}; if no newer version wrote the file, call `recover`, which drops that record")]
     Log(#[from] ChangeLogError),
+    /// Dropping one record does not make the file readable.
+    #[error(
+        "dropping one record does not repair the file, because {0}; start from a backup or without the file, \
+         and the replica gets all tags that its peers have"
+    )]
+    Unrecoverable(ChangeLogError),
     /// A message cannot be decoded.
     #[error("the bytes are not a message of a replica: {0}")]
     Message(#[from] EncodingError),

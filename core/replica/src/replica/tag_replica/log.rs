@@ -62,17 +62,7 @@ impl Log {
         if file.is_empty() {
             return Ok((log, Store::new(id)));
         }
-        let (mut store, mut stored_group) = (None, None);
-        let whole = read_records(file, |mut reader, offset| {
-            let fields = read_fields(&mut reader, &mut stored_group, &mut log.calls);
-            fields.map_err(|why| ChangeLogError::Damaged {
-                offset,
-                why: why.into(),
-            })?;
-            store = Some(read_record(reader, store.take(), offset)?);
-            Ok(())
-        })?;
-        let store = store.ok_or(ChangeLogError::Unbegun)?;
+        let (store, stored_group, whole) = read(file, &mut log.calls)?;
         if let Some(other) = stored_group.filter(|&name| name != group.as_bytes()) {
             let name = String::from_utf8_lossy(other).into_owned();
             return Err(TagReplicaError::FileOfOtherGroup(name));
@@ -149,6 +139,24 @@ impl Log {
         put_changes(&mut content, changes.iter());
         record(&content)
     }
+}
+
+/// Returns a file's state, its group, and the length of its complete records.
+pub(super) fn read<'a>(
+    file: &'a [u8],
+    calls: &mut Calls,
+) -> Result<(Store, Option<&'a [u8]>, usize), ChangeLogError> {
+    let (mut store, mut group) = (None, None);
+    let whole = read_records(file, |mut reader, offset| {
+        let fields = read_fields(&mut reader, &mut group, calls);
+        fields.map_err(|why| ChangeLogError::Damaged {
+            offset,
+            why: why.into(),
+        })?;
+        store = Some(read_record(reader, store.take(), offset)?);
+        Ok(())
+    })?;
+    Ok((store.ok_or(ChangeLogError::Unbegun)?, group, whole))
 }
 
 fn read_fields<'a>(

@@ -13,6 +13,7 @@ mod stability;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
+use core::ops::Range;
 
 pub use calls::Call;
 pub use error::TagReplicaError;
@@ -23,8 +24,10 @@ pub use stability::Stability;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{Path, ReplicaId, Store, VersionVector};
 
+use super::change_log::damaged_record;
 use super::{Alarm, Change, Mutation, Replica, ReplicaConfig, ReplicaError, Writes};
 use crate::keyspace::{KeyKind, Operation, Registry};
+use calls::Calls;
 use group::Group;
 use log::Log;
 use replication::Waits;
@@ -130,6 +133,21 @@ impl TagReplica {
         Ok(opened)
     }
 
+    /// Returns the place of the damaged record in a file, which is empty if there is none. The file opens without those
+    /// bytes, and then lacks only the edits of that write.
+    ///
+    /// # Errors
+    ///
+    /// Fails if that record has the state, if later ones depend on it, or if there is further damage.
+    pub fn damaged_record(file: &[u8]) -> Result<Range<usize>, TagReplicaError> {
+        let record = damaged_record(file).unwrap_or(0..0);
+        let rest = [&file[..record.start], &file[record.end..]].concat();
+        if !rest.is_empty() {
+            log::read(&rest, &mut Calls::default()).map_err(TagReplicaError::Unrecoverable)?;
+        }
+        Ok(record)
+    }
+
     /// Adds a tag to an object, and returns whether it is new. Adding it again protects it from concurrent removals.
     ///
     /// # Errors
@@ -199,8 +217,8 @@ impl TagReplica {
 
     /// Requests a write that changes nothing. Call it when all edits are durable, before you stop.
     ///
-    /// Damage to the last record of a file looks like a torn write, so that record is dropped. With this one behind it,
-    /// damage to any edit is an error.
+    /// A last record that is cut short or zeroed looks like a torn write, and is dropped. With this one behind it, that
+    /// cannot happen to the last edit alone.
     pub fn seal(&mut self, now: Micros) {
         let sealed = self.step(now, |replica| {
             replica.persist(Change::Horizon(replica.store.horizon().clone()));
@@ -209,7 +227,7 @@ impl TagReplica {
         sealed.expect("only a message shows a divergence");
     }
 
-    /// Returns how many unreadable bytes were dropped from the end of the file at the start.
+    /// Returns the length of the torn write at the end of the file that was opened. The next write overwrites it.
     pub fn torn_bytes(&self) -> usize {
         self.log.torn_bytes
     }

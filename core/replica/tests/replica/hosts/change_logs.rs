@@ -41,18 +41,15 @@ fn check_cut(file: &[u8], states: &[(usize, Store)], cut: usize) {
     assert_eq!((read.whole, &read.store), (*whole, store), "cut at {cut}");
 }
 
-/// Any bit that is wrong before the last record is an error that names the record. Within the last one it
-/// cannot be told from a write that a crash cut off.
+/// Any bit that is wrong is an error that names its record, also in the last one.
 fn check_damage(file: &[u8], states: &[(usize, Store)], at: usize) {
     let mut damaged = file.to_vec();
     damaged[at] ^= 1 << (at % 8);
     let mut ends = states.iter().map(|(end, _)| *end).rev();
-    let last = ends.nth(1).unwrap_or(0);
     let begins = ends.find(|end| *end <= at).unwrap_or(0);
-    let begins = if at >= last { last } else { begins };
     match ChangeLog::read(&damaged) {
         Err(ChangeLogError::Damaged { offset, .. }) => assert_eq!(offset, begins, "byte {at}"),
-        Ok(read) => assert_eq!((begins, read.whole), (last, last), "byte {at}"),
+        Ok(_) => panic!("byte {at} goes unnoticed"),
         Err(error) => panic!("byte {at}: {error}"),
     }
 }
@@ -84,17 +81,35 @@ fn a_torn_end_and_damage_are_told_apart_after_any_history() {
     }
 }
 
-/// What a file system leaves of a write that did not finish may be as long as the write.
+/// After a power loss, a file may have its new length, with any of the new sectors missing.
 #[test]
-fn a_file_that_ends_in_zeros_is_cut() {
-    let (file, states) = written();
-    let (last, store) = &states[states.len() - 2];
-    for kept in [0, 1, 4, 9, 20] {
-        let mut torn = file.clone();
-        torn[last + kept..].fill(0);
-        torn.extend([0; 100]);
-        let read = ChangeLog::read(&torn).unwrap_or_else(|error| panic!("{kept} kept: {error}"));
-        assert_eq!((read.whole, &read.store), (*last, store));
+fn whole_sectors_of_zeros_are_a_torn_write_and_other_zeros_are_damage() {
+    // The last record begins at every place near the end of a sector.
+    for padding in 380..470 {
+        let mut group = Group::new("A", &config(""));
+        for length in [padding, 1_200] {
+            group.give(id('A'), add(&"x".repeat(length))).unwrap();
+        }
+        let host = &group.hosts[&id('A')];
+        let (file, (last, store)) = (&host.file, &host.states[1]);
+        for lost in 1..1 << file.len().div_ceil(512) {
+            let mut torn = file.clone();
+            for at in (*last..file.len()).filter(|at| lost >> (at / 512) & 1 == 1) {
+                torn[at] = 0;
+            }
+            let is_torn = torn != *file;
+            // A later record that was not synced either.
+            torn.resize(file.len() + 100 * (lost % 2), 0);
+            let read = ChangeLog::read(&torn).unwrap();
+            assert!(
+                !is_torn || (read.whole, &read.store) == (*last, store),
+                "{lost:b}"
+            );
+        }
+        let mut zeroed = file.clone();
+        zeroed[file.len() - 20..].fill(0);
+        let refused = ChangeLog::read(&zeroed).is_err();
+        assert_eq!(refused, !(1..=20).contains(&(file.len() % 512)));
     }
 }
 

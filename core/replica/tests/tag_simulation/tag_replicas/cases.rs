@@ -399,23 +399,3 @@ fn restarts_do_not_enlarge_a_delta_even_for_a_peer_that_is_down() {
     world.settle(10, None);
     world.assert_converged();
 }
-
-#[test]
-fn no_flipped_bit_of_a_sealed_file_silently_undoes_an_edit() {
-    let mut world = World::new(12, 1, 10_000);
-    let removed = world.add(0, "photo".into());
-    world.advance(None);
-    world.add(0, "photo".into());
-    world.remove(0, removed);
-    world.advance(None);
-    world.members[0].replica.seal(world.now);
-    world.advance(None);
-    for at in 0..world.members[0].file.len() {
-        let mut file = world.members[0].file.clone();
-        file[at] ^= 1 << (at % 8);
-        if let Ok(member) = world.open(0, file) {
-            assert!(member.mirror == world.members[0].mirror, "byte {at}");
-            assert!(member.replica.torn_bytes() > 0, "byte {at}");
-        }
-    }
-}

@@ -2,6 +2,7 @@
 //! messages. Another group shares that network.
 
 mod cases;
+mod damage;
 mod effects;
 mod formats;
 mod world;
@@ -162,9 +163,11 @@ impl World {
         if habits.loses_files && self.random.chance(50) {
             return self.restore(at, Vec::new());
         }
+        // The conversion would move a torn end, whose zeros must fill sectors.
+        let is_whole = self.members[at].replica.torn_bytes() == 0;
         let file = &mut self.members[at].file;
         let is_named = !file.is_empty() && ChangeLog::read(file).is_err();
-        if !habits.has_callers && is_named && self.random.chance(300) {
+        if !habits.has_callers && is_named && is_whole && self.random.chance(300) {
             *file = unnamed(file);
         }
         self.crash(at);

@@ -20,6 +20,8 @@ use crate::removed_names::{check_message, check_state};
 pub(super) const GROUP: &str = "photos";
 pub(super) const START: Micros = Micros::from_secs(1_800_000_000);
 pub(super) const STEP: Micros = Micros::from_millis(20);
+/// The unit that a disk writes completely or not at all.
+const SECTOR: usize = 512;
 
 pub(super) type Tag = (String, String);
 
@@ -215,7 +217,17 @@ impl World {
     pub(super) fn crash(&mut self, at: usize) {
         let mut file = mem::take(&mut self.members[at].file);
         if let Some(write) = self.members[at].write.take().filter(|it| !it.replaces) {
+            let start = file.len();
             file.extend(&write.bytes[..=self.random.index(write.bytes.len())]);
+            if self.random.chance(500) {
+                // A power loss leaves the new length, and only some of the new sectors.
+                file.extend(&write.bytes[file.len() - start..]);
+                for (sector, bytes) in file.chunks_mut(SECTOR).enumerate().skip(start / SECTOR) {
+                    if self.random.chance(400) {
+                        bytes[start.saturating_sub(sector * SECTOR)..].fill(0);
+                    }
+                }
+            }
         }
         let mut member = self.open(at, file).unwrap();
         member.stored = mem::take(&mut self.members[at].stored);

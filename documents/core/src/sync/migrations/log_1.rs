@@ -3,7 +3,7 @@
 use quorate_base::codec::{DecodeError, Kind};
 use quorate_crdt::{EncodingError, Update};
 
-use crate::sync::log::{LENGTH, checked_length, decode, has_whole_update, length, without_zeros};
+use crate::sync::log::{LENGTH, checked_length, decode, length};
 
 /// Whether a log has this format, or is what a crash has left of its first append.
 pub(in crate::sync) fn is_format_of(log: &[u8]) -> bool {
@@ -41,7 +41,21 @@ pub(in crate::sync) fn is_torn(rest: &[u8]) -> bool {
     // If only the length is damaged, its update is whole, or another record follows.
     let is_record =
         |offset: usize| starts_record(&rest[offset..]) && record(&rest[offset..]).is_ok();
-    !has_whole_update(rest, LENGTH, 0) && !(1..written).any(is_record)
+    !has_whole_update(rest, written) && !(1..written).any(is_record)
+}
+
+/// Whether a readable update follows the length, and ends near the last byte that is not zero.
+fn has_whole_update(rest: &[u8], written: usize) -> bool {
+    let mut ends = written.saturating_sub(9)..=(written + 4).min(rest.len());
+    ends.any(|end| {
+        rest.get(LENGTH..end)
+            .is_some_and(|update| decode(update).is_ok())
+    })
+}
+
+fn without_zeros(bytes: &[u8]) -> &[u8] {
+    let last = bytes.iter().rposition(|&byte| byte != 0);
+    &bytes[..last.map_or(0, |last| last + 1)]
 }
 
 fn starts_record(bytes: &[u8]) -> bool {

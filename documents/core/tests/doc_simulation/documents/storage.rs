@@ -10,6 +10,9 @@ use quorate_testing::op;
 
 use super::oracle::{Property, Verdict};
 
+/// The unit that a disk writes completely or not at all.
+const SECTOR: usize = 512;
+
 /// A log file, or the records of a database.
 pub(super) struct Store {
     pub(super) layout: StoreLayout,
@@ -167,9 +170,15 @@ impl Store {
         }
         let (start, written) = (self.log.len(), random.index(write.bytes.len()));
         self.log.extend_from_slice(&write.bytes[..written]);
-        // The file may have its new length without the data.
+        // The file may have its new length, with only some of the sectors.
         if random.chance(500) {
-            self.log.resize(start + write.bytes.len(), 0);
+            self.log.extend_from_slice(&write.bytes[written..]);
+            let certain = (start + written) / SECTOR;
+            for (sector, bytes) in self.log.chunks_mut(SECTOR).enumerate().skip(start / SECTOR) {
+                if sector == certain || random.chance(300) {
+                    bytes[start.saturating_sub(sector * SECTOR)..].fill(0);
+                }
+            }
         }
         true
     }

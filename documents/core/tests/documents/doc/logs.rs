@@ -150,13 +150,23 @@ fn a_torn_last_write_loses_only_that_write() {
     for log in Log::in_both_formats() {
         let (last, len) = (log.writes[3], log.bytes.len());
         let torn = Ok((log.states[2].clone(), last));
+        assert_eq!(last / 512, len / 512);
         for written in last..len {
             for size in written..=len {
                 let mut bytes = log.bytes[..written].to_vec();
                 bytes.resize(size, 0);
                 // An old record that lacks only a part of its checksum looks like one with a flipped bit.
                 let is_ambiguous = log.is_old && size == len && written > len - 4;
-                let expected = if is_ambiguous { &Err(last) } else { &torn };
+                // A disk loses whole sectors, and this record lies within one.
+                let is_wrong = |end| size >= end && bytes[last..end] != log.bytes[last..end];
+                let has_data = bytes[last..].iter().any(|&byte| byte != 0);
+                let is_damaged =
+                    !log.is_old && has_data && (is_wrong(last + HEADER) || is_wrong(len));
+                let expected = if is_ambiguous || is_damaged {
+                    &Err(last)
+                } else {
+                    &torn
+                };
                 let hint = format!("{written} of {size} bytes, old: {}", log.is_old);
                 assert_eq!(&outcome(&bytes), expected, "{hint}");
             }

@@ -259,14 +259,35 @@ fn a_log_without_its_empty_record_is_replaced_by_the_next_write() {
 }
 
 #[test]
+fn a_last_write_that_lacks_any_of_its_sectors_is_torn() {
+    let (mut doc, store, _) = open(&[]).unwrap();
+    let [log, record] = [1, 1_500].map(|len| write(&mut doc, store, len).bytes);
+    let whole = [&log[..], &record].concat();
+    let sectors = whole.len().div_ceil(512);
+    assert!(sectors >= 3, "{sectors}");
+    for lost in 1..1 << sectors {
+        let mut bytes = whole.clone();
+        for at in (log.len()..bytes.len()).filter(|at| lost >> (at / 512) & 1 == 1) {
+            bytes[at] = 0;
+        }
+        let intact = open_after_crash(&bytes).map(|(.., intact)| intact);
+        assert_eq!(intact.ok(), Some(log.len()), "{lost:b}");
+    }
+}
+
+#[test]
 fn the_end_of_a_log_is_torn_only_if_one_write_can_have_left_it() {
     let (mut doc, store, _) = open(&[]).unwrap();
     let [log, record] = [1, 2].map(|len| write(&mut doc, store, len).bytes);
     let (cut, garbage) = (&record[..record.len() - 1], &[0x55; 40][..]);
     for (end, is_torn) in [
-        ([garbage, &[]], true),
+        ([cut, &[]], true),
+        ([&garbage[..8], &[]], true),
+        ([&[0; 40], &[]], true),
+        ([garbage, &[]], false),
         ([garbage, &record], false),
-        ([cut, &[0]], true),
+        ([&[0; 600], &record], false),
+        ([cut, &[0]], false),
         ([cut, &[0, 0]], false),
         ([&[0; 9], &record[9..]], false),
     ] {

@@ -19,6 +19,7 @@ impl From<TagReplicaError> for QuorateError {
             | TagReplicaError::Replica(ReplicaError::Keyspace(_)) => Code::BadArgument,
             TagReplicaError::Diverged(_) => Code::ReplicaReused,
             TagReplicaError::Log(_)
+            | TagReplicaError::Unrecoverable(_)
             | TagReplicaError::Message(_)
             | TagReplicaError::OtherGroup(_)
             | TagReplicaError::Unnamed(_)

@@ -37,7 +37,11 @@ use core::mem;
 ///     if file.metadata()?.len() < offset {
 ///         return Err(io::Error::other("another program has replaced the file"));
 ///     }
-///     file.set_len(offset)?;
+///     if file.metadata()?.len() > offset {
+///         // Otherwise a crash could mix the old bytes with the new ones, which looks like damage.
+///         file.set_len(offset)?;
+///         file.sync_data()?;
+///     }
 ///     file.seek(SeekFrom::Start(offset))?;
 ///     file.write_all(bytes)?;
 ///     file.sync_data()
@@ -48,7 +52,7 @@ pub trait LogFiles {
     /// The error of a failed write.
     type Error;
 
-    /// Truncates the log to `offset` bytes, appends `bytes`, and syncs the file. Fails if the log is shorter.
+    /// Durably truncates the log to `offset` bytes, appends `bytes`, and syncs the file. Fails if the log is shorter.
     ///
     /// The log is the file whose contents you opened the store with, until a draft replaces it.
     fn write_log(&mut self, offset: u64, bytes: &[u8]) -> Result<(), Self::Error>;

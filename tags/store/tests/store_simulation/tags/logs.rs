@@ -41,6 +41,34 @@ fn a_torn_record_is_reported() {
 }
 
 #[test]
+fn a_flipped_bit_in_the_last_record_is_refused_and_a_node_without_peers_recovers_the_rest() {
+    let mut cluster = Cluster::new(0, 1);
+    let ends = [0, 1, 2].map(|object| {
+        cluster.write(0, tag(object, 0));
+        cluster.tick();
+        cluster.nodes[0].disk.log.len()
+    });
+    let whole = cluster.nodes[0].disk.log.clone();
+    assert_eq!(TagStore::damaged_last_record(&whole), None);
+    for at in ends[0]..ends[2] {
+        let mut log = whole.clone();
+        log[at] ^= 1 << (at % 8);
+        let opened = TagStore::open_named(cluster.config.clone(), id(0).node, &log, START, [0; 8]);
+        assert!(matches!(opened, Err(TagStoreError::Log(_))), "byte {at}");
+        // Another version looks like a newer one.
+        let is_recoverable = at >= ends[1] && (at != ends[1] + 3 || log[at] == 0);
+        let found = TagStore::damaged_last_record(&log);
+        assert_eq!(found, is_recoverable.then_some(ends[1]), "byte {at}");
+    }
+    cluster.nodes[0].disk.log = TagStore::restore(&whole[..ends[1]]).unwrap();
+    cluster.restart(0);
+    cluster.run(1);
+    let store = &cluster.nodes[0].store;
+    assert!(store.status().is_ready);
+    assert_eq!(store.keyspace().keys().count(), 2);
+}
+
+#[test]
 fn a_log_is_rewritten_in_pieces_and_shrinks_with_its_store() {
     let mut cluster = Cluster::with(0, 1, |it| {
         it.max_message_bytes = 16 << 10;
