@@ -11,6 +11,8 @@ use quorate_testing::{assert_all_drawn, note};
 /// A table whose order nothing depends on. A search looks up millions of keys.
 #[expect(clippy::disallowed_types, reason = "it is never iterated")]
 pub(crate) type Memo<K, V> = std::collections::HashMap<K, V>;
+#[expect(clippy::disallowed_types, reason = "it is never iterated")]
+pub(crate) type Fingerprints = std::collections::HashSet<u64>;
 
 /// The real code, with everything around it. It reports a broken [`Rule`] by panicking.
 pub(crate) trait Model {
@@ -74,7 +76,7 @@ pub(crate) fn search<M: Model>(
     start: &M::State,
     depth: usize,
 ) -> Result<usize, String> {
-    let mut seen = Memo::from([(fingerprint(start), ())]);
+    let mut seen = Fingerprints::from([fingerprint(start)]);
     // For each state after the start: the place of its predecessor in this list, and the action between them.
     let mut trail: Vec<(Option<usize>, M::Action)> = Vec::new();
     let (mut level, mut steps) = (vec![(None, start.clone())], 0);
@@ -91,7 +93,7 @@ pub(crate) fn search<M: Model>(
                 })?;
                 // The states of the last level are checked, but need not be kept.
                 if let Some(next) = next.filter(|_| remaining > 0)
-                    && seen.insert(fingerprint(&next), ()).is_none()
+                    && seen.insert(fingerprint(&next))
                 {
                     level.push((Some(trail.len()), next));
                     trail.push((place, action));

@@ -3,7 +3,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
-use crate::driver::{Memo, Model};
+use crate::driver::{Fingerprints, Model};
 use crate::process::{Input, Setup};
 use crate::subject::{Content, MEMBERS};
 use crate::world::{Runner, World};
@@ -69,14 +69,14 @@ pub(crate) struct State {
 
 pub(crate) struct Cluster {
     runner: Runner,
-    healed: Memo<u64, ()>,
+    healed: Fingerprints,
 }
 
 impl Cluster {
     pub(crate) fn new(setup: Setup) -> Self {
         Self {
             runner: Runner::new(setup),
-            healed: Memo::new(),
+            healed: Fingerprints::new(),
         }
     }
 
@@ -141,9 +141,9 @@ impl Cluster {
         let process = &world.processes[at];
         let mut actions = vec![Action::Tick(at), Action::Prune(at)];
         actions.extend([Action::Restart(at), Action::EmptyDisk(at)]);
-        for element in 0..left.elements {
+        let elements = process.view.memory.has_element.into_iter();
+        for (element, is_present) in elements.enumerate().take(left.elements) {
             actions.push(Action::Add(at, element));
-            let is_present = process.view.memory.has_element[element];
             actions.extend(is_present.then_some(Action::Remove(at, element)));
         }
         actions.extend(process.is_writing().then_some(Action::Write(at)));
@@ -197,7 +197,7 @@ impl Model for Cluster {
     fn step(&mut self, state: &State, action: Action) -> Option<State> {
         if action == Action::Heal {
             let members = fingerprint_of_members(&state.world);
-            if members.is_multiple_of(HEALS_ONE_IN) && self.healed.insert(members, ()).is_none() {
+            if members.is_multiple_of(HEALS_ONE_IN) && self.healed.insert(members) {
                 self.act(&mut state.world.clone(), action, false);
             }
             return None;

@@ -16,7 +16,7 @@ use crate::subject::{Call, Content, ELEMENTS, MEMBERS, Packet, Start, Subject, W
 pub(crate) struct Setup {
     pub(crate) open: fn(Start<'_>) -> Box<dyn Subject>,
     pub(crate) config: ReplicaConfig,
-    /// Whether a log decides who is a member, and the host prunes. Otherwise each member has a list, and prunes by itself.
+    /// Whether a log decides who is a member, and the host prunes. Otherwise each member lists its peers, and prunes.
     pub(crate) has_log: bool,
 }
 

@@ -38,10 +38,13 @@ struct Wait {
     stored_by: [bool; 3],
 }
 
+/// A process after an input, and the packets that it has sent.
+type Outcome = (Rc<Process>, Vec<Rc<Packet>>);
+
 /// Runs inputs. The same input reaches the same process in thousands of runs, so it can remember the results.
 pub(crate) struct Runner {
     pub(crate) setup: Setup,
-    results: Memo<(u64, Input), (Rc<Process>, Vec<Rc<Packet>>)>,
+    results: Memo<(u64, Input), Outcome>,
     processes: Memo<u64, Rc<Process>>,
     /// It is off in episodes, whose inner states rarely occur again.
     pub(crate) remembers: bool,

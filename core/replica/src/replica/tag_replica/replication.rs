@@ -30,12 +30,11 @@ impl TagReplica {
     pub fn begin_wait(&mut self, now: Micros) -> Result<u64, TagReplicaError> {
         // No peer can have a marker that is not even written, so the waits of one write share theirs.
         let is_unwritten = |(io, _): &mut (u64, _)| *io > self.log.last_requested;
-        let number = match self.waits.open.pop_back_if(is_unwritten) {
-            Some((io, _)) => io,
-            None => {
-                self.step(now, Replica::write_marker)?;
-                self.last_io()
-            }
+        let number = if let Some((io, _)) = self.waits.open.pop_back_if(is_unwritten) {
+            io
+        } else {
+            self.step(now, Replica::write_marker)?;
+            self.last_io()
         };
         let held = self.store().context().clone();
         self.waits.open.push_back((number, held));
