@@ -9,9 +9,9 @@ export function newEffects(alarm) {
   return alarm === undefined ? { send: [], changed: [] } : { send: [], changed: [], alarm };
 }
 
-/** @param {TagEffects} effects @param {number} to @param {Uint8Array} view */
-export function addMessage(effects, to, view) {
-  effects.send.push({ to, bytes: view.slice() });
+/** @param {TagEffects} effects @param {number} to @param {Uint8Array} view @param {boolean} isState */
+export function addMessage(effects, to, view, isState) {
+  effects.send.push({ to, bytes: view.slice(), isState });
 }
 
 /** @param {TagEffects} effects @param {number} io @param {boolean} replaces @param {Uint8Array} view */

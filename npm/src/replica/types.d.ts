@@ -29,8 +29,11 @@ export type TagInput =
   | { do: "persisted"; io: number };
 
 export interface TagEffects {
-  /** The messages to send now. You may lose or reorder them. */
-  send: { to: number; bytes: Bytes }[];
+  /**
+   * The messages to send now. You may lose or reorder them. One with `isState` takes as long to build as the replica is
+   * large, so if the connection has closed meanwhile, send it on the next one.
+   */
+  send: { to: number; bytes: Bytes; isState: boolean }[];
   /** The next write to this member's file. There is no further one until you report it with `persisted`. */
   persist?: TagWrite;
   /** The tags that merges have added or removed, in order. Your own edits are not listed. */

@@ -64,6 +64,11 @@ impl SyncMessage {
         })
     }
 
+    /// Returns whether an encoded message is a full or a partial state, without decoding it.
+    pub(super) fn is_state(bytes: &[u8]) -> bool {
+        matches!(bytes, [_magic, _, _kind, _version, FULL, ..])
+    }
+
     /// Decodes a sync message that [`encode`](Self::encode) wrote.
     ///
     /// # Errors

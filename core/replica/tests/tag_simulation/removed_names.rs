@@ -3,13 +3,15 @@
 use quorate_crdt::{Delta, LiveEvent, Store, Tombstone};
 use quorate_replica::SyncMessage;
 
-pub(super) fn check_message(bytes: &[u8]) {
-    match SyncMessage::decode(bytes).unwrap() {
-        SyncMessage::Delta(delta) => check_delta(&delta),
+pub(super) fn check_message(bytes: &[u8]) -> SyncMessage {
+    let message = SyncMessage::decode(bytes).unwrap();
+    match &message {
+        SyncMessage::Delta(delta) => check_delta(delta),
         SyncMessage::Full(full) => check(&full.live, &full.tombstones),
         SyncMessage::Partial(partial) => check(partial.live(), partial.tombstones()),
         _ => {}
     }
+    message
 }
 
 pub(super) fn check_delta(delta: &Delta) {

@@ -90,10 +90,12 @@ export class Driver {
     this.#warn = throttled(warn);
     this.#silences = new Silences(id, warn);
     this.#silences.watch(members);
-    this.#links = new Links(id, group, this.#warn, (from, bytes) => {
+    /** @param {number} from @param {Uint8Array} bytes */
+    const receive = (from, bytes) => {
       this.#silences.hear(from);
       if (!this.#refusal) this.#step({ do: "receive", from, bytes });
-    });
+    };
+    this.#links = new Links(id, group, this.#warn, receive, (error) => void this.#stop(error));
     // A failure is also passed to `warn`, and to every later call.
     this.#stopped.promise.catch(() => {});
   }
@@ -108,6 +110,7 @@ export class Driver {
   setMembers(members) {
     this.replica.setMembers(members);
     this.#silences.watch(members);
+    this.#links.keepOnly(members);
   }
 
   /** Resolves when it has closed, or rejects with its failure. @returns {Promise<void>} */
@@ -222,7 +225,7 @@ export class Driver {
       this.#waiting = { inFlight: this.#waiting.next };
       this.#writing = this.#store(persist);
     }
-    for (const { to, bytes } of send) this.#links.send(to, bytes);
+    for (const message of send) this.#links.send(message);
     if (changed.length > 0 && !this.listeners.isEmpty) {
       for (const change of changed) this.#changes.push(change);
       this.#schedule();

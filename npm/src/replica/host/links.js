@@ -1,14 +1,7 @@
 // Moves a replica's messages over the links of a transport.
-//
-// A message can hold all tags, and a frame has a limit, so a large message travels in pieces.
 
 import { concatenate } from "../../hosting/browser/bytes.js";
-
-const PIECE_BYTES = 1 << 20;
-/** The types of frames. */
-const [LAST_PIECE, EARLIER_PIECE] = [0, 1];
-/** The most bytes that wait for a slow peer. Further messages are dropped, and the replica repeats them. */
-const MOST_QUEUED = 32 << 20;
+import { EARLIER_PIECE, Outbox } from "./outbox.js";
 
 /**
  * @typedef {import("../../hosting/links.js").Identity} Identity
@@ -18,6 +11,9 @@ const MOST_QUEUED = 32 << 20;
 export class Links {
   #warn;
   #receive;
+  #fail;
+  /** @type {Map<number, Outbox>} */
+  #outboxes = new Map();
   /**
    * The links to each peer, oldest first. There are two if both ends have dialed.
    *
@@ -28,12 +24,14 @@ export class Links {
   /**
    * @param {number} id @param {string} group @param {(text: string) => void} warn
    * @param {(from: number, message: Uint8Array) => void} receive
+   * @param {(error: unknown) => void} fail Receives what a link has thrown after `send` has returned.
    */
-  constructor(id, group, warn, receive) {
+  constructor(id, group, warn, receive, fail) {
     /** A member may lose its files, so its peers need not recognize its disk. @type {Identity} */
     this.own = { id, disk: "", service: `tags/1 ${JSON.stringify(group)}` };
     this.#warn = warn;
     this.#receive = receive;
+    this.#fail = fail;
   }
 
   /** @param {Identity} peer @param {Link} link @returns {import("../../hosting/links.js").Receiver} */
@@ -42,6 +40,8 @@ export class Links {
       throw new Error(`node ${id} belongs to another group: check its address, and its option \`group\``);
     }
     this.#byPeer.set(id, [...(this.#byPeer.get(id) ?? []), { link, disk }]);
+    // The transport may need the receiver before the link takes a frame.
+    Promise.resolve().then(() => this.#outboxes.get(id)?.resume()).catch(this.#fail);
     /** @type {Uint8Array[]} */
     const pieces = [];
     return {
@@ -66,14 +66,24 @@ export class Links {
     return this.#byPeer.has(peer);
   }
 
-  /** @param {number} to @param {Uint8Array} message */
-  send(to, message) {
-    // An older link may lead to a process that has died without closing it.
-    const link = this.#byPeer.get(to)?.findLast((it) => it.link.isOpen)?.link;
-    if (!link || (link.queued ?? 0) > MOST_QUEUED) return;
-    for (let start = 0; start < message.length; start += PIECE_BYTES) {
-      const end = start + PIECE_BYTES;
-      link.send(end < message.length ? EARLIER_PIECE : LAST_PIECE, message.subarray(start, end));
+  /** Drops the messages that wait for former members. @param {readonly number[]} members */
+  keepOnly(members) {
+    for (const [peer, outbox] of this.#outboxes) {
+      if (!members.includes(peer)) outbox.clear();
     }
+  }
+
+  /** @param {{ to: number } & import("./outbox.js").Message} message */
+  send(message) {
+    this.#outboxOf(message.to).send(message);
+  }
+
+  /** @param {number} peer */
+  #outboxOf(peer) {
+    // An older link may lead to a process that has died without closing it.
+    const openLink = () => this.#byPeer.get(peer)?.findLast((it) => it.link.isOpen)?.link;
+    const outbox = this.#outboxes.get(peer) ?? new Outbox(openLink, this.#fail);
+    this.#outboxes.set(peer, outbox);
+    return outbox;
   }
 }

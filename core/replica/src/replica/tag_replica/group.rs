@@ -51,6 +51,13 @@ impl Group {
 }
 
 impl TagReplica {
+    /// Returns whether a message that this member sends holds its state. Building one visits every tag, which can take
+    /// longer than a peer keeps a silent connection. Send it on the next connection then, or it may never arrive.
+    pub fn is_state(message: &[u8]) -> bool {
+        let frame = message.get(size_of::<Group>()..);
+        frame.is_some_and(SyncMessage::is_state)
+    }
+
     /// Replaces the list of members. The file does not store it.
     ///
     /// Members may have different lists for a while. One that has pruned a tombstone too early sends its state instead.

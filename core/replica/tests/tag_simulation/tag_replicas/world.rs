@@ -187,7 +187,9 @@ impl World {
         }
         for (to, bytes) in effects.send {
             assert!(member.twin.is_none() || member.list.contains(&to));
-            check_message(&bytes[HASH_BYTES..]);
+            let message = check_message(&bytes[HASH_BYTES..]);
+            let is_state = matches!(message, SyncMessage::Full(_) | SyncMessage::Partial(_));
+            assert_eq!(TagReplica::is_state(&bytes), is_state);
             self.bytes_sent += bytes.len();
             self.network.push((self.ids[at], to, bytes));
         }
