@@ -84,9 +84,10 @@ test("a damaged last write is refused until a recovery, and what a node drops st
   const [node] = await cluster(t, 1);
   const [log, dropped] = ["tags.log", "tags.dropped"].map((name) => join(node.options.DIR, name));
   await ok(node, "PATCH /objects/a", { addLabels: ["x"] });
-  const start = readFileSync(log).length;
   await ok(node, "PATCH /objects/b", { addLabels: ["x"] });
   const written = readFileSync(log);
+  // Every record begins with the same four bytes.
+  const start = written.lastIndexOf(written.subarray(0, 4));
   assert.match((await node.run(["recover"])).errors, /in use/);
   await node.stop();
   assert.match((await node.run(["recover"])).errors, /not damaged/);
@@ -98,6 +99,7 @@ test("a damaged last write is refused until a recovery, and what a node drops st
   const torn = Buffer.from("QR");
   writeFileSync(log, torn, { flag: "a" });
   await node.start();
+  await node.ready();
   assert.equal(await ok(node, "GET /export"), line("a", {}, ["x"]));
   assert.deepEqual(readFileSync(dropped), Buffer.concat([written.subarray(start), torn]));
   const { token } = await ok(node, "DELETE /objects/a");
