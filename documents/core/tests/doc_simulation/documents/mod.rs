@@ -267,7 +267,6 @@ fn every_mutant_violates_its_property() {
             DocBug::IgnoresLostRows => 17,
             DocBug::IndicesIgnorePendingMoves => 24,
             DocBug::LinkNeverRetries => 16,
-            DocBug::RestoredMarkGetsNewTime => 13,
             DocBug::FullStateKeepsDeletedText => 7,
             DocBug::FailedAppendCountsAsStored | DocBug::TreatsDamageAsTornWrite => 6,
             DocBug::SendsBeforeStoring
@@ -275,6 +274,7 @@ fn every_mutant_violates_its_property() {
             | DocBug::AppendsWithoutAuthorCheck
             | DocBug::RestoresTextAtNewPosition
             | DocBug::ReconciliationDropsText
+            | DocBug::RestoredMarkGetsNewTime
             | DocBug::UndoRevertsRemoteText => 3,
             _ => 2,
         };
