@@ -13,14 +13,12 @@ use std::process::Command;
 /// The variable that selects Clippy.
 const LINT: &str = "QUORATE_LINT";
 
-/// The test programs that stay optimized, because each has a simulator and an oracle of its own.
-const OPTIMIZED: [&str; 4] = [
+/// The test programs that stay optimized, because each has a simulator or a search of its own.
+const OPTIMIZED: [&str; 6] = [
     "doc_simulation",
     "generated",
-/// The test programs that stay optimized, because each has a simulator or a search of its own.
-const OPTIMIZED: [&str; 4] = [
-    "doc_simulation",
     "raft_search",
+    "search",
     "store_simulation",
     "tag_simulation",
 ];

@@ -3,6 +3,7 @@
 import load, * as generated from "../quorate_replica.js";
 import { QuorateError } from "../error.js";
 import { refuseFreed } from "../freed.js";
+import { concatenate } from "../hosting/browser/bytes.js";
 import { Module } from "../module.js";
 
 export const module = new Module(load);
@@ -29,6 +30,8 @@ export class TagReplica extends generated.TagReplica {
   #durableIo = 0;
   /** The callers of `whenDurable`, oldest first. @type {{ io: number, resolve(): void }[]} */
   #waiting = [];
+  /** The callers of `whenReplicated`, oldest first. @type {{ wait: number, resolve(): void }[]} */
+  #replicating = [];
 
   /**
    * Starts a member from `options.saved`, or without any tags. A damaged file throws `bad-bytes`.
@@ -40,6 +43,19 @@ export class TagReplica extends generated.TagReplica {
   constructor(options, now) {
     module.require("new TagReplica");
     super(options, now);
+  }
+
+  /**
+   * Drops the damaged record from a member's file. It throws `bad-bytes` if the file would still not open.
+   *
+   * @param {Uint8Array} saved
+   * @returns {{ saved: Uint8Array, dropped: Uint8Array }} The file without that record, and the record, which is empty
+   *   if there is no damage.
+   */
+  static recover(saved) {
+    module.require("TagReplica.recover");
+    const [start, end] = generated.damagedRecord(saved);
+    return { saved: concatenate([saved.subarray(0, start), saved.subarray(end)]), dropped: saved.subarray(start, end) };
   }
 
   /**
@@ -57,6 +73,11 @@ export class TagReplica extends generated.TagReplica {
       const later = this.#waiting.findIndex(({ io }) => io > input.io);
       for (const { resolve } of this.#waiting.splice(0, later < 0 ? Infinity : later)) resolve();
     }
+    if (this.#replicating.length > 0) {
+      const ended = generated.lastEndedWait(this);
+      const later = this.#replicating.findIndex(({ wait }) => wait > ended);
+      for (const { resolve } of this.#replicating.splice(0, later < 0 ? Infinity : later)) resolve();
+    }
     return effects;
   }
 
@@ -68,6 +89,17 @@ export class TagReplica extends generated.TagReplica {
   async whenDurable() {
     const io = this.lastIo;
     if (io > this.#durableIo) await new Promise((resolve) => this.#waiting.push({ io, resolve: () => resolve(io) }));
+  }
+
+  /**
+   * Resolves once every member has reported, after this call, that it has stored everything that this one holds now.
+   * That needs further steps, and a write.
+   *
+   * @returns {Promise<void>}
+   */
+  async whenReplicated() {
+    const wait = generated.beginWait(this);
+    await new Promise((resolve) => this.#replicating.push({ wait, resolve: () => resolve(wait) }));
   }
 }
 

@@ -100,6 +100,43 @@ test("`close` stores the edits so far, and ends the wait for other members", LIM
   assert.deepEqual([again.of("mail"), again.lacking(), again.stability().waitingFor], [["urgent"], [2], [2]]);
 });
 
+test("the member with the last copy of another's edit waits until that author has it again", LIMIT, async (t) => {
+  const open = opener(t);
+  const [old, two] = [await open(1), await open(2)];
+  old.add("mail", "urgent");
+  await old.whenReplicated();
+  await until(t, () => two.lacking().length === 0);
+  await old.close();
+
+  const replicated = two.whenReplicated();
+  assert.deepEqual(two.lacking(), [1]);
+  const storage = new Disk();
+  const starting = open(1, { storage });
+  await replicated;
+  const stored = storage.afterPowerCut();
+  assert.deepEqual(two.lacking(), []);
+  await Promise.all([two.close(), (await starting).close()]);
+  assert.deepEqual((await open(1, { storage: stored })).of("mail"), ["urgent"]);
+});
+
+test("a torn end is kept before it is overwritten, also if the disk was full at the start", LIMIT, async (t) => {
+  const open = opener(t);
+  const one = await open(1, { members: [1] });
+  await one.add("mail", "urgent");
+  await one.close();
+  const [storage, torn] = [one.storage.afterPowerCut(), Uint8Array.of(81, 82)];
+  await storage.run([{ do: "append", file: "tags", bytes: torn }]);
+  assert.equal(await TagHost.recover(storage), 0);
+  // A start syncs the file and its name.
+  storage.lifetime = 2;
+  const again = await open(1, { storage, members: [1] });
+  assert.deepEqual([again.of("mail"), await storage.read("tags.dropped")], [["urgent"], undefined]);
+  await assert.rejects(TagHost.recover(storage), /running host/);
+  storage.lifetime = Infinity;
+  await again.add("mail", "later");
+  assert.deepEqual([...(await storage.afterPowerCut().read("tags.dropped"))], [...torn]);
+});
+
 test("a second host on one storage or transport is refused, and the first continues", LIMIT, async (t) => {
   const open = opener(t);
   const one = await open(1);

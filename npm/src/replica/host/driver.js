@@ -1,9 +1,9 @@
 // Drives a `TagReplica`, which makes all decisions: performs its effects, and runs its timer.
 
 import { QuorateError } from "../../error.js";
-import { editCount, isReplicated, seal, tornBytes } from "../../quorate_replica.js";
+import { seal } from "../../quorate_replica.js";
 import { TagReplica } from "../replica.js";
-import { readFile, writeFile } from "./file.js";
+import { DROPPED, keep, readFile, writeFile } from "./file.js";
 import { Links } from "./links.js";
 import { Listeners } from "./listeners.js";
 import { Silences, throttled } from "./warnings.js";
@@ -38,6 +38,8 @@ export class Driver {
   #changes = [];
   /** The end of the write in flight. @type {Promise<void> | undefined} */
   #writing;
+  /** The torn end of the file, while there is no copy of it. @type {Uint8Array | undefined} */
+  #unkept;
   /** The number of the last write that was requested. */
   #lastIo = 0;
   /**
@@ -46,8 +48,8 @@ export class Driver {
    * @type {{ inFlight?: PromiseWithResolvers<void>, next?: PromiseWithResolvers<void> }}
    */
   #waiting = {};
-  /** The callers of `whenReplicated`, oldest first. @type {({ count: number } & PromiseWithResolvers<void>)[]} */
-  #replicating = [];
+  /** The callers of `whenReplicated`. @type {Set<PromiseWithResolvers<void>>} */
+  #replicating = new Set();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   /** The time of the next sync round, in milliseconds. */
@@ -67,8 +69,9 @@ export class Driver {
   static async open(options, storage, connect) {
     let driver;
     try {
-      driver = new Driver(options, storage, await readFile(storage));
-      driver.#reportTornEnd();
+      const saved = await readFile(storage);
+      driver = new Driver(options, storage, saved);
+      if (saved) await driver.#keepTornEnd(saved);
       driver.#network = connect?.(driver.#links);
       await driver.#network?.open();
       driver.#step({ do: "tick" });
@@ -87,10 +90,12 @@ export class Driver {
     this.#warn = throttled(warn);
     this.#silences = new Silences(id, warn);
     this.#silences.watch(members);
-    this.#links = new Links(id, group, this.#warn, (from, bytes) => {
+    /** @param {number} from @param {Uint8Array} bytes */
+    const receive = (from, bytes) => {
       this.#silences.hear(from);
       if (!this.#refusal) this.#step({ do: "receive", from, bytes });
-    });
+    };
+    this.#links = new Links(id, group, this.#warn, receive, (error) => void this.#stop(error));
     // A failure is also passed to `warn`, and to every later call.
     this.#stopped.promise.catch(() => {});
   }
@@ -105,6 +110,7 @@ export class Driver {
   setMembers(members) {
     this.replica.setMembers(members);
     this.#silences.watch(members);
+    this.#links.keepOnly(members);
   }
 
   /** Resolves when it has closed, or rejects with its failure. @returns {Promise<void>} */
@@ -139,12 +145,12 @@ export class Driver {
 
   /** @returns {Promise<void>} */
   async whenReplicated() {
-    const count = editCount(this.replica);
     /** @type {PromiseWithResolvers<void>} */
-    const replicated = Promise.withResolvers();
-    this.#replicating.push({ count, ...replicated });
+    const caller = Promise.withResolvers();
+    this.replica.whenReplicated().then(caller.resolve, caller.reject);
+    this.#replicating.add(caller);
     this.#schedule();
-    await Promise.all([this.whenDurable(), replicated.promise]);
+    await caller.promise.finally(() => this.#replicating.delete(caller));
   }
 
   /** Stores the edits so far, and stops. @returns {Promise<void>} */
@@ -165,11 +171,16 @@ export class Driver {
     await this.#whenStored();
   }
 
-  #reportTornEnd() {
-    const bytes = tornBytes(this.#replica);
+  /** @param {Uint8Array} saved */
+  async #keepTornEnd(saved) {
+    const bytes = this.#replica.tornBytes;
     if (bytes === 0) return;
     const advice = "After a crash, that was an unfinished write. Otherwise check the disk, and the last edits";
-    this.#warn(`dropped ${bytes} unreadable bytes at the end of the file of tags. ${advice}`);
+    const place = `Unless they are all zeros, they go to ${DROPPED}`;
+    this.#warn(`dropped ${bytes} unreadable bytes at the end of the file of tags. ${advice}. ${place}`);
+    const torn = new Uint8Array(saved.subarray(-bytes));
+    // The tags must be readable on a full disk, so the first write tries again.
+    await keep(this.#storage, torn).catch(() => (this.#unkept = torn));
   }
 
   /** Requests a step after the running code, so that its edits share one write. */
@@ -214,13 +225,10 @@ export class Driver {
       this.#waiting = { inFlight: this.#waiting.next };
       this.#writing = this.#store(persist);
     }
-    for (const { to, bytes } of send) this.#links.send(to, bytes);
+    for (const message of send) this.#links.send(message);
     if (changed.length > 0 && !this.listeners.isEmpty) {
       for (const change of changed) this.#changes.push(change);
       this.#schedule();
-    }
-    while (this.#replicating[0] && isReplicated(this.#replica, this.#replicating[0].count)) {
-      this.#replicating.shift()?.resolve();
     }
     if (alarm) this.#warn(alarm);
   }
@@ -228,7 +236,8 @@ export class Driver {
   /** @param {import("../types.js").TagWrite} write */
   async #store(write) {
     try {
-      await writeFile(this.#storage, write);
+      await writeFile(this.#storage, write, this.#unkept);
+      this.#unkept = undefined;
     } catch (error) {
       return void this.#stop(error);
     }
@@ -257,7 +266,7 @@ export class Driver {
     this.#isStopped = true;
     this.#refusal = failure ?? this.#refusal;
     clearTimeout(this.#timer);
-    const waiting = [this.#waiting.inFlight, this.#waiting.next, ...this.#replicating.splice(0)];
+    const waiting = [this.#waiting.inFlight, this.#waiting.next, ...this.#replicating];
     for (const caller of waiting) caller?.reject(this.#refusal);
     // The storage stays locked until no write of this host can land in it.
     const network = (async () => this.#network?.close())();

@@ -1,4 +1,4 @@
-//! The calls that only the package's own hosts make. No entry point exports them.
+//! The calls that only the package's own classes make. No entry point exports them.
 
 use quorate_replica::{Call, TagChange};
 use quorate_wasm::argument;
@@ -37,27 +37,27 @@ pub fn keep_callers(replica: &mut TagReplica, callers: &js_sys::Array) -> Result
     Ok(())
 }
 
-/// Returns the number of edits since the replica started.
-#[wasm_bindgen(js_name = editCount)]
-pub fn edit_count(replica: &TagReplica) -> Result<f64, QuorateError> {
-    exact(replica.inner.edit_count())
+/// Begins to wait until every member has stored what the replica holds now, and returns the number of the wait.
+#[wasm_bindgen(js_name = beginWait)]
+pub fn begin_wait(replica: &mut TagReplica) -> Result<f64, QuorateError> {
+    exact(replica.inner.begin_wait(replica.now())?)
 }
 
-/// Returns whether all members have stored the replica's edits, up to this result of `editCount`.
-#[wasm_bindgen(js_name = isReplicated)]
-pub fn is_replicated(replica: &TagReplica, count: &JsValue) -> Result<bool, QuorateError> {
-    let count = argument::whole(count, "count")?;
-    Ok(replica.inner.lacking(count).is_empty())
+/// Returns the number of the last wait that has ended. Waits end in order.
+#[wasm_bindgen(js_name = lastEndedWait)]
+pub fn last_ended_wait(replica: &TagReplica) -> Result<f64, QuorateError> {
+    exact(replica.inner.last_ended_wait())
 }
 
-/// Requests a last write, after which damage to an edit cannot pass for a torn write.
+/// Requests a last write, after which the loss of the last edit cannot pass for a torn write.
 #[wasm_bindgen]
 pub fn seal(replica: &mut TagReplica) {
     replica.inner.seal(replica.now());
 }
 
-/// Returns how many unreadable bytes were dropped from the end of the file.
-#[wasm_bindgen(js_name = tornBytes)]
-pub fn torn_bytes(replica: &TagReplica) -> usize {
-    replica.inner.torn_bytes()
+/// Returns the start and the end of the damaged record in a file. They are equal if there is none.
+#[wasm_bindgen(js_name = damagedRecord)]
+pub fn damaged_record(saved: &JsValue) -> Result<Vec<usize>, QuorateError> {
+    let record = quorate_replica::TagReplica::damaged_record(&argument::bytes(saved, "saved")?)?;
+    Ok(vec![record.start, record.end])
 }

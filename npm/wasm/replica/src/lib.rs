@@ -137,11 +137,11 @@ impl TagReplica {
         ]))
     }
 
-    /// Returns the other members that have not reported all of this one's edits as stored. Once it is empty, you can
-    /// remove this member without losing an edit.
+    /// Returns the other members whose latest report lacks something that this one holds. A report can be out of date,
+    /// so await `whenReplicated` before you remove this member.
     #[wasm_bindgen(unchecked_return_type = "number[]")]
     pub fn lacking(&self) -> Result<JsValue, QuorateError> {
-        ids(&self.inner.lacking(self.inner.edit_count()))
+        ids(&self.inner.lacking())
     }
 
     /// Replaces the list of members, which must include this one. The file does not store it.
@@ -165,6 +165,12 @@ impl TagReplica {
     #[wasm_bindgen(getter, js_name = lastIo)]
     pub fn last_io(&self) -> Result<f64, QuorateError> {
         exact(self.inner.last_io())
+    }
+
+    /// The length of the torn write that was dropped from the end of `options.saved`. The first write overwrites it.
+    #[wasm_bindgen(getter, js_name = tornBytes)]
+    pub fn torn_bytes(&self) -> usize {
+        self.inner.torn_bytes()
     }
 }
 

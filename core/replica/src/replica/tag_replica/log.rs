@@ -33,7 +33,7 @@ pub struct TagWrite {
     pub bytes: Vec<u8>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Log {
     group: String,
     pub(super) calls: Calls,
@@ -45,6 +45,8 @@ pub(super) struct Log {
     room: usize,
     waiting: Vec<Change>,
     in_flight: Option<u64>,
+    /// The number of the last write that the host was given.
+    pub(super) last_requested: u64,
 }
 
 impl Log {
@@ -60,17 +62,7 @@ impl Log {
         if file.is_empty() {
             return Ok((log, Store::new(id)));
         }
-        let (mut store, mut stored_group) = (None, None);
-        let whole = read_records(file, |mut reader, offset| {
-            let fields = read_fields(&mut reader, &mut stored_group, &mut log.calls);
-            fields.map_err(|why| ChangeLogError::Damaged {
-                offset,
-                why: why.into(),
-            })?;
-            store = Some(read_record(reader, store.take(), offset)?);
-            Ok(())
-        })?;
-        let store = store.ok_or(ChangeLogError::Unbegun)?;
+        let (store, stored_group, whole) = read(file, &mut log.calls)?;
         if let Some(other) = stored_group.filter(|&name| name != group.as_bytes()) {
             let name = String::from_utf8_lossy(other).into_owned();
             return Err(TagReplicaError::FileOfOtherGroup(name));
@@ -103,6 +95,7 @@ impl Log {
         }
         let (io, changes) = (replica.end_write(), mem::take(&mut self.waiting));
         self.in_flight = Some(io);
+        self.last_requested = io;
         // Each change takes at least one byte.
         let record = (changes.len() < self.room).then(|| self.next_record(&changes));
         drop(changes);
@@ -146,6 +139,24 @@ impl Log {
         put_changes(&mut content, changes.iter());
         record(&content)
     }
+}
+
+/// Returns a file's state, its group, and the length of its complete records.
+pub(super) fn read<'a>(
+    file: &'a [u8],
+    calls: &mut Calls,
+) -> Result<(Store, Option<&'a [u8]>, usize), ChangeLogError> {
+    let (mut store, mut group) = (None, None);
+    let whole = read_records(file, |mut reader, offset| {
+        let fields = read_fields(&mut reader, &mut group, calls);
+        fields.map_err(|why| ChangeLogError::Damaged {
+            offset,
+            why: why.into(),
+        })?;
+        store = Some(read_record(reader, store.take(), offset)?);
+        Ok(())
+    })?;
+    Ok((store.ok_or(ChangeLogError::Unbegun)?, group, whole))
 }
 
 fn read_fields<'a>(

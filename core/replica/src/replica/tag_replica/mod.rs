@@ -7,11 +7,13 @@ mod calls;
 mod error;
 mod group;
 mod log;
+mod replication;
 mod stability;
 
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
+use core::ops::Range;
 
 pub use calls::Call;
 pub use error::TagReplicaError;
@@ -20,12 +22,15 @@ pub use log::TagWrite;
 pub use stability::Stability;
 
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::{Path, ReplicaId, VersionVector};
+use quorate_crdt::{Path, ReplicaId, Store, VersionVector};
 
+use super::change_log::damaged_record;
 use super::{Alarm, Change, Mutation, Replica, ReplicaConfig, ReplicaError, Writes};
 use crate::keyspace::{KeyKind, Operation, Registry};
+use calls::Calls;
 use group::Group;
 use log::Log;
+use replication::Waits;
 
 /// The longest name of an object, and the longest tag, in bytes.
 const LONGEST_TEXT: usize = 64 << 10;
@@ -37,17 +42,18 @@ const ALARM_PAUSE: Micros = Micros::from_secs(60);
 /// Tags on objects, replicated between the members of a group.
 ///
 /// Edits and inputs collect their effects, until [`take_effects`](Self::take_effects) returns them.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct TagReplica {
     replica: Replica,
     group: Group,
     log: Log,
+    waits: Waits,
     last_clock_alarm: Option<Micros>,
     effects: TagEffects,
 }
 
 /// The work that the host must do.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct TagEffects {
     /// The messages to send. Every change that they cover is durable.
     pub send: Vec<(NodeId, Vec<u8>)>,
@@ -115,6 +121,7 @@ impl TagReplica {
             replica,
             group,
             log,
+            waits: Waits::default(),
             last_clock_alarm: None,
             effects: TagEffects::default(),
         };
@@ -124,6 +131,21 @@ impl TagReplica {
             opened.seal(now);
         }
         Ok(opened)
+    }
+
+    /// Returns the place of the damaged record in a file, which is empty if there is none. The file opens without those
+    /// bytes, and then lacks only the edits of that write.
+    ///
+    /// # Errors
+    ///
+    /// Fails if that record has the state, if later ones depend on it, or if there is further damage.
+    pub fn damaged_record(file: &[u8]) -> Result<Range<usize>, TagReplicaError> {
+        let record = damaged_record(file).unwrap_or(0..0);
+        let rest = [&file[..record.start], &file[record.end..]].concat();
+        if !rest.is_empty() {
+            log::read(&rest, &mut Calls::default()).map_err(TagReplicaError::Unrecoverable)?;
+        }
+        Ok(record)
     }
 
     /// Adds a tag to an object, and returns whether it is new. Adding it again protects it from concurrent removals.
@@ -195,8 +217,8 @@ impl TagReplica {
 
     /// Requests a write that changes nothing. Call it when all edits are durable, before you stop.
     ///
-    /// Damage to the last record of a file looks like a torn write, so that record is dropped. With this one behind it,
-    /// damage to any edit is an error.
+    /// A last record that is cut short or zeroed looks like a torn write, and is dropped. With this one behind it, that
+    /// cannot happen to the last edit alone.
     pub fn seal(&mut self, now: Micros) {
         let sealed = self.step(now, |replica| {
             replica.persist(Change::Horizon(replica.store.horizon().clone()));
@@ -205,7 +227,7 @@ impl TagReplica {
         sealed.expect("only a message shows a divergence");
     }
 
-    /// Returns how many unreadable bytes were dropped from the end of the file at the start.
+    /// Returns the length of the torn write at the end of the file that was opened. The next write overwrites it.
     pub fn torn_bytes(&self) -> usize {
         self.log.torn_bytes
     }
@@ -225,6 +247,11 @@ impl TagReplica {
     pub fn objects<'a>(&'a self, prefix: &'a str) -> impl Iterator<Item = String> + 'a {
         let keys = self.replica.keyspace().keys_under(prefix);
         keys.filter_map(|key| String::from_utf8(key).ok())
+    }
+
+    /// Returns the events behind the tags, including those that are not durable yet.
+    pub fn store(&self) -> &Store {
+        self.replica.store()
     }
 
     /// Starts a sync round if one is due, and from time to time prunes the tombstones that all members have.
@@ -298,6 +325,7 @@ impl TagReplica {
     ) -> Result<T, TagReplicaError> {
         let (result, outcome) = self.replica.run_step(now, act);
         self.log.add(outcome.changes);
+        self.waits.update(&self.replica);
         if let Some(alarm) = outcome.alarm {
             self.raise(now, alarm);
         }

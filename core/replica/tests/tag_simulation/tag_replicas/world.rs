@@ -20,6 +20,8 @@ use crate::removed_names::{check_message, check_state};
 pub(super) const GROUP: &str = "photos";
 pub(super) const START: Micros = Micros::from_secs(1_800_000_000);
 pub(super) const STEP: Micros = Micros::from_millis(20);
+/// The unit that a disk writes completely or not at all.
+const SECTOR: usize = 512;
 
 pub(super) type Tag = (String, String);
 
@@ -48,6 +50,8 @@ pub(super) struct Member {
     pub(super) mirror: BTreeSet<Tag>,
     /// The tags that it has added or removed, in any of its starts, and has stored.
     stored: Vec<Edit>,
+    /// The number of this process's last wait for the others, or zero.
+    pub(super) last_wait: u64,
 }
 
 pub(super) struct World {
@@ -121,6 +125,7 @@ impl World {
             calls: Vec::new(),
             file,
             stored: Vec::new(),
+            last_wait: 0,
             write: None,
             unstored: Vec::new(),
         })
@@ -182,7 +187,9 @@ impl World {
         }
         for (to, bytes) in effects.send {
             assert!(member.twin.is_none() || member.list.contains(&to));
-            check_message(&bytes[HASH_BYTES..]);
+            let message = check_message(&bytes[HASH_BYTES..]);
+            let is_state = matches!(message, SyncMessage::Full(_) | SyncMessage::Partial(_));
+            assert_eq!(TagReplica::is_state(&bytes), is_state);
             self.bytes_sent += bytes.len();
             self.network.push((self.ids[at], to, bytes));
         }
@@ -212,7 +219,17 @@ impl World {
     pub(super) fn crash(&mut self, at: usize) {
         let mut file = mem::take(&mut self.members[at].file);
         if let Some(write) = self.members[at].write.take().filter(|it| !it.replaces) {
+            let start = file.len();
             file.extend(&write.bytes[..=self.random.index(write.bytes.len())]);
+            if self.random.chance(500) {
+                // A power loss leaves the new length, and only some of the new sectors.
+                file.extend(&write.bytes[file.len() - start..]);
+                for (sector, bytes) in file.chunks_mut(SECTOR).enumerate().skip(start / SECTOR) {
+                    if self.random.chance(400) {
+                        bytes[start.saturating_sub(sector * SECTOR)..].fill(0);
+                    }
+                }
+            }
         }
         let mut member = self.open(at, file).unwrap();
         member.stored = mem::take(&mut self.members[at].stored);
@@ -289,29 +306,34 @@ impl World {
         }
     }
 
-    /// Checks the file of each peer that, according to this member, has its edits.
-    pub(super) fn assert_peers_have_edits(&mut self, at: usize) {
-        let replica = &self.members[at].replica;
-        let lacking = replica.lacking(replica.edit_count());
+    pub(super) fn begin_wait(&mut self, at: usize) {
+        let member = &mut self.members[at];
+        member.last_wait = member.call(|it| it.begin_wait(self.now)).unwrap();
+    }
+
+    /// Checks the file of each peer that, according to this member, lacks nothing.
+    pub(super) fn check_lacking(&mut self, at: usize) {
+        let member = &self.members[at];
+        let (lacking, held) = (member.replica.lacking(), member.mirror.clone());
         for peer in 0..self.ids.len() {
             let id = self.ids[peer];
             let is_peer = peer != at && self.members[at].list.contains(&id);
-            if !is_peer || lacking.contains(&id) || self.restored.contains(&id) {
-                continue;
-            }
-            let tags = self
-                .open(peer, self.members[peer].file.clone())
-                .unwrap()
-                .mirror;
-            let member = &self.members[at];
-            for Edit { tag, adds, .. } in member.stored.iter().chain(&member.unstored) {
-                let is_undone = *adds && self.attempted_removals.contains(tag);
-                assert!(
-                    is_undone || tags.contains(tag) == *adds,
-                    "{id} lacks an edit"
-                );
+            if is_peer && !lacking.contains(&id) && !self.restored.contains(&id) {
+                self.assert_file_has(peer, at, &held);
             }
         }
+    }
+
+    /// Checks that a peer's file has the tags that a member held, whoever added them, and that member's removals.
+    pub(super) fn assert_file_has(&mut self, peer: usize, at: usize, held: &BTreeSet<Tag>) {
+        let file = self.members[peer].file.clone();
+        let (id, tags) = (self.ids[peer], self.open(peer, file).unwrap().mirror);
+        let mut lasting = held.difference(&self.attempted_removals);
+        assert!(lasting.all(|tag| tags.contains(tag)), "{id} lacks a tag");
+        let member = &self.members[at];
+        let mut edits = member.stored.iter().chain(&member.unstored);
+        let is_missed = |edit: &Edit| !edit.adds && tags.contains(&edit.tag);
+        assert!(!edits.any(is_missed), "{id} lacks a removal");
     }
 
     pub(super) fn assert_converged(&self) {
