@@ -34,7 +34,8 @@ const MOST_EARLY = 8;
 const LONGEST_TEXT = 512 << 10;
 /** The kinds of message whose replies wait for the store: a sync request, a full state request and a probe. */
 const QUESTIONS = [1, 4, 9];
-const FOREIGN_ORIGIN = "the token is wrong, and this page's cookie does not count: list its origin in the server's origins";
+const FOREIGN_ORIGIN =
+  "the token is wrong, and this page's cookie does not count: send a token, or list its origin in the server's origins";
 
 /** @typedef {{ name: string, prefix?: string }} Route */
 

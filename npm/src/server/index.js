@@ -207,7 +207,7 @@ class DocumentServer {
       // Each channel has its own rate limit. That of the socket is their sum, with room for opening them all.
       const rate = isShared ? (messagesPerSecond + OPENING_RECORDS) * documentsPerSocket : messagesPerSecond;
       const wrapped = new Socket(webSocket, socket, rate);
-      const { headers, isForeign } = this.#origins?.screen(request.headers) ?? { headers: request.headers };
+      const { headers, isForeign } = this.#origins?.screen(request) ?? { headers: request.headers };
       const handshake = { url, headers, isForeign, address: request.socket?.remoteAddress };
       const ended = isShared ? this.#share(wrapped, handshake) : this.#welcome(wrapped, handshake, this.#context);
       this.#sockets.add(wrapped);

@@ -48,39 +48,54 @@ export class Origins {
    * Returns the headers of a handshake without those that could sign a visitor in, if they come from the page of
    * another site.
    *
-   * @param {Headers} headers
+   * @param {{ headers: Headers, socket?: object }} request
    * @returns {{ headers: Headers, isForeign?: boolean }}
    */
-  screen(headers) {
+  screen({ headers, socket }) {
     // Only a browser adds credentials that the caller does not have, and it always sends an origin.
-    if (headers.origin === undefined || this.#isTrusted(originOf(headers.origin), headers)) return { headers };
+    if (headers.origin === undefined) return { headers };
+    const origin = originOf(headers.origin);
+    if (origin !== undefined && (this.#listed.has(origin) || isOwn(origin, headers, socket))) return { headers };
     const anonymous = Object.entries(headers).filter(([name]) => ANONYMOUS.some((it) => it.test(name)));
     if (anonymous.length === Object.keys(headers).length) return { headers };
     this.#report(headers.origin.slice(0, 200));
     return { headers: Object.fromEntries(anonymous), isForeign: true };
   }
 
-  /**
-   * @param {string | undefined} origin
-   * @param {Headers} headers
-   */
-  #isTrusted(origin, headers) {
-    if (origin === undefined) return false;
-    // A page cannot set either header. Ports are ignored, because all ports of a host get its cookies anyway.
-    const hosts = [headers.host, `${headers["x-forwarded-host"] ?? ""}`.split(",")[0]];
-    const isOwn = (host = "") => hostNameOf(`http://${host.trim()}`) === hostNameOf(origin);
-    return this.#listed.has(origin) || hosts.some(isOwn);
-  }
-
   /** @param {string} origin */
   #report(origin) {
     if (this.#reported.has(origin) || this.#reported.size >= MOST_REPORTED) return;
     this.#reported.add(origin);
+    // A page of any site can have the origin `null`, and any local file `file://`.
+    const advice =
+      originOf(origin) === undefined
+        ? "sign in with a token instead. Such an origin cannot be listed, unless your app uses a scheme of its own."
+        : "add it to options.origins, or to --origins.";
     this.#warn(
       `a page of ${JSON.stringify(origin)} has connected, and authorize did not get its cookie or other credentials. ` +
-        "If that page is yours and signs in with those, add it to options.origins, or to --origins.",
+        `If that page is yours and signs in with those, ${advice}`,
     );
   }
+}
+
+/**
+ * Returns whether a page is from the server's own host. A page cannot set any of these headers.
+ *
+ * @param {string} origin @param {Headers} headers @param {object} [socket]
+ */
+function isOwn(origin, headers, socket) {
+  const isSecure = Object(socket).encrypted === true || /^(https|wss)$/i.test(firstOf(headers["x-forwarded-proto"]));
+  // Anyone on the visitor's network can supply a page over plain HTTP.
+  if (isSecure && !origin.startsWith("https:")) return false;
+  // Behind a proxy, `Host` may name an inner address such as `localhost`, which is also that of the visitor's machine.
+  const host = firstOf(headers["x-forwarded-host"]) || headers.host;
+  // Ports are ignored, because a page is often served from another port than its documents.
+  return hostNameOf(`http://${host ?? ""}`) === hostNameOf(origin);
+}
+
+/** Returns what the proxy nearest to the client has put into a header. @param {string | string[]} [header] */
+function firstOf(header = "") {
+  return `${header}`.split(",")[0]?.trim() ?? "";
 }
 
 /** @param {string} url */

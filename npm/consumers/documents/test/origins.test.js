@@ -8,6 +8,7 @@ import { before, test } from "node:test";
 import { init } from "quorate";
 import { WebSocket } from "ws";
 
+import { cert, key } from "../certificate.js";
 import { start } from "../command.js";
 import { enter, scratch, serve, visit } from "../hosts.js";
 
@@ -49,6 +50,48 @@ test("credentials that a browser adds count only from the server's host or a lis
   }
   const reported = server.warnings.all.map((text) => JSON.parse(text.match(/a page of (".*") has/)[1]));
   assert.deepEqual(reported, foreign);
+});
+
+test("a request over TLS trusts no unlisted page from plain HTTP", async (t) => {
+  const origins = ["http://notes.example.org:8080"];
+  const server = await serve(t, { authorize, origins });
+  const secure = await serve(t, { authorize, origins, tls: { cert, key } });
+  const overTls = (headers) => ({
+    WebSocket: class extends WebSocket {
+      constructor(url) {
+        // The header `Host` would otherwise name the host that the certificate must have.
+        super(url.replace(/^ws:/, "wss:"), { headers, ca: cert, servername: "" });
+      }
+    },
+  });
+  const proxied = (proto) => (headers) => sending({ ...headers, "x-forwarded-proto": proto });
+  for (const [target, options] of [
+    [secure, overTls],
+    ...["https", "HTTPS", "wss", "https, http"].map((proto) => [server, proxied(proto)]),
+  ]) {
+    const from = (origin) => enter(t, target, "/trip", options({ origin, host: "notes.example.org", cookie: "id=1" }));
+    for (const origin of ["https://notes.example.org", "https://notes.example.org:8443", ...origins]) await from(origin);
+    await assert.rejects(from("http://notes.example.org"), { code: "refused" });
+  }
+  const plain = { origin: "http://notes.example.org", host: "notes.example.org", cookie: "id=1" };
+  await enter(t, server, "/trip", proxied("http")(plain));
+});
+
+test("behind a proxy, the inner address is not the server's host", async (t) => {
+  const server = await serve(t, { authorize });
+  const proxy = { host: "localhost:4000", "x-forwarded-host": "notes.example.org", cookie: "id=1" };
+  await enter(t, server, "/trip", sending({ ...proxy, origin: "http://notes.example.org" }));
+  const local = sending({ ...proxy, origin: "http://localhost:8888" });
+  await assert.rejects(enter(t, server, "/trip", local), { code: "refused" });
+});
+
+test("the warning advises a token for an origin that cannot be listed", async (t) => {
+  const server = await serve(t, { authorize });
+  for (const origin of ["file://", "null", "app://notes"]) {
+    await enter(t, server, "/trip", { token: "valid", ...sending({ origin, cookie: "id=1" }) });
+  }
+  const advice = server.warnings.all.map((text) => text.match(/with a token|add it to options.origins/)[0]);
+  assert.deepEqual(advice, ["with a token", "with a token", "add it to options.origins"]);
 });
 
 test("a token works from any site", async (t) => {
