@@ -16,16 +16,13 @@ use crate::storage::PacedFile;
 pub(crate) type Attach<'a> = dyn FnMut(&mut Stored) -> bool + 'a;
 
 /// Opens and verifies the snapshot at `index`, which then stays readable even if the node removes it.
-pub(crate) fn open_snapshot(directory: &Directory, index: u64) -> io::Result<Option<fs::File>> {
-    if index == 0 {
-        return Ok(None);
-    }
+pub(crate) fn open_snapshot(directory: &Directory, index: u64) -> io::Result<fs::File> {
     let name = File::Snapshot(index);
     let named =
         |error: io::Error| io::Error::new(error.kind(), format!("cannot read {name}: {error}"));
     let mut file = directory.open_file(name).map_err(named)?;
     verify_snapshot(&mut file).map_err(named)?;
-    Ok(Some(file))
+    Ok(file)
 }
 
 pub(crate) fn write(
@@ -79,12 +76,9 @@ pub(crate) fn restore(
     let stored = stored
         .into_new_group(options)
         .map_err(|reason| rejected(from, reason))?;
-    let index = if has_state {
-        0
-    } else {
-        stored.raft().snapshot.position.index
-    };
-    let snapshot = open_snapshot(&source, index).map_err(|error| match error.kind() {
+    let index = stored.raft().snapshot.position.index;
+    let snapshot = (stored.has_snapshot() && !has_state).then(|| open_snapshot(&source, index));
+    let snapshot = snapshot.transpose().map_err(|error| match error.kind() {
         io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof => {
             rejected(from, OpenError::DamagedBackup)
         }

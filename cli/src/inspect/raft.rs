@@ -126,8 +126,8 @@ fn read(arguments: &InspectArguments) -> Result<Report, Box<dyn std::error::Erro
         }
     };
     let snapshot = match raft.snapshot().position.index {
-        0 => None,
-        // A durable state has taken its place. Otherwise reading the directory would have failed.
+        // A durable state has taken its place, or an older release has stored no first state. Otherwise reading the
+        // directory would have failed.
         index if !path(File::Snapshot(index)).exists() => None,
         index => {
             let mut file = fs::File::open(path(File::Snapshot(index)))?;

@@ -25,6 +25,8 @@ pub struct Announcement {
     pub(crate) version: u32,
     /// Its system clock, once its driver has set that.
     pub(crate) clock: Option<Micros>,
+    /// The digest of its first state, while its group has not started.
+    pub(crate) first_state: Option<u64>,
 }
 
 impl Announcement {
@@ -39,6 +41,7 @@ impl Announcement {
             // The version follows.
             true,
             self.clock.is_some(),
+            self.first_state.is_some(),
         ];
         out.push(
             flags
@@ -50,6 +53,9 @@ impl Announcement {
         put_varint(out, self.version.into());
         if let Some(clock) = self.clock {
             put_varint(out, clock.0);
+        }
+        if let Some(digest) = self.first_state {
+            put_varint(out, digest);
         }
     }
 
@@ -69,6 +75,10 @@ impl Announcement {
             clock: match flags & 64 {
                 0 => None,
                 _ => Some(Micros(reader.varint()?)),
+            },
+            first_state: match flags & 128 {
+                0 => None,
+                _ => Some(reader.varint()?),
             },
         })
     }

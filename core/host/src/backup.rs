@@ -11,18 +11,20 @@ use crate::entry::encode_founding;
 use crate::error::OpenError;
 use crate::journal;
 use crate::options::Options;
-use crate::roster_file::RosterFile;
+use crate::roster_file::{FirstStateRecord, RosterFile};
 use crate::stored::{Stored, index_set};
 
 /// The committed state of a running node. A backup is a directory with a copy of its snapshot, and its journal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Backup {
-    /// The index of the [snapshot file](crate::File::Snapshot) to copy first, or 0 if there is none.
+    /// The index of the [snapshot file](crate::File::Snapshot) to copy first. At index 0, it holds the first state.
     ///
     /// If the node has removed that file before you open it, ask for another backup. With a durable state, call
     /// [`Node::prepare_backup`](crate::Node::prepare_backup) first.
     pub snapshot_index: u64,
+    /// Whether there is a file to copy. Only a durable state that has its whole log has none.
+    pub has_snapshot: bool,
     /// The contents of the file [`Backup::JOURNAL`]. Create it last, and atomically.
     pub journal: Vec<u8>,
 }
@@ -32,12 +34,14 @@ impl Backup {
     /// journal has forgotten its votes.
     pub const JOURNAL: &str = "backup";
 
-    pub(crate) fn of(raft: &Raft) -> Self {
+    pub(crate) fn of(raft: &Raft, has_first_state: bool) -> Self {
         let mut journal = journal::encode(raft, raft.commit_index());
         // Without the hash, a truncated copy would pass for a write that a crash interrupted.
         journal.extend(hash(&journal).to_be_bytes());
+        let snapshot_index = raft.snapshot().position.index;
         Self {
-            snapshot_index: raft.snapshot().position.index,
+            snapshot_index,
+            has_snapshot: snapshot_index > 0 || has_first_state,
             journal,
         }
     }
@@ -79,6 +83,9 @@ impl Stored {
     pub fn with_source_roster(mut self, roster: Option<&[u8]>) -> Self {
         let roster = roster.and_then(|bytes| RosterFile::decode(bytes).ok());
         self.last_version = roster.as_ref().map_or(0, RosterFile::version);
+        self.first_state = self
+            .first_state
+            .or(roster.as_ref().and_then(|it| it.first_state));
         self.outvoted = roster.and_then(|it| it.outvoted);
         self
     }
@@ -145,6 +152,7 @@ impl Stored {
         is_usable.then(|| Self {
             restored,
             snapshots: index_set(snapshots.iter().copied()),
+            first_state: FirstStateRecord::of_files(snapshots.contains(&0)),
             is_created: true,
             ..Self::default()
         })
@@ -152,7 +160,7 @@ impl Stored {
 
     /// Turns a backup, or the directory of a stopped node, into a new group whose only voter is the node of `options`.
     ///
-    /// Durably copy the snapshot that [`Stored::raft`] names to an empty directory, and pass the result to
+    /// Durably copy the [snapshot](Stored::has_snapshot), if any, to an empty directory, and pass the result to
     /// [`Node::open`](crate::Node::open). The new group has its own ID, so the old members and sessions are refused.
     /// Before the node is ready, it applies the log, and takes a snapshot at an index beyond those of the old group.
     ///

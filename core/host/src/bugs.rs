@@ -56,6 +56,12 @@ pub enum Bug {
     ForgetsDivergence,
     /// A new group starts without one of its founders, which may have formed a group of its own.
     StartsWithoutFounder,
+    /// A restart does not load the stored first state. The log is applied to whatever the program supplies.
+    IgnoresFirstState,
+    /// A new member gets the whole log instead of a snapshot, and applies it to its own initial state.
+    JoinsWithOwnState,
+    /// Founders with different initial states form a group. Their states differ from the start.
+    AcceptsOtherFirstState,
 }
 
 impl Bug {
@@ -81,6 +87,9 @@ impl Bug {
         Self::ClearsBeforeJournal,
         Self::ForgetsDivergence,
         Self::StartsWithoutFounder,
+        Self::IgnoresFirstState,
+        Self::JoinsWithOwnState,
+        Self::AcceptsOtherFirstState,
     ];
 }
 

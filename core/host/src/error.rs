@@ -159,6 +159,9 @@ pub enum Stop {
         "the restored state cannot be saved ({0}): fix that and restore again, or restore up to an earlier index"
     )]
     RestoreFailed(String),
+    /// The snapshot of the initial state could not be written.
+    #[error("the initial state cannot be saved ({0}): fix that, and start the node again")]
+    FirstStateFailed(String),
     /// A majority has outvoted the node, or the replay after a restart has given the wrong result again.
     #[error(transparent)]
     Diverged(Outvoted),
@@ -179,6 +182,12 @@ pub enum Warning {
          founders were created with the same voters", .0.0
     )]
     OtherGroup(NodeId),
+    /// A founder has another initial state than this node.
+    #[error(
+        "refused a connection: node {} has another initial state, or equal states give different snapshots; give all \
+         founders the same state, and create those that had another one again, in empty directories", .0.0
+    )]
+    OtherFirstState(NodeId),
     /// A peer presented this node's own ID, or sent a message that does not belong on its link.
     #[error("refused a connection: node {} does not follow the protocol, or two nodes use this ID", .0.0)]
     Protocol(NodeId),

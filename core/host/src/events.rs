@@ -101,7 +101,7 @@ pub enum Input {
 /// Work or a result that [`Node::poll`](crate::Node::poll) returns.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
-    /// The node's identity is durable and its snapshot is loaded. Start to accept and dial connections.
+    /// The node's identity is durable, and its state is stored and loaded. Start to accept and dial connections.
     Ready,
     /// Performs file operations.
     Store(Job),
@@ -120,7 +120,7 @@ pub enum Output {
     SendSnapshot {
         /// The link to send it on.
         link: LinkId,
-        /// The index of the [`File::Snapshot`]. At index 0 there is no file, so send only the message.
+        /// The index of the [`File::Snapshot`]. At index 0, send only the message.
         index: u64,
         /// The message that the peer passes to [`Input::SnapshotReceived`].
         message: Message,

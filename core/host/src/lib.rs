@@ -59,6 +59,12 @@
 //!             let report: Report = replicated.apply(&batch, echo)?;
 //!             node.handle(now, Input::Report(report));
 //!         }
+//!         Some(Output::Task(Task::Snapshot { file, .. })) => {
+//!             let contents = replicated.encode();
+//!             let report = Report::SnapshotWritten { bytes: contents.len() as u64, digest: None };
+//!             files.insert(file, contents);
+//!             node.handle(now, Input::Report(report));
+//!         }
 //!         Some(Output::Executed { replies, .. }) => break replies,
 //!         Some(_) => {}
 //!         None => now = node.deadline(),

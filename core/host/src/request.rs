@@ -137,7 +137,7 @@ pub enum Refusal {
     /// The deadline passed while a new group was waiting for some of its founders.
     #[error(
         "the group has not started, so nothing was done: all founders must take part in its first start; check \
-         that these are running, were created with the same voters, and have the right addresses: {}",
+         that these are running, were created with the same voters and initial state, and have the right addresses: {}",
         list(missing)
     )]
     MissingFounders {

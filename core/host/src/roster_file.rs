@@ -31,7 +31,22 @@ pub(crate) struct RosterFile {
     pub(crate) commits_version: bool,
     /// Whether the last start had a durable state, so that the snapshot may have no file.
     pub(crate) has_durable_state: bool,
+    pub(crate) first_state: Option<FirstStateRecord>,
     pub(crate) outvoted: Option<Outvoted>,
+}
+
+/// Says that the node has stored its first state, as the snapshot at index 0.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct FirstStateRecord {
+    /// The hash that the founders compare, if the state machine gives one.
+    pub(crate) digest: Option<u64>,
+}
+
+impl FirstStateRecord {
+    /// Returns the record for a directory without a roster, such as a backup, which only its files describe.
+    pub(crate) fn of_files(has_file: bool) -> Option<Self> {
+        has_file.then_some(Self { digest: None })
+    }
 }
 
 impl RosterFile {
@@ -67,6 +82,11 @@ impl RosterFile {
         }
         if self.has_durable_state {
             group.push_str(r#","durableState":true"#);
+        }
+        match self.first_state.map(|it| it.digest) {
+            Some(Some(digest)) => group.extend([format!(r#","firstState":"{digest:016x}""#)]),
+            Some(None) => group.push_str(r#","firstState":true"#),
+            None => {}
         }
         if let Some(outvoted) = self.outvoted {
             group.extend([r#","outvoted":"#, &outvoted.to_json()]);
@@ -123,6 +143,9 @@ impl RosterFile {
             has_log: has_log == Some(true),
             commits_version: json["commitsVersion"].as_bool() == Some(true),
             has_durable_state: json["durableState"].as_bool() == Some(true),
+            first_state: json
+                .get("firstState")
+                .map(|it| FirstStateRecord { digest: hex(it) }),
             outvoted: outvoted.transpose()?,
         })
     }

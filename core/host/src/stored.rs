@@ -8,7 +8,7 @@ use quorate_raft::Restored;
 use crate::entry::{founded_group, is_restored};
 use crate::error::OpenError;
 use crate::outvoted::Outvoted;
-use crate::roster_file::RosterFile;
+use crate::roster_file::{FirstStateRecord, RosterFile};
 
 /// The checked contents of a node's directory. The default value is an empty directory.
 #[derive(Clone, Debug, Default)]
@@ -16,6 +16,8 @@ pub struct Stored {
     pub(crate) restored: Restored,
     pub(crate) roster: Option<RosterFile>,
     pub(crate) snapshots: BTreeSet<u64>,
+    /// It is present if the snapshot at index 0 has been stored.
+    pub(crate) first_state: Option<FirstStateRecord>,
     /// Whether the journal has a record.
     pub(crate) is_created: bool,
     /// Whether it is the result of [`Stored::into_new_group`].
@@ -84,6 +86,10 @@ impl Stored {
         }
         Ok(Self {
             restored,
+            first_state: match &roster {
+                Some(roster) => roster.first_state,
+                None => FirstStateRecord::of_files(snapshots.contains(&0)),
+            },
             last_version: roster.as_ref().map_or(0, RosterFile::version),
             outvoted: roster.as_ref().and_then(|it| it.outvoted),
             roster,
@@ -124,7 +130,15 @@ impl Stored {
 
     pub(crate) fn missing_snapshot(&self) -> Option<u64> {
         let index = self.restored.snapshot.position.index;
-        (index > 0 && !self.snapshots.contains(&index)).then_some(index)
+        (self.has_snapshot() && !self.snapshots.contains(&index)).then_some(index)
+    }
+
+    /// Returns whether the log continues from a stored state, at the snapshot index of [`Stored::raft`]. Otherwise it
+    /// continues from the state that the program supplies.
+    pub fn has_snapshot(&self) -> bool {
+        // Nothing depends on the first state of an unused directory, so the operator can still correct it.
+        self.restored.snapshot.position.index > 0
+            || (self.first_state.is_some() && !self.is_unused())
     }
 
     pub(crate) fn has_durable_state(&self) -> bool {

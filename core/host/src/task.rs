@@ -19,6 +19,8 @@ pub enum Task {
     Apply(Batch),
     /// Writes the current state to a file, without syncing it, and reports [`Report::SnapshotWritten`].
     ///
+    /// A new node asks for its first state in this way, at index 0, before it is ready.
+    ///
     /// If you write from a frozen view of the state, later tasks can run meanwhile. Reads always can.
     Snapshot {
         /// The last applied index.

@@ -232,7 +232,9 @@ impl<M> Node<M> {
             let backup = response.await.map_err(|_| Refusal::Stopped)?;
             let source = self.shared.directory.upgrade().ok_or(Refusal::Stopped)?;
             let (index, opener) = (backup.snapshot_index, Arc::clone(&source));
-            match blocking(move || backup::open_snapshot(&opener, index)).await {
+            let has_snapshot = backup.has_snapshot;
+            let open = move || has_snapshot.then(|| backup::open_snapshot(&opener, index));
+            match blocking(open).await.transpose() {
                 Ok(snapshot) => {
                     return blocking(move || backup::write(&path, &source, &backup, snapshot))
                         .await

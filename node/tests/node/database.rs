@@ -5,6 +5,7 @@ mod metrics;
 #[path = "../../examples/database/store.rs"]
 mod store;
 
+use std::cell::Cell;
 use std::io::{self, Read, Write};
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
@@ -362,7 +363,7 @@ async fn a_node_whose_database_hangs_can_be_closed() {
 
 #[tokio::test]
 async fn a_failing_store_stops_its_node_and_is_released() {
-    struct Broken(Arc<str>);
+    struct Broken(Arc<str>, Cell<bool>);
 
     impl StateStore for Broken {
         type Command = ();
@@ -381,7 +382,11 @@ async fn a_failing_store_stops_its_node_and_is_released() {
         }
 
         fn write_state(&self, _: &mut dyn Write) -> io::Result<()> {
-            Err(io::Error::other(&*self.0))
+            // Only the first state can be written.
+            if self.1.replace(true) {
+                return Err(io::Error::other(&*self.0));
+            }
+            Ok(())
         }
 
         fn restore_state(&mut self, _: &mut dyn Read) -> io::Result<()> {
@@ -390,7 +395,7 @@ async fn a_failing_store_stops_its_node_and_is_released() {
     }
 
     let (group, message) = (Group::empty(), Arc::from("a page is unreadable"));
-    let store = Broken(Arc::clone(&message));
+    let store = Broken(Arc::clone(&message), Cell::new(false));
     let node = Node::create_with(group.config(1), [NodeId(1)], store)
         .await
         .unwrap();

@@ -6,6 +6,7 @@ mod backups;
 mod chaos_slow;
 mod database;
 mod existing_data;
+mod first_state;
 mod machine;
 mod members;
 mod requests;

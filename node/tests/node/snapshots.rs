@@ -24,7 +24,10 @@ fn files(group: &Group, id: u64, prefix: &str) -> Vec<PathBuf> {
 }
 
 fn damage_snapshot(group: &Group, id: u64) {
-    let [path] = &files(group, id, "snapshot-")[..] else {
+    let mut snapshots = files(group, id, "snapshot-");
+    // The node may not have removed its first state yet.
+    snapshots.retain(|path| !path.ends_with("snapshot-0"));
+    let [path] = &snapshots[..] else {
         panic!("there is not exactly one snapshot");
     };
     let mut bytes = fs::read(path).unwrap();
@@ -184,18 +187,24 @@ async fn commands_continue_while_a_frozen_state_is_written() {
 #[tokio::test]
 async fn an_unreadable_snapshot_keeps_the_log_and_is_retried() {
     /// It cannot be read while the list is empty, because the field has no default.
-    #[derive(Default, serde::Serialize, serde::Deserialize)]
+    #[derive(serde::Serialize, serde::Deserialize)]
     struct Queue {
         #[serde(skip_serializing_if = "Vec::is_empty")]
         jobs: Vec<u8>,
     }
 
+    impl Default for Queue {
+        fn default() -> Self {
+            Self { jobs: vec![1] }
+        }
+    }
+
     impl StateMachine for Queue {
-        type Command = u8;
+        type Command = Vec<u8>;
         type Reply = ();
 
-        fn apply(&mut self, job: u8) {
-            self.jobs.push(job);
+        fn apply(&mut self, jobs: Vec<u8>) {
+            self.jobs = jobs;
         }
     }
 
@@ -203,13 +212,14 @@ async fn an_unreadable_snapshot_keeps_the_log_and_is_retried() {
     let node = Node::<Queue>::create(group.config(1), [NodeId(1)])
         .await
         .unwrap();
+    node.propose(Vec::new()).await.unwrap();
     let error = node.checkpoint().await.unwrap_err();
     assert!(
         error.to_string().contains("missing field `jobs`"),
         "{error}"
     );
     assert_eq!(node.status().snapshot_index, 0);
-    node.propose(7).await.unwrap();
+    node.propose(vec![7]).await.unwrap();
     wait_for(&node, |it| it.snapshot_index > 0).await;
 }
 

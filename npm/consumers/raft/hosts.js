@@ -18,6 +18,7 @@ class Member {
     ready() {},
     store: (job) => this.jobs.push(job),
     send: (_, type, view) => this.sent.push({ type, contents: view.slice() }),
+    writeSnapshot: () => this.host.snapshotWritten(0, "the first state"),
     execute: (view) => ({ answers: Buffer.from(view).toString().slice(1, -1) }),
     answer: (ids) => this.resolved.push(...ids),
     resolve: (id) => this.resolved.push(id),

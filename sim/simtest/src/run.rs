@@ -81,7 +81,7 @@ pub struct Coverage {
     pub repeated_transfers: usize,
     /// Links that closed although both nodes were running.
     pub broken_links: usize,
-    /// Founders that were first given other voters than the rest.
+    /// Founders that were first given other voters or another initial state than the rest.
     pub stray_founders: usize,
     /// Nodes that stopped because a majority outvoted their results.
     pub divergences: usize,

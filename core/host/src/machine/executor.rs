@@ -18,7 +18,8 @@ use crate::task::{Batch, Report};
 /// A state machine together with its session table. The node must use [`Framing::Binary`].
 #[derive(Clone, Debug, Default)]
 pub struct Executor<M> {
-    sessions: Replicated,
+    /// The first state has none.
+    sessions: Option<Replicated>,
     machine: M,
     checks_names: bool,
     is_durable: bool,
@@ -29,7 +30,7 @@ pub struct Executor<M> {
 /// A copy of an [`Executor`]'s state, from which a snapshot is written while commands continue.
 #[derive(Debug)]
 pub struct Frozen<M> {
-    sessions: Replicated,
+    sessions: Option<Replicated>,
     machine: M,
     checks_names: bool,
 }
@@ -37,9 +38,8 @@ pub struct Frozen<M> {
 impl<M: StateStore> Executor<M> {
     /// Wraps a state to which no command has been applied.
     pub fn new(machine: M) -> Self {
-        let sessions = Replicated::default();
         Self {
-            sessions,
+            sessions: None,
             machine,
             checks_names: false,
             is_durable: false,
@@ -56,10 +56,10 @@ impl<M: StateStore> Executor<M> {
     pub fn durable(store: M, sessions: Option<Replicated>) -> io::Result<Self> {
         let mut executor = Self::new(store);
         executor.is_durable = true;
-        match sessions {
-            Some(sessions) => executor.sessions = sessions,
-            None => executor.clear()?,
+        if sessions.is_none() {
+            executor.clear()?;
         }
+        executor.sessions = Some(sessions.unwrap_or_default());
         Ok(executor)
     }
 
@@ -69,8 +69,8 @@ impl<M: StateStore> Executor<M> {
     ///
     /// If the store fails.
     pub fn commit(&mut self, commit: Commit) -> io::Result<()> {
-        self.machine
-            .commit_state(&commit.bookmark(&self.sessions))?;
+        let bookmark = commit.bookmark(self.sessions.get_or_insert_default());
+        self.machine.commit_state(&bookmark)?;
         self.is_dirty = false;
         Ok(())
     }
@@ -105,7 +105,7 @@ impl<M: StateStore> Executor<M> {
 
     /// Returns the application version that the state needs.
     pub fn version(&self) -> u32 {
-        self.sessions.version
+        self.sessions.as_ref().map_or(0, |it| it.version)
     }
 
     /// Returns the state, for [`Task::Read`](crate::Task::Read).
@@ -126,7 +126,8 @@ impl<M: StateStore> Executor<M> {
     ) -> Result<Report, ApplyError> {
         self.is_dirty |= !batch.entries.is_empty();
         let machine = &mut self.machine;
-        self.sessions.apply(batch, |commands, context| {
+        let sessions = self.sessions.get_or_insert_default();
+        sessions.apply(batch, |commands, context| {
             execute(machine, commands, context, &mut executed)
         })
     }
@@ -150,7 +151,8 @@ impl<M: StateStore> Executor<M> {
     ///
     /// If the file cannot be written, or the state cannot be encoded.
     pub fn write_snapshot(&self, file: &mut (impl Write + Seek)) -> io::Result<Report> {
-        snapshot_file::write(file, &self.sessions, &self.machine, self.checks_names).map(written)
+        let sessions = self.sessions.as_ref();
+        snapshot_file::write(file, sessions, &self.machine, self.checks_names).map(written)
     }
 
     /// Performs [`Task::Restore`](crate::Task::Restore). The old state is dropped first, so that memory does not
@@ -163,7 +165,7 @@ impl<M: StateStore> Executor<M> {
         let bytes = snapshot_file::verify_snapshot(file)?;
         self.clear()?;
         self.is_dirty = true;
-        self.sessions = snapshot_file::read(file, Some(&mut self.machine))?;
+        self.sessions = Some(snapshot_file::read(file, Some(&mut self.machine))?);
         Ok(Report::Restored { index, bytes })
     }
 }
@@ -175,7 +177,8 @@ impl<M: StateStore> Frozen<M> {
     ///
     /// If the file cannot be written, or the state cannot be encoded.
     pub fn write_snapshot(&self, file: &mut (impl Write + Seek)) -> io::Result<Report> {
-        snapshot_file::write(file, &self.sessions, &self.machine, self.checks_names).map(written)
+        let sessions = self.sessions.as_ref();
+        snapshot_file::write(file, sessions, &self.machine, self.checks_names).map(written)
     }
 }
 

@@ -26,7 +26,7 @@ pub use snapshot_file::verify_snapshot;
 pub use stack::STACK_BYTES;
 pub use store::StateStore;
 
-/// The state that a group replicates, and the commands that change it. Every node starts with the default value.
+/// The state that a group replicates, and the commands that change it. A new group starts with the default value.
 ///
 /// ```
 /// use std::collections::BTreeMap;

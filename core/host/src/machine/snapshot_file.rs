@@ -1,5 +1,6 @@
 //! Streams a snapshot file: a SHA-256 hash, the session table, and the state.
 
+use alloc::vec;
 use alloc::vec::Vec;
 use std::io::{self, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
 
@@ -31,20 +32,20 @@ pub fn verify_snapshot(file: &mut (impl Read + Seek)) -> io::Result<u64> {
     Ok(HASH_BYTES as u64 + bytes)
 }
 
-/// Writes an empty file, and returns its size.
+/// Writes an empty file, and returns its size. The first state has no `sessions`.
 pub(super) fn write(
     file: &mut (impl Write + Seek),
-    sessions: &Replicated,
+    sessions: Option<&Replicated>,
     state: &impl StateStore,
     checks_names: bool,
 ) -> io::Result<u64> {
     file.write_all(&[0; HASH_BYTES])?;
     let mut out = BufWriter::with_capacity(BUFFER_BYTES, Hashing(Sha256::new(), &mut *file));
-    out.write_all(&sessions.encode())?;
-    match sessions.group() {
-        Some(_) if checks_names => state.write_checked_state(&mut out)?,
-        Some(_) => state.write_state(&mut out)?,
-        None => state.write_positional_state(&mut out)?,
+    out.write_all(&sessions.map_or(vec![0; 4], Replicated::encode))?;
+    match has_names(sessions) {
+        true if checks_names => state.write_checked_state(&mut out)?,
+        true => state.write_state(&mut out)?,
+        false => state.write_positional_state(&mut out)?,
     }
     let Hashing(hash, _) = out.into_inner().map_err(io::IntoInnerError::into_error)?;
     let bytes = file.stream_position()?;
@@ -65,19 +66,25 @@ pub(super) fn read<M: StateStore>(
     input.read_exact(&mut length)?;
     let length = u32::from_be_bytes(length).into();
     (&mut input).take(length).read_to_end(&mut sessions)?;
-    let sessions = Replicated::decode(&sessions).map_err(invalid)?;
-    match (store, sessions.group()) {
-        (Some(store), Some(_)) => store.restore_state(&mut input)?,
-        (Some(store), None) => store.restore_positional_state(&mut input)?,
-        (None, Some(_)) => M::check_state(&mut input)?,
-        (None, None) => M::check_positional_state(&mut input)?,
+    let sessions = (length > 0).then(|| Replicated::decode(&sessions));
+    let sessions = sessions.transpose().map_err(invalid)?;
+    match (store, has_names(sessions.as_ref())) {
+        (Some(store), true) => store.restore_state(&mut input)?,
+        (Some(store), false) => store.restore_positional_state(&mut input)?,
+        (None, true) => M::check_state(&mut input)?,
+        (None, false) => M::check_positional_state(&mut input)?,
     }
     if input.read(&mut [0])? > 0 {
         return Err(invalid(
             "the state machine read only a part of the snapshot; check that its type has not changed",
         ));
     }
-    Ok(sessions)
+    Ok(sessions.unwrap_or_default())
+}
+
+/// A group without an ID stores no names. The first state precedes the ID, but later types must be able to read it.
+fn has_names(sessions: Option<&Replicated>) -> bool {
+    sessions.is_none_or(|it| it.group().is_some())
 }
 
 fn invalid(error: impl Into<alloc::boxed::Box<dyn core::error::Error + Send + Sync>>) -> io::Error {

@@ -189,7 +189,7 @@ impl Node {
     }
 
     /// Returns whether this node still waits for a leader to add it.
-    fn is_joining(&self) -> bool {
+    pub(super) fn is_joining(&self) -> bool {
         self.group.id.is_none()
             && self.raft.last_index() == 0
             && self.raft.membership().incoming().is_empty()

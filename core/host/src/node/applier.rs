@@ -49,11 +49,8 @@ impl Applier {
 }
 
 impl Node {
-    /// Tells the state machine to load a snapshot. The one at index 0 is its initial state.
+    /// Tells the state machine to load a snapshot.
     pub(super) fn restore(&mut self, index: u64) {
-        if index == 0 {
-            return;
-        }
         self.applier.skip_to(index);
         self.snapshots.restart();
         // The old journal continues from the durable state, so a crash would leave the node with neither.

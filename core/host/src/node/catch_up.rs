@@ -23,7 +23,12 @@ pub(super) struct Transfer {
 impl Node {
     /// Sends a snapshot, or starts to write its file. Raft then offers it again after each heartbeat.
     pub(super) fn send_snapshot(&mut self, link: LinkId, index: u64, message: Message) {
-        if self.snapshots.has_file(index) {
+        // The first state is never sent. A later snapshot takes its place, which members of every release can load.
+        let is_ready = match index {
+            0 => self.admits_own_state(),
+            _ => self.snapshots.has_file(index),
+        };
+        if is_ready {
             self.count_transfer(message.to, index);
             return self.outputs.push_back(Output::SendSnapshot {
                 link,
@@ -32,7 +37,10 @@ impl Node {
             });
         }
         // A failed snapshot is retried by its own timer.
-        if self.snapshots.failures == 0 && index == self.raft.snapshot().position.index {
+        if self.snapshots.failures == 0
+            && index == self.raft.snapshot().position.index
+            && (index > 0 || self.has_applied_founding())
+        {
             self.demand_snapshot();
         }
         if self.snapshots.saving.is_some()

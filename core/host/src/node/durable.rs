@@ -125,7 +125,7 @@ impl Node {
         if !self.open_request(id, deadline) {
             return;
         }
-        if self.snapshots.has_file(index) {
+        if index == 0 || self.snapshots.has_file(index) {
             self.keep_snapshot_file();
             self.succeed(id, Output::Done(id));
         } else {

@@ -23,7 +23,7 @@ const REPORT_INTERVAL: Micros = Micros::from_millis(50);
 pub(super) struct Group {
     pub(super) id: Option<u64>,
     pub(super) profiles: Vec<Profile>,
-    /// Whether `id`, `profiles` or the record of a divergence differs from the roster file.
+    /// Whether `id`, `profiles`, or the record of the first state or of a divergence differs from the roster file.
     pub(super) has_changed: bool,
     /// Whether `id` or the hash of the founders does.
     pub(super) has_new_id: bool,
@@ -139,6 +139,7 @@ impl Node {
             awaits_rollback: self.version.awaits_rollback,
             version: self.options.version,
             clock: self.clock.system_time(self.now),
+            first_state: self.first_digest(),
         }
     }
 

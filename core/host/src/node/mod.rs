@@ -11,6 +11,7 @@ mod catch_up;
 mod clock;
 mod commands;
 mod durable;
+mod first_state;
 mod founders;
 mod group;
 mod laboratory;
@@ -47,6 +48,7 @@ use self::catch_up::Transfer;
 use self::clock::Clock;
 use self::commands::Commands;
 use self::durable::Durable;
+use self::first_state::FirstState;
 use self::group::Group;
 use self::members::Pending;
 use self::outbox::Outbox;
@@ -98,6 +100,7 @@ pub struct Node {
     pacer: Pacer,
     applier: Applier,
     snapshots: Snapshots,
+    first_state: FirstState,
     durable: Durable,
     stalls: Stalls,
     throttle: Throttle,
@@ -162,6 +165,8 @@ impl Node {
         stored.check_state()?;
         let outvoted = stored.check_outvoted(&options)?;
         let quarantine = Quarantine::recover(outvoted, &mut stored.restored)?;
+        let first_state = FirstState::recover(&stored, options.laboratory.is_some());
+        let has_snapshot = stored.has_snapshot();
         let id = options.raft.id;
         let mut random = Random::new(options.seed);
         let (new_disk, mark, read) = (random.next_u64(), random.next_u64(), random.below(1 << 48));
@@ -223,6 +228,7 @@ impl Node {
             pacer: Pacer::default(),
             applier: Applier::default(),
             snapshots: Snapshots::new(stored.snapshots),
+            first_state,
             durable: Durable::default(),
             stalls: Stalls::default(),
             throttle: Throttle::default(),
@@ -241,7 +247,7 @@ impl Node {
         }
         if stored.state == State::Resumed {
             node.resume();
-        } else {
+        } else if has_snapshot && (index > 0 || !node.options.injects(Bug::IgnoresFirstState)) {
             node.restore(index);
         }
         Ok(node)
@@ -332,7 +338,7 @@ impl Node {
 
     /// Returns what this node knows to be committed. Perform a read first, to include every acknowledged command.
     pub fn backup(&self) -> Backup {
-        Backup::of(&self.raft)
+        Backup::of(&self.raft, self.first_state.record.is_some())
     }
 
     fn turn(&mut self) {
@@ -394,6 +400,7 @@ impl Node {
     fn tick(&mut self) -> bool {
         if self.phase == Phase::Opening
             && self.storage.is_open
+            && self.store_first_state()
             && !self.applier.is_restoring()
             && !self.durable.is_behind(self.applier.restoring)
             && self.leave_quarantine()
@@ -455,8 +462,9 @@ impl Node {
             return;
         };
         self.storage.add(persist);
-        if let Some(snapshot) = &persist.snapshot {
-            self.restore(snapshot.position.index);
+        // A snapshot at index 0 brings only the members.
+        if let Some(index @ 1..) = persist.snapshot.as_ref().map(|it| it.position.index) {
+            self.restore(index);
         }
     }
 

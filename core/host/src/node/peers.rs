@@ -308,6 +308,7 @@ impl Node {
             link.announced = Some(announcement);
         }
         self.refuse_other_groups();
+        self.refuse_other_first_state(id);
         if let Some(clock) = announcement.clock {
             self.receive_clock(id, clock);
         }

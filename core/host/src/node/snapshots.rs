@@ -104,9 +104,8 @@ impl Snapshots {
         self.is_staggered = false;
     }
 
-    /// The initial state needs no file.
     pub(super) fn has_file(&self, index: u64) -> bool {
-        index == 0 || self.files.contains(&index)
+        self.files.contains(&index)
     }
 
     pub(super) fn add_file(&mut self, index: u64) {
@@ -128,6 +127,7 @@ impl Snapshots {
 
 impl Node {
     /// Reports that a [`Task::Snapshot`] has failed. The node removes the file, keeps its log, and tries again later.
+    /// A node that is not ready yet stops instead.
     pub fn abandon_snapshot(&mut self, now: Micros, reason: String) {
         let snapshots = &mut self.snapshots;
         let Some((index, file)) = snapshots.saving.take_if(|_| self.phase != Phase::Stopped) else {
@@ -153,6 +153,9 @@ impl Node {
         self.start_job(Purpose::Cleanup, vec![Operation::Remove(file)]);
         if self.restoration.is_some() {
             return self.stop(Stop::RestoreFailed(reason));
+        }
+        if self.first_state.is_saving() {
+            return self.stop(Stop::FirstStateFailed(reason));
         }
         self.outputs
             .push_back(Output::Warning(Warning::SnapshotFailed(reason)));
@@ -235,8 +238,12 @@ impl Node {
 
     pub(super) fn commit_snapshot(&mut self, bytes: u64, digest: Option<u64>) {
         let (index, file) = self.snapshots.saving.expect("a snapshot was requested");
-        self.snapshots.bytes = bytes;
-        self.audit(AuditKind::Snapshot, index, digest);
+        if self.first_state.is_saving() {
+            self.note_first_state(digest);
+        } else {
+            self.snapshots.bytes = bytes;
+            self.audit(AuditKind::Snapshot, index, digest);
+        }
         self.start_job(
             Purpose::SnapshotContents(index, file),
             vec![Operation::Sync(file)],
@@ -247,6 +254,9 @@ impl Node {
     pub(super) fn compact(&mut self, index: u64) {
         (self.snapshots.saving, self.snapshots.failures) = (None, 0);
         self.snapshots.add_file(index);
+        if self.first_state.is_saving() {
+            return self.record_first_state();
+        }
         self.throttle.snapshot_time = self.now.since(self.throttle.snapshot_started);
         if self.restoration.is_none() {
             self.drop_log(index);
@@ -272,7 +282,8 @@ impl Node {
 
     pub(super) fn finish_restore(&mut self, index: u64, bytes: u64) {
         self.applier.applied = index;
-        self.snapshots.bytes = bytes;
+        // The first state says nothing about the size of the next snapshot.
+        self.snapshots.bytes = if index == 0 { 0 } else { bytes };
         if self.phase == Phase::Running {
             self.storage.request_rewrite(index);
         }

@@ -336,6 +336,7 @@ impl Node {
             has_log: true,
             commits_version: !self.version.is_derived,
             has_durable_state: self.durable.is_enabled,
+            first_state: self.first_state.record,
             outvoted: self.quarantine.record(),
         }
     }

@@ -162,6 +162,13 @@ fn longest_batch(restarted: Driver, is_slow: bool) -> usize {
     while let Some(output) = node.poll(now) {
         match output {
             Output::Store(job) => node.handle(now, Input::Stored(job.id)),
+            Output::Task(Task::Snapshot { index: 0, .. }) => {
+                let (bytes, digest) = (0, None);
+                node.handle(
+                    now,
+                    Input::Report(Report::SnapshotWritten { bytes, digest }),
+                );
+            }
             Output::Task(Task::Apply(batch)) => {
                 longest = longest.max(batch.entries.len());
                 if is_slow {

@@ -142,10 +142,7 @@ fn whatever_is_left_of_a_directory_opens_whole_or_is_refused() {
                 .files
                 .keys()
                 .filter(|it| matches!(it, File::Snapshot(_)));
-            assert!(
-                snapshots.eq((snapshot > 0).then_some(&File::Snapshot(snapshot))),
-                "{names:?}"
-            );
+            assert!(snapshots.eq([&File::Snapshot(snapshot)]), "{names:?}");
         }
     }
 }

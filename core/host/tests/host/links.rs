@@ -218,10 +218,11 @@ fn frames_have_the_bytes_of_earlier_releases() {
 #[test]
 fn an_announcement_keeps_each_flag_and_ignores_the_fields_of_later_releases() {
     // The flag 32 says that there is a version, and is always set. The flag 2 is unused.
-    for flags in (0..128).filter(|flags| flags & (32 | 2) == 32) {
+    for flags in (0..=255).filter(|flags| flags & (32 | 2) == 32) {
         let mut bytes = vec![flags, 9 * (flags & 1), 5, 3];
         bytes.extend((flags & 64 != 0).then_some(4));
-        let later = [&[flags | 128], &bytes[1..], &[6]].concat();
+        bytes.extend((flags & 128 != 0).then_some(7));
+        let later = [&[flags | 2], &bytes[1..], &[6]].concat();
         for contents in [&bytes, &later] {
             let (frame, mut again) = (Frame::decode(7, contents).unwrap().unwrap(), Vec::new());
             frame.encode_into(&mut again);

@@ -16,6 +16,7 @@ mod evolution;
 #[cfg(feature = "machine")]
 mod executors;
 mod failover;
+mod first_state;
 mod founders;
 mod group;
 mod groups;

@@ -87,7 +87,7 @@ fn a_backup_with_any_damage_is_refused_and_its_intact_part_can_be_restored() {
 fn a_restore_needs_data_and_an_empty_store_and_warns_of_a_rollback() {
     let source = |driver: &Driver| {
         let journal = Some(driver.files[&File::Journal].as_slice());
-        let stored = Stored::read_source(journal, None, [], None).unwrap();
+        let stored = Stored::read_source(journal, None, [0], None).unwrap();
         stored.with_source_roster(Some(&driver.files[&File::Roster]))
     };
     let error = |stored: Stored| stored.into_new_group(&options(2)).err();
@@ -98,13 +98,19 @@ fn a_restore_needs_data_and_an_empty_store_and_warns_of_a_rollback() {
     let mut old = Driver::leader(options(1)).restart(release(3));
     old.is_stuck = true;
     old.settle();
+    while old.work() != Some(vec![Output::Ready]) {
+        assert!(
+            !old.skipped.is_empty(),
+            "the node has not loaded its first state"
+        );
+    }
     let mut stored = source(&old);
     stored.attach_data_without_bookmark();
     assert_eq!(error(stored), Some(OpenError::StoreNotEmpty));
 
     let stored = source(&old).into_new_group(&options(2)).unwrap();
     let node = Node::open(options(2), stored, Micros::ZERO).unwrap();
-    let outputs = Driver::unstarted(node, crate::driver::Files::new()).settle();
+    let outputs = Driver::unstarted(node, old.files).settle();
     assert!(matches!(
         outputs[0],
         Output::Warning(Warning::Rollback {

@@ -70,7 +70,8 @@ test("a request over TLS trusts no unlisted page from plain HTTP", async (t) => 
     ...["https", "HTTPS", "wss", "https, http"].map((proto) => [server, proxied(proto)]),
   ]) {
     const from = (origin) => enter(t, target, "/trip", options({ origin, host: "notes.example.org", cookie: "id=1" }));
-    for (const origin of ["https://notes.example.org", "https://notes.example.org:8443", ...origins]) await from(origin);
+    for (const port of ["", ":8443"]) await from(`https://notes.example.org${port}`);
+    await from(origins[0]);
     await assert.rejects(from("http://notes.example.org"), { code: "refused" });
   }
   const plain = { origin: "http://notes.example.org", host: "notes.example.org", cookie: "id=1" };

@@ -85,13 +85,12 @@ test("a restore that expects the chunks of the snapshot is found", async () => {
 
 test("a machine with `state` passes, and so do asynchronous snapshots", async () => {
   const machine = () => ({
-    limit: 9,
     state: { entries: new Map(), revision: 0n },
     get size() {
       return this.state.entries.size;
     },
     apply({ key, value }) {
-      this.state.entries.set(key, new Set([Math.min(value, this.limit)]));
+      this.state.entries.set(key, new Set([Math.min(value, 9)]));
       return Number((this.state.revision += 1n));
     },
   });
@@ -117,9 +116,8 @@ test("data beside `state` is found", async () => {
   };
   const fieldForReads = () => ({
     state: {},
-    keys: new Set(),
     apply({ key }) {
-      this.keys.add(key);
+      (this.keys ??= new Set()).add(key);
     },
   });
   const instance = () => {
@@ -129,7 +127,7 @@ test("data beside `state` is found", async () => {
   for (const [machine, message] of [
     [variable, /does not restore the whole state/],
     [innerObject, /does not restore the whole state.*entries: Map\(\d\) { 'é/s],
-    [fieldForReads, /changed its field `keys`.*keep it only in `state`/],
+    [fieldForReads, /the field `keys` beside `state`.*move data into `state`/],
     [instance, /`state.store` is an instance of Store/],
   ]) {
     await assert.rejects(check({}, { machine }), { code: "check-failed", message });

@@ -10,6 +10,8 @@ import { LIMIT, Nodes, counter } from "../nodes.js";
 /** Starts three nodes. The third has a machine with other methods. */
 async function withOddNode(t, methods, options) {
   const nodes = await Nodes.start(t, 3, options);
+  // A founder with another snapshot would keep the group from starting.
+  await nodes.all[2].read(() => {});
   await nodes.all[2].close();
   nodes.all[2] = await nodes.open(3, { machine: { ...counter(), ...methods } });
   return nodes;

@@ -9,39 +9,49 @@ import { listMachine, startHost } from "../ports.js";
 const USED = { code: "bad-argument", message: /already executed commands.*create a new machine/ };
 
 function streaming() {
-  const { apply, snapshot } = counter();
-  return { apply, snapshotStream: () => [snapshot()], restoreStream: async () => {} };
+  const { apply, snapshot, restore } = counter();
+  const restoreStream = async (stream) => restore(Buffer.concat(await stream.toArray()));
+  return { apply, snapshotStream: () => [snapshot()], restoreStream };
 }
 
-test("a machine that has executed commands is refused, however it is wrapped", LIMIT, async (t) => {
+test("a used machine cannot found a group, and a restart replaces its state", LIMIT, async (t) => {
   const [same, wrapped] = [(it) => it, (it) => ({ ...it })];
   const managed = () => {
     const state = { count: 0 };
     return { state, apply: (by) => (state.count += by) };
   };
-  for (const [create, reuse] of [[counter, same], [counter, wrapped], [managed, wrapped], [streaming, same]]) {
+  for (const [create, reuse] of [[counter, same], [managed, wrapped], [streaming, same]]) {
     const machine = create();
     const nodes = await Nodes.start(t, 1, { machine });
     await nodes.all[0].propose(100);
     await nodes.all[0].close();
-    await assert.rejects(nodes.open(1, { machine: reuse(machine) }), USED);
-    await assert.rejects(nodes.open(1, { machine: reuse(machine) }), USED);
-    await assert.rejects(nodes.create(1, { dir: nodes.path("other") }), USED);
-    assert.equal(await (await nodes.open(1, { machine: create() })).propose(1), 101);
+    await assert.rejects(nodes.create(1, { dir: nodes.path("other"), machine: reuse(machine) }), USED);
+    assert.equal(await (await nodes.open(1, { machine: reuse(machine) })).propose(1), 101);
   }
 });
 
-test("a used machine is accepted if the program has reset it, or a snapshot replaces it", LIMIT, async (t) => {
+test("a new machine around used variables executes no command twice", LIMIT, async (t) => {
   const machine = counter();
-  const nodes = await Nodes.start(t, 1, { machine });
-  await nodes.all[0].propose(100);
-  await nodes.all[0].close();
-  machine.restore(Buffer.from("0"));
-  const node = await nodes.open(1);
-  await node.checkpoint();
-  assert.equal(await node.propose(1), 101);
-  await node.close();
-  assert.equal(await (await nodes.open(1)).propose(1), 102);
+  const first = await startHost(t, "create", { machine });
+  await first.propose(100);
+  await first.close();
+  const second = await startHost(t, "open", { machine: { ...machine }, storage: first.storage });
+  assert.equal(await second.propose(1), 101);
+});
+
+test("a snapshot that blocks the node for longer than the election timeout is reported", LIMIT, async (t) => {
+  const [{ apply, snapshot, restore }, warnings] = [counter(), []];
+  const clock = performance.now.bind(performance);
+  let [skipped, duration] = [0, 0];
+  t.mock.method(performance, "now", () => clock() + skipped);
+  const machine = { apply, restore, snapshot: () => ((skipped += duration), snapshot()) };
+  const host = await startHost(t, "create", { machine, electionTimeout: 3600e6, warn: (text) => warnings.push(text) });
+  const reported = () => warnings.filter((text) => /blocked this node.*`snapshotStream`/.test(text)).length;
+  for (const [milliseconds, expected] of [[1800e3, 0], [3601e3, 1]]) {
+    duration = milliseconds;
+    await host.checkpoint({ timeout: Infinity });
+    assert.equal(reported(), expected);
+  }
 });
 
 test("a machine that has only restored a snapshot cannot found a group", LIMIT, async (t) => {

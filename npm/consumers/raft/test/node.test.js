@@ -144,7 +144,7 @@ test("a crash at any byte of a write leaves a directory that opens", LIMIT, asyn
     const node = await nodes.open(1, { dir, electionTimeout: 20_000 });
     counts.push(await node.propose(0));
     await node.close();
-    assert.deepEqual((await readdir(dir)).toSorted(), ["journal", "node.json"]);
+    assert.deepEqual((await readdir(dir)).toSorted(), ["journal", "node.json", "snapshot-0"]);
     const journal = await readFile(join(dir, "journal"));
     assert.equal(new Raft({ id: 1 }, journal).journalBytes, journal.length);
   }

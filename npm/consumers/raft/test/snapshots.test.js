@@ -9,15 +9,16 @@ import { test } from "node:test";
 
 import { LIMIT, Nodes, signal, until } from "../nodes.js";
 
-/** A counter that awaits `pause` in the middle of every snapshot and restore. */
+/** A counter that awaits `pause` in the middle of every restore, and of every snapshot but the first state. */
 function streamingCounter(pause) {
+  let snapshots = 0;
   return {
     count: 0,
     apply(by) {
       return (this.count += by);
     },
     async *snapshotStream() {
-      await pause();
+      if (snapshots++ > 0) await pause();
       yield `${this.count}`;
     },
     async restoreStream(stream) {
@@ -55,11 +56,15 @@ test("chunks of any size arrive as the same bytes in both kinds of machine", LIM
 test("reads are served, and commands are replicated but not applied, while a snapshot is written", LIMIT, async (t) => {
   const [paused, resumed] = [signal(), signal()];
   t.after(resumed.resolve);
-  const machine = streamingCounter(() => (paused.resolve(), resumed));
+  let isSlow = false;
+  const machine = streamingCounter(() => isSlow && (paused.resolve(), resumed));
   const nodes = await Nodes.start(t, 1, { machine });
   const leader = await nodes.leader();
   const other = await nodes.open(2, { machine: streamingCounter(() => {}) });
   await leader.changeMembers({ learner: 2 });
+  // The leader has taken a snapshot for the new member.
+  await other.read(() => {});
+  isSlow = true;
   const saved = leader.checkpoint();
   await paused;
   assert.equal(await leader.read(() => machine.count), 0);
@@ -111,9 +116,10 @@ test("a snapshot that fails leaves no file, and is retried while the node keeps 
 });
 
 test("a string that is split inside a character fails the snapshot", LIMIT, async (t) => {
-  let chunks = "😀".split("");
+  let chunks = [];
   const machine = { apply() {}, snapshotStream: () => chunks, restoreStream: text };
   const [node] = (await Nodes.start(t, 1, { machine })).all;
+  chunks = "😀".split("");
   await assert.rejects(node.checkpoint(), { code: "snapshot-failed", message: /surrogate pair/ });
   chunks = ["😀"];
   await until(node, () => node.status().snapshotIndex > 0);

@@ -1,12 +1,15 @@
 // Machines whose `state` the node saves and restores.
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { EventEmitter } from "node:events";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { inspect } from "node:util";
+import { fileURLToPath } from "node:url";
 
 import { LIMIT, Nodes, counter, internal, until } from "../nodes.js";
 import { startHost, storageOf } from "../ports.js";
+import { generate, observe } from "../states.js";
 
 const { restoreWhole, snapshotWhole } = await internal("../host/state.js");
 const bytesOf = (state) => Buffer.from(snapshotWhole({ state }));
@@ -15,57 +18,6 @@ async function restored(bytes, state = {}) {
   const machine = { state };
   await restoreWhole(machine, bytes);
   return machine.state;
-}
-
-/** Returns a state that depends only on the seed. It may have cycles and shared objects. */
-function generate(seed) {
-  const below = (end) => ((seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0) >>> 8) % end;
-  const pick = (list) => list[below(list.length)];
-  const keys = ["a", "b", "7", "0", "", "__proto__", "__proto___", "constructor", "then", "\ud800", "é<\n"];
-  const numbers = [0, -0, NaN, Infinity, -Infinity, 5e-324, 0.1, 2 ** 53, -1, 0n, -(10n ** 30n)];
-  const made = [];
-  const define = (object, key, value) => {
-    Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
-  };
-  const containers = [
-    [() => ({}), (it, next) => define(it, pick(keys), next())],
-    [() => Object.create(null), (it, next) => define(it, pick(keys), next())],
-    [() => [], (it, next) => (it[it.length + pick([0, 0, 0, 1, 50])] = next())],
-    [() => new Map(), (it, next) => it.set(next(), next())],
-    [() => new Set(), (it, next) => it.add(next())],
-  ];
-  const leaves = [
-    () => pick([...numbers, ...keys, undefined, null, true, false]),
-    () => pick(numbers),
-    () => new Date(pick([0, -8.64e15, 1e12 + below(1000)])),
-    () => Buffer.from(pick(keys)),
-    // The bytes around a view differ between two calls.
-    () => crypto.getRandomValues(new Uint8Array(9)).fill(below(256), 2, 5).subarray(2, 5),
-    () => new Float64Array([Math.random(), below(9) / 7]).subarray(1),
-    () => pick([BigInt64Array.of(-1n), Uint8Array.of(1, 2).buffer, new DataView(new ArrayBuffer(3), 1)]),
-    () => pick(made),
-  ];
-  function container(depth) {
-    const [create, add] = pick(containers);
-    const it = create();
-    made.push(it);
-    const next = () => (below(4) < depth ? container(depth - 1) : pick(leaves)());
-    for (let count = below(6); count > 0; count--) add(it, next);
-    return it;
-  }
-  return container(3);
-}
-
-/** Lists all that a program can observe of a value: types, contents, order, and which objects are the same. */
-function observe(value, seen = new Map()) {
-  if (typeof value !== "object" || value === null) return inspect(value);
-  if (seen.has(value)) return seen.get(value);
-  seen.set(value, seen.size);
-  const type = Object.getPrototypeOf(value)?.constructor.name;
-  if (ArrayBuffer.isView(value)) return [type, ...new Uint8Array(value.buffer, value.byteOffset, value.byteLength)];
-  if (value instanceof ArrayBuffer || value instanceof Date) return inspect(value);
-  const entries = value instanceof Map || value instanceof Set ? [...value.entries()] : Object.entries(value);
-  return [type, Array.isArray(value) && value.length, ...entries.flat().map((it) => observe(it, seen))];
 }
 
 test("generated states come back in place and unchanged, and equal ones give equal bytes", async () => {
@@ -78,6 +30,16 @@ test("generated states come back in place and unchanged, and equal ones give equ
     assert.deepEqual(bytesOf(back), bytes, `seed ${seed}`);
     const kind = (it) => Object.prototype.toString.call(it);
     assert.equal(back === other, kind(state) === kind(other), `seed ${seed}`);
+  }
+});
+
+test("a restored state takes about the memory that the original did", LIMIT, () => {
+  const script = fileURLToPath(new URL("../restore-within.js", import.meta.url));
+  const output = execFileSync(process.execPath, ["--expose-gc", "--max-old-space-size=200", script]);
+  const results = `${output}`.trim().split("\n").map((line) => JSON.parse(line));
+  assert.equal(results.length, 6);
+  for (const { name, before, after, isEqual } of results) {
+    assert.ok(isEqual && after < 3 * before + 1e6, `${name}: ${before} bytes before, and ${after} after`);
   }
 });
 
@@ -113,6 +75,11 @@ test("what a snapshot would change is refused with its path", async () => {
     [Object.defineProperty({}, "hidden", { value: 1 }), /`hidden`/],
     [{ match: /a/.exec("a") }, /`state.match` has the extra property `index`/],
     [Object.assign(new Map(), { limit: 1 }), /extra property `limit`/],
+    ...[new Uint8Array(8), new Float64Array(5000), Buffer.alloc(5000), new ArrayBuffer(1), Array(20_000).fill(0)]
+      .concat(new DataView(new ArrayBuffer(1)))
+      .map((list) => [{ ring: Object.assign(list, { used: 0 }) }, /`state.ring` has the extra property `used`/]),
+    [{ long: [...Array(20_000).keys(), () => {}] }, /`state.long\[20000\]` is a function/],
+    [{ long: Object.assign(Array(20_000).fill(0, 1), { used: 0 }) }, /`state.long` has the extra property/],
     [{ all: pool, part: pool.subarray(3) }, /`state.part` shares its bytes/],
     [{ shared: new Uint8Array(new SharedArrayBuffer(1)) }, /`state.shared` is in a shared or resizable buffer/],
     [chain(501), /`state.next.next.*…` is nested 500 levels deep/],
@@ -194,40 +161,40 @@ test("a new machine around a used state does not take that for its initial one",
   assert.deepEqual(await second.read(() => state), { early: 1, late: 1 });
 });
 
-test("a changed field beside `state` keeps the log", LIMIT, async (t) => {
-  const machine = () => ({
-    state: {},
-    names: new Set(),
-    listeners: [],
-    apply(name) {
-      return this.names.add(name).size;
-    },
-  });
-  const used = machine();
-  const first = await startHost(t, "create", { machine: used, warn() {} });
-  used.listeners.push(() => {});
-  await first.checkpoint();
-  await first.propose("ann");
-  await assert.rejects(first.checkpoint(), { code: "snapshot-failed", message: /its field `names`/ });
-  await first.close();
-  assert.equal(await (await startHost(t, "open", { machine: machine(), storage: first.storage })).propose("bob"), 2);
+test("a machine with data beside `state` is refused at the start, with the name of the field", LIMIT, async (t) => {
+  class Ledger {}
+  class Emitting extends EventEmitter {
+    state = {};
+    apply() {}
+  }
+  const beside = (fields) => ({ state: {}, apply() {}, ...fields });
+  for (const [machine, name] of [
+    [beside({ ledger: new Ledger() }), "ledger"],
+    [beside({ limit: 5 }), "limit"],
+    [beside({ later: undefined }), "later"],
+    [beside({ listeners: [() => {}] }), "listeners"],
+    [beside({ [Symbol("own")]: 1 }), "Symbol(own)"],
+    [new Emitting(), "_events"],
+  ]) {
+    const message = new RegExp(RegExp.escape(`the field \`${name}\` beside`));
+    await assert.rejects(startHost(t, "create", { machine }), { code: "bad-argument", message });
+  }
+  const machine = Object.defineProperty(beside({ usesContext: true, size: () => 0 }), "total", { get: () => 1 });
+  await (await startHost(t, "create", { machine })).checkpoint();
 });
 
-test("a field beside `state` counts as changed if it is deleted or gains an instance of a class", LIMIT, async (t) => {
-  class User {}
-  for (const apply of [
-    (machine) => machine.users.set("ann", new User()),
-    (machine) => (machine.owner = new User()),
-    (machine) => (machine.added = new User()),
-    (machine) => delete machine.owner,
-  ]) {
-    const connection = new URL("ws://127.0.0.1");
-    const machine = { state: {}, users: new Map(), owner: null, connection, apply: () => void apply(machine) };
-    const host = await startHost(t, "create", { machine, warn() {} });
-    await host.checkpoint();
-    await host.propose(1);
-    await assert.rejects(host.checkpoint(), { code: "snapshot-failed", message: /its field `(users|owner|added)`/ });
-  }
+test("a field that `apply` adds beside `state` keeps the log", LIMIT, async (t) => {
+  const machine = () => ({
+    state: {},
+    apply(name) {
+      return (this.names ??= new Set()).add(name).size;
+    },
+  });
+  const first = await startHost(t, "create", { machine: machine() });
+  await first.propose("ann");
+  await assert.rejects(first.checkpoint(), { code: "snapshot-failed", message: /the field `names`/ });
+  await first.close();
+  assert.equal(await (await startHost(t, "open", { machine: machine(), storage: first.storage })).propose("bob"), 2);
 });
 
 test("a write to an object that a restore has replaced keeps the log", LIMIT, async (t) => {

@@ -14,7 +14,8 @@ import { isManaged, requireState } from "./state.js";
  *   for the commands in a log that precede the ID of the group, as those of Quorate 0.2.0 do.
  */
 /**
- * A state machine whose `state` the node saves and restores. `apply` must be synchronous and deterministic.
+ * A state machine whose `state` the node saves and restores. `apply` must be synchronous and deterministic. Apart from
+ * methods, the machine may have no other fields than these.
  *
  * @template Command, Result
  * @typedef {object} ManagedStateMachine
@@ -209,7 +210,7 @@ export function requireMachine(machine, name) {
   const missing = methods.find((method) => typeof Object(machine)[method] !== "function");
   const other = missing === "snapshot" ? ", or keep all of its data in an object `state`" : "";
   if (missing) throw new QuorateError("bad-argument", `${name} must have a method \`${missing}\`${other}`);
-  if (isManaged(Object(machine))) requireState(Object(machine).state);
+  if (isManaged(Object(machine))) requireState(Object(machine));
   const { apply, usesContext } = Object(machine);
   if (typeof usesContext !== "boolean" && hasDefaultParameter(apply)) {
     throw new QuorateError(

@@ -60,7 +60,7 @@ export class Driver {
     const fail = (/** @type {unknown} */ error) => void this.stop(error);
     const files = new Snapshots(snapshots, this.#work);
     // This may refuse the machine, so it comes before anything that has to be closed.
-    this.#machine = new Machine(options.machine, { host, files, signal });
+    this.#machine = new Machine(options, { host, files, signal });
     this.host = host;
     this.requests = new Requests(schedule);
     this.divergences = new Divergences(options);

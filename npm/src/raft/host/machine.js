@@ -8,6 +8,7 @@ import { restoreWhole, snapshotWhole } from "./state.js";
 const LENGTH_BYTES = 4;
 const WRITE_BYTES = 256 << 10;
 const UNREAD = "`restoreStream` has not read the snapshot: return a promise that resolves when the state is restored";
+const BLOCKED = "raise `electionTimeout` on all nodes, or give a RaftNode `snapshotStream` and `restoreStream`";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -17,16 +18,19 @@ export class Machine {
   #parts;
   #isAsync;
   #use;
+  #options;
 
   /**
-   * @param {import("./options.js").Options["machine"]} machine
+   * @param {import("./options.js").Options} options
    * @param {Pick<import("./peers.js").Parts, "host" | "files" | "signal">} parts
    */
-  constructor(machine, parts) {
+  constructor(options, parts) {
+    const { machine } = options;
+    this.#options = options;
     this.#machine = machine;
     this.#parts = parts;
     this.#isAsync = Object.prototype.toString.call(machine.apply).startsWith("[object Async");
-    this.#use = claimMachine(machine, parts.host);
+    this.#use = claimMachine(machine, parts.host.hasSnapshot);
   }
 
   /** Call it when the node has stopped, and no longer calls the machine. */
@@ -77,12 +81,25 @@ export class Machine {
   async *#serialize(sessions, hash) {
     const machine = this.#machine;
     yield sessions;
-    const chunks = "snapshotStream" in machine ? machine.snapshotStream() : [await snapshotWhole(machine)];
+    const chunks = "snapshotStream" in machine ? machine.snapshotStream() : [await this.#snapshotWhole(machine)];
     for await (const piece of pack(chunks)) {
       this.#parts.signal.throwIfAborted();
       hash.update(piece);
       yield piece;
     }
+  }
+
+  /** Warns if the snapshot keeps the node silent for too long. @param {import("./state.js").Whole} machine */
+  #snapshotWhole(machine) {
+    const start = performance.now();
+    const snapshot = snapshotWhole(machine);
+    const [took, timeout] = [performance.now() - start, this.#options.electionTimeout / 1000];
+    // No election depends on a node that has not started.
+    if (took > timeout && this.#parts.host.status().appliedIndex > 0) {
+      const fault = `a snapshot has blocked this node for ${Math.ceil(took)} ms, longer than the election timeout`;
+      this.#options.warn(`${fault} of ${timeout} ms, so a leader may be replaced each time: ${BLOCKED}`);
+    }
+    return snapshot;
   }
 
   /** Replaces the sessions and the state with a stored snapshot. @param {number} index */

@@ -3,7 +3,9 @@
 import { refuse } from "../../hosting/checks.js";
 import { MOST_BYTES } from "../../hosting/links.js";
 import { stringifyCommand } from "./commands.js";
+import { copyOf } from "./copy.js";
 import { requireVersion } from "./options.js";
+import { isManaged } from "./state.js";
 
 /** The longest command, in UTF-16 code units. Each takes up to three bytes, and an append with it must fit a frame. */
 const COMMAND_LENGTH = MOST_BYTES / 4;
@@ -47,6 +49,8 @@ export class Member {
   #options;
   #encode;
   #closed;
+  /** Detaches a result from the state. @type {<T>(result: T) => T} */
+  #detach;
 
   /**
    * @protected
@@ -57,6 +61,7 @@ export class Member {
     this.#driver = driver;
     this.#options = options;
     this.#encode = encode;
+    this.#detach = isManaged(options.machine) ? copyOf : (result) => result;
     this.#closed = driver.stopped();
   }
 
@@ -147,7 +152,7 @@ export class Member {
 
   /**
    * Performs a linearizable read: calls `view` once this node has applied every earlier commit, and resolves with its
-   * result.
+   * result. If the node manages the machine's `state`, that is a copy, as in `readLocal` and `waitFor`.
    *
    * @template T
    * @param {() => T} view Must be synchronous, or it may see later commands.
@@ -156,7 +161,8 @@ export class Member {
    */
   async read(view, { timeout = this.#options.timeout } = {}) {
     const { host, requests } = this.#driver;
-    return requests.add(timeout, (id, time) => host.read(id, time), { view, timeouts: TIMEOUTS.read.timeouts });
+    const details = { view: () => this.#detach(view()), timeouts: TIMEOUTS.read.timeouts };
+    return requests.add(timeout, (id, time) => host.read(id, time), details);
   }
 
   /**
@@ -168,7 +174,8 @@ export class Member {
    * @returns {Promise<Awaited<T>>}
    */
   async readLocal(view) {
-    const { result } = await this.waitFor(() => ({ result: view() }));
+    const condition = () => ({ result: this.#detach(view()) });
+    const { result } = await this.#driver.conditions.add(condition, this.#options.timeout);
     return await result;
   }
 
@@ -182,7 +189,7 @@ export class Member {
    */
   async waitFor(condition, { timeout = this.#options.timeout } = {}) {
     refuse(!(timeout >= 0), "timeout must be a number of microseconds");
-    return this.#driver.conditions.add(condition, timeout);
+    return this.#driver.conditions.add(() => this.#detach(condition()), timeout);
   }
 
   /**

@@ -6,6 +6,9 @@
 import { parse, stringify } from "./devalue.js";
 import { requireStorable, typeOf } from "./storable.js";
 
+/** V8 switches to a hash table for a gap of more than 1,024 indices. */
+const FAR_INDEX = 4096;
+
 /** @type {import("devalue").StringifyOptions["operations"]} */
 const WRITING = {
   // The rest of a view's buffer is no part of the state. In Node, it holds unrelated data of the process.
@@ -49,15 +52,20 @@ export function parseInto(root, text) {
     isFirst = false;
     return fits ? emptied(root, empty) : empty;
   };
+  /** The objects that have a number as a key. @type {Set<object>} */
+  const indexed = new Set();
   /** @type {import("devalue").ParseOptions["operations"]} */
   const operations = {
     createObject: () => create({}),
     createNullPrototypeObject: () => create(Object.create(null)),
     createArray: (length) => Object.assign(create([]), { length }),
-    createSparseArray: (length) => Object.assign(create([]), { length }),
+    createSparseArray: (length) => Object.assign(sparse(create([])), { length }),
     createMap: () => create(new Map()),
     createSet: () => create(new Set()),
-    set: (target, key, value) => put(target, unescaped(key), value),
+    set(target, key, value) {
+      if (typeof key === "string" && /^\d/.test(key) && !indexed.has(target)) indexed.add(sparse(target));
+      put(target, unescaped(key), value);
+    },
   };
   return parse(text, REVIVERS, { operations });
 }
@@ -67,6 +75,18 @@ export function put(target, name, value) {
   // An assignment to `__proto__` would change the prototype.
   if (name !== "__proto__") target[name] = value;
   else Object.defineProperty(target, name, { value, writable: true, enumerable: true, configurable: true });
+}
+
+/**
+ * Makes the engine keep the indices of an object or an array in a hash table, until they are dense. Otherwise it
+ * allocates every slot up to the length or the highest index, and a small snapshot may not fit into memory.
+ *
+ * @param {any} target It has no index yet.
+ */
+function sparse(target) {
+  target[FAR_INDEX] = undefined;
+  delete target[FAR_INDEX];
+  return target;
 }
 
 /** Makes `root` equal to `empty`, which has the same type. @param {any} root @param {object} empty */

@@ -1,14 +1,19 @@
 // Saves and restores the `state` of a machine that has no `snapshot`. `core/host/FORMAT.md` specifies the format.
 
 import { QuorateError } from "../../error.js";
+import { refuse } from "../../hosting/checks.js";
 import { parseInto, put, textOf } from "./state-text.js";
-import { changeablePartsOf, holdsFunction, requireStorable, typeOf } from "./storable.js";
+import { changeablePartsOf, requireStorable, typeOf } from "./storable.js";
 
 const HEADER = "quorate-state/1\n";
-/** Stands for the contents of a field that no snapshot could hold. No encoded value is empty. */
+/** Stands for objects that no snapshot could hold. No encoded value is empty. */
 const UNSTORABLE = "";
 /** The types that can be refilled in place. */
 const ROOTS = ["Object", "Array", "Map", "Set"];
+/** The fields that a managed machine may have beside its methods. The last two may be `undefined`. */
+const FIELDS = ["state", "usesContext", "snapshot", "restore"];
+/** The longest string of V8. A snapshot is decoded as one, which fails beyond that many bytes. */
+const MOST_BYTES = 2 ** 29 - 24;
 
 /** @typedef {import("./commands.js").ManagedStateMachine<any, any>} Managed */
 /** @typedef {{ snapshot(): Uint8Array | Promise<Uint8Array>, restore(state: Uint8Array): unknown } | Managed} Whole */
@@ -19,7 +24,6 @@ const ROOTS = ["Object", "Array", "Map", "Set"];
  * @typedef {object} Initial
  * @property {string} state As text.
  * @property {string[]} keys Those of `state`, if that is a plain object.
- * @property {Map<string, string>} others The result of `otherFields`.
  */
 
 /** By machine, and by its `state`, which a later machine may take over. @type {WeakMap<object, Initial>} */
@@ -36,10 +40,11 @@ export function isManaged(machine) {
   return "state" in machine && Object(machine).snapshot === undefined && !("snapshotStream" in machine);
 }
 
-/** Throws unless a snapshot can hold all of this `state`. @param {unknown} state */
-export function requireState(state) {
-  requireRoot(state);
-  requireStorable(state);
+/** Throws unless a snapshot can hold all data of this machine. @param {Managed} machine */
+export function requireState(machine) {
+  requireRoot(machine.state);
+  requireOnlyState(machine);
+  requireStorable(machine.state);
 }
 
 /**
@@ -50,16 +55,12 @@ export function requireState(state) {
 export function noteInitial(machine) {
   if (!isManaged(machine)) return;
   const { state } = machine;
-  let initial = initials.get(machine);
-  if (!initial) {
-    const keys = typeOf(state) === "Object" ? Object.keys(state) : [];
-    const ofState = initials.get(state) ?? { state: textOf(state), keys };
-    initial = { ...ofState, others: otherFields(machine) };
-  }
+  const keys = () => (typeOf(state) === "Object" ? Object.keys(state) : []);
+  const initial = initials.get(machine) ?? initials.get(state) ?? { state: textOf(state), keys: keys() };
   initials.set(machine, initial).set(Object(state), initial);
 }
 
-/** Throws if data beside `state` has changed, because a snapshot would lose it. @param {object} machine */
+/** Throws if the machine has data outside `state`, because a snapshot would lose it. @param {object} machine */
 export function requireNothingUnsaved(machine) {
   const old = replaced.get(machine);
   if (old && textOrUnstorable(old.objects) !== old.text) {
@@ -67,16 +68,8 @@ export function requireNothingUnsaved(machine) {
     const advice = "reach the data through `machine.state` in each call, and not through a variable of your own";
     throw new QuorateError("bad-argument", `${fault}: ${advice}`);
   }
-  const others = initials.get(machine)?.others;
-  if (!others) return;
-  const fields = otherFields(machine);
-  for (const name of new Set([...fields.keys(), ...others.keys()])) {
-    // Listeners are not data.
-    if (fields.get(name) === others.get(name) || holdsFunction(Object(machine)[name])) continue;
-    const fault = `the machine has changed its field \`${name}\`, which no snapshot restores`;
-    const advice = "keep it only in `state`, or outside the machine if it is not data";
-    throw new QuorateError("bad-argument", `${fault}: ${advice}`);
-  }
+  // `apply` may have added a field since the start.
+  if (isManaged(machine)) requireOnlyState(machine);
 }
 
 /** Takes a snapshot of a machine that does not stream. @param {Whole} machine */
@@ -86,7 +79,10 @@ export function snapshotWhole(machine) {
   requireNothingUnsaved(machine);
   const deleted = initials.get(machine)?.keys.filter((key) => !Object.hasOwn(machine.state, key)) ?? [];
   const lines = [textOf(machine.state), ...(deleted.length > 0 ? [JSON.stringify(deleted)] : [])];
-  return new TextEncoder().encode(HEADER + lines.join("\n"));
+  const bytes = new TextEncoder().encode(HEADER + lines.join("\n"));
+  const advice = "write `snapshotStream` and `restoreStream`";
+  refuse(bytes.length > MOST_BYTES, `\`state\` takes ${bytes.length} bytes, and the limit is ${MOST_BYTES}: ${advice}`);
+  return bytes;
 }
 
 /**
@@ -139,21 +135,16 @@ function addNewKeys(state, initial, deleted) {
   for (const [key, value] of restored) put(state, key, value);
 }
 
-/**
- * Encodes the data in the fields beside `state`. A field that has never been storable, such as a connection, does not
- * count as changed.
- *
- * @param {object} machine
- */
-function otherFields(machine) {
-  /** @type {Map<string, string>} */
-  const fields = new Map();
-  // A getter has no `value`, so it never counts as changed.
-  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(machine))) {
-    if (value === Object(machine).state || typeof value === "function") continue;
-    fields.set(name, textOrUnstorable(value));
+/** Throws if the machine has a field that no snapshot would restore. @param {object} machine */
+function requireOnlyState(machine) {
+  for (const key of Reflect.ownKeys(machine)) {
+    const property = /** @type {PropertyDescriptor} */ (Object.getOwnPropertyDescriptor(machine, key));
+    // A getter computes its value, as a method does.
+    if (FIELDS.includes(String(key)) || !("value" in property) || typeof property.value === "function") continue;
+    const fault = `the machine has the field \`${String(key)}\` beside \`state\`, and no snapshot would restore it`;
+    const advice = "move data into `state`, and constants, connections and emitters out of the machine";
+    throw new QuorateError("bad-argument", `${fault}: ${advice}`);
   }
-  return fields;
 }
 
 /** @param {unknown} value */

@@ -1,27 +1,17 @@
 // Finds the parts of a `state` that a snapshot would lose or change. The node then keeps its log instead.
 
 import { QuorateError } from "../../error.js";
+import { extraKeysOf, isLongAndDense } from "./lists.js";
 
 /** Decoding is recursive. A snapshot that overflows another node's stack could not replace the log. */
 const MOST_LEVELS = 500;
-/** The built-in types that a snapshot keeps. Not every browser has `Float16Array`. */
-const TYPES = /^(Object|Array|Map|Set|Date|ArrayBuffer|DataView|(Big)?(Int|Uint)\d+(Clamped)?Array|Float(32|64)Array)$/;
+/** The built-in types that a snapshot keeps. */
+const TYPES = /^(Object|Array|Map|Set|Date|ArrayBuffer|DataView|(Big)?(Int|Uint|Float)\d+(Clamped)?Array)$/;
 const PLAIN = "use plain objects, arrays, Map, Set, Date and bytes";
 
 /** Throws with the path of the first part that a snapshot cannot keep. @param {unknown} state */
 export function requireStorable(state) {
   new Walk().visit(state);
-}
-
-/** Returns whether a function is the first part that a snapshot cannot keep. @param {unknown} value */
-export function holdsFunction(value) {
-  const walk = new Walk();
-  try {
-    walk.visit(value);
-  } catch {
-    // The walk ends at that part.
-  }
-  return walk.hasMetFunction;
 }
 
 /** Returns the objects in a storable `state` that can change. @param {unknown} state */
@@ -37,11 +27,20 @@ export function typeOf(value) {
   return Object.prototype.toString.call(value).slice("[object ".length, -1);
 }
 
+/** Returns the type of an object, if a snapshot keeps objects of that type. @param {object} object */
+export function storableTypeOf(object) {
+  // Most objects are of these two types, which need no slower test.
+  const prototype = Object.getPrototypeOf(object);
+  if (prototype === Object.prototype && !(Symbol.toStringTag in object)) return "Object";
+  if (prototype === Array.prototype && Array.isArray(object)) return "Array";
+  const type = typeOf(object);
+  return TYPES.test(type) && isDirectInstance(object, type) ? type : undefined;
+}
+
 /** Visits the values in the order of the encoder, so that it reaches each at the same depth. */
 class Walk {
   /** @type {Set<object>} */
   seen = new Set();
-  hasMetFunction = false;
   /** Keys, indices, and the steps into a `Map` or a `Set`. @type {(string | number | { step(): string })[]} */
   #path = [];
   /** For each buffer, which of its bytes belong to a visited value. @type {Map<ArrayBufferLike, Uint8Array>} */
@@ -49,20 +48,20 @@ class Walk {
 
   /** @param {any} value */
   visit(value) {
-    if (typeof value === "function") this.hasMetFunction = true;
-    if (typeof value === "function" || typeof value === "symbol") this.#refuse(`is a ${typeof value}`, PLAIN);
-    if (typeof value !== "object" || value === null || this.seen.has(value)) return;
+    if (isStorablePrimitive(value) || this.seen.has(value)) return;
+    if (typeof value !== "object") this.#refuse(`is a ${typeof value}`, PLAIN);
     this.seen.add(value);
     if (this.#path.length >= MOST_LEVELS) {
       this.#refuse(`is nested ${MOST_LEVELS} levels deep`, "keep objects in a Map, and refer to them by their keys");
     }
-    const type = typeOf(value);
-    if (!TYPES.test(type) || !isDirectInstance(value, type)) {
+    const type = storableTypeOf(value);
+    if (type === undefined) {
       this.#refuse(`is an instance of ${Object.getPrototypeOf(value)?.constructor?.name || "a class"}`, PLAIN);
     }
-    if (ArrayBuffer.isView(value)) this.#takeBytes(value.buffer, value.byteOffset, value.byteLength);
-    else if (type === "ArrayBuffer") this.#takeBytes(value, 0, value.byteLength);
-    else this.#visitProperties(value, type);
+    if (type === "Object") this.#visitProperties(value, Reflect.ownKeys(value));
+    else if (type === "Array") this.#visitArray(value);
+    else if (type === "ArrayBuffer" || ArrayBuffer.isView(value)) this.#visitBytes(value);
+    else this.#refuseExtra(Reflect.ownKeys(value));
     let at = 0;
     if (type === "Set") for (const item of value) this.#enter(position("values", at++), item);
     if (type !== "Map") return;
@@ -72,24 +71,44 @@ class Walk {
     }
   }
 
-  /** @param {object} object @param {string} type */
-  #visitProperties(object, type) {
-    const keys = Reflect.ownKeys(object);
+  /** @param {unknown[]} array */
+  #visitArray(array) {
+    if (isLongAndDense(array)) {
+      for (let at = 0; at < array.length; at++) this.#enter(at, array[at]);
+      return;
+    }
     // An array lists its indices, then `length`, and then any other property.
-    const kept = type === "Object" ? keys.length : type === "Array" ? keys.indexOf("length") : 0;
-    const extra = keys[type === "Array" ? kept + 1 : kept];
-    if (extra !== undefined) this.#refuse(`has the extra property \`${String(extra)}\``, "move that to a plain object");
-    for (const key of keys.slice(0, kept)) {
+    const keys = Reflect.ownKeys(array);
+    this.#refuseExtra(keys.splice(keys.lastIndexOf("length")).slice(1));
+    this.#visitProperties(array, keys);
+  }
+
+  /** @param {ArrayBuffer | ArrayBufferView} bytes */
+  #visitBytes(bytes) {
+    this.#refuseExtra(extraKeysOf(bytes));
+    if (ArrayBuffer.isView(bytes)) this.#takeBytes(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    else this.#takeBytes(bytes, 0, bytes.byteLength);
+  }
+
+  /** @param {object} object @param {(string | symbol)[]} keys */
+  #visitProperties(object, keys) {
+    for (const key of keys) {
       const property = /** @type {PropertyDescriptor} */ (Object.getOwnPropertyDescriptor(object, key));
       if (typeof key === "symbol" || !property.enumerable || !("value" in property)) {
         this.#refuse(`has a getter, a symbol or a hidden property, \`${String(key)}\``, "use an ordinary property");
       }
-      this.#enter(type === "Array" ? Number(key) : key, property.value);
+      this.#enter(Array.isArray(object) ? Number(key) : key, property.value);
     }
+  }
+
+  /** @param {(string | symbol)[]} keys */
+  #refuseExtra([extra]) {
+    if (extra !== undefined) this.#refuse(`has the extra property \`${String(extra)}\``, "move that to a plain object");
   }
 
   /** @param {string | number | { step(): string }} step @param {unknown} value */
   #enter(step, value) {
+    if (isStorablePrimitive(value)) return;
     this.#path.push(step);
     this.visit(value);
     this.#path.pop();
@@ -133,6 +152,11 @@ function isDirectInstance(object, type) {
   if (prototype === null) return type === "Object";
   if (prototype === globalThis.Buffer?.prototype) return true;
   return Object.hasOwn(prototype, "constructor") && prototype.constructor.name === type;
+}
+
+/** @param {unknown} value */
+function isStorablePrimitive(value) {
+  return value === null || (typeof value !== "object" && typeof value !== "function" && typeof value !== "symbol");
 }
 
 /** @param {string} method @param {number} at */

@@ -30,9 +30,9 @@ export async function writeBackup(host, storage, to, checkpoint, version) {
     const sharesVolume = (await stat(from)).dev === (await stat(to)).dev;
     const files = new SnapshotFiles(target, () => (sharesVolume ? host.diskReserve : 0));
     for (let isRepaired = false; ; ) {
-      const { index, journal } = host.backup();
+      const { index, hasSnapshot, journal } = host.backup();
       try {
-        await copySnapshot(from, target, index, files);
+        if (hasSnapshot) await copySnapshot(from, target, index, files);
       } catch (error) {
         if (!["ENOENT", "bad-bytes"].includes(Object(error).code)) throw error;
         // A newer snapshot may have replaced it.
@@ -86,7 +86,6 @@ export async function requireUnused(target) {
  * @param {string} from @param {Storage} target @param {number} index @param {SnapshotFiles} files Those of `target`.
  */
 export async function copySnapshot(from, target, index, files) {
-  if (index === 0) return;
   const path = join(from, snapshotName(index));
   await readSnapshot(path, async (snapshot) => {
     await snapshot.verify().catch((error) => {

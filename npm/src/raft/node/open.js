@@ -104,7 +104,8 @@ async function restoreHost(options, storage, { directory, ...restoring }) {
   try {
     const all = { ...settings(options), ...NAMES, ...restoring, restores: true };
     const host = new Host(all, await readSource(directory));
-    await copySnapshot(directory, storage, host.status().snapshotIndex, new SnapshotFiles(storage, () => 0));
+    const files = new SnapshotFiles(storage, () => 0);
+    if (host.hasSnapshot) await copySnapshot(directory, storage, host.status().snapshotIndex, files);
     return host;
   } finally {
     await held?.release();

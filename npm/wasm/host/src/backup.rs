@@ -11,6 +11,8 @@ use crate::Host;
 #[derive(Serialize)]
 struct Backup {
     index: u64,
+    #[serde(rename = "hasSnapshot")]
+    has_snapshot: bool,
     #[serde(serialize_with = "as_bytes")]
     journal: Vec<u8>,
 }
@@ -18,11 +20,14 @@ struct Backup {
 #[wasm_bindgen]
 impl Host {
     /// Returns the index of the snapshot to copy, and the journal that follows it.
-    #[wasm_bindgen(unchecked_return_type = "{ index: number, journal: Uint8Array }")]
+    #[wasm_bindgen(
+        unchecked_return_type = "{ index: number, hasSnapshot: boolean, journal: Uint8Array }"
+    )]
     pub fn backup(&self) -> Result<JsValue, QuorateError> {
         let backup = self.node.borrow().backup();
         plain(&Backup {
             index: backup.snapshot_index,
+            has_snapshot: backup.has_snapshot,
             journal: backup.journal,
         })
     }

@@ -165,7 +165,7 @@ impl Host {
                     Stop::Excluded(_) | Stop::Contradicted(_) => "excluded",
                     Stop::Outdated(_) => "outdated",
                     Stop::Diverged(_) => "diverged",
-                    Stop::RestoreFailed(_) => "snapshot-failed",
+                    Stop::RestoreFailed(_) | Stop::FirstStateFailed(_) => "snapshot-failed",
                     // The driver has asked for every other stop.
                     _ => return Ok(()),
                 };

@@ -93,7 +93,7 @@ impl Host {
     #[wasm_bindgen(constructor)]
     pub fn new(settings: &Settings, contents: &Contents) -> Result<Host, JsValue> {
         let (options, stored) = (options(settings), read(settings, contents)?);
-        let torn_bytes = stored.torn_bytes();
+        let (torn_bytes, has_snapshot) = (stored.torn_bytes(), stored.has_snapshot());
         let founders = settings.founders().into_iter().map(whole).map(NodeId);
         let founders: Vec<_> = founders.collect();
         let node = if settings.restores() {
@@ -110,6 +110,7 @@ impl Host {
             tasks: Tasks::default(),
             frame: RefCell::default(),
             torn_bytes,
+            has_snapshot,
             dialed: RefCell::default(),
         })
     }
@@ -118,6 +119,12 @@ impl Host {
     #[wasm_bindgen(getter, js_name = tornBytes)]
     pub fn torn_bytes(&self) -> usize {
         self.torn_bytes
+    }
+
+    /// Whether the node starts from a snapshot, and not from the state of its machine.
+    #[wasm_bindgen(getter, js_name = hasSnapshot)]
+    pub fn has_snapshot(&self) -> bool {
+        self.has_snapshot
     }
 }
 

@@ -23,6 +23,10 @@ pub(super) struct Source {
 }
 
 impl Source {
+    pub(super) fn has_snapshot(&self) -> bool {
+        self.snapshot.is_some()
+    }
+
     /// Empties a directory, and copies the snapshot into it.
     pub(super) fn read(&self, disk: &mut crate::disk::Disk) -> Result<Stored, OpenError> {
         let Backup {
@@ -130,7 +134,8 @@ impl World {
         let (backup, term) = (source.backup(), source.raft().term());
         let (commit_index, last_index) = (source.raft().commit_index(), source.raft().last_index());
         let file = File::Snapshot(backup.snapshot_index);
-        let snapshot = server.disk.read(file).map(<[u8]>::to_vec);
+        let snapshot = server.disk.read(file).filter(|_| backup.has_snapshot);
+        let snapshot = snapshot.map(<[u8]>::to_vec);
         for node in (1..=self.servers.len() as u64).map(NodeId) {
             self.server_mut(node).is_retired = true;
             self.kill(node, ELECTION_TIMEOUT);

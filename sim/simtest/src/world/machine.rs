@@ -17,7 +17,8 @@ use crate::run::Instance;
 
 pub(super) struct Machine {
     pub(super) instance: Instance,
-    /// The whole state: the number of executed commands.
+    /// The whole state: the initial state that it stems from, and the number of executed commands.
+    pub(super) first_state: u64,
     pub(super) executed: usize,
     pub(super) sessions: Replicated,
     pub(super) tasks: VecDeque<Work>,
@@ -38,6 +39,7 @@ impl Machine {
     pub(super) fn new(instance: Instance) -> Self {
         Self {
             instance,
+            first_state: 0,
             executed: 0,
             sessions: Replicated::default(),
             tasks: VecDeque::new(),
@@ -50,6 +52,7 @@ impl Machine {
 
     fn snapshot(&self) -> Vec<u8> {
         let mut bytes = encode(self.instance);
+        put_varint(&mut bytes, self.first_state);
         bytes.extend(encode(self.executed));
         bytes.extend(self.sessions.encode());
         [&hash(&bytes).to_le_bytes(), &*bytes].concat()
@@ -60,6 +63,7 @@ impl Machine {
         let (checksum, bytes) = file.split_first_chunk()?;
         let mut reader = Reader::new((hash(bytes).to_le_bytes() == *checksum).then_some(bytes)?);
         let origin = decode(&mut reader).ok()?;
+        self.first_state = reader.varint().ok()?;
         self.executed = decode(&mut reader).ok()?;
         self.sessions = Replicated::decode(reader.ahead().get(4..)?).ok()?;
         self.changed_at = None;
@@ -139,6 +143,7 @@ impl World {
             Task::Read(requests) => {
                 let executed = machine.executed;
                 self.check_release(life.node, executed)?;
+                self.check_first_state(life.node)?;
                 for request in requests {
                     self.finish(life, request, Outcome::Read(executed))?;
                 }
@@ -159,7 +164,11 @@ impl World {
     }
 
     pub(super) fn write_snapshot(&mut self, life: Life, file: File, contents: Vec<u8>) {
-        let (bytes, digest) = (contents.len() as u64, None);
+        // Only first states are compared. A restore also takes a snapshot before it is ready, but after its log.
+        let opening = self.process(life).filter(|it| !it.is_ready);
+        let first = opening.filter(|it| it.machine.sessions == Replicated::default());
+        let digest = first.map(|it| it.machine.first_state);
+        let bytes = contents.len() as u64;
         let report = Report::SnapshotWritten { bytes, digest };
         let server = self.server_mut(life.node);
         if server.disk.is_small
@@ -243,6 +252,7 @@ impl World {
             }
             self.oracle.timed(position, context)?;
             self.check_founders()?;
+            self.check_first_state(life.node)?;
             self.check_time(context.time)?;
             self.check_release(life.node, position + 1)?;
         }

@@ -7,6 +7,7 @@ mod divergence;
 mod drawn;
 #[cfg(test)]
 mod failover;
+mod first_state;
 mod founders;
 #[cfg(feature = "mutants")]
 mod invariants;

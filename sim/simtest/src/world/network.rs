@@ -85,7 +85,7 @@ impl World {
 
     pub(super) fn send_snapshot(&mut self, from: Life, link: LinkId, index: u64, message: Message) {
         let file = self.server(from.node).disk.read(File::Snapshot(index));
-        let contents = file.map(<[u8]>::to_vec);
+        let contents = file.filter(|_| index > 0).map(<[u8]>::to_vec);
         let fails = std::mem::take(&mut self.server_mut(from.node).fails_next_read);
         if index > 0 && (contents.is_none() || fails) {
             let reason = if fails {

@@ -41,6 +41,8 @@ pub(super) struct Server {
     pub(super) is_doomed: bool,
     /// Whether it stays down.
     pub(super) is_retired: bool,
+    /// Whether an older release has run on its disk, and no node has been ready since.
+    pub(super) is_adopting: bool,
     /// What it starts from, if it founds a restored group.
     pub(super) source: Option<Source>,
     /// Whether the next snapshot to send cannot be read.
@@ -126,6 +128,7 @@ impl World {
         if self.server(id).process.is_some() || self.server(id).is_retired {
             return Ok(());
         }
+        self.run_older_release(id);
         let (options, now) = (self.options(id), self.now);
         let voters = self.voters_of(id);
         #[cfg(feature = "mutants")]
@@ -152,6 +155,7 @@ impl World {
         let commit_index = stored
             .as_ref()
             .map_or(0, |it| it.raft().hard_state.commit_index);
+        let first_state = stored.as_ref().map_or(0, |it| self.initial_state(id, it));
         let started = stored.and_then(|stored| {
             self.coverage.torn_writes += usize::from(stored.torn_bytes() > 0);
             if stored.is_created() {
@@ -168,6 +172,7 @@ impl World {
         op!(node, set_clock(now, self.correct_clock()));
         op!(node, advertise(self.random.below(2).to_string()));
         let mut machine = self.open_machine(id, sessions);
+        machine.first_state = first_state;
         if voters.is_empty() && self.setup.faults.pauses {
             machine.stalled_until = now + self.delay(ELECTION_TIMEOUT.times(5));
         }
@@ -300,6 +305,7 @@ impl World {
         match output {
             Output::Ready => {
                 process.is_ready = true;
+                self.server_mut(life.node).is_adopting = false;
                 self.check_return(life)?;
             }
             Output::Store(job) => {
@@ -349,6 +355,9 @@ impl World {
             Warning::SlowMember(_) => self.coverage.repeated_transfers += 1,
             Warning::SlowDisk(_) if self.server(node).disk_stalled_until > Micros::ZERO => {}
             Warning::OtherGroup(_) if has_other_group => {}
+            // A founder that has not learned of the group's start yet also refuses a node that joins.
+            Warning::OtherFirstState(peer)
+                if self.coverage.stray_founders > 0 || self.voters_of(peer).is_empty() => {}
             Warning::TimeAhead(_) if self.nemesis.has_slow_clock => {}
             Warning::Rollback { own, previous, .. }
                 if (own, previous) == (Release::Old.version(), Release::New.version()) => {}
@@ -360,7 +369,9 @@ impl World {
 
     fn stopped(&mut self, node: NodeId, reason: &Stop) -> Checked {
         match reason {
-            Stop::Storage(cause) if cause == FULL || cause == SYNC_FAILED => {
+            Stop::Storage(cause) | Stop::FirstStateFailed(cause)
+                if cause == FULL || cause == SYNC_FAILED =>
+            {
                 self.coverage.storage_failures += 1;
             }
             Stop::Closed

@@ -81,13 +81,20 @@ fn every_injected_bug_is_caught() {
         let mut setup = Setup::new(3);
         setup.injected_bug = Some(*bug);
         let recorded = match bug {
-            Bug::ReusesReadIds | Bug::RetriesAsNewCommand | Bug::StartsWithoutFounder => 1,
+            Bug::ReusesReadIds
+            | Bug::RetriesAsNewCommand
+            | Bug::StartsWithoutFounder
+            | Bug::TrustsStrangers => 1,
             Bug::RaisesVersionAlone | Bug::StampsOwnTime | Bug::RestoreReusesIndexes => 3,
             Bug::ForgetsDivergence => 4,
-            Bug::IgnoresStorageFailure | Bug::AcceptsNewerVersions => 5,
-            Bug::AdmitsLostDisks => 6,
-            Bug::RetriesAbandonedCommands => 16,
-            Bug::ClearsBeforeJournal => 35,
+            Bug::IgnoresStorageFailure | Bug::AcceptsNewerVersions | Bug::PromotesBeforeLoading => {
+                5
+            }
+            Bug::AdmitsLostDisks | Bug::ReservesNoDiskSpace | Bug::IgnoresFirstState => 6,
+            Bug::AcceptsOtherFirstState => 9,
+            Bug::JoinsWithOwnState => 12,
+            Bug::RetriesAbandonedCommands => 19,
+            Bug::ClearsBeforeJournal => 41,
             _ => 0,
         };
         let caught = quorate_testing::catch_bug(bug, recorded, 0..SEEDS, |seed| {
