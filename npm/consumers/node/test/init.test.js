@@ -74,14 +74,14 @@ test("every entry point with `init` imports its own module in workerd, which com
     const types = target.types ?? target.replace(/\.js$/, ".d.ts");
     if (!types.endsWith(".d.ts")) continue;
     const declarations = await readFile(new URL(types, manifest), "utf8");
-    if (/\bfunction init\(/.test(declarations)) names.push(`quorate${entry.slice(1)}`);
+    if (/\bfunction init\(|^export \{[^}]*\binit\b/m.test(declarations)) names.push(`quorate${entry.slice(1)}`);
   }
-  assert.ok(names.length >= 10, `${names}`);
+  assert.ok(names.length >= 11, `${names}`);
   const script = `console.log(JSON.stringify(${JSON.stringify(names)}.map((name) => import.meta.resolve(name))))`;
   const found = execFileSync(process.execPath, ["--conditions=workerd", "--input-type=module", "--eval", script]);
   for (const [at, url] of JSON.parse(found).entries()) {
     const [, path = "none"] = /from\s*"([^"]+\.wasm)"/.exec(await readFile(new URL(url), "utf8")) ?? [];
-    const own = names[at] === "quorate" ? "quorate/quorate" : names[at];
+    const own = { quorate: "quorate/quorate", "quorate/replica/browser": "quorate/replica" }[names[at]] ?? names[at];
     assert.equal(new URL(path, url).href, import.meta.resolve(`${own}.wasm`), names[at]);
   }
 });

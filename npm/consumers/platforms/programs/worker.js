@@ -3,14 +3,12 @@
 import { init } from "quorate";
 
 import { merge } from "./merge.js";
-import { initOthers } from "./modules.js";
 
-// `init` must work both at the top level and in a handler.
+// `init` must also work at the top level.
 await init();
 
 export default {
   async test() {
-    await initOthers();
     console.log(await merge("workerd"));
   },
 };

@@ -1,10 +1,11 @@
 // The package in Deno, Bun and workerd.
 
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { test } from "node:test";
+import { fileURLToPath } from "node:url";
 
 import { build } from "esbuild";
 
@@ -21,15 +22,53 @@ for (const [name, ...options] of [
   });
 }
 
-test("workerd loads every module with a plain `init()`", async () => {
+test("workerd merges documents", async () => {
+  assert.match(await inWorkerd({ entryPoints: ["programs/worker.js"] }), /Hello, workerd/);
+});
+
+// Each gets a worker of its own, because entry points that share a module would load it for each other.
+for (const name of await entriesWithInit()) {
+  test(`workerd loads ${name} with a plain \`init()\``, async () => {
+    const contents = `
+      import { init } from "${name}";
+      export default { test: () => init().then(() => console.log("up")) };`;
+    assert.match(await inWorkerd({ stdin: { contents, resolveDir: "." } }), /^up$/m);
+  });
+}
+
+/** Lists the entry points from the package's manifest, so that a new one cannot be forgotten. */
+async function entriesWithInit() {
+  const manifest = new URL(import.meta.resolve("quorate/package.json"));
+  const names = [];
+  for (const [entry, target] of Object.entries(JSON.parse(await readFile(manifest, "utf8")).exports)) {
+    const script = target.default ?? target;
+    if (!`${script}`.endsWith(".js")) continue;
+    // Importing it would need the optional dependencies.
+    const { metafile } = await build({
+      entryPoints: [fileURLToPath(new URL(script, manifest))],
+      bundle: true,
+      format: "esm",
+      packages: "external",
+      external: ["*.embedded.js"],
+      write: false,
+      metafile: true,
+    });
+    if (Object.values(metafile.outputs)[0].exports.includes("init")) names.push(`quorate${entry.slice(1)}`);
+  }
+  assert.ok(names.includes("quorate/replica/browser"), `${names}`);
+  return names;
+}
+
+/** Bundles a worker, runs its test, and resolves with the output. */
+async function inWorkerd(input) {
   // Wrangler needs Node 22. Like this test, it runs esbuild with these conditions and keeps `.wasm` files as modules.
   const { metafile } = await build({
-    entryPoints: ["programs/worker.js"],
+    ...input,
     bundle: true,
     format: "esm",
     conditions: ["workerd", "worker", "browser"],
     loader: { ".wasm": "copy" },
-    outdir: "built/workerd",
+    outfile: "built/workerd/worker.js",
     metafile: true,
   });
   const modules = Object.keys(metafile.outputs)
@@ -45,5 +84,5 @@ test("workerd loads every module with a plain `init()`", async () => {
       ))
     ]);`;
   await writeFile("built/workerd/config.capnp", config);
-  assert.match(await run("workerd", "test", "built/workerd/config.capnp"), /Hello, workerd/);
-});
+  return run("workerd", "test", "built/workerd/config.capnp");
+}

@@ -58,6 +58,25 @@ test("a storage stays closed if its files have changed or are gone, or after `cl
   assert.deepEqual(found, { codes: Array(10).fill("storage-failed"), isRecreated: false });
 });
 
+test("a host stops when the site's storage is cleared, although it writes nothing", LIMIT, async (t) => {
+  for (const how of ["by the browser", "by a script"]) {
+    const page = await (await profile(t))();
+    await page.evaluate(async () => (globalThis.host = await startHost({})).propose("private"));
+    if (how === "by a script") await page.evaluate(() => void indexedDB.deleteDatabase("quorate-storage:member"));
+    else {
+      const session = await page.context().newCDPSession(page);
+      const { origin } = new URL(page.url());
+      await session.send("Storage.clearDataForOrigin", { origin, storageTypes: "indexeddb" });
+    }
+    const [reason, read] = await page.evaluate(async () => [
+      await globalThis.host.closed.catch(({ code, message }) => `${code}: ${message}`),
+      await globalThis.host.readLocal(() => "private").catch(({ code }) => code),
+    ]);
+    assert.match(reason, /^storage-failed: .*the database was deleted/, how);
+    assert.equal(read, "closed");
+  }
+});
+
 test("a storage takes only bytes, and keeps the file otherwise", LIMIT, async (t) => {
   const page = await (await profile(t))();
   const found = await page.evaluate(async () => {

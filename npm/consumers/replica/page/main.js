@@ -1,6 +1,7 @@
 // Opens the tags, and gives the tests the package and a way to hold back this tab's messages.
 
-import * as quorate from "../node_modules/quorate/dist/replica/browser/index.js";
+// The fragment of the URL may name the directory of another release.
+const loading = import(`../${location.hash.slice(1) || "node_modules/quorate"}/dist/replica/browser/index.js`);
 
 const { postMessage } = BroadcastChannel.prototype;
 /** The messages that wait for `release`, once `hold` was called. */
@@ -18,9 +19,10 @@ function release() {
 }
 
 const heard = [];
-const opened = quorate.TagTabs.open("mail").then((tags) => {
+const opened = loading.then(async (quorate) => {
+  const tags = await quorate.TagTabs.open("mail");
   tags.subscribe((changes) => heard.push(changes ?? "another tab"));
-  globalThis.tags = tags;
+  Object.assign(globalThis, { quorate, tags });
 });
 
-Object.assign(globalThis, { quorate, opened, heard, held, hold, release });
+Object.assign(globalThis, { opened, heard, held, hold, release });

@@ -4,7 +4,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { downloads, profile } from "../browser.js";
+import { profile } from "../browser.js";
+import { downloads } from "../server.js";
 import { LIMIT, Ledger, SEEDS, seeded, until } from "../support.js";
 
 test("all tabs have the same tags, and hear of each change, down to the last tab", LIMIT, async (t) => {
@@ -59,7 +60,7 @@ test("a failed write stops its tab, and the next tab completes the calls of the 
   const errors = await leader.evaluate(() => {
     return Promise.all([tags.closed, tags.of("mail")].map((it) => it.catch((error) => `${error.code} ${error}`)));
   });
-  for (const error of errors) assert.match(error, /^storage-failed .*disk is full/);
+  for (const error of errors) assert.match(error, /^storage-failed .*disk is full.*delete other data of this site/);
 });
 
 test("a mistake fails only its own call, and `close` finishes the earlier ones", LIMIT, async (t) => {
@@ -72,6 +73,27 @@ test("a mistake fails only its own call, and `close` finishes the earlier ones",
     assert.deepEqual(codes, ["bad-argument", "bad-argument", "done", "done", "closed", "done"]);
   }
   assert.deepEqual(await (await open()).evaluate(() => tags.of("a")), ["b"]);
+});
+
+test("an option is refused with its name", LIMIT, async (t) => {
+  const page = await (await profile(t))();
+  const opening = page.evaluate(() => quorate.TagTabs.open("mail", { peers: {}, secret: "s" }));
+  await assert.rejects(opening, /has no option `peers`.*TagHost/);
+});
+
+test("once the storage is cleared, no tab reads the old tags, and all listeners hear of it", LIMIT, async (t) => {
+  for (const clear of [
+    async () => void (await fetch("/logout")),
+    () => new Promise((resolve) => (indexedDB.deleteDatabase("quorate-storage:tabs:mail").onsuccess = () => resolve())),
+  ]) {
+    const open = await profile(t);
+    const tabs = [await open(), await open()];
+    await tabs[1].evaluate(() => tags.add("mail", "private"));
+    await tabs[1].evaluate(clear);
+    for (const tab of tabs) await tab.waitForFunction(() => heard.includes("another tab"));
+    for (const tab of [...tabs, await open()]) assert.deepEqual(await tab.evaluate(() => tags.objects()), []);
+    assert.deepEqual(await tabs[0].evaluate(() => tags.add("mail", "new").then(() => tags.of("mail"))), ["new"]);
+  }
 });
 
 test("hosts on IndexedDB sync over a channel, and start again from their storage", LIMIT, async (t) => {

@@ -1,19 +1,17 @@
-// Files in IndexedDB.
-//
-// Version 1 of the database has two object stores. `files` maps a name to `{ id, chunks }`, and `chunks` maps
-// `[id, number]` to bytes. An append adds one chunk, and a rename copies none.
+// Files in IndexedDB, for one host. `database.js` describes their layout.
 
 import { QuorateError } from "../../error.js";
 import { refuse } from "../checks.js";
-import { concatenate } from "./bytes.js";
+import * as idb from "./database.js";
 import { hasLocks, takeLock } from "./locks.js";
-
-const VERSION = 1;
-const PREFIX = "quorate-storage:";
-const STORES = ["files", "chunks"];
 
 /** @typedef {import("../storage.js").StorageOperation} StorageOperation */
 /** @typedef {{ id: number, chunks: number }} File */
+
+const CHANGED = "the browser closed the connection, and the files have changed since: open the storage again";
+
+/** @type {WeakMap<object, Promise<QuorateError>>} */
+const losses = new WeakMap();
 
 /** Durable files in IndexedDB, for one tab or worker at a time. */
 export class IndexedDbStorage {
@@ -25,6 +23,10 @@ export class IndexedDbStorage {
   #files;
   /** The end of the latest call. @type {Promise<unknown>} */
   #queue = Promise.resolve();
+  /** @type {PromiseWithResolvers<QuorateError>} */
+  #lost = Promise.withResolvers();
+  /** Why the files are lost. @type {unknown} */
+  #loss;
 
   /**
    * Opens the storage with this name, and creates it if there is none. It rejects with `directory-in-use` if another
@@ -36,11 +38,11 @@ export class IndexedDbStorage {
   static async open(name) {
     const release = await lock(name);
     try {
-      const { database, files } = await connect(PREFIX + name, true);
+      const { database, files } = await connectWithFiles(idb.PREFIX + name, true);
       return new IndexedDbStorage(database, files, release);
     } catch (error) {
       await release();
-      throw storageFailed(error);
+      throw idb.storageFailed(error);
     }
   }
 
@@ -52,7 +54,7 @@ export class IndexedDbStorage {
    */
   static async delete(name) {
     const release = await lock(name);
-    await resultOf(indexedDB.deleteDatabase(PREFIX + name)).finally(release);
+    await idb.resultOf(indexedDB.deleteDatabase(idb.PREFIX + name)).finally(release);
   }
 
   /** @private @param {IDBDatabase} database @param {Map<string, File>} files @param {() => Promise<void>} release */
@@ -61,8 +63,8 @@ export class IndexedDbStorage {
     this.#database = database;
     this.#files = files;
     this.#release = release;
-    // Someone deletes the database. Later writes must fail, because they would not be found again.
-    database.onversionchange = () => this.#disconnect();
+    losses.set(this, this.#lost.promise);
+    this.#watch();
   }
 
   /** Returns the names of all files. @returns {Promise<string[]>} */
@@ -72,14 +74,7 @@ export class IndexedDbStorage {
 
   /** Returns a whole file, if it exists. @param {string} file @returns {Promise<Uint8Array | undefined>} */
   read(file) {
-    return this.#connected(async () => {
-      const found = this.#files.get(file);
-      if (!found) return undefined;
-      const store = this.#database.transaction("chunks").objectStore("chunks");
-      const chunks = await resultOf(store.getAll(chunksOf(found)));
-      if (chunks.length !== found.chunks) throw new Error(`a part of ${file} is missing`);
-      return concatenate(chunks);
-    });
+    return this.#connected(() => idb.readFile(this.#database, this.#files, file));
   }
 
   /**
@@ -92,21 +87,7 @@ export class IndexedDbStorage {
     refuse(!Array.isArray(operations), "`run` takes an array of operations");
     const copies = operations.map(withOwnBytes);
     return this.#connected(async () => {
-      // With the default durability, a transaction may complete before the disk has it.
-      const transaction = this.#database.transaction(STORES, "readwrite", { durability: "strict" });
-      const files = new Map(this.#files);
-      await new Promise((resolve, reject) => {
-        transaction.oncomplete = resolve;
-        transaction.onabort = () => reject(transaction.error);
-        try {
-          for (const operation of copies) perform(operation, files, transaction);
-          transaction.commit();
-        } catch (error) {
-          reject(error);
-          transaction.abort();
-        }
-      });
-      this.#files = files;
+      this.#files = await idb.writeFiles(idb.beginWrite(this.#database), this.#files, copies);
     });
   }
 
@@ -116,6 +97,23 @@ export class IndexedDbStorage {
       this.#disconnect();
       await this.#release();
     });
+  }
+
+  #watch() {
+    // Someone deletes the database. Later writes must fail, because they would not be found again.
+    this.#database.onversionchange = () => this.#lose(new idb.Deleted());
+    // The browser closes the connection when it clears the site's data, but also for other reasons.
+    this.#database.onclose = () => {
+      const check = () => this.#connected(() => idb.listFiles(this.#database.transaction("files")));
+      check().catch(() => {});
+    };
+  }
+
+  /** @param {unknown} reason */
+  #lose(reason) {
+    this.#disconnect();
+    this.#loss = reason;
+    this.#lost.resolve(idb.storageFailed(reason));
   }
 
   #disconnect() {
@@ -133,7 +131,7 @@ export class IndexedDbStorage {
       try {
         return await work();
       } catch (error) {
-        if (this.#isClosed || isOpen(this.#database)) throw error;
+        if (this.#isClosed || idb.isOpen(this.#database)) throw this.#loss ?? error;
         await this.#reconnect();
         return work();
       }
@@ -141,58 +139,47 @@ export class IndexedDbStorage {
   }
 
   async #reconnect() {
-    const { database, files } = await connect(this.#database.name, false);
-    database.onversionchange = () => this.#disconnect();
+    const { database, files } = await connectWithFiles(this.#database.name, false).catch((error) => {
+      if (error instanceof idb.Deleted) this.#lose(error);
+      throw error;
+    });
     this.#database = database;
+    this.#watch();
     /** @param {[string, File]} entry */
     const isKept = ([name, { id, chunks }]) => files.get(name)?.id === id && files.get(name)?.chunks === chunks;
     if (files.size === this.#files.size && [...this.#files].every(isKept)) return;
     // A member that has lost a write could vote twice, and a write that did complete must not be repeated.
-    this.#disconnect();
-    throw new Error("the browser closed the connection, and the files have changed since: open the storage again");
+    this.#lose(new Error(CHANGED));
+    throw this.#loss;
   }
 
   /** @template T @param {() => Promise<T>} work @returns {Promise<T>} */
   #inOrder(work) {
     const result = this.#queue.then(work);
     this.#queue = result.catch(() => {});
-    return result.catch((error) => Promise.reject(storageFailed(error)));
+    return result.catch((error) => Promise.reject(idb.storageFailed(error)));
   }
 }
 
 /**
- * Opens a database, and reads its table of files.
+ * Resolves with an error once the browser or a script has deleted the files of this storage. A host that kept running
+ * would answer from memory, although the user has cleared the site's data.
  *
- * @param {string} name @param {boolean} creates Whether a missing database is created.
+ * @param {object} storage Any other storage than an `IndexedDbStorage` is never reported.
+ * @returns {Promise<QuorateError>}
  */
-async function connect(name, creates) {
-  const request = indexedDB.open(name, VERSION);
-  let isMissing = false;
-  request.onupgradeneeded = () => {
-    isMissing = !creates;
-    if (creates) for (const store of STORES) request.result.createObjectStore(store);
-    else request.transaction?.abort();
-  };
-  const database = await resultOf(request).catch((error) => {
-    throw isMissing ? new Error("the browser has deleted the database") : error;
-  });
+export function whenLost(storage) {
+  return losses.get(storage) ?? new Promise(() => {});
+}
+
+/** @param {string} name @param {boolean} creates Whether a missing database is created. */
+async function connectWithFiles(name, creates) {
+  const database = await idb.connect(name, creates);
   try {
-    const store = database.transaction("files").objectStore("files");
-    const [names, files] = await Promise.all([resultOf(store.getAllKeys()), resultOf(store.getAll())]);
-    return { database, files: /** @type {Map<string, File>} */ (new Map(names.map((it, at) => [it, files[at]]))) };
+    return { database, files: await idb.listFiles(database.transaction("files")) };
   } catch (error) {
     database.close();
     throw error;
-  }
-}
-
-/** The event `close` comes only after the transactions have failed, so this tries one. @param {IDBDatabase} database */
-function isOpen(database) {
-  try {
-    database.transaction("files");
-    return true;
-  } catch {
-    return false;
   }
 }
 
@@ -210,79 +197,19 @@ function withOwnBytes(operation) {
   return { ...operation, bytes: new Uint8Array(type === "Uint8Array" ? operation.bytes : operation.bytes.slice(0)) };
 }
 
-/** @param {StorageOperation} operation @param {Map<string, File>} files @param {IDBTransaction} transaction */
-function perform(operation, files, transaction) {
-  // Every transaction is durable.
-  if (operation.do === "sync" || operation.do === "syncDirectory") return;
-  const [names, chunks] = [transaction.objectStore("files"), transaction.objectStore("chunks")];
-  /** @param {string} name @param {File | undefined} file */
-  const assign = (name, file) => {
-    const replaced = files.get(name);
-    if (replaced && replaced.id !== file?.id) chunks.delete(chunksOf(replaced));
-    if (file) names.put(file, name);
-    else names.delete(name);
-    if (file) files.set(name, file);
-    else files.delete(name);
-  };
-  /** @param {File} file @param {Uint8Array} bytes */
-  const extend = ({ id, chunks: count }, bytes) => {
-    chunks.put(bytes, [id, count]);
-    assign(operation.file, { id, chunks: count + 1 });
-  };
-  const existing = () => {
-    const file = files.get(operation.file);
-    if (!file) throw new Error(`there is no file ${operation.file}`);
-    return file;
-  };
-  switch (operation.do) {
-    case "write":
-      return extend({ id: 1 + Math.max(0, ...[...files.values()].map(({ id }) => id)), chunks: 0 }, operation.bytes);
-    case "append":
-      return extend(existing(), operation.bytes);
-    case "remove":
-      return assign(operation.file, undefined);
-    case "rename": {
-      const file = existing();
-      files.delete(operation.file);
-      names.delete(operation.file);
-      return assign(operation.to, file);
-    }
-    default:
-      throw new Error(`there is no operation ${Object(operation).do}`);
-  }
-}
-
-/** @param {File} file */
-function chunksOf({ id }) {
-  return IDBKeyRange.bound([id, 0], [id, Infinity]);
-}
-
 /**
  * Takes the lock of a storage. Two hosts on the files of one member could vote twice in a term.
  *
- * @param {string} name
+ * @param {string} name @param {"shared"} [mode] Those who share the lock must keep each other from writing.
  * @returns {Promise<() => Promise<void>>} A function that releases it.
  */
-async function lock(name) {
+export async function lock(name, mode) {
   refuse(typeof name !== "string" || name === "", "a storage needs a name");
   if (!hasLocks() || !globalThis.indexedDB) {
     throw new QuorateError("unsupported", "IndexedDbStorage needs a browser, and a page from HTTPS or localhost");
   }
-  const release = await takeLock(PREFIX + name).catch((error) => Promise.reject(storageFailed(error)));
+  const release = await takeLock(idb.PREFIX + name, mode).catch((error) => Promise.reject(idb.storageFailed(error)));
   if (release) return release;
   const message = `the storage "${name}" is open in another tab or worker: close that one first`;
   throw new QuorateError("directory-in-use", message);
-}
-
-/** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
-function resultOf(request) {
-  return new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  });
-}
-
-/** @param {unknown} cause */
-function storageFailed(cause) {
-  return new QuorateError("storage-failed", `IndexedDB failed: ${cause}`, undefined, undefined, { cause });
 }

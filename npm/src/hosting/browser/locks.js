@@ -11,14 +11,14 @@ export function hasLocks() {
 /**
  * Takes a lock. It rejects with a `SecurityError` if this origin may have none.
  *
- * @param {string} name
+ * @param {string} name @param {LockMode} [mode]
  * @returns {Promise<(() => Promise<void>) | undefined>} A function that releases it, or nothing if another keeps it.
  */
-export function takeLock(name) {
+export function takeLock(name, mode = "exclusive") {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(PATIENCE);
     const hold = () => new Promise((release) => resolve(() => (release(undefined), held)));
-    const held = navigator.locks.request(name, { signal }, hold).then(
+    const held = navigator.locks.request(name, { mode, signal }, hold).then(
       () => {},
       (error) => (signal.aborted ? resolve(undefined) : reject(error)),
     );

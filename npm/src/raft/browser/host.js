@@ -1,5 +1,6 @@
 // A member of a group, on a storage and a transport that the program passes in.
 
+import { whenLost } from "../../hosting/browser/indexeddb.js";
 import { inUse, isWhole, refuse, requireParts } from "../../hosting/checks.js";
 import { Host } from "../../quorate_host.js";
 import { Driver } from "../host/driver.js";
@@ -136,6 +137,7 @@ async function start(options, founds) {
       }),
     });
     await driver.start();
+    void whenLost(storage).then((error) => driver?.stop(error));
     return { driver, all };
   } catch (error) {
     await (driver ? driver.stop() : release());

@@ -5,8 +5,9 @@ import { hasLocks } from "../../hosting/browser/locks.js";
 import { refuse } from "../../hosting/checks.js";
 import { Listeners } from "../host/listeners.js";
 import { init } from "../index.js";
+import { Election } from "./election.js";
 import { answer, openReplica } from "./leader.js";
-import { namesOf } from "./messages.js";
+import { namesOf, randomId } from "./messages.js";
 
 /** @typedef {import("./messages.js").Message} Message */
 /** @typedef {import("./messages.js").Call} Call */
@@ -14,18 +15,20 @@ import { namesOf } from "./messages.js";
 
 /** Keeps others from calling the constructor. */
 const OPENING = Symbol();
+/** The most calls that a tab has with the leader. An import must not keep it busy for so long that it seems frozen. */
+const WINDOW = 5_000;
 
 /** The same tags in every tab of a browser, however many are open. They are stored in IndexedDB. */
 export class TagTabs {
   #name;
   #names;
   #channel;
-  /** A random whole number of 53 bits. */
-  #id = Number(new DataView(crypto.getRandomValues(new Uint8Array(8)).buffer).getBigUint64(0) >> 11n);
+  #election;
+  #id = randomId();
   /** The ID of the leader, while one is known. @type {number | undefined} */
   #leader;
-  /** The replica, if this tab leads. @type {import("../host/driver.js").Driver | undefined} */
-  #driver;
+  /** The replica, if this tab leads. @type {import("./leader.js").Leader | undefined} */
+  #own;
   #lastNumber = 0;
   /** The unanswered calls, oldest first. @type {Map<number, { call: Call } & PromiseWithResolvers<any>>} */
   #pending = new Map();
@@ -45,10 +48,14 @@ export class TagTabs {
    * Opens the tags with this name, and creates them if there are none.
    *
    * @param {string} name
+   * @param {never[]} rest It takes no options.
    * @returns {Promise<TagTabs>}
    */
-  static async open(name) {
+  static async open(name, ...rest) {
     refuse(typeof name !== "string" || name === "", 'TagTabs.open takes a name, such as "photos"');
+    const [option] = Object.keys(Object(rest[0]));
+    const advice = "it shares tags only among the tabs of this browser. To sync with peers, use TagHost";
+    refuse(option, `TagTabs.open has no option \`${option}\`: ${advice}`);
     if (!hasLocks() || !globalThis.indexedDB) {
       throw new QuorateError("unsupported", "TagTabs needs a browser, and a page from HTTPS or localhost");
     }
@@ -64,6 +71,7 @@ export class TagTabs {
     refuse(key !== OPENING, "open the tags with `await TagTabs.open(name)`");
     this.#name = name;
     this.#names = namesOf(name);
+    this.#election = new Election(this.#names, (term) => this.#lead(term));
     this.#channel = new BroadcastChannel(this.#names.channel);
     this.#stopped = navigator.locks
       .request(this.#names.tabLock + this.#id, () => this.#run())
@@ -112,8 +120,8 @@ export class TagTabs {
   }
 
   /**
-   * Calls `listener` when edits of any tab are durable. It gets `undefined` after the tab that stored the tags has
-   * closed, because that tab may not have announced its last changes. Read the tags again then.
+   * Calls `listener` when edits of any tab are durable. It gets `undefined` when changes may have gone unannounced:
+   * after the tab that stored the tags has closed or frozen, or the storage was cleared. Read the tags again then.
    *
    * @param {(changes: TagChange[] | undefined) => void} listener
    * @returns {() => void} A function that unsubscribes.
@@ -143,29 +151,31 @@ export class TagTabs {
     await this.#stopped;
   }
 
-  /** Follows the leader until it is this tab's turn, and then leads. It returns when this tab stops. */
+  /** Follows the leader, and leads when it is this tab's turn. It returns when this tab stops. */
   async #run() {
-    const { signal } = this.#stopping;
     this.#channel.onmessage = ({ data }) => this.#receive(data);
     this.#channel.postMessage({ kind: "hello" });
-    await navigator.locks.request(this.#names.leaderLock, { signal }, () => this.#lead(signal)).catch((error) => {
-      if (error !== signal.reason) throw error;
-    });
+    await this.#election.run(this.#stopping.signal);
   }
 
-  /** @param {AbortSignal} signal */
-  async #lead(signal) {
-    const driver = await openReplica(this.#name);
-    if (signal.aborted) return driver.close();
-    signal.addEventListener("abort", () => void driver.close());
-    this.#driver = driver;
-    this.#post({ kind: "leader", leader: this.#id });
-    await driver.stopped();
+  /** @param {AbortController} term */
+  async #lead(term) {
+    const id = randomId();
+    const signal = AbortSignal.any([this.#stopping.signal, term.signal]);
+    // This lock shows the next leader whom it must revoke, so it is held until no write can be in flight.
+    await navigator.locks.request(this.#names.tabLock + id, async () => {
+      const own = await openReplica(this.#name, id, term);
+      if (signal.aborted) return own.driver.close();
+      signal.addEventListener("abort", () => void own.driver.close());
+      this.#own = own;
+      this.#post({ kind: "leader", leader: id });
+      await own.driver.stopped().finally(() => (this.#own = undefined));
+    });
   }
 
   /** @param {Message} message */
   #post(message) {
-    const isForItself = "to" in message && message.to === this.#id;
+    const isForItself = "to" in message && [this.#id, this.#own?.id].includes(message.to);
     const hasChanges = message.kind === "results" && message.changes.length > 0;
     if (!isForItself || hasChanges) this.#channel.postMessage(message);
     this.#receive(message);
@@ -175,17 +185,21 @@ export class TagTabs {
   #receive(message) {
     if (this.#stopping.signal.aborted) return;
     if (message.kind === "hello") {
-      if (this.#driver) this.#post({ kind: "leader", leader: this.#id });
+      if (this.#own) this.#post({ kind: "leader", leader: this.#own.id });
     } else if (message.kind === "leader") {
       if (message.leader !== this.#leader) this.#follow(message.leader);
     } else if (message.kind === "calls") {
-      if (message.to !== this.#id || !this.#driver) return;
-      const answered = answer(this.#driver, message.from, message.calls);
-      // Without an answer, the other tabs repeat their calls to the next leader.
-      answered.then((results) => this.#post(results)).catch((error) => this.#stop(error));
+      const own = this.#own;
+      if (message.to !== own?.id) return;
+      // Without an answer, the tabs repeat their calls to the next leader.
+      const fail = (/** @type {unknown} */ error) => void (own.term.signal.aborted || this.#stop(error));
+      answer(own, message.from, message.calls).then((results) => this.#post(results)).catch(fail);
     } else if (message.kind === "results") {
       if (message.changes.length > 0) this.#listeners.call(message.changes);
-      if (message.to === this.#id) for (const result of message.results) this.#settle(result);
+      if (message.to !== this.#id) return;
+      for (const result of message.results) this.#settle(result);
+      this.#election.endWait({ isAnswered: true });
+      this.#send();
     }
   }
 
@@ -194,12 +208,13 @@ export class TagTabs {
     this.#leader = leader;
     // A new leader must get all of them in order, because it skips every number below the last that it has seen.
     this.#unsent = [...this.#pending.values()].map(({ call }) => call);
+    this.#election.endWait({ isAnswered: false });
     this.#send();
-    if (leader !== this.#id) void this.#watch(leader);
+    void this.#watch(leader);
     this.#listeners.call(undefined);
   }
 
-  /** The message of a leader that has closed can arrive after that of its successor. @param {number} leader */
+  /** The message of a leader whose term is over can arrive after that of its successor. @param {number} leader */
   async #watch(leader) {
     const { signal } = this.#stopping;
     await navigator.locks.request(this.#names.tabLock + leader, { mode: "shared", signal }, () => {}).catch(() => {});
@@ -222,8 +237,10 @@ export class TagTabs {
   }
 
   #send() {
-    if (this.#leader === undefined || this.#unsent.length === 0) return;
-    this.#post({ kind: "calls", from: this.#id, to: this.#leader, calls: this.#unsent.splice(0) });
+    if (this.#pending.size > 0) this.#election.expectAnswer();
+    const room = WINDOW - (this.#pending.size - this.#unsent.length);
+    if (this.#leader === undefined || this.#unsent.length === 0 || room <= 0) return;
+    this.#post({ kind: "calls", from: this.#id, to: this.#leader, calls: this.#unsent.splice(0, room) });
   }
 
   /** @param {import("./messages.js").Result} result */
