@@ -84,7 +84,8 @@ test("a node removes only its own unfinished files", LIMIT, async (t) => {
   await nodes.all[0].close();
   for (const name of ["new-7", "new-incoming-8", "new-customers.csv"]) await writeFile(join(nodes.path(1), name), "x");
   await (await nodes.open(1)).close();
-  assert.deepEqual((await readdir(nodes.path(1))).toSorted(), ["journal", "new-customers.csv", "node.json", "snapshot-0"]);
+  const names = (await readdir(nodes.path(1))).toSorted();
+  assert.deepEqual(names, ["journal", "new-customers.csv", "node.json", "snapshot-0"]);
 });
 
 test("an option that is undefined has its default, so the node listens only on loopback", LIMIT, async (t) => {

@@ -23,7 +23,7 @@ impl World {
             _ if stored.is_unused() => {
                 !self.voters_of(node).is_empty() || self.oracle.executed() == 0
             }
-            _ => server.is_adopting,
+            _ => return server.adopted_state.unwrap_or_else(|| self.next_number()),
         };
         if matters { 0 } else { self.next_number() }
     }
@@ -48,7 +48,7 @@ impl World {
             Operation::SyncDirectory,
         ];
         let server = self.server_mut(node);
-        server.is_adopting = true;
+        server.adopted_state = Some(0);
         // If the disk fails, the record stays, which is right too.
         let _ = operations
             .into_iter()

@@ -41,8 +41,8 @@ pub(super) struct Server {
     pub(super) is_doomed: bool,
     /// Whether it stays down.
     pub(super) is_retired: bool,
-    /// Whether an older release has run on its disk, and no node has been ready since.
-    pub(super) is_adopting: bool,
+    /// The initial state of an older release that has run on its disk, until a node has adopted that state.
+    pub(super) adopted_state: Option<u64>,
     /// What it starts from, if it founds a restored group.
     pub(super) source: Option<Source>,
     /// Whether the next snapshot to send cannot be read.
@@ -305,7 +305,7 @@ impl World {
         match output {
             Output::Ready => {
                 process.is_ready = true;
-                self.server_mut(life.node).is_adopting = false;
+                self.server_mut(life.node).adopted_state = None;
                 self.check_return(life)?;
             }
             Output::Store(job) => {
