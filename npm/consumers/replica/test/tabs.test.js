@@ -113,6 +113,18 @@ test("hosts on IndexedDB sync over a channel, and start again from their storage
   assert.deepEqual(found, ["urgent"]);
 });
 
+test("a host stops when the storage is cleared, although it writes nothing", LIMIT, async (t) => {
+  const page = await (await profile(t))();
+  const reason = await page.evaluate(async () => {
+    const [storage, transport] = [await quorate.IndexedDbStorage.open("member"), new quorate.PortTransport()];
+    const host = await quorate.TagHost.open({ group: "mail", id: 1, members: [1], storage, transport, warn() {} });
+    await host.add("mail", "private");
+    await fetch("/logout");
+    return host.closed.catch(({ code, message }) => `${code}: ${message}`);
+  });
+  assert.match(reason, /^storage-failed: .*the database was deleted/);
+});
+
 /** Runs in a tab. It keeps adding tags, and removes some that it reads, which may have been added by an open call. */
 async function editForEver(name) {
   for (let edit = 0; ; edit++) {

@@ -1,5 +1,6 @@
 // A member of a group, on a storage and a transport that the program passes in.
 
+import { whenLost } from "../../hosting/browser/indexeddb.js";
 import { inUse, refuse, requireId, requireKnown, requireParts } from "../../hosting/checks.js";
 import { Driver } from "../host/driver.js";
 import { recoverFile } from "../host/file.js";
@@ -47,6 +48,7 @@ export class TagHost extends Member {
       open: () => transport.open(links.own, (peer, link) => links.accept(peer, link)),
       close: () => transport.close(),
     }));
+    void whenLost(storage).then((error) => driver.fail(error));
     return new TagHost(driver);
   }
 

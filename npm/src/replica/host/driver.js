@@ -164,6 +164,11 @@ export class Driver {
     await this.#stopped.promise.catch(() => {});
   }
 
+  /** Stops without another write. @param {unknown} failure */
+  fail(failure) {
+    void this.#stop(failure);
+  }
+
   async #finishFile() {
     await this.#whenStored();
     if (this.#isStopped || this.#replica.lastIo === 0) return;
