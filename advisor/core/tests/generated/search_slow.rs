@@ -29,10 +29,10 @@ fn climb(name: &str, start: u64, ratio: fn(&Ratios) -> f64) -> f64 {
     worst
 }
 
-/// Each search starts from the benchmark's worst case.
+/// Each search starts from one of the benchmark's worst cases.
 #[test]
 fn no_search_finds_a_runaway() {
-    assert!(climb("cost", 1_000, |it| it.cost) <= 2.0);
-    assert!(climb("largest fleet", 1_000, |it| it.fleet) <= 16.0);
-    assert!(climb("overload", 1_000, |it| it.overload) <= 5.0);
+    assert!(climb("cost", 1_130, |it| it.cost) <= 2.0);
+    assert!(climb("largest fleet", 1_096, |it| it.fleet) <= 16.0);
+    assert!(climb("overload", 1_180, |it| it.overload) <= 5.0);
 }

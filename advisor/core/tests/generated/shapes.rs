@@ -103,6 +103,27 @@ fn short_regular_spikes_cost_little_more_than_with_an_hpa_or_cause_half_the_over
 }
 
 #[test]
+fn a_daily_step_that_saturates_the_nodes_is_learned_from_cpu_usage_alone() {
+    let platform = Platform {
+        metrics: Metrics::CpuAndWorkIsLost,
+        ..Platform::PERFECT
+    };
+    for start in 535..540 {
+        let overload = |days| {
+            let is_busy = |minute| (start..1_020).contains(&(minute % DAY));
+            let load = Load::of(
+                days * DAY,
+                |minute| if is_busy(minute) { 30.0 } else { 6.0 },
+            );
+            run(&load, &platform, &own_policy(&platform)).overload
+        };
+        // Without the pattern, each of the four mornings would have over four minutes.
+        let late = overload(8) - overload(4);
+        assert!(late <= 4.0, "minute {start}: {late}");
+    }
+}
+
+#[test]
 fn spikes_that_have_ended_get_no_nodes_any_more() {
     let platform = Platform::PERFECT;
     let until = |minutes| {

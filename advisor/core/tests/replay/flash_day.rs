@@ -43,7 +43,7 @@ const EXPECTED: [(&str, [u64; 4]); CONTENDERS.len()] = [
 #[test]
 fn every_contender_has_its_numbers() {
     let trace = trace();
-    for (contender, (name, expected)) in CONTENDERS.iter().zip(EXPECTED) {
+    let found = CONTENDERS.map(|contender| {
         let score = play(&trace, &mut *(contender.fresh)(service(&trace)));
         let found = [
             score.minutes(),
@@ -51,8 +51,9 @@ fn every_contender_has_its_numbers() {
             score.flips,
             score.actions,
         ];
-        assert_eq!((contender.name, found), (name, expected));
-    }
+        (contender.name, found)
+    });
+    assert_eq!(found, EXPECTED);
 }
 
 #[test]

@@ -5,12 +5,10 @@
 
 use super::{Moment, ready_samples};
 use crate::fixed::{per_mille, scaled};
-use crate::{Fleet, Level, Micros, NodeSample};
+use crate::{Fleet, Level, Micros};
 
 /// The time for which a node is young. It is also the longest that a sample's window is assumed to be.
 pub(crate) const SETTLE_TIME: Micros = Micros::from_secs(300);
-/// A node that becomes ready this long after it was requested has recovered, and has not just started.
-const LONGEST_BOOT: Micros = Micros::from_secs(1_800);
 /// The usage, per mille of that of the old nodes, above which young nodes are visibly busier.
 const BUSIER: i64 = 1_100;
 /// A cut of up to one in this many parts of the young nodes' CPU is taken for uneven load.
@@ -21,7 +19,7 @@ const UNEVEN_DIVISOR: i64 = 4;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(super) struct WarmUp {
-    /// The total CPU usage that counted at the last evaluation, in thousandths of a node.
+    /// The total CPU usage that counted before the young nodes came, or the highest since, in thousandths of a node.
     cpu_total: i64,
     /// The time for which all nodes have been young.
     young_for: Micros,
@@ -47,11 +45,15 @@ impl WarmUp {
     /// Lowers the CPU usage of `fleet` by what its young nodes burn.
     pub(super) fn limit(&mut self, moment: &Moment<'_>, fleet: &mut Fleet) -> Cut {
         let (mut young, mut old) = (Usage::default(), Usage::default());
+        let mut has_young = false;
         for sample in ready_samples(moment.observation) {
+            // A restarted container burns CPU like a new one, so the last change of state counts.
+            let start = sample.state_since.or(sample.started_at);
+            let is_young = start.is_some_and(|at| moment.now.since(at) < SETTLE_TIME);
+            has_young |= is_young;
             let Some(cpu) = sample.cpu.fresh() else {
                 continue;
             };
-            let is_young = start(sample).is_some_and(|at| moment.now.since(at) < SETTLE_TIME);
             let usage = if is_young { &mut young } else { &mut old };
             usage.nodes += sample.count;
             usage.cpu = (usage.cpu).saturating_add(cpu.saturating_mul(sample.count.into()));
@@ -77,10 +79,16 @@ impl WarmUp {
             return Cut::default();
         };
         let cut = young.cpu.saturating_sub(most).max(0);
-        self.cpu_total = old.cpu.saturating_add(young.cpu - cut);
+        let total = old.cpu.saturating_add(young.cpu - cut);
+        // The first samples of young nodes are missing or too low. They must not lower the limit for the later ones.
+        self.cpu_total = if has_young {
+            self.cpu_total.max(total)
+        } else {
+            total
+        };
         if cut > 0 {
-            let mean = self.cpu_total / i64::from(old.nodes + young.nodes);
-            fleet.cpu_total = Level::map(fleet.cpu_total, |_| self.cpu_total);
+            let mean = total / i64::from(old.nodes + young.nodes);
+            fleet.cpu_total = Level::map(fleet.cpu_total, |_| total);
             fleet.cpu = Level::map(fleet.cpu, |_| mean);
         }
         let is_burning = cut > young.cpu / UNEVEN_DIVISOR;
@@ -88,13 +96,5 @@ impl WarmUp {
             nodes: if is_burning { young.nodes } else { 0 },
             cpu: cut,
         }
-    }
-}
-
-/// Returns the time at which a ready node has finished its start, as far as the host reports it.
-fn start(sample: &NodeSample) -> Option<Micros> {
-    match (sample.started_at, sample.state_since) {
-        (Some(started), Some(ready)) if ready.since(started) > LONGEST_BOOT => Some(started),
-        (started, ready) => ready.or(started),
     }
 }

@@ -182,6 +182,53 @@ fn start_up_cpu_adds_nothing_while_the_means_of_the_old_nodes_lag() {
 }
 
 #[test]
+fn a_restart_of_old_nodes_counts_as_their_start() {
+    for kind in KINDS {
+        let scaler = Scaler::settled(kind, 10);
+        let restarted = NodeSample {
+            started_at: Some(at(1)),
+            state_since: Some(at(scaler.second)),
+            ..measured(10, 2_000)
+        };
+        assert_eq!(scaler.range(4, 10, &[restarted]), (10, 10), "{kind}");
+    }
+}
+
+#[test]
+fn low_first_samples_after_an_update_do_not_hide_the_earlier_load() {
+    let mut scaler = Scaler::settled("threshold", 10);
+    let young = |cpu, since| NodeSample {
+        state_since: Some(at(since)),
+        ..measured(10, cpu)
+    };
+    let since = scaler.second;
+    scaler.target(10, &[young(100, since)]);
+    let decision = scaler.decide(&fleet(10, &[young(1_000, since)]));
+    assert_eq!(decision.chain.fleet.cpu.value(), Some(600));
+}
+
+#[test]
+fn idle_new_nodes_do_not_cancel_the_order_that_the_full_ones_need() {
+    for seed in 0..scaled(200) {
+        let random = &mut Random::new(seed);
+        let size = between(random, 8, 400);
+        let mut scaler = Scaler::settled("quorate", size);
+        let full = measured(size, 1_000);
+        let ordered = scaler.target(size, std::slice::from_ref(&full));
+        let new = between(random, 1, size / 2);
+        let groups = [
+            full,
+            measured(new, between(random, 0, 600).into()),
+            without_sample(ordered - size - new, NodeState::Starting),
+        ];
+        assert!(
+            scaler.range(4, ordered, &groups).0 >= ordered,
+            "seed {seed}"
+        );
+    }
+}
+
+#[test]
 fn nodes_that_keep_restarting_under_their_load_get_help() {
     for kind in KINDS {
         let mut scaler = Scaler::settled(kind, 10);

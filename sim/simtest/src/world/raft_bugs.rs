@@ -28,18 +28,18 @@ fn recipe(bug: Bug) -> Option<(Scenario, u64, &'static str)> {
         Bug::AllowsOverlappingChanges => (two_changes, 0, "appended a membership change"),
         Bug::CampaignsWithAppliedMembership => (random_faults, 5, "not a quorum of the newest"),
         Bug::TrustsStaleWrites => (deposed_leader, 0, "not on its disk"),
-        Bug::TruncatesWithoutConflict => (random_faults, 19, "truncated its log"),
+        Bug::TruncatesWithoutConflict => (random_faults, 27, "truncated its log"),
         // This needs an append that ends before the follower's first conflicting entry. The node's leader sends none:
         // it probes backwards from the end of its log, and the hints stop at the last common entry. So the first append
         // that a follower accepts starts with the leader's entry at the conflict, and replaces all outdated ones.
         Bug::CommitsBeyondMatch => return None,
         Bug::StoresHardStateFirst => (random_faults, 5, "cannot start"),
-        Bug::PreVoteIgnoresLog => (outdated_survivor, 0, "has an outdated log"),
+        Bug::PreVoteIgnoresLog => (outdated_survivor, 2, "has an outdated log"),
         Bug::LeadsWithoutQuorum => (deaf_leader, 0, "serve no request"),
         Bug::RejectsSnapshotFromBeforeJoining => (random_faults, 5, "has not recovered"),
         Bug::TransferUsesPreVote => (transfer, 0, "has not taken over"),
         Bug::LeaseLastsTooLong => (late_replies, 0, "confirmed a read"),
-        Bug::ExecutesDuplicates => (random_faults, 0, "twice"),
+        Bug::ExecutesDuplicates => (random_faults, 2, "twice"),
     })
 }
 

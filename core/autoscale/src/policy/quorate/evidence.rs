@@ -63,12 +63,15 @@ impl Evidence {
         // The CPU usage that replaces them does not show that workers who wait for I/O are busy.
         let lacks_served = is_lost(&mut self.served_at, context.has_served, sample.age);
         let lacks_backlog = is_lost(&mut self.backlog_at, context.has_backlog, sample.age);
+        // New nodes with low first samples must not cancel the rest of the order that the full ones need.
+        let may_be_full =
+            context.work.is_some_and(|it| it.may_be_full) && tick.queue_milli.is_none();
         let rules = [
             (self.outage_at.is_some(), QuorateRule::Outage),
             (context.is_partial, QuorateRule::MissingData),
             (lacks_served || lacks_backlog, QuorateRule::LostMetric),
             (jobs_milli.is_some() || sample.is_behind, QuorateRule::Queue),
-            (sample.is_estimate, QuorateRule::Estimate),
+            (sample.is_estimate || may_be_full, QuorateRule::Estimate),
         ];
         let first = rules.into_iter().find(|(applies, _)| *applies);
         Doubt {

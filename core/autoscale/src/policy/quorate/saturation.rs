@@ -9,7 +9,7 @@ use crate::Micros;
 use crate::fixed::{micro, scaled};
 
 /// The utilization, per mille, above which a fleet without a queue metric may be hiding demand.
-const NEARLY_SATURATED: u32 = 950;
+pub(super) const NEARLY_SATURATED: u32 = 950;
 /// A fleet that is full again within this time has the same overload. Its new nodes may have no samples for that long.
 const SAME_OVERLOAD: Micros = Micros::from_secs(600);
 
