@@ -64,7 +64,7 @@ impl Node {
         self.outputs.extend(frame.map(|_| Output::Disconnect(link)));
     }
 
-    /// Returns whether a peer takes part in this group. If so, learns what it has sent so far.
+    /// Returns whether a peer takes part in this group. Learns what a member or the leader has sent so far.
     ///
     /// `message` is the Raft message that has just arrived from it.
     pub(super) fn trust(&mut self, sender: Sender, message: Option<&Message>) -> bool {
@@ -72,12 +72,13 @@ impl Node {
             return false;
         };
         let (founders, group) = (link.founders, link.group());
-        // A node that has no group ID yet may not know the current members either, but only they send it messages.
+        // A node that has no group ID yet may not know the current members either, so it answers any node's messages.
         let is_addressed = self.group.id.is_none() && message.is_some();
         if !(link.is_trusted || is_addressed || self.is_member(link)) || !self.admit(sender) {
             return false;
         }
-        if self.group.id.is_none() && message.is_some_and(|it| it.body.is_from_leader()) {
+        let is_from_leader = message.is_some_and(|it| it.body.is_from_leader());
+        if self.group.id.is_none() && is_from_leader {
             if self.is_joining() && self.identity.group.is_none() && founders.is_some() {
                 self.identity.group = founders;
                 (self.group.has_changed, self.group.has_new_id) = (true, true);
@@ -85,10 +86,16 @@ impl Node {
             }
             self.adopt_group(group);
         }
+        let is_member = (self.peers.link(sender.link)).is_some_and(|link| self.is_member(link));
         let Some(link) = self.peers.link_mut(sender.link) else {
             return false;
         };
         link.is_trusted = true;
+        // A node that is left over from an earlier group asks for votes too. Its roster has other disks under the same
+        // node IDs, so a healthy member would count as having lost its disk. The roster waits on the link instead.
+        if !(is_from_leader || is_member) {
+            return true;
+        }
         for (node, disk) in link.disks.drain(..) {
             self.roster.learn(node, disk);
         }

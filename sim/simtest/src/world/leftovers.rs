@@ -67,7 +67,7 @@ impl World {
         frames.extend(is_member.then(|| Frame::Excluded("a stranger says so".into())));
         #[cfg(feature = "mutants")]
         if self.setup.has_stragglers && !is_member {
-            frames = vec![self.leftover_vote_request(STRANGER, node)];
+            frames.push(self.leftover_vote_request(STRANGER, node));
         }
         for frame in frames {
             self.input(life, Input::Frame { link, frame });
