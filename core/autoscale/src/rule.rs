@@ -5,8 +5,8 @@
 
 use core::cell::Cell;
 
-use super::evidence;
-use super::policy::custom::{Answer, Custom};
+use super::evidence::{self, Answer};
+use super::policy::custom::Custom;
 use super::situation::Situation;
 use super::{Bounds, Decision, Executed, Fleet, Observation, Policy, State, Strategy, decide};
 use crate::Micros;

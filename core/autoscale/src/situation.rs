@@ -43,7 +43,7 @@ impl<'a> Situation<'a> {
         state.notice_resize(policy, observation.ordered(), now);
         let size = CurrentSize::of(&mut state.ordered, &observation, &fleet, now);
         let mut verdict = Verdict::default();
-        if !policy.strategy.is_imitation() {
+        if let Some(uses) = policy.strategy.uses(&observation) {
             let moment = Moment {
                 observation: &observation,
                 requested: size.requested,
@@ -51,7 +51,7 @@ impl<'a> Situation<'a> {
                 elapsed: state.last_evaluation().map_or_default(|at| now.since(at)),
             };
             let evidence = state.evidence.get_or_insert_default();
-            verdict = evidence.judge(&policy.strategy, &moment, &mut fleet, &mut corrections);
+            verdict = evidence.judge(uses, &moment, &mut fleet, &mut corrections);
             verdict.is_lacking &= !policy.bugs().injects(Bug::QuorateScalesInOnPartialData);
         }
         Self {

@@ -14,7 +14,7 @@ const LAYERS: &[(&str, &str)] = &[
         "decide inspect prometheus scale seeds fuzz mutants",
     ),
     ("client/src", "shared.rs disk net document.rs"),
-    ("core/autoscale/src", "guard policy controller"),
+    ("core/autoscale/src", "evidence guard policy controller"),
     (
         "core/crdt/src",
         "collections path event text store stability membership encoding types seed",

@@ -14,9 +14,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::ToString;
 
 use self::warm_up::WarmUp;
-use super::policy::custom::Answer;
-use super::policy::quorate::SERVED;
-use super::{Corrections, Fleet, Level, NodeSample, NodeState, Observation, Resource, Strategy};
+use super::{Corrections, Fleet, Level, NodeSample, NodeState, Observation, Resource};
 use crate::Micros;
 
 /// What is remembered of earlier observations.
@@ -49,6 +47,27 @@ pub(crate) struct Verdict {
     pub(crate) start_up_cpu: i64,
 }
 
+/// The metrics of the nodes that a policy uses.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Uses {
+    Nothing,
+    Cpu,
+    /// CPU, memory and the queue.
+    Resources,
+    /// Those that a user's rule reads. It has an answer once it has been called.
+    Rule(Option<Answer>),
+}
+
+/// The size that a rule has returned, and what it knew.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Answer {
+    pub(crate) nodes: u32,
+    /// The ready nodes that lack a metric which the rule has read, if the rule has said which those are.
+    pub(crate) silent: Option<u32>,
+    /// The silent nodes that the rule saw as starting.
+    pub(crate) hidden: u32,
+}
+
 /// The fleet at one evaluation.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Moment<'a> {
@@ -61,10 +80,10 @@ pub(crate) struct Moment<'a> {
 }
 
 impl Evidence {
-    /// Judges `moment` for `strategy`, and takes the CPU of starting nodes out of `fleet`.
+    /// Judges `moment` for a policy that `uses` some metrics, and takes the CPU of starting nodes out of `fleet`.
     pub(crate) fn judge(
         &mut self,
-        strategy: &Strategy,
+        uses: Uses,
         moment: &Moment<'_>,
         fleet: &mut Fleet,
         corrections: &mut Corrections,
@@ -76,30 +95,18 @@ impl Evidence {
         let lacking = reporting.map(|nodes| silent(fleet.ready, nodes));
         let [lacks_cpu, lacks_memory, lacks_queue] = lacking;
         let lacks_resource = lacks_cpu.max(lacks_memory).max(lacks_queue);
-        let answer = match strategy {
-            Strategy::Custom(custom) => custom.answer,
-            _ => None,
+        let silent = match uses {
+            Uses::Nothing => 0,
+            Uses::Cpu => lacks_cpu,
+            Uses::Resources => lacks_resource,
+            // Unless the rule says otherwise, it may read any metric that the nodes report.
+            Uses::Rule(answer) => (answer.and_then(|it| it.silent))
+                .unwrap_or_else(|| lacks_resource.max(lacks_custom(observation, fleet))),
         };
-        let (silent, reads_cpu) = match (strategy, answer) {
-            (Strategy::Quorate(_), _) if observation.metric(SERVED).fresh().is_some() => (0, false),
-            (Strategy::Quorate(_), _) => (lacks_cpu, true),
-            (
-                _,
-                Some(Answer {
-                    silent: Some(silent),
-                    ..
-                }),
-            ) => (silent, true),
-            // Any metric that the nodes report may be one that the rule reads.
-            (Strategy::Custom(_), _) => {
-                (lacks_resource.max(lacks_custom(observation, fleet)), true)
-            }
-            _ => (lacks_resource, true),
-        };
-        let cut = if reads_cpu {
-            self.warm_up.limit(moment, fleet)
-        } else {
+        let cut = if matches!(uses, Uses::Nothing) {
             warm_up::Cut::default()
+        } else {
+            self.warm_up.limit(moment, fleet)
         };
         corrections.warming_up = cut.nodes;
         let measured = (fleet.ready - silent).saturating_sub(cut.nodes);
@@ -114,12 +121,12 @@ impl Evidence {
             is_outage: readiness::is_too_few(fleet.ready, expected),
             is_lacking,
             reporting,
-            // A rule that multiplies the mean by the ready nodes would take a new, silent node for a busy one, and order
-            // its capacity again. An old node that lost a sample stays ready, or its share of the work would vanish.
-            hidden: match (strategy, answer) {
-                (_, Some(answer)) => answer.hidden,
-                (Strategy::Custom(_), _) if is_lacking => unsampled,
-                (Strategy::Custom(_), _) => unsampled.min(new),
+            // A rule that multiplies the mean by the ready nodes would take a new, silent node for a busy one, and
+            // order it again. An old node that lost a sample stays ready, or its share of the work would vanish.
+            hidden: match uses {
+                Uses::Rule(Some(answer)) => answer.hidden,
+                Uses::Rule(None) if is_lacking => unsampled,
+                Uses::Rule(None) => unsampled.min(new),
                 _ => 0,
             },
             start_up_cpu: cut.cpu,
@@ -164,7 +171,7 @@ fn reporting(observation: &Observation, fleet: &Fleet, resource: Resource) -> u3
     }
 }
 
-/// Returns the nodes that lack a metric. If no node has it, the policy either does not use it or sees that it is missing.
+/// Returns the nodes that lack a metric. If no node has it, the policy does not use it, or sees that it is missing.
 const fn silent(ready: u32, reporting: u32) -> u32 {
     if reporting == 0 { 0 } else { ready - reporting }
 }

@@ -8,6 +8,7 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
+use crate::evidence::Answer;
 use crate::text::{Nodes, impl_display};
 use crate::{Step, StepName};
 
@@ -20,16 +21,6 @@ pub struct Custom {
     /// The rule's answer. It is set only in the copy of the policy that one decision uses.
     #[cfg_attr(feature = "serde", serde(skip))]
     pub(crate) answer: Option<Answer>,
-}
-
-/// The size that a rule has returned, and what it knew.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Answer {
-    pub(crate) nodes: u32,
-    /// The ready nodes that lack a metric which the rule has read, if the rule has said which those are.
-    pub(crate) silent: Option<u32>,
-    /// The silent nodes that the rule saw as starting.
-    pub(crate) hidden: u32,
 }
 
 impl Custom {

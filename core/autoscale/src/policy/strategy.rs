@@ -10,14 +10,14 @@ use super::input::Input;
 use super::keda::Keda;
 use super::kpa::Kpa;
 use super::nomad::Nomad;
-use super::quorate::Quorate;
+use super::quorate::{Quorate, SERVED};
 use super::record::StrategyRecord;
 use super::state::StrategyState;
 use super::step_scaling::StepScaling;
 use super::threshold::Threshold;
 use super::wpa::Wpa;
-use crate::Executed;
-use crate::Micros;
+use crate::evidence::Uses;
+use crate::{Executed, Micros, Observation};
 
 /// Generates the [`Strategy`] enum and the strategies' names in configuration files from one list.
 macro_rules! strategies {
@@ -120,6 +120,18 @@ impl Strategy {
             self,
             Self::Quorate(_) | Self::Threshold(_) | Self::Custom(_)
         )
+    }
+
+    /// Returns the metrics of the nodes on which the strategy relies, or `None` if it judges them as another autoscaler
+    /// does.
+    pub(crate) fn uses(&self, observation: &Observation) -> Option<Uses> {
+        Some(match self {
+            Self::Quorate(_) if observation.metric(SERVED).fresh().is_some() => Uses::Nothing,
+            Self::Quorate(_) => Uses::Cpu,
+            Self::Threshold(_) => Uses::Resources,
+            Self::Custom(custom) => Uses::Rule(custom.answer),
+            _ => return None,
+        })
     }
 
     /// Records an executed size change in the strategy's state.

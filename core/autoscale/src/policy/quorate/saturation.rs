@@ -27,8 +27,8 @@ pub(super) struct Saturation {
 impl Saturation {
     /// Returns the hidden work of `nodes` that serve `served`, both in micro-nodes, `step` after the last call.
     ///
-    /// Real CPU usage stays a little below 100% under any overload. So the estimate grows from nothing at 95% to its full
-    /// size at 100%. It starts no lower than the service level, at which a healthy fleet may run.
+    /// Real CPU usage stays a little below 100% under any overload. So the estimate grows from nothing at 95% to its
+    /// full size at 100%. It starts no lower than the service level, at which a healthy fleet may run.
     pub(super) fn hidden_demand(
         &mut self,
         settings: &QuorateSettings,

@@ -2,7 +2,7 @@
 //!
 //! Such a spike is over before a new node is ready, and the profiles average it away. To the forecasts it is noise, so
 //! it widens the band: the fleet would stay several times too large between the spikes, and still be too small for
-//! each. Once three spikes have come at equal distances, the band therefore covers the next one.
+//! each. Once six spikes have come at equal distances, the band therefore covers the next one.
 
 use super::demand::Sample;
 use crate::Micros;
@@ -23,6 +23,8 @@ const CALM_TIME: Micros = Micros::from_secs(600);
 const TOLERANCE: Micros = Micros::from_secs(75);
 /// The assumed top of a spike, per mille of its highest sample. A sample is a mean, or may miss the top.
 const TOP: i64 = 1_150;
+/// The spikes that must confirm a period. Noisy load often has two or three equal distances by chance.
+const CONFIRMATIONS: u8 = 4;
 /// A pattern ends when this many spikes in a row have not been seen.
 const MISSES: u64 = 3;
 
@@ -37,12 +39,14 @@ pub(super) struct Spikes {
     started: Option<Micros>,
     /// Whether that spike lasts.
     is_high: bool,
+    /// The time since the demand was last high, or work waited after a spike.
+    calm_for: Micros,
     /// Its highest demand, and that of the spike before.
     peaks: [i64; 2],
     /// The time from one spike to the next.
     period: Micros,
-    /// Whether the latest spike has confirmed that period.
-    is_regular: bool,
+    /// The spikes in a row that have confirmed that period, up to [`CONFIRMATIONS`].
+    confirmations: u8,
 }
 
 impl Spikes {
@@ -50,9 +54,17 @@ impl Spikes {
     pub(super) fn expect(&mut self, sample: &Sample) -> i64 {
         let calm = *self.calm.get_or_insert(sample.demand);
         let is_high = sample.demand > per_mille(calm, RISE).max(calm.saturating_add(LEAST_RISE));
-        if is_high && !self.is_high {
+        // While a queue is worked off, the measured demand swings, and would look like further spikes.
+        let is_over = self.started.is_none() || self.calm_for > TOLERANCE.times(2);
+        if is_high && is_over {
             self.start(sample.age);
         }
+        let lasts = is_high || !is_over && sample.queue > 0;
+        self.calm_for = if lasts {
+            Micros::ZERO
+        } else {
+            self.calm_for + sample.step
+        };
         self.is_high = is_high;
         let since = self.started.map_or_default(|at| sample.age.since(at));
         if !is_high {
@@ -63,7 +75,7 @@ impl Spikes {
         } else {
             *self = Self::default();
         }
-        if !self.is_regular || since > self.period.times(MISSES) + TOLERANCE {
+        if !self.is_regular() || since > self.period.times(MISSES) + TOLERANCE {
             return 0;
         }
         // The metrics show a spike late, so the real one starts earlier than the next is seen.
@@ -76,20 +88,23 @@ impl Spikes {
 
     /// Returns the calm level of the demand, if the last sample was part of a regular spike.
     pub(super) fn calm_below_regular_spike(&self) -> Option<i64> {
-        self.calm.filter(|_| self.is_high && self.is_regular)
+        self.calm.filter(|_| self.is_high && self.is_regular())
+    }
+
+    fn is_regular(&self) -> bool {
+        self.confirmations >= CONFIRMATIONS && self.period <= LONGEST_PERIOD
     }
 
     fn start(&mut self, age: Micros) {
         if let Some(distance) = self.started.map(|at| age.since(at)) {
-            // A queue that is worked off can look like a second spike.
-            if distance <= TOLERANCE.times(2) {
-                return;
-            }
             let fits = |count| distance.0.abs_diff(self.period.times(count).0) <= TOLERANCE.0;
-            let most = if self.is_regular { MISSES } else { 1 };
+            let most = if self.is_regular() { MISSES } else { 1 };
             let periods = (1..=most).find(|count| fits(*count));
             self.period = Micros(distance.0 / periods.unwrap_or(1));
-            self.is_regular = periods.is_some() && self.period <= LONGEST_PERIOD;
+            self.confirmations = match periods {
+                Some(_) => self.confirmations.saturating_add(1).min(CONFIRMATIONS),
+                None => 0,
+            };
         }
         self.started = Some(age);
         self.peaks = [0, self.peaks[0]];

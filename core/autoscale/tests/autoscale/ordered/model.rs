@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_autoscale::{Executed, SizeDoubt, State, StrategyRecord, evaluate};
+use quorate_autoscale::{Executed, SizeDoubt, State, StrategyRecord, StrategyRule, evaluate};
 use quorate_base::{Micros, Random};
 use quorate_testing::scaled;
 
@@ -85,7 +85,8 @@ fn the_requested_size_is_inferred_as_documented() {
             // Starting nodes have no samples, and so justify no scale-out. During an outage, no node is removed.
             let current = model.adjust(seen, draining, proposed).0;
             let measured = seen - starting + draining.min(current.saturating_sub(seen));
-            let is_outage = matches!(&evaluation.chain.strategy, StrategyRecord::Size(size) if size.doubt == SizeDoubt::Unmeasured);
+            let is_outage =
+                evaluation.chain.strategy.rule() == StrategyRule::Size(SizeDoubt::Unmeasured);
             let proposed = match proposed.min(current.max(measured + measured.div_ceil(2))) {
                 _ if is_outage => current,
                 supported => supported,
