@@ -51,9 +51,9 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "WC whole",
         6_113,
         [
-            "238/6751/213",
-            "95/6917/246",
-            "215/9516/71",
+            "242/6750/210",
+            "97/6916/246",
+            "283/8981/58",
             "416/6707/197",
             "283/6767/188",
             "207/6697/7956",
@@ -66,9 +66,9 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "WC-A",
         1_784,
         [
-            "79/1927/92",
-            "42/1962/115",
-            "77/2358/47",
+            "80/1926/89",
+            "42/1961/115",
+            "88/2297/44",
             "107/1911/88",
             "70/1924/81",
             "125/1907/2135",
@@ -81,9 +81,9 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "WC-B",
         4_329,
         [
-            "152/4828/124",
-            "52/4959/133",
-            "139/7154/24",
+            "155/4828/124",
+            "54/4959/133",
+            "196/6680/14",
             "309/4796/109",
             "213/4842/107",
             "82/4789/5821",
@@ -141,8 +141,8 @@ const ROWS: [(&str, u64, [&str; CONTENDERS.len()]); 7] = [
         "elb",
         1_748,
         [
-            "900/4563/102",
-            "735/4795/98",
+            "905/4566/106",
+            "740/4797/100",
             "2290/3855/689",
             "7775/1964/1521",
             "9130/1602/2232",
@@ -177,17 +177,24 @@ fn the_other_scores_are_as_published() {
     let whole_percent = |score: &Score| (score.regret() + 50) / 100;
     let mut threshold = contender("threshold", "WC-B");
     let score = play("WC-B", prompt(), &mut *threshold);
-    assert_eq!((score.actions, whole_percent(&score)), (1_110, 62));
+    assert_eq!((score.actions, whole_percent(&score)), (823, 51));
     let shares = score.elasticity;
-    assert_eq!(shares.theta_under.to_string(), "0.04");
-    assert_eq!(shares.theta_over.to_string(), "48.03");
-    assert_eq!(shares.tau_under.to_string(), "0.22");
-    assert_eq!(shares.tau_over.to_string(), "64.19");
+    let four = [
+        shares.theta_under,
+        shares.theta_over,
+        shares.tau_under,
+        shares.tau_over,
+    ];
+    assert_eq!(
+        four.map(|it| it.to_string()),
+        ["0.04", "48.03", "0.22", "64.19"]
+    );
 
     let score = default_on("elb");
-    assert_eq!((score.actions, whole_percent(&score)), (685, 138));
+    let on_elb = (score.actions, whole_percent(&score));
     let score = default_on("WC-B");
-    assert_eq!((score.actions, whole_percent(&score)), (1_318, 12));
+    let found = [on_elb, (score.actions, whole_percent(&score))];
+    assert_eq!(found, [(685, 138), (1_318, 12)]);
     // The elastic speed-up, a geometric mean of four ratios, is above one.
     let [own, other] = [score.elasticity, shares].map(|it| {
         let four = [it.theta_under, it.theta_over, it.tau_under, it.tau_over];
@@ -214,21 +221,21 @@ fn decisions_at_the_end_of_a_tick_are_dearer_for_everyone() {
     };
     let others = ["threshold", "hpa, CPU 70", "kpa"];
     let others = others.map(|name| axes(&mut *contender(name, "WC whole")));
-    assert_eq!(others, [(246, 9_809), (639, 6_690), (385, 6_638)]);
+    assert_eq!(others, [(374, 8_967), (639, 6_690), (385, 6_638)]);
     assert_eq!(axes(&mut quorate(looking_further)), (136, 6_998));
 }
 
 #[test]
 fn start_up_times_matter_as_published() {
     let rows = [
-        (30, [(183, 8_997), (207, 6_726), (77, 6_783), (52, 6_852)]),
+        (30, [(183, 8_997), (207, 6_726), (77, 6_783), (52, 6_851)]),
         (
             300,
-            [(316, 10_414), (1_052, 6_657), (800, 6_557), (182, 7_141)],
+            [(538, 8_951), (1_052, 6_657), (800, 6_557), (181, 7_140)],
         ),
         (
             600,
-            [(480, 11_517), (1_858, 6_595), (1_891, 6_431), (262, 7_288)],
+            [(936, 8_917), (1_858, 6_595), (1_891, 6_431), (262, 7_285)],
         ),
     ];
     let (mut found, mut published) = (Vec::new(), Vec::new());

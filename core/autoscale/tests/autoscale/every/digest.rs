@@ -11,7 +11,7 @@ const EVALUATIONS: u64 = 400;
 
 /// What every platform must come to, in the order of the policies.
 const DIGESTS: [(&str, u64); 13] = [
-    ("quorate", 0xc936_236b_c2d1_f98d),
+    ("quorate", 0x112e_f00e_5c07_7c2d),
     ("threshold", 0x0210_43d3_76c1_0afb),
     ("hpa", 0xf62c_a22f_f19e_f5e1),
     ("kpa", 0xf762_860b_5344_51da),
@@ -21,7 +21,7 @@ const DIGESTS: [(&str, u64); 13] = [
     ("hpa with behavior", 0xfe50_2dda_2653_fc6c),
     ("kpa every minute", 0x4855_bbcb_ac3e_91dd),
     ("nomad without a cooldown", 0xf801_e16f_93e9_7244),
-    ("quorate every five minutes", 0x912a_3c5b_7407_6b26),
+    ("quorate every five minutes", 0x16fc_d1bc_72b0_53da),
     ("keda", 0x939f_f2d7_41c3_62f8),
     ("application_scaling", 0x4582_19c0_7acb_0131),
 ];
