@@ -36,7 +36,7 @@ function write(name, text) {
 }
 
 function quorate(...args) {
-  return execFileSync(program, [...args, ...POD], { encoding: "utf8", stdio: "pipe" });
+  return execFileSync(program, [...args, ...POD, "--sensors=perfect"], { encoding: "utf8", stdio: "pipe" });
 }
 
 function manifest({ target, min, window = 300 }) {

@@ -124,6 +124,18 @@ fn a_daily_step_that_saturates_the_nodes_is_learned_from_cpu_usage_alone() {
 }
 
 #[test]
+fn a_spike_that_is_left_out_does_not_end_the_pattern() {
+    let platform = Platform::PERFECT;
+    let overload = |minutes| {
+        let is_spike = |minute| minute % 60 == 59 && minute / 60 != 12;
+        let load = Load::of(minutes, |minute| if is_spike(minute) { 40.0 } else { 10.0 });
+        run(&load, &platform, &own_policy(&platform)).overload
+    };
+    let late = overload(20 * 60) - overload(10 * 60);
+    assert!(late < 1.0, "{late}");
+}
+
+#[test]
 fn spikes_that_have_ended_get_no_nodes_any_more() {
     let platform = Platform::PERFECT;
     let until = |minutes| {

@@ -73,6 +73,19 @@ fn a_step_arrives_late_and_averaged() {
 }
 
 #[test]
+fn the_backlog_is_as_late_as_the_other_metrics() {
+    let sensors = Sensors {
+        backlog: true,
+        ..Sensors::CLOUDWATCH
+    };
+    // From 300 s, the work of two more nodes is left waiting in each tick.
+    let load = |second| if second < 300 { 8 } else { 12 };
+    let seen = observe(sensors, &Policy::default(), load, |_| 10);
+    let backlog = [420, 480].map(|second| at(&seen, second).metric("backlog").fresh());
+    assert_eq!(backlog, [Some(0), Some(8_000)]);
+}
+
+#[test]
 fn a_new_node_is_silent_at_first_and_then_shows_its_start_up_cpu() {
     let sensors = Sensors {
         start_up_cpu: 300,

@@ -195,6 +195,23 @@ fn a_restart_of_old_nodes_counts_as_their_start() {
 }
 
 #[test]
+fn the_start_up_cpu_of_every_update_is_left_out() {
+    for kind in KINDS {
+        let mut scaler = Scaler::settled(kind, 10);
+        for update in 0..3 {
+            let since = Some(at(scaler.second));
+            for step in 0..40 {
+                let nodes = NodeSample {
+                    state_since: since,
+                    ..measured(10, if step < 12 { 2_000 } else { 600 })
+                };
+                assert!(scaler.target(10, &[nodes]) <= 10, "{kind}, update {update}");
+            }
+        }
+    }
+}
+
+#[test]
 fn low_first_samples_after_an_update_do_not_hide_the_earlier_load() {
     let mut scaler = Scaler::settled("threshold", 10);
     let young = |cpu, since| NodeSample {
