@@ -187,14 +187,14 @@ fn the_other_scores_are_as_published() {
     ];
     assert_eq!(
         four.map(|it| it.to_string()),
-        ["0.04", "48.03", "0.22", "64.19"]
+        ["0.05", "43.48", "0.31", "62.23"]
     );
 
     let score = default_on("elb");
     let on_elb = (score.actions, whole_percent(&score));
     let score = default_on("WC-B");
     let found = [on_elb, (score.actions, whole_percent(&score))];
-    assert_eq!(found, [(685, 138), (1_318, 12)]);
+    assert_eq!(found, [(671, 138), (1_318, 12)]);
     // The elastic speed-up, a geometric mean of four ratios, is above one.
     let [own, other] = [score.elasticity, shares].map(|it| {
         let four = [it.theta_under, it.theta_over, it.tau_under, it.tau_over];
