@@ -43,7 +43,7 @@ fn watch(scenario: &Value) -> BTreeMap<u64, Seen> {
             .observation
             .nodes()
             .iter()
-            .take(input.fleet.ready as usize);
+            .filter(|node| node.state == quorate_autoscale::NodeState::Ready);
         let cpu = ready.map(|node| node.cpu.fresh()).collect();
         let rps = input.observation.metric("rps").fresh().unwrap() / 1_000;
         seen.insert(input.now.as_secs(), Seen { cpu, rps });

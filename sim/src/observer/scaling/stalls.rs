@@ -5,7 +5,7 @@
 
 use quorate_autoscale::controller::{ControllerSettings, Effect};
 use quorate_autoscale::guard::GuardNumbers;
-use quorate_autoscale::{Action, Bounds, Decision, StrategyRecord};
+use quorate_autoscale::{Action, Bounds, Decision, SizeDoubt, StrategyRecord};
 use quorate_base::{Micros, NodeId};
 
 use super::ObservedOrderId;
@@ -70,7 +70,17 @@ impl Stalls {
         decision: &Decision,
         bounds: Bounds,
     ) {
+        let fleet = &decision.chain.fleet;
+        let is_measured =
+            fleet.ready >= leader.size && fleet.samples.stale + fleet.samples.absent == 0;
         let proposed = bounds.clamp(match &decision.chain.strategy {
+            // Nodes without a sample justify no change, so the leader need not follow a proposal that rests on them.
+            StrategyRecord::Size(adjusted)
+                if matches!(adjusted.doubt, SizeDoubt::Unmeasured | SizeDoubt::Unsampled)
+                    && !is_measured =>
+            {
+                adjusted.nodes
+            }
             StrategyRecord::Size(adjusted) => adjusted.proposed.nodes(),
             record => record.nodes(),
         });

@@ -60,7 +60,7 @@ fn wait_after_order(lab: &Lab, at: Micros) -> Option<&'static str> {
             _ => return Some("drain"),
         }
     };
-    let StrategyRecord::Threshold(record) = &decision.chain.strategy else {
+    let StrategyRecord::Threshold(record) = super::decisions::own_record(&order.view) else {
         return None;
     };
     let cooldown_end = cooldown_start + record.cooldown.length;
@@ -76,7 +76,7 @@ fn wait_after_order(lab: &Lab, at: Micros) -> Option<&'static str> {
 /// The first evaluation after the cooldown of a threshold policy, if that is still to come.
 pub(crate) fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<Micros> {
     let latest = evaluations.last()?;
-    let StrategyRecord::Threshold(record) = &latest.decision.chain.strategy else {
+    let StrategyRecord::Threshold(record) = super::decisions::own_record(latest) else {
         return None;
     };
     // The cooldown starts when an order is executed. A scale-out is executed once it is committed. A scale-in first

@@ -62,12 +62,20 @@ fn describe_one(lab: &Lab, view: &DecisionView, chosen: Option<Micros>) -> Decis
     }
 }
 
+/// The strategy's own record, also if its proposal was adjusted to the nodes that exist or are measured.
+pub(crate) fn own_record(view: &DecisionView) -> &StrategyRecord {
+    match &view.decision.chain.strategy {
+        StrategyRecord::Size(adjusted) => &adjusted.proposed,
+        record => record,
+    }
+}
+
 /// The measurement behind a decision, such as `CPU was 91% at 1:30, above 80%.`
 ///
 /// The sentence names the time of the measurement, because the stage beside it shows the current values.
 pub(crate) fn cause(view: &DecisionView, end: Micros) -> String {
     let at = format::tick(view.at, Micros::from_secs(1), end);
-    let strategy = &view.decision.chain.strategy;
+    let strategy = own_record(view);
     let text = match strategy {
         StrategyRecord::Threshold(record) => {
             Reading::of_threshold(record).map(|reading| reading.sentence(&at))
