@@ -113,6 +113,20 @@ fn whole_sectors_of_zeros_are_a_torn_write_and_other_zeros_are_damage() {
     }
 }
 
+/// Only the last record can be torn. The ones after a lost sector may have been reported as durable.
+#[test]
+fn a_sector_of_zeros_before_an_intact_record_is_damage() {
+    let mut group = Group::new("A", &config(""));
+    for element in ["x".repeat(2_000), "y".into()] {
+        group.give(id('A'), add(&element)).unwrap();
+    }
+    let host = &group.hosts[&id('A')];
+    let mut file = host.file.clone();
+    file[512..1_024].fill(0);
+    let error = ChangeLog::read(&file).unwrap_err();
+    assert!(matches!(error, ChangeLogError::Damaged { offset, .. } if offset == host.states[0].0));
+}
+
 /// An element may be anything, also a piece of a change log. If the write that brought it is cut off, that
 /// piece is no later record.
 #[test]

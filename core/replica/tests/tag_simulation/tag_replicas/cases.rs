@@ -278,6 +278,30 @@ fn the_waits_of_one_write_share_a_marker_and_later_ones_do_not_delay_them() {
 }
 
 #[test]
+fn a_report_for_an_earlier_wait_does_not_end_a_later_one() {
+    let mut world = World::new(17, 2, 10_000);
+    world.add(0, "mail".into());
+    world.settle(2, None);
+    world.begin_wait(0);
+    world.collect(0);
+    world.finish_write(0);
+    for message in std::mem::take(&mut world.network) {
+        world.deliver(message);
+    }
+    world.finish_write(1);
+    // The peer loses its file while its report is on the way.
+    world.members[1] = world.open(1, Vec::new()).unwrap();
+    let earlier = world.members[0].last_wait;
+    world.begin_wait(0);
+    for report in std::mem::take(&mut world.network) {
+        world.deliver(report);
+    }
+    let member = &world.members[0];
+    assert_eq!(member.replica.last_ended_wait(), earlier);
+    assert!(earlier < member.last_wait, "the later wait has ended too");
+}
+
+#[test]
 fn a_removed_member_that_returns_without_its_file_lacks_what_it_had_reported() {
     let mut world = World::new(13, 3, 10_000);
     let lacking = |world: &World| world.members[0].replica.lacking();
