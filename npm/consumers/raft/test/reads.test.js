@@ -22,6 +22,19 @@ test("a caller can neither change the state through a result, nor see it change"
   assert.deepEqual(list(), ["a", "b", "c"]);
 });
 
+test("a result is copied as soon as its view or condition returns", LIMIT, async (t) => {
+  const host = await startHost(t, "create");
+  for (const read of [host.read, host.readLocal, host.waitFor]) {
+    const jobs = ["a"];
+    const view = () => {
+      // The earliest moment at which a later command could change the result.
+      queueMicrotask(() => jobs.pop());
+      return jobs;
+    };
+    assert.deepEqual(await read.call(host, view), ["a"], read.name);
+  }
+});
+
 test("a machine with its own format returns what the view does", LIMIT, async (t) => {
   const [host, value] = [await startHost(t, "create", { machine: counter() }), {}];
   for (const read of [host.read, host.readLocal, host.waitFor]) assert.equal(await read.call(host, () => value), value);
