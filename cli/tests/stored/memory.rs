@@ -21,10 +21,13 @@ fn every_strategy_goes_on_with_its_memory() {
 }
 
 /// A fleet of six nodes, seen twice a minute.
-fn observed(times: Range<u64>, load: u64) -> String {
+fn observed(kind: &str, times: Range<u64>, load: u64) -> String {
+    // These two strategies take no CPU sample of a node that has just started as evidence. The stored
+    // decisions are those for a fleet that is measured, so they get no start time.
+    let start = (!matches!(kind, "quorate" | "threshold")).then_some(0);
     let line = |time: u64| {
         let node = json!({
-            "node": 1, "count": 6, "state": "ready", "started_at_micros": 0, "state_since_micros": 0,
+            "node": 1, "count": 6, "state": "ready", "started_at_micros": start, "state_since_micros": start,
             "cpu": {"fresh": load}, "memory": {"fresh": load}, "queue": {"fresh": load / 10},
             "window_micros": 30_000_000,
         });
@@ -34,20 +37,20 @@ fn observed(times: Range<u64>, load: u64) -> String {
 }
 
 /// It was busy and grew.
-fn before() -> String {
-    observed(0..5, 950) + "{\"executed\": {\"from\": 4, \"to\": 6, \"at_micros\": 120000000}}\n"
+fn before(kind: &str) -> String {
+    observed(kind, 0..5, 950) + "{\"executed\": {\"from\": 4, \"to\": 6, \"at_micros\": 120000000}}\n"
 }
 
 /// It is idle, and without a memory would shrink at once.
-fn after() -> String {
-    observed(5..8, 150)
+fn after(kind: &str) -> String {
+    observed(kind, 5..8, 150)
 }
 
 fn begin(folder: &Path) -> Map<String, Value> {
     let mut next = Map::new();
     for kind in Strategy::KINDS {
-        let first = decide(kind, Some(folder), &before());
-        let without_restart = decide(kind, None, &(before() + &after()));
+        let first = decide(kind, Some(folder), &before(kind));
+        let without_restart = decide(kind, None, &(before(kind) + &after(kind)));
         assert_eq!(without_restart[..first.len()], first, "{kind}");
         next.insert(kind.into(), without_restart[first.len()..].into());
     }
@@ -55,7 +58,7 @@ fn begin(folder: &Path) -> Map<String, Value> {
 }
 
 fn go_on(folder: &Path) -> Map<String, Value> {
-    let next = |kind: &str| (kind.to_owned(), decide(kind, Some(folder), &after()).into());
+    let next = |kind: &str| (kind.to_owned(), decide(kind, Some(folder), &after(kind)).into());
     Strategy::KINDS.into_iter().map(next).collect()
 }
 

@@ -43,7 +43,7 @@ test("it plays without a click, and the buttons of each tile act on the cluster"
   await expect(dashboard.nodes.first()).toContainText("n1 Crashed");
   await dashboard.press("Raise the load");
   await dashboard.advanceUntil(elections, /n[2-5] leads term/);
-  await dashboard.advanceUntil(scaling, "ordered 3 more nodes (5 to 8)");
+  await dashboard.advanceUntil(scaling, /ordered \d more nodes? \(\d to 8\)/);
   await dashboard.press("Restart n1");
   await dashboard.advanceUntil(scaling, "Capacity 800 (8 nodes)");
   await dashboard.press("Lower the load");

@@ -60,10 +60,12 @@ test("the memory of every released version opens, and binds", async () => {
     const expected = JSON.parse(await read("reads.json"));
     for (const kind of KINDS) {
       const autoscaler = new Autoscaler(kind, await read(`${kind}.json`));
+      // These two take no CPU sample of a node that has just started as evidence, so they get no start time.
+      const start = ["quorate", "threshold"].includes(kind) ? {} : { started_at_micros: 0, state_since_micros: 0 };
       // Six idle nodes, seen twice a minute; without a memory they would be fewer at once.
       const decisions = [5, 6, 7].map((time) => {
         const load = { cpu: 150, memory: 150, queue: 15, window_micros: 30e6 };
-        const node = { node: 1, count: 6, started_at_micros: 0, state_since_micros: 0, ...load };
+        const node = { node: 1, count: 6, ...start, ...load };
         const { target, binding } = autoscaler.decide({ nodes: [node] }, time * 30e6);
         return [target, binding];
       });

@@ -39,9 +39,10 @@ test("a replay has the figures of `quorate scale`", async () => {
   const [{ policies }] = await recorded("flash_day.json");
   const expected = policies.map((facts) => without("policy", facts));
   const trace = await flashDay();
-  assert.deepEqual(replay(trace, policies.map(({ name }) => name)), expected);
+  const figures = (list) => replay(trace, list).map((report) => without("sensors", report));
+  assert.deepEqual(figures(policies.map(({ name }) => name)), expected);
   // With every setting written down they are the same.
-  assert.deepEqual(replay(trace, policies.map(({ policy }) => policy)), expected);
+  assert.deepEqual(figures(policies.map(({ policy }) => policy)), expected);
 });
 
 test("a replay reads the response of Prometheus", async () => {

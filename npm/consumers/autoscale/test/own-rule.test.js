@@ -155,8 +155,9 @@ test("a rule that reads a missing metric removes no node, and is told so once", 
     assert.ok(text.includes(`returned 1, but no node is removed, because it read the missing metric \`${name}\`.`));
     assert.equal(target((input) => read(input) ?? 12), 12);
   }
+  // No node is silent for a rule that reads no metric of a node.
+  assert.equal(target(({ metrics }) => ("rps" in metrics ? metrics.rps : 2)), 2);
   // The silent node stays, in addition to the two that these rules ask for.
-  assert.equal(target(({ metrics }) => ("rps" in metrics ? metrics.rps : 2)), 3);
   assert.equal(target(({ nodes, last_change }) => last_change ?? nodes[1].cpu ?? nodes[1].custom.lag ?? 2), 3);
   assert.equal(target((input) => JSON.stringify(input) && 2), 3);
 });
@@ -244,7 +245,8 @@ test("a replay gives each rule the fleet's metrics and its own state, and names 
     return input.current;
   };
   replay(trace, [rule, rule]);
-  const names = ["backlog", "concurrency", "requests", "rps", "served"];
+  // The default sensors measure neither `backlog` nor `served`.
+  const names = ["concurrency", "requests", "rps"];
   assert.deepEqual(starts, [names, names]);
   const { message } = refusal(() => replay(trace, ["hpa", () => 0.5]));
   assert.match(message, /^at \d+ s, the rule in policies\[1\] returned 0\.5/);

@@ -39,7 +39,9 @@ test("a restored state takes about the memory that the original did", LIMIT, () 
   const results = `${output}`.trim().split("\n").map((line) => JSON.parse(line));
   assert.equal(results.length, 6);
   for (const { name, before, after, isEqual } of results) {
-    assert.ok(isEqual && after < 3 * before + 1e6, `${name}: ${before} bytes before, and ${after} after`);
+    // A collection can free what the previous case left, but no state takes less than nothing.
+    const limit = 3 * Math.max(before, 0) + 1e6;
+    assert.ok(isEqual && after < limit, `${name}: ${before} bytes before, and ${after} after`);
   }
 });
 
