@@ -38,7 +38,8 @@ fn observed(kind: &str, times: Range<u64>, load: u64) -> String {
 
 /// It was busy and grew.
 fn before(kind: &str) -> String {
-    observed(kind, 0..5, 950) + "{\"executed\": {\"from\": 4, \"to\": 6, \"at_micros\": 120000000}}\n"
+    observed(kind, 0..5, 950)
+        + "{\"executed\": {\"from\": 4, \"to\": 6, \"at_micros\": 120000000}}\n"
 }
 
 /// It is idle, and without a memory would shrink at once.
@@ -58,7 +59,12 @@ fn begin(folder: &Path) -> Map<String, Value> {
 }
 
 fn go_on(folder: &Path) -> Map<String, Value> {
-    let next = |kind: &str| (kind.to_owned(), decide(kind, Some(folder), &after(kind)).into());
+    let next = |kind: &str| {
+        (
+            kind.to_owned(),
+            decide(kind, Some(folder), &after(kind)).into(),
+        )
+    };
     Strategy::KINDS.into_iter().map(next).collect()
 }
 

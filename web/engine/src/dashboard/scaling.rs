@@ -131,15 +131,21 @@ impl Checks {
                 format!("{size} is the minimum")
             }
             (BindingRule::Guard(GuardReason::StaleMetrics), _)
-            | (_, ThresholdRule::MissingData) => match self.silent[..] {
-                [node] => format!("{node} did not report"),
-                _ => "some did not report".into(),
-            },
+            | (_, ThresholdRule::MissingData) => self.silence(),
+            // The nodes that report justify no more than the fleet already has.
+            (_, ThresholdRule::UpThreshold(_)) if !self.silent.is_empty() => self.silence(),
             (_, ThresholdRule::WithinRange) => return None,
             (_, ThresholdRule::Cooldown) if !wants_a_change(decision) => return None,
             (_, ThresholdRule::Cooldown) => "a cooldown applied".into(),
             _ => "it had to wait".into(),
         })
+    }
+
+    fn silence(&self) -> String {
+        match self.silent[..] {
+            [node] => format!("{node} did not report"),
+            _ => "some did not report".into(),
+        }
     }
 }
 

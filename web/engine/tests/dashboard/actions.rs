@@ -242,9 +242,9 @@ fn a_node_that_is_cut_off_during_a_scale_in_blocks_no_scale_out() {
 
 #[test]
 fn workers_that_boot_without_a_leader_say_why_they_are_empty() {
-    let mut visit = Visit::at(61_000);
+    let mut visit = Visit::at(63_000);
     visit.press("Crash the leader");
-    visit.wait(seconds(10));
+    visit.wait(seconds(2));
     assert_eq!(visit.node(8).items, []);
     assert_eq!(
         visit.view.merges.text,

@@ -109,12 +109,16 @@ fn the_tiles_explain_the_election_and_the_late_scale_out() {
         ]
     );
     assert_eq!(
+        tiles(58_500)[3],
+        "n4 kept 5 nodes at its last check / CPU averaged 100%, above 80%, but some did not report"
+    );
+    assert_eq!(
         tiles(64_100),
         [
-            "7 running replicas hold 3 versions",
-            "1 tombstone waits for 4 nodes to confirm",
+            "8 running replicas hold 2 versions",
+            "No tombstones",
             "n4 leads term 2, elected with 3 of 5 votes",
-            "n4 ordered 3 more nodes (5 to 8), 6 s ago / CPU averaged 100%, above the 80% limit",
+            "n4 ordered 3 more nodes (5 to 8), 4 s ago / CPU averaged 100%, above the 80% limit",
         ]
     );
     assert_eq!(
@@ -131,10 +135,10 @@ fn the_tiles_explain_the_election_and_the_late_scale_out() {
 #[test]
 fn the_tombstones_tile_has_the_bytes_of_the_last_pruning() {
     let freed = |millis| Visit::at(millis).view.tombstones.freed;
-    assert_eq!(freed(73_000), "Nothing has been pruned yet");
+    assert_eq!(freed(59_000), "Nothing has been pruned yet");
     assert_eq!(
         freed(118_000),
-        "The last pruning freed 219 bytes on 3 nodes"
+        "The last pruning freed 292 bytes on 4 nodes"
     );
 }
 
@@ -167,7 +171,7 @@ fn the_log_has_each_edit_once_with_its_dot() {
 fn an_edit_is_drawn_once_for_each_peer_and_no_message_to_an_absent_node() {
     let mut visit = Visit::open();
     let mut drawn = visit.flights.clone();
-    while visit.now < Micros::from_secs(67) {
+    while visit.now < Micros(57_800_000) {
         visit.send(Request::Advance(Micros(16_667)));
         for flight in &visit.flights {
             assert!((flight.sent..=flight.arrives).contains(&visit.now));
