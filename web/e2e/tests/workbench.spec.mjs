@@ -315,7 +315,8 @@ for (const version of ["w1", "w2"]) {
     await page.goto(`/workbench.html${OLD_LINK[version]}`);
     await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("depot");
     const scores = async () => Object.fromEntries((await bench.scores()).map((it) => [it.name, numbers(it)]));
-    await expect.poll(scores).toEqual(OLD_LINK.scores);
+    // `threshold` of that release also counted the nodes that were still starting, and grew to 99.
+    await expect.poll(scores).toEqual({ ...OLD_LINK.scores, Threshold: "21 415.5 41.79 0 38" });
     await expect(bench.button("Use exact timing")).toBeVisible();
   });
 }

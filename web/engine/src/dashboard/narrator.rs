@@ -46,12 +46,15 @@ impl Narrator {
     pub(super) fn follow(&mut self, before: &Facts, facts: &Facts) {
         for event in events::between(before, facts) {
             // The tombstone of a losing removal is pruned right after the conflict. That event must not replace the
-            // conflict.
-            let would_hide_conflict = matches!(
+            // conflict. Nor must it replace an order: a node that returns can cause both at once.
+            let would_hide_more = matches!(
                 (&event, &self.waiting),
-                (Event::Pruned(_), Some(Event::AddWon(_)))
+                (
+                    Event::Pruned(_),
+                    Some(Event::AddWon(_) | Event::Ordered { .. })
+                )
             );
-            if self.is_new(&event) && !would_hide_conflict {
+            if self.is_new(&event) && !would_hide_more {
                 self.waiting = Some(event);
             }
         }
