@@ -1,4 +1,4 @@
-//! What the specification and the exhaustive searches need to know about a node. Only our tests enable this module.
+//! Exposes the state of a node to the specification and the exhaustive searches. Only our tests enable this module.
 
 use core::hash::{Hash, Hasher};
 

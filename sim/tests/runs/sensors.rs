@@ -1,4 +1,4 @@
-//! What a policy sees of the fleet: late and averaged metrics, start-up CPU, and a noisy load.
+//! Tests of the simulated sensors: late and averaged metrics, start-up CPU, and a noisy load.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! What a policy sees through the sensors of a replay.
+//! Tests of the metrics that a policy gets through the sensors of a replay.
 
 use quorate::Micros;
 use quorate::autoscale::{Metric, NodeState, Observation, Policy};

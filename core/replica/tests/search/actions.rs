@@ -52,7 +52,7 @@ pub(crate) struct Limits {
     pub(crate) episodes: u8,
     /// Whether a write is an action of its own. Otherwise it completes at once.
     pub(crate) has_slow_disks: bool,
-    /// Whether a member prunes each tombstone at once, whoever lacks it.
+    /// Whether a member prunes each tombstone at once, even if a peer lacks it.
     pub(crate) prunes_early: bool,
 }
 

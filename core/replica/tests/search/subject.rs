@@ -1,4 +1,4 @@
-//! What the searches need of `Replica` and of `TagReplica`.
+//! The interface between the searches and each of `Replica` and `TagReplica`.
 
 use std::cmp::Ordering;
 use std::fmt::{self, Debug};

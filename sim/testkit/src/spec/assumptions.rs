@@ -1,4 +1,4 @@
-//! What a node may assume of its peers. Each assumption is a rule that they obey.
+//! The assumptions of a node about its peers. Each assumption is a rule that they obey.
 
 use quorate_raft::{Body, Message, Verdict};
 

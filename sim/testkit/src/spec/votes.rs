@@ -102,7 +102,7 @@ impl Spec {
             } => {
                 self.term.has_asked = true;
                 self.require_durable_vote(step, step.raft.id())?;
-                // Once the term has a leader, a request can elect nobody, and that leader may have changed the log.
+                // Once the term has a leader, a request cannot win, and that leader may have changed the log.
                 if self.term.has_won || self.term.following.leader.is_some() {
                     return Ok(());
                 }

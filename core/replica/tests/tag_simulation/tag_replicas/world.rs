@@ -324,7 +324,7 @@ impl World {
         }
     }
 
-    /// Checks that a peer's file has the tags that a member held, whoever added them, and that member's removals.
+    /// Checks that a peer's file has the tags that a member held, from any author, and that member's removals.
     pub(super) fn assert_file_has(&mut self, peer: usize, at: usize, held: &BTreeSet<Tag>) {
         let file = self.members[peer].file.clone();
         let (id, tags) = (self.ids[peer], self.open(peer, file).unwrap().mirror);
