@@ -125,6 +125,11 @@ fn an_undo_of_several_steps_can_restore_marks_after_it_has_written_one() {
 }
 
 #[test]
+fn a_reconciliation_can_sweep_the_hidden_edits_that_it_has_copied() {
+    one_server(157, None).0.unwrap();
+}
+
+#[test]
 fn two_sessions_with_one_id_can_make_the_same_event() {
     many_servers(2_897, None).0.unwrap();
 }

@@ -211,7 +211,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// A reconciliation keeps a copy of everything that its replica held.
+    /// A reconciliation keeps a copy of everything that its replica held. A copy in a deleted container is a new hidden
+    /// edit, which the same call may sweep before its links get it.
     pub(super) fn check_reconciliation(&mut self, before: &View, after: &View) -> Verdict {
         self.has_reuse = true;
         for (id, change) in self.changes.iter_mut().enumerate() {
@@ -226,7 +227,10 @@ impl Ledger {
         for id in before.writes() {
             let copies = self.copies[self.records[id].original].iter().copied();
             let kept: Vec<WriteId> = copies.filter(|&copy| after.holds(copy)).collect();
-            Property::Durability.require(self.write(id).is_marker() || !kept.is_empty(), || {
+            let may_vanish = self.write(id).is_marker()
+                || self.is_in_deleted_container(before, id)
+                    && self.is_in_deleted_container(after, id);
+            Property::Durability.require(may_vanish || !kept.is_empty(), || {
                 format!("reconciling lost {:?}", self.write(id))
             })?;
             self.records[id]

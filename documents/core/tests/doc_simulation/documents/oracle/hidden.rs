@@ -40,7 +40,7 @@ impl Ledger {
     }
 
     /// A container that has lost a conflict, or whose creation was undone, is not deleted.
-    fn is_in_deleted_container(&self, view: &View, id: WriteId) -> bool {
+    pub(super) fn is_in_deleted_container(&self, view: &View, id: WriteId) -> bool {
         self.write(id).enclosing.iter().any(|&(entry, shape)| {
             let held = || {
                 self.writes_at(entry)
