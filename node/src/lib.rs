@@ -59,8 +59,8 @@
 //!
 //! A slow `apply` therefore delays no heartbeat, but a task that blocks your runtime can.
 //!
-//! The node reports role changes, refused connections and divergence through [`tracing`]. Install a subscriber to see
-//! them. It needs a Unix system and a local disk.
+//! The node reports elections, absent peers, a slow disk and other trouble through [`tracing`]. Install a subscriber to
+//! see them. The feature `prometheus` adds metrics. The node needs a Unix system and a local disk.
 #![forbid(unsafe_code)]
 #![warn(clippy::missing_errors_doc)]
 
@@ -69,10 +69,13 @@ mod config;
 mod directory;
 mod driver;
 mod error;
+mod events;
 mod machine;
 mod metrics;
 mod net;
 mod node;
+#[cfg(feature = "prometheus")]
+mod prometheus;
 mod start;
 mod storage;
 #[cfg(feature = "tags")]

@@ -1,6 +1,8 @@
-//! The measurements that need a clock. The host counts the rest, in its status.
+//! The histogram of a node's syncs, for programs that export their metrics themselves.
 
 use std::time::Duration;
+
+use quorate_base::{Micros, monitoring};
 
 /// A histogram of durations, in the form that Prometheus uses.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,20 +17,13 @@ pub struct Histogram {
 }
 
 impl Histogram {
-    pub(crate) fn new() -> Self {
-        let bounds = (0..16).map(|doublings| Duration::from_micros(250 << doublings));
+    pub(crate) fn of(counted: &monitoring::Histogram) -> Self {
+        let duration = |it: Micros| Duration::from_micros(it.0);
+        let buckets = counted.buckets();
         Self {
-            count: 0,
-            sum: Duration::ZERO,
-            buckets: bounds.map(|bound| (bound, 0)).collect(),
-        }
-    }
-
-    pub(crate) fn record(&mut self, time: Duration) {
-        self.count += 1;
-        self.sum += time;
-        for (bound, count) in &mut self.buckets {
-            *count += u64::from(time <= *bound);
+            count: counted.count(),
+            sum: duration(counted.sum()),
+            buckets: buckets.map(|it| (duration(it.0), it.1)).collect(),
         }
     }
 }

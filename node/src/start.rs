@@ -19,7 +19,6 @@ use crate::directory::{Directory, rejected};
 use crate::driver::{Driver, Events, Lifecycle};
 use crate::error::StartError;
 use crate::machine::{self, Initial};
-use crate::metrics::Histogram;
 use crate::net::Network;
 use crate::node::Shared;
 use crate::storage::{Storage, blocking};
@@ -85,8 +84,7 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
         Arc::clone(&directory),
         events.clone(),
     );
-    let (recorder, sync_latency) = watch::channel(Histogram::new());
-    let storage = Storage::start(Arc::clone(&directory), events.clone(), recorder);
+    let storage = Storage::start(Arc::clone(&directory), events.clone());
     let machine = machine::start(
         initial,
         Arc::clone(&directory),
@@ -96,6 +94,7 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
     );
     let driver = Driver {
         status: watch::Sender::new(host.status()),
+        measurements: watch::Sender::default(),
         lifecycle: watch::Sender::new(Lifecycle::default()),
         host,
         epoch: Instant::now(),
@@ -112,7 +111,7 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
         election_timeout,
         requests,
         events,
-        sync_latency,
+        measurements: driver.measurements.subscribe(),
         #[cfg(feature = "tls")]
         tls,
         reads: Arc::new(Semaphore::new(max_requests)),

@@ -7,39 +7,31 @@ use std::os::unix::fs::MetadataExt;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
 use std::thread;
-use std::time::Instant;
 
 use quorate_host::{File, Input, Job, Operation};
-use tokio::sync::{oneshot, watch};
+use tokio::sync::oneshot;
 
 use crate::directory::{Directory, create_with_mode};
 use crate::driver::Events;
-use crate::metrics::Histogram;
 
 #[derive(Debug)]
 pub(crate) struct Storage {
     directory: Arc<Directory>,
     events: Events,
-    latency: watch::Sender<Histogram>,
     /// The host has at most one job for the journal in flight.
     journal: mpsc::Sender<Job>,
 }
 
 impl Storage {
-    pub(crate) fn start(
-        directory: Arc<Directory>,
-        events: Events,
-        latency: watch::Sender<Histogram>,
-    ) -> io::Result<Self> {
+    pub(crate) fn start(directory: Arc<Directory>, events: Events) -> io::Result<Self> {
         let (journal, jobs) = mpsc::channel();
-        let mut worker = Worker::new(&directory, &events, &latency);
+        let mut worker = Worker::new(&directory, &events);
         thread::Builder::new()
             .name("quorate-journal".into())
             .spawn(move || jobs.iter().for_each(|job| worker.run(&job)))?;
         Ok(Self {
             directory,
             events,
-            latency,
             journal,
         })
     }
@@ -50,7 +42,7 @@ impl Storage {
             let sent = self.journal.send(job);
             sent.expect("the journal's thread runs until the storage is dropped");
         } else {
-            let mut worker = Worker::new(&self.directory, &self.events, &self.latency);
+            let mut worker = Worker::new(&self.directory, &self.events);
             // A runtime waits for its blocking pool, so a disk that hangs would keep the program from ending.
             thread::spawn(move || worker.run(&job));
         }
@@ -153,21 +145,15 @@ pub(crate) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send 
 struct Worker {
     directory: Arc<Directory>,
     events: Events,
-    latency: watch::Sender<Histogram>,
     /// The file that was written last.
     open: Option<(File, fs::File)>,
 }
 
 impl Worker {
-    fn new(
-        directory: &Arc<Directory>,
-        events: &Events,
-        latency: &watch::Sender<Histogram>,
-    ) -> Self {
+    fn new(directory: &Arc<Directory>, events: &Events) -> Self {
         Self {
             directory: Arc::clone(directory),
             events: events.clone(),
-            latency: latency.clone(),
             open: None,
         }
     }
@@ -201,16 +187,11 @@ impl Worker {
             Operation::Append { file, bytes } => self.handle(*file)?.write_all(bytes),
             Operation::Sync(file) => {
                 let handle = self.handle(*file)?;
-                let start = Instant::now();
                 handle.sync_data()?;
-                let elapsed = start.elapsed();
                 // A deleted file accepts writes until it is closed, and then they are lost.
                 #[cfg(unix)]
                 if handle.metadata()?.nlink() == 0 {
                     return Err(io::Error::other("the file was deleted"));
-                }
-                if *file == File::Journal {
-                    self.latency.send_modify(|it| it.record(elapsed));
                 }
                 Ok(())
             }

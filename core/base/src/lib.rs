@@ -13,6 +13,8 @@ pub mod codec;
 #[doc(hidden)]
 pub mod json;
 #[doc(hidden)]
+pub mod monitoring;
+#[doc(hidden)]
 pub mod number;
 
 mod node;

@@ -235,12 +235,6 @@ pub enum Warning {
          a restore", .0.0 / 1_000_000
     )]
     TimeAhead(Micros),
-    /// A write has outlasted this election timeout. It repeats at most once a minute.
-    #[error(
-        "a write to the disk has outlasted the election timeout of {} ms, which delays or prevents elections: use a \
-         faster disk, or raise the timeout", .0.as_millis()
-    )]
-    SlowDisk(Micros),
     /// A write has taken six election timeouts, and at least three seconds.
     #[error(
         "the disk or the store hangs; this node accepts no entries until it recovers, and gives up the lead \

@@ -19,7 +19,7 @@
 //!
 //! Also give the node its [address](Node::advertise) and the [time of day](Node::set_clock), and dial the addresses in
 //! [`Node::profiles`]. A state that survives restarts needs [`Stored::attach_state`], [`Node::poll_commit`] and
-//! [`Node::report_progress`].
+//! [`Node::report_progress`]. For the operator, log what [`Node::poll_event`] returns, and serve [`Node::measurements`].
 //!
 //! This driver runs a group of one node. Its files are in memory, and its state machine echoes each command:
 //!
@@ -129,7 +129,7 @@ pub use events::{Divergence, Identity, Input, LinkId, Output};
 pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};
 pub use frame::{AuditKind, Frame, FrameError};
 pub use framing::Framing;
-pub use node::{Follower, Node, Status};
+pub use node::{Follower, Measurements, Node, Status};
 pub use observer::Observer;
 pub use options::{Laboratory, OnDivergence, Options};
 pub use outvoted::Outvoted;

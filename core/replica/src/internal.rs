@@ -21,6 +21,7 @@ pub mod keyspace {
 pub mod replica {
     pub use crate::replica::budget::makes_room;
     pub use crate::replica::hosting::Outcome;
+    pub use crate::replica::monitor::{Measurements, Monitor};
     pub use crate::replica::pending::Pending;
     pub use crate::replica::sync::check_maker;
 }

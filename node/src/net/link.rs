@@ -129,10 +129,11 @@ impl Task {
             result = receiver.run(arrived) => result,
         };
         drop(connection);
-        if error.kind() == io::ErrorKind::UnexpectedEof {
-            tracing::debug!("node {peer} has hung up");
+        // The host reports a peer that stays away, or whose link flaps.
+        if error.kind() == io::ErrorKind::InvalidData {
+            tracing::warn!("closed the connection to node {peer}: {error}");
         } else {
-            tracing::warn!("lost the connection to node {peer}: {error}");
+            tracing::debug!("lost the connection to node {peer}: {error}");
         }
         self.tell(Input::Disconnected(self.id)).await;
         receiver.discard().await;

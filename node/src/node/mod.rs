@@ -279,7 +279,21 @@ impl<M> Node<M> {
 
     /// Returns how long the syncs of the log have taken since the node started. [`Node::status`] has other metrics.
     pub fn sync_latency(&self) -> Histogram {
-        self.shared.sync_latency.borrow().clone()
+        Histogram::of(&self.shared.measurements.borrow().syncs)
+    }
+
+    /// Adds the node's metrics to a registry, which needs no prefix. They disappear when the node stops.
+    #[cfg(feature = "prometheus")]
+    pub fn register_metrics(&self, registry: &mut prometheus_client::registry::Registry) {
+        let (measurements, status) = (self.shared.measurements.clone(), self.shared.status.clone());
+        let read = move || {
+            // The last values of a stopped node would look healthy.
+            let is_running = status.has_changed().is_ok();
+            let status = status.borrow().clone();
+            let metrics = is_running.then(|| measurements.borrow().metrics(&status));
+            metrics.unwrap_or_default()
+        };
+        registry.register_collector(Box::new(crate::prometheus::Source(read)));
     }
 
     /// Returns the node's role, leader, log indexes and members.
@@ -380,7 +394,7 @@ pub(crate) struct Shared<M> {
     pub(crate) election_timeout: Duration,
     pub(crate) requests: mpsc::Sender<Submission<M>>,
     pub(crate) events: Events,
-    pub(crate) sync_latency: watch::Receiver<Histogram>,
+    pub(crate) measurements: watch::Receiver<quorate_host::Measurements>,
     #[cfg(feature = "tls")]
     pub(crate) tls: Option<Arc<Tls>>,
     /// Limits the reads that wait for the state machine, which the host no longer counts.

@@ -3,6 +3,7 @@
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
+use std::time::{Duration, Instant};
 
 use quorate_base::NodeId;
 use quorate_tag_store::LogFiles;
@@ -25,6 +26,8 @@ pub(super) struct Files {
     directory: Directory,
     /// The length of the log's complete records.
     pub(super) log_bytes: u64,
+    /// How long each write to the log has taken, until the worker has passed that on.
+    pub(super) write_times: Vec<Duration>,
     draft_bytes: u64,
     /// The end of the log that was dropped, until [`DROPPED`] has it.
     unkept: Vec<u8>,
@@ -39,6 +42,7 @@ impl Files {
             Self {
                 directory,
                 log_bytes: log.len() as u64,
+                write_times: Vec::new(),
                 draft_bytes: 0,
                 unkept: Vec::new(),
             },
@@ -162,7 +166,9 @@ impl LogFiles for Files {
 
     fn write_log(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
         self.keep_dropped()?;
+        let start = Instant::now();
         self.log_bytes = self.write(LOG, offset, bytes)?;
+        self.write_times.push(start.elapsed());
         Ok(())
     }
 

@@ -162,7 +162,7 @@ impl Peers {
         let (sender, queue) = mpsc::unbounded_channel();
         let is_dialer = dialer.is_some();
         if is_dialer {
-            tracing::info!("connected to node {}", peer.id.0);
+            tracing::debug!("connected to node {}", peer.id.0);
             self.dialed().entry(peer.id).or_default().queue =
                 Some((sender, Arc::new(Semaphore::new(SEND_BYTES as usize))));
         }
@@ -181,10 +181,11 @@ impl Peers {
             result = watch_silence(self.settings.interval, &has_heard) => result,
             Some(()) = is_unwanted => return,
         };
-        if is_dialer && error.kind() == io::ErrorKind::UnexpectedEof {
-            tracing::info!("node {} has hung up", peer.id.0);
+        // The store reports a peer that stays away, or whose link flaps.
+        if is_dialer && error.kind() == io::ErrorKind::InvalidData {
+            tracing::warn!("closed the connection to node {}: {error}", peer.id.0);
         } else if is_dialer {
-            tracing::warn!("lost the connection to node {}: {error}", peer.id.0);
+            tracing::debug!("lost the connection to node {}: {error}", peer.id.0);
         }
     }
 

@@ -1,6 +1,8 @@
 //! The state that the worker publishes after each commit, so that a request can read it without waiting for the store.
 
 use quorate_base::NodeId;
+use quorate_base::monitoring::Metric;
+use quorate_replica::internal::replica::Measurements;
 use quorate_tag_store::{TagStatus, WriteToken};
 
 use super::TagNode;
@@ -27,6 +29,7 @@ pub(super) struct Published {
     pub(super) reporting: Vec<NodeId>,
     pub(super) log_bytes: u64,
     pub(super) alarms: u64,
+    pub(super) measurements: Measurements,
     cancelled_transfer: Option<(NodeId, &'static str)>,
 }
 
@@ -36,6 +39,24 @@ impl TagNode {
     /// [Wait](Self::wait_for) for all of them on another node, and it shows nothing older.
     pub fn read_tokens(&self) -> Vec<WriteToken> {
         self.0.published.borrow().tokens.clone()
+    }
+
+    /// Adds the node's metrics to a registry, which needs no prefix. They disappear when the node stops.
+    #[cfg(feature = "prometheus")]
+    pub fn register_metrics(&self, registry: &mut prometheus_client::registry::Registry) {
+        let published = self.0.published.clone();
+        let read = move || {
+            let is_running = published.has_changed().is_ok();
+            let metrics = is_running.then(|| published.borrow().measurements.metrics());
+            metrics.unwrap_or_default()
+        };
+        registry.register_collector(Box::new(crate::prometheus::Source(read)));
+    }
+
+    /// Returns the metrics that all nodes of tags share, for `quorate-tags`.
+    #[doc(hidden)]
+    pub fn metrics(&self) -> Vec<Metric> {
+        self.0.published.borrow().measurements.metrics()
     }
 
     /// Returns the node's condition after its last commit, without waiting.

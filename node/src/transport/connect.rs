@@ -5,6 +5,7 @@ use std::fmt::Debug;
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use quorate_base::NodeId;
 use quorate_host::Identity;
@@ -19,6 +20,8 @@ use super::{Endpoint, SILENT_INTERVALS, spawn};
 
 /// The most connections that wait for authentication. The oldest makes room, so that idle ones cannot block a peer.
 const MAX_HANDSHAKES: usize = 64;
+/// After an outage, a group that has lost its majority stands still until the next attempt to connect.
+const LONGEST_PAUSE: Duration = Duration::from_secs(1);
 
 /// A socket, with or without TLS.
 pub(crate) trait Stream: AsyncRead + AsyncWrite + Debug + Send + Unpin {}
@@ -71,7 +74,7 @@ pub(crate) async fn accept(listener: TcpListener, endpoint: Arc<impl Endpoint>) 
 pub(crate) async fn dial(peer: NodeId, address: String, endpoint: Arc<impl Endpoint>) {
     let (shortest, longest) = (
         endpoint.settings().interval / 10,
-        endpoint.settings().interval * 4,
+        (endpoint.settings().interval * 4).min(LONGEST_PAUSE),
     );
     let (mut pause, mut last_failure) = (shortest, None);
     loop {

@@ -1,7 +1,5 @@
 //! Nodes on the application's own store, which is that of the example.
 
-#[path = "../../examples/database/metrics.rs"]
-mod metrics;
 #[path = "../../examples/database/store.rs"]
 mod store;
 
@@ -14,8 +12,8 @@ use quorate_node::{Context, Node, NodeId, StateStore};
 use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
 use tokio::sync::oneshot;
 
-use self::metrics::Metrics;
 use self::store::Store;
+use crate::monitoring::metrics;
 use crate::support::{Group, eventually, wait_for};
 
 async fn put(node: &Node<Store>, key: &str) -> u64 {
@@ -150,10 +148,10 @@ async fn a_database_writes_a_snapshot_for_a_new_member() {
     assert_eq!(put(&member, "c").await, 3);
     assert_eq!(keys(&member).await, "abc");
 
-    wait_for(&leader, |it| it.followers[0].lag == 0).await;
-    let text = Metrics(&leader).to_string();
-    assert!(text.contains(r#"lag_entries{follower="2"} "#), "{text}");
-    for zero in ["log_bytes 0\n", "seconds_count 0\n", "8.192\"} 0\n"] {
+    wait_for(&leader, |it| it.followers[0].lag == Some(0)).await;
+    let text = metrics(&leader);
+    assert!(text.contains(r#"lag_entries{peer="2"} "#), "{text}");
+    for zero in ["log_bytes 0.0\n", "seconds_count 0\n", "8.192\"} 0\n"] {
         assert!(!text.contains(zero), "{text}");
     }
 }
@@ -356,7 +354,7 @@ async fn a_node_whose_database_hangs_can_be_closed() {
         .await
         .unwrap();
     wait_for(&node, |it| it.disk_stall.0 > 0).await;
-    assert!(!Metrics(&node).to_string().contains("stall_seconds 0\n"));
+    assert!(!metrics(&node).contains("stall_seconds 0.0\n"));
     let reason = eventually(node.close()).await.unwrap_err().to_string();
     assert!(reason.contains("the disk hangs"), "{reason}");
 }

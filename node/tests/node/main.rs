@@ -9,6 +9,7 @@ mod existing_data;
 mod first_state;
 mod machine;
 mod members;
+mod monitoring;
 mod requests;
 mod snapshots;
 mod starting;

@@ -7,6 +7,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use axum::extract;
 use axum::http::Uri;
+use quorate_base::monitoring::{Metric, Samples};
 use quorate_node::NodeId;
 use quorate_node::tags::{TagError, TagStore, TagStoreError};
 use quorate_replica::keyspace::Query;
@@ -16,6 +17,9 @@ use serde_json::json;
 
 use super::request::{Body, NoBody, Wait, cut_off};
 use super::{BATCH_IDS, Error, Reply, Server, State, is_loopback, respond, typed};
+
+/// Starts the name of every metric.
+const PREFIX: &str = "quorate_tags_";
 
 /// Other parameters are ignored, because some health checks add their own.
 #[derive(Deserialize)]
@@ -103,8 +107,8 @@ pub(super) async fn metrics(server: State) -> Reply {
     let Figures {
         status,
         objects,
-        tombstones,
         bytes,
+        ..
     } = figures(&server).await?;
     let health = server.node.health();
     let mut text = String::new();
@@ -124,14 +128,8 @@ pub(super) async fn metrics(server: State) -> Reply {
             "Whether it has caught up since its start",
             status.is_caught_up.into(),
         ),
-        ("log_bytes", "The size of the log", health.log_bytes),
         ("alarms_total", "Alarms that were logged", health.alarms),
         ("objects", "Objects with a tag or a label", objects as u64),
-        (
-            "tombstones",
-            "Tombstones that are not yet pruned",
-            tombstones as u64,
-        ),
         (
             "data_bytes",
             "The size of the data, without the index",
@@ -156,25 +154,38 @@ pub(super) async fn metrics(server: State) -> Reply {
         "When the node's certificate expires",
         expiry.map(|time| (String::new(), time.as_secs())),
     );
-    let label = |peer: &PeerStatus| format!("{{peer=\"{}\"}}", peer.node.0);
-    let lags = status
-        .peers
-        .iter()
-        .filter_map(|peer| Some((label(peer), peer.lag?)));
-    family(
-        &mut text,
-        "peer_lag_changes",
-        "Changes that a peer has not confirmed",
-        lags,
-    );
-    let silences = status.peers.iter().map(|peer| (label(peer), silence(peer)));
-    family(
-        &mut text,
-        "peer_silence_seconds",
-        "The time since a peer last answered",
-        silences,
-    );
+    for metric in server.node.metrics() {
+        node_metric(&mut text, &metric);
+    }
     Ok(typed("text/plain; version=0.0.4", text))
+}
+
+/// Writes one of the metrics that every node of tags has.
+fn node_metric(text: &mut String, metric: &Metric) {
+    #[expect(clippy::cast_precision_loss, reason = "Prometheus stores floats")]
+    let scaled = |value: u64| value as f64 / f64::from(metric.divisor());
+    let (name, help) = (metric.name.trim_start_matches(PREFIX), metric.help);
+    match &metric.samples {
+        Samples::Counter(value) | Samples::Gauge(value) => {
+            family(text, name, help, [(String::new(), scaled(*value))]);
+        }
+        Samples::Peers(values) => {
+            let sample = |(peer, value): &(NodeId, u64)| {
+                (format!("{{peer=\"{}\"}}", peer.0), scaled(*value))
+            };
+            family(text, name, help, values.iter().map(sample));
+        }
+        Samples::Histogram(histogram) => {
+            let (name, count) = (metric.name, histogram.count());
+            let _ = writeln!(text, "# HELP {name} {help}.\n# TYPE {name} histogram");
+            for (bound, count) in histogram.buckets() {
+                let _ = writeln!(text, "{name}_bucket{{le=\"{}\"}} {count}", scaled(bound.0));
+            }
+            let _ = writeln!(text, "{name}_bucket{{le=\"+Inf\"}} {count}");
+            let _ = writeln!(text, "{name}_sum {}", scaled(histogram.sum().0));
+            let _ = writeln!(text, "{name}_count {count}");
+        }
+    }
 }
 
 fn client_metrics(text: &mut String, server: &Server) {
@@ -219,10 +230,10 @@ fn family(
     };
     let _ = writeln!(
         text,
-        "# HELP quorate_tags_{name} {help}.\n# TYPE quorate_tags_{name} {kind}"
+        "# HELP {PREFIX}{name} {help}.\n# TYPE {PREFIX}{name} {kind}"
     );
     for (labels, value) in samples {
-        let _ = writeln!(text, "quorate_tags_{name}{labels} {value}");
+        let _ = writeln!(text, "{PREFIX}{name}{labels} {value}");
     }
 }
 

@@ -75,6 +75,11 @@ impl Tombstones {
         stepwise(row.into_iter().flat_map(move |row| row.above(since)))
     }
 
+    /// Returns each author's first tombstone.
+    pub(super) fn firsts(&self) -> impl Iterator<Item = &Tombstone> {
+        self.rows.iter().filter_map(|(_, row)| row.first_above(0))
+    }
+
     /// Returns the dot of each author's last tombstone, in order.
     pub(super) fn last_dots(&self) -> impl Iterator<Item = Dot> + '_ {
         let rows = self.rows.iter();

@@ -358,7 +358,7 @@ impl Node {
 
     fn answer(&mut self, requests: Vec<RequestId>, replies: Arc<[u8]>) {
         for id in &requests {
-            self.requests.close(*id);
+            self.requests.answer(*id, self.now);
         }
         let output = Output::Executed { requests, replies };
         self.outputs.push_back(output);

@@ -16,6 +16,8 @@ mod founders;
 mod group;
 mod laboratory;
 mod members;
+mod metrics;
+mod monitor;
 mod outbox;
 mod pacer;
 mod peers;
@@ -51,6 +53,8 @@ use self::durable::Durable;
 use self::first_state::FirstState;
 use self::group::Group;
 use self::members::Pending;
+pub use self::metrics::Measurements;
+use self::monitor::Monitor;
 use self::outbox::Outbox;
 use self::pacer::Pacer;
 use self::peers::Peers;
@@ -111,6 +115,8 @@ pub struct Node {
     commands: Commands,
     reads: Reads,
     changes: Vec<Pending>,
+    monitor: Monitor,
+    first_commit_index: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -215,6 +221,8 @@ impl Node {
             has_stepped: false,
             has_counted_voters: false,
             outputs: VecDeque::new(),
+            monitor: Monitor::new(&options),
+            first_commit_index: raft.commit_index(),
             raft,
             roster,
             group: Group::new(random_id, profiles, random.next_u64()),
@@ -258,7 +266,7 @@ impl Node {
     ///
     /// A stopped node refuses requests and ignores all other events.
     pub fn handle(&mut self, now: Micros, input: Input) {
-        self.now = self.now.max(now);
+        self.advance_clock(now);
         self.needs_turn = true;
         match input {
             Input::Request {
@@ -299,7 +307,7 @@ impl Node {
     ///
     /// Pass all waiting events first. Otherwise a busy node mistakes its own delay for the silence of its peers.
     pub fn poll(&mut self, now: Micros) -> Option<Output> {
-        self.now = self.now.max(now);
+        self.advance_clock(now);
         if self.outputs.is_empty() && (self.needs_turn || self.deadline() <= self.now) {
             self.turn();
         }
@@ -322,6 +330,7 @@ impl Node {
             self.durable.deadline(self.now),
             self.stalls.deadline(),
             self.throttle.until,
+            self.monitor.deadline,
         ];
         timers.into_iter().flatten().fold(requests, Micros::min)
     }
@@ -339,6 +348,11 @@ impl Node {
     /// Returns what this node knows to be committed. Perform a read first, to include every acknowledged command.
     pub fn backup(&self) -> Backup {
         Backup::of(&self.raft, self.first_state.record.is_some())
+    }
+
+    fn advance_clock(&mut self, now: Micros) {
+        self.now = self.now.max(now);
+        self.monitor.advance(self.now);
     }
 
     fn turn(&mut self) {
@@ -385,6 +399,7 @@ impl Node {
         }
         if self.storage.is_writing {
             self.stalls.journal.start(self.now, &self.options);
+            self.monitor.disk.start(self.monitor.uptime.get());
         }
         if self.audits.deadline().is_some_and(|at| at <= self.now) {
             self.send_digests();
@@ -394,6 +409,7 @@ impl Node {
         {
             self.stop(Stop::Excluded(reason.to_string()));
         }
+        self.observe();
     }
 
     /// Finishes opening, and runs the timers of Raft. Returns whether the node is running.
@@ -407,6 +423,7 @@ impl Node {
         {
             self.phase = Phase::Running;
             self.warn_of_rollback();
+            self.start_monitor();
             self.outputs.push_back(Output::Ready);
             // The first step hands out the entries that were committed before the restart.
             self.tell(raft::Input::Tick);
@@ -450,6 +467,7 @@ impl Node {
         if self.options.laboratory.is_none() {
             self.roster.observe(&self.raft);
         }
+        self.observe_step();
         let effects = self.raft.effects();
         for message in &effects.send {
             self.outbox.push(message.clone());
@@ -471,6 +489,7 @@ impl Node {
     fn stop(&mut self, reason: Stop) {
         self.durable.is_closed = reason == Stop::Closed;
         self.halt();
+        self.stop_monitor(&reason);
         self.outputs.push_back(Output::Stopped(reason));
     }
 

@@ -180,6 +180,10 @@ impl Node {
             if self.raft.leader() != leader {
                 self.commands.await_leader();
             }
+            if leader == Some(peer) {
+                self.monitor
+                    .note_cause(raft::RoleChangeReason::LeaderDisconnected);
+            }
         }
     }
 
@@ -263,6 +267,9 @@ impl Node {
             return self.dismiss(id, Some(&frame));
         };
         let sender = link.sender;
+        if link.is_trusted {
+            self.monitor.hear(sender.id, &self.raft);
+        }
         match frame {
             Frame::Message(message) => self.receive_plain(sender, message),
             Frame::Batch(messages) => {

@@ -99,6 +99,7 @@ impl Node {
     }
 
     fn report_stop(&mut self, reason: Stop) {
+        self.stop_monitor(&reason);
         self.quarantine = Quarantine::None;
         self.outputs.push_back(Output::Stopped(reason));
     }

@@ -4,6 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use quorate_base::Micros;
+use quorate_base::monitoring::Histogram;
 use quorate_raft::sessions::{Call, Command};
 
 use super::commands::Waiter;
@@ -21,6 +22,8 @@ pub(super) struct Requests {
     held_bytes: usize,
     /// The requests of `Node::drain`. They stay here when they have ended.
     draining: Vec<RequestId>,
+    pub(super) commits: Histogram,
+    pub(super) failed_proposals: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -28,6 +31,8 @@ struct Open {
     deadline: Micros,
     /// Whether the request can take effect even if it fails here.
     is_sent: bool,
+    /// When it was made, if it has a command.
+    proposed_at: Option<Micros>,
 }
 
 impl Requests {
@@ -45,21 +50,34 @@ impl Requests {
         }
     }
 
-    fn insert(&mut self, id: RequestId, deadline: Micros) {
+    fn insert(&mut self, id: RequestId, deadline: Micros, proposed_at: Option<Micros>) {
         self.open.insert(
             id,
             Open {
                 deadline,
                 is_sent: false,
+                proposed_at,
             },
         );
         self.deadlines.insert((deadline, id));
     }
 
+    /// Ends a proposal that has got its reply, unless it has already failed.
+    pub(super) fn answer(&mut self, id: RequestId, now: Micros) {
+        if let Some(proposed_at) = self.remove(id).and_then(|it| it.proposed_at) {
+            self.commits.record(now.since(proposed_at));
+        }
+    }
+
     /// Ends a request, and returns whether it was open.
     pub(super) fn close(&mut self, id: RequestId) -> bool {
-        let open = self.open.remove(&id);
-        open.is_some_and(|open| self.deadlines.remove(&(open.deadline, id)))
+        self.remove(id).is_some()
+    }
+
+    fn remove(&mut self, id: RequestId) -> Option<Open> {
+        let open = self.open.remove(&id)?;
+        self.deadlines.remove(&(open.deadline, id));
+        Some(open)
     }
 }
 
@@ -67,7 +85,7 @@ impl Node {
     /// Prepares a planned stop: refuses further commands, and ends the request `id` with [`Output::Done`] once those in
     /// flight have their replies.
     pub fn drain(&mut self, id: RequestId, deadline: Micros) {
-        self.requests.insert(id, deadline);
+        self.requests.insert(id, deadline, None);
         self.requests.draining.push(id);
         self.needs_turn = true;
         if self.phase == Phase::Stopped {
@@ -79,7 +97,7 @@ impl Node {
     pub(super) fn open_request(&mut self, id: RequestId, deadline: Micros) -> bool {
         let checked = self.check_request(&Request::Read);
         self.needs_turn = true;
-        self.requests.insert(id, deadline);
+        self.requests.insert(id, deadline, None);
         checked
             .map_err(|refusal| self.fail(id, refusal.into()))
             .is_ok()
@@ -90,11 +108,14 @@ impl Node {
         if checked.is_ok() && is_command(&request) && self.sheds_proposal() {
             checked = Err(Refusal::QueueFull);
         }
+        let is_proposal = matches!(request, Request::Propose(_) | Request::Call { .. });
         if let Err(refusal) = checked {
+            self.requests.failed_proposals += u64::from(is_proposal);
             let (request, error) = (id, refusal.into());
             return self.outputs.push_back(Output::Failed { request, error });
         }
-        self.requests.insert(id, deadline);
+        self.requests
+            .insert(id, deadline, is_proposal.then_some(self.now));
         let needs_entry = is_command(&request) || request == Request::Checkpoint;
         let is_held = if needs_entry {
             self.delays_commands() || !self.requests.held.is_empty()
@@ -169,7 +190,8 @@ impl Node {
     }
 
     pub(super) fn fail(&mut self, request: RequestId, error: RequestError) {
-        if self.requests.close(request) {
+        if let Some(open) = self.requests.remove(request) {
+            self.requests.failed_proposals += u64::from(open.proposed_at.is_some());
             self.outputs.push_back(Output::Failed { request, error });
         }
     }

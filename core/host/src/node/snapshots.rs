@@ -258,6 +258,7 @@ impl Node {
             return self.record_first_state();
         }
         self.throttle.snapshot_time = self.now.since(self.throttle.snapshot_started);
+        self.report_snapshot(index, Some(self.throttle.snapshot_time));
         if self.restoration.is_none() {
             self.drop_log(index);
         }
@@ -286,6 +287,7 @@ impl Node {
         self.snapshots.bytes = if index == 0 { 0 } else { bytes };
         if self.phase == Phase::Running {
             self.storage.request_rewrite(index);
+            self.report_snapshot(index, None);
         }
     }
 

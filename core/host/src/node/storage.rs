@@ -288,6 +288,7 @@ impl Node {
                 self.storage.is_writing = false;
                 self.storage.syncs += 1;
                 self.stalls.journal.finish();
+                self.monitor.finish_write();
                 if self.applier.awaited_write.take_if(|it| *it <= io).is_some() {
                     self.load_snapshot();
                 }

@@ -53,7 +53,7 @@ fn a_blocked_state_machine_bounds_its_log_and_does_not_block_the_group() {
         let mut followers = group.nodes.iter().flat_map(|it| it.node.status().followers);
         let follower = followers.find(|it| it.id.0 == blocked as u64).unwrap();
         assert!(
-            follower.lag > 50 && follower.apply_lag > Some(50),
+            follower.lag > Some(50) && follower.apply_lag > Some(50),
             "{follower:?}"
         );
     }
@@ -100,31 +100,31 @@ fn a_step_of_a_shared_clock_causes_no_warning_whichever_node_reads_it_first() {
 }
 
 #[test]
-fn a_write_that_outlasts_the_election_timeout_is_reported_once_a_minute() {
+fn a_write_of_two_election_timeouts_is_reported_unless_the_process_was_paused() {
     let timeout = Micros::from_millis(150);
     let mut driver = Driver::leader(options(1).with_election_timeout(timeout));
-    // Returns whether a write that takes this long causes the warning. A paused process sees no time pass meanwhile.
-    let mut warns = |millis, is_paused, then_waits| {
+    // Returns the warnings after a write that takes this long. A paused process sees no time pass meanwhile.
+    let mut warnings = |millis, is_paused| {
         driver.holds_jobs = true;
         let Some(Output::Store(job)) = driver.request(Request::OpenSession).pop() else {
             panic!("the node writes nothing");
         };
-        let mut outputs = if is_paused {
+        if is_paused {
             driver.now = driver.now + Micros::from_millis(millis);
-            driver.settle()
+            driver.settle();
         } else {
-            driver.wait(Micros::from_millis(millis))
-        };
+            driver.wait(Micros::from_millis(millis));
+        }
         driver.holds_jobs = false;
-        outputs.extend(driver.handle(Input::Stored(job.id)));
-        outputs.extend(driver.wait(Micros::from_secs(then_waits)));
-        outputs.contains(&Output::Warning(Warning::SlowDisk(timeout)))
+        driver.handle(Input::Stored(job.id));
+        driver.wait(Micros::from_secs(11));
+        let events = std::iter::from_fn(|| driver.node.poll_event());
+        let warnings = events.filter(|it| it.is_warning);
+        warnings.map(|it| it.kind).collect::<Vec<_>>()
     };
-    assert!(!warns(149, false, 1));
-    assert!(!warns(2_000, true, 1));
-    assert!(warns(151, false, 58));
-    assert!(!warns(151, false, 2));
-    assert!(warns(151, false, 0));
+    assert_eq!(warnings(149, false), [""; 0]);
+    assert_eq!(warnings(2_000, true), [""; 0]);
+    assert_eq!(warnings(301, false), ["disk_slow", "disk_ok"]);
 }
 
 #[test]

@@ -35,6 +35,7 @@ mod flow;
 pub(crate) mod hosting;
 mod link;
 mod message;
+pub(crate) mod monitor;
 mod peers;
 pub(crate) mod pending;
 mod proposals;

@@ -176,7 +176,7 @@ test("after a change of members, an added one is reported as silent, and a remov
   const one = await opener(t)(1, { syncInterval: 20_000 });
   one.setMembers([1, 3]);
   await until(t, () => one.warnings.length > 0);
-  assert.deepEqual(one.warnings.map((text) => text.split(":")[0]), ["node 3 is silent"]);
+  assert.deepEqual(one.warnings.map((text) => text.split(" for ")[0]), ["n1 has lost contact with n3"]);
 });
 
 test("bad bytes from a peer are reported once, and change nothing", LIMIT, async (t) => {

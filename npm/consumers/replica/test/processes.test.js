@@ -7,6 +7,7 @@ import { dirname, join, relative } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
+import { Registry } from "prom-client";
 import { TagProcess } from "quorate/replica/node";
 
 import { LIMIT, SECRET, directory, until } from "../support.js";
@@ -83,8 +84,35 @@ test("refused connections cause one warning, and a member that stays silent anot
   const one = await open(1, { peers: { 2: "ws://127.0.0.1:0" }, syncInterval: 20_000 });
   await open(2, { peers: { 1: one.url }, group: "guests" });
   const count = (pattern) => one.warnings.filter((text) => pattern.test(text)).length;
-  await until(t, () => count(/node 2 is silent/) > 0 && count(/another group/) > 0);
-  assert.deepEqual([count(/node 2 is silent/), count(/another group/)], [1, 1]);
+  await until(t, () => count(/lost contact with n2/) > 0 && count(/another group/) > 0);
+  assert.deepEqual([count(/lost contact with n2/), count(/another group/)], [1, 1]);
+});
+
+test("events and metrics show the tombstones that wait for an absent member, and no tag", LIMIT, async (t) => {
+  const [open, events, registry] = [await opener(t), [], new Registry()];
+  const options = { peers: { 2: "ws://127.0.0.1:0" }, syncInterval: 20_000, onEvent: (event) => events.push(event) };
+  const one = await open(1, options);
+  one.registerMetrics(registry);
+  for (const tag of ["private", "personal"]) await Promise.all([one.add("mail", tag), one.remove("mail", tag)]);
+  await until(t, () => events.some((it) => it.event === "tombstones_waiting"));
+  const text = await registry.metrics();
+  assert.match(text, /^quorate_tags_tombstones 2$/m);
+  assert.match(text, /^quorate_tags_oldest_tombstone_age_seconds \d{1,2}\.\d+$/m);
+  assert.match(text, /^quorate_tags_peer_silence_seconds\{peer="2"\} [1-9]/m);
+  assert.match(text, new RegExp(`^quorate_tags_log_bytes ${(await stat(join(one.dir, "tags"))).size}$`, "m"));
+
+  await open(2, { peers: { 1: one.url }, syncInterval: 20_000 });
+  await until(t, () => events.some((it) => it.event === "tombstones_released"));
+  const aboutPeer = events.filter((it) => it.peer === 2).slice(0, 4);
+  assert.deepEqual(
+    aboutPeer.map((it) => it.event),
+    ["peer_down", "tombstones_waiting", "peer_up", "tombstones_released"],
+  );
+  assert.equal(aboutPeer[3].tombstones, 2);
+  assert.ok(aboutPeer.every((it) => one.warnings.includes(it.message)));
+  assert.doesNotMatch(JSON.stringify(events), /private|personal|mail/);
+  await one.close();
+  await until(t, () => registry.getMetricsAsArray().length === 0);
 });
 
 test("a second process with a member's ID is reported", LIMIT, async (t) => {

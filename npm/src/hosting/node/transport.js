@@ -7,6 +7,7 @@ import { isIPv6 } from "node:net";
 import { WebSocket, WebSocketServer } from "ws";
 
 import { MOST_BYTES } from "../links.js";
+import { throttled } from "../warnings.js";
 import { Certificate } from "./certificate.js";
 import { Link } from "./link.js";
 import { ANY_HOST, isPeerUrl } from "./options.js";
@@ -17,7 +18,8 @@ const PROBE_INTERVAL = 1_000;
 const SILENT_PROBES = 4;
 /** Between two attempts to reach a peer, in milliseconds: twice as long after each, up to the longest. */
 const PAUSE = 200;
-const LONGEST_PAUSE = 5_000;
+/** After an outage, a group that has lost its majority stands still until the next attempt. */
+const LONGEST_PAUSE = 1_000;
 /** What happens while a peer is down. */
 const DOWN = ["ECONNREFUSED", "ECONNRESET"];
 
@@ -33,6 +35,8 @@ export class Transport {
   #own;
   #options;
   #owner;
+  /** A peer that is refused, or cannot be reached, is dialed again every second. */
+  #warn;
   #server;
   /** @type {Set<Link>} */
   #links = new Set();
@@ -55,6 +59,7 @@ export class Transport {
     this.#own = own;
     this.#options = options;
     this.#owner = owner;
+    this.#warn = throttled(options.warn);
     /** @type {import("node:http").RequestListener} */
     const refuse = (_, response) => void response.writeHead(426).end("This is a Quorate node. Connect by WebSocket.\n");
     this.#server = options.tls ? createSecureServer(options.tls, refuse) : createPlainServer(refuse);
@@ -68,7 +73,7 @@ export class Transport {
       this.#link(socket).stream = request.socket;
     });
     sockets.on("error", ({ message }) => {
-      if (this.#server.listening) options.warn(`the WebSocket server reported an error: ${message}`);
+      if (this.#server.listening) this.#warn(`the WebSocket server reported an error: ${message}`);
     });
     const limit = Math.max(SILENT_PROBES, (2 * (options.electionTimeout ?? 0)) / 1000 / PROBE_INTERVAL);
     this.#probes = setInterval(() => this.#links.forEach((link) => link.probe(limit)), PROBE_INTERVAL);
@@ -134,11 +139,10 @@ export class Transport {
     const url = this.#options.peers[peer] ?? this.#learned.get(peer);
     if (this.#isClosed || !url) return void this.#dialing.delete(peer);
     if (this.#owner.isConnected(peer)) return void setTimeout(() => this.#dial(peer), PAUSE).unref();
-    const { warn } = this.#options;
     const { tls } = this.#certificate;
     const socket = new WebSocket(url, { maxPayload: MOST_BYTES, perMessageDeflate: false, ca: tls?.ca });
     socket.on("error", (/** @type {NodeJS.ErrnoException} */ { code, message }) => {
-      if (!this.#isClosed && !DOWN.includes(`${code}`)) warn(`node ${peer} cannot be reached: ${message}`);
+      if (!this.#isClosed && !DOWN.includes(`${code}`)) this.#warn(`node ${peer} cannot be reached: ${message}`);
     });
     const link = this.#link(socket, peer);
     socket.on("upgrade", (response) => (link.stream = response.socket));
@@ -156,11 +160,11 @@ export class Transport {
    * @param {number} [dialed] Which node is expected at the other end, if this one has opened the connection.
    */
   #link(socket, dialed) {
-    const { secret, acceptSecrets = [], warn } = this.#options;
+    const { secret, acceptSecrets = [] } = this.#options;
     const name = dialed === undefined ? "a connection" : `a connection to node ${dialed}`;
     /** @type {Link} */
     const link = new Link(socket, dialed !== undefined, [secret, ...acceptSecrets], this.#own, {
-      refused: (reason) => warn(`${name} was refused: ${reason}`),
+      refused: (reason) => this.#warn(`${name} was refused: ${reason}`),
       open: (peer) => {
         if (dialed === undefined && link.stream?.servername) this.#certificate.dialedAs = link.stream.servername;
         // The node listens on all interfaces, and this one reaches its peers.

@@ -41,6 +41,8 @@ const DEFAULTS = { members: undefined, warn: (/** @type {string} */ text) => con
  * @property {"stop-on-results" | "stop" | "warn" | "ignore"} [divergence] What to do if members differ, as for
  *   `RaftNode`.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `console.warn` by default.
+ * @property {(event: import("../../hosting/events.js").NodeEvent) => unknown} [onEvent] Receives elections, absent
+ *   members, a slow disk and other events.
  */
 /**
  * @template Command, Result

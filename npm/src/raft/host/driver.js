@@ -4,6 +4,7 @@
 // out: the storage, `Peers`, `Machine` and `Requests`.
 
 import { QuorateError } from "../../error.js";
+import { deliverTo } from "../../hosting/events.js";
 import { Conditions, LONGEST_TIMER } from "./conditions.js";
 import { Divergences } from "./divergences.js";
 import { Machine } from "./machine.js";
@@ -100,6 +101,7 @@ export class Driver {
       reject: (id, code, message) => requests.reject(id, code, message),
       diverged: (kind, index, peer, outvoted) => divergences.report({ kind, index, peer, outvoted }),
       warn: (message) => options.warn(message),
+      report: deliverTo(options),
       stopped: (code, message) => void this.stop(new QuorateError(code, message)),
     };
   }

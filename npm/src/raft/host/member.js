@@ -37,8 +37,8 @@ const TIMEOUTS = {
  * @property {string} [group] The random ID of the group. It is missing until the first leader has committed it.
  * @property {number} version The application version that the group has committed.
  * @property {Micros} [diskStall] How long the disk has kept a write waiting. It is 0 on a healthy disk.
- * @property {{ node: number, lag: number, applyLag?: number }[]} followers On the leader, the committed entries that
- *   each other member has not stored, and has not applied.
+ * @property {{ node: number, lag?: number, applyLag?: number }[]} followers On the leader, the committed entries that
+ *   each other member has not stored, and has not applied. Each is missing until the member has told this leader.
  */
 
 /**
@@ -82,9 +82,7 @@ export class Member {
     const { host, isStopped } = this.#driver;
     const status = host.status();
     if (isStopped) Object.assign(status, { role: "follower", leader: undefined, progress: [] });
-    const followers = status.progress.map(({ node, matchIndex }) => {
-      return { node, lag: Math.max(0, status.commitIndex - matchIndex), applyLag: host.applyLag(node) };
-    });
+    const followers = status.progress.map(({ node }) => ({ node, lag: host.lag(node), applyLag: host.applyLag(node) }));
     const { version, diskStall } = host;
     return { ...status, group: host.group?.toString(16).padStart(16, "0"), version, diskStall, followers };
   }

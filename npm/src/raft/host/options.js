@@ -1,12 +1,13 @@
 // The options that a node has on every platform.
 
 import { isWhole, refuse, requireKnown } from "../../hosting/checks.js";
+import { requireListener } from "../../hosting/events.js";
 import { requireMachine } from "./commands.js";
 
 /**
  * @typedef {import("./commands.js").WholeStateMachine<any, any>
  *   | import("./commands.js").ChunkedStateMachine<any, any, any>} AnyMachine
- * @typedef {typeof DEFAULTS & { id: number, machine: AnyMachine, warn: (text: string) => void }} Options
+ * @typedef {typeof DEFAULTS & { id: number, machine: AnyMachine } & import("../../hosting/events.js").Listeners} Options
  */
 
 const DEFAULTS = {
@@ -30,11 +31,12 @@ const SHORTEST_TIMEOUT = 10_000;
  * @param {Defaults} defaults The platform's own.
  */
 export function withDefaults(options, required, defaults) {
-  requireKnown(options, [...required, ...Object.keys({ ...DEFAULTS, ...defaults })]);
+  requireKnown(options, [...required, "onEvent", ...Object.keys({ ...DEFAULTS, ...defaults })]);
   // An unset variable must not replace a default: with `host: undefined`, a server listens on all interfaces.
   const set = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   const all = /** @type {Filled<Given, typeof DEFAULTS & Defaults>} */ ({ ...DEFAULTS, ...defaults, ...set });
   const shared = /** @type {Options} */ (/** @type {unknown} */ (all));
+  requireListener(shared);
   requireVersion(shared.version, "options.version");
   requireMachine(shared.machine, "options.machine");
   for (const key of /** @type {const} */ (["id", "timeout", "electionTimeout", "snapshotBytes"])) {

@@ -2,6 +2,7 @@
 
 import { QuorateError } from "../../error.js";
 import { refuse } from "../../hosting/checks.js";
+import { registerMetrics } from "../../hosting/node/metrics.js";
 import { Member } from "../host/member.js";
 import { init } from "../index-node.js";
 import { writeBackup } from "./backup.js";
@@ -34,6 +35,7 @@ export * from "../../error.js";
  * @template Command, Result
  * @typedef {import("./options.js").StreamingStateMachine<Command, Result>} StreamingStateMachine
  */
+/** @typedef {import("../../hosting/events.js").NodeEvent} NodeEvent */
 /** @typedef {import("../host/divergences.js").Divergence} Divergence */
 /** @typedef {import("../host/commands.js").ApplyContext} ApplyContext */
 /** @typedef {import("../types.js").RaftStatus} RaftStatus */
@@ -131,6 +133,16 @@ export class RaftNode extends Member {
   /** The port that the node listens on. */
   get port() {
     return this.#parts.transport.port;
+  }
+
+  /**
+   * Adds this node's metrics to a `Registry` of the package `prom-client`, until it stops.
+   *
+   * @param {import("../../hosting/node/metrics.js").MetricsRegistry} registry
+   */
+  registerMetrics(registry) {
+    const { driver } = this.#parts;
+    registerMetrics(registry, () => driver.host.metrics(), driver.stopped());
   }
 
   /**

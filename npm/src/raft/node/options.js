@@ -36,6 +36,8 @@ import { withDefaults } from "../host/options.js";
  *   (`stop-on-results`), a node whose results differ from those of a majority stops with the code `diverged`. With
  *   `stop`, so does one whose snapshot differs. With `warn`, none stops.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
+ * @property {(event: import("../../hosting/events.js").NodeEvent) => unknown} [onEvent] Receives elections, absent
+ *   members, a slow disk and other events.
  */
 /**
  * @template Command, Result

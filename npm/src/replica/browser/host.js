@@ -2,14 +2,16 @@
 
 import { whenLost } from "../../hosting/browser/indexeddb.js";
 import { inUse, refuse, requireId, requireKnown, requireParts } from "../../hosting/checks.js";
+import { requireListener } from "../../hosting/events.js";
 import { Driver } from "../host/driver.js";
 import { recoverFile } from "../host/file.js";
 import { Member, TUNING } from "../host/member.js";
 import { init } from "../index.js";
 
-const KNOWN = ["group", "id", "members", "storage", "transport", "warn", ...TUNING];
+const KNOWN = ["group", "id", "members", "storage", "transport", "warn", "onEvent", ...TUNING];
 
 /** @typedef {import("../../hosting/storage.js").HostStorage} HostStorage */
+/** @typedef {import("../../hosting/events.js").NodeEvent} NodeEvent */
 /**
  * @typedef {object} TagHostOptions
  * @property {string} group The name of the group. Members with different names do not sync.
@@ -18,6 +20,7 @@ const KNOWN = ["group", "id", "members", "storage", "transport", "warn", ...TUNI
  * @property {HostStorage} storage The file of this member. The host closes it when it stops, or fails to start.
  * @property {import("../../hosting/links.js").HostTransport} transport The network. The host closes it too.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `console.warn` by default.
+ * @property {(event: NodeEvent) => unknown} [onEvent] Receives absent members, a slow disk and other events.
  * @property {import("../../types.js").Micros} [syncInterval] As for `TagReplica`.
  * @property {number} [maxTombstones] As for `TagReplica`.
  */
@@ -88,6 +91,7 @@ function check(options) {
   requireKnown(options, KNOWN);
   requireParts(options);
   requireId(options.id);
+  requireListener(options);
   refuse(options.warn && typeof options.warn !== "function", "options.warn must be a function");
 }
 

@@ -1,12 +1,13 @@
 // Drives a `TagReplica`, which makes all decisions: performs its effects, and runs its timer.
 
 import { QuorateError } from "../../error.js";
-import { seal } from "../../quorate_replica.js";
+import { deliverTo } from "../../hosting/events.js";
+import { throttled } from "../../hosting/warnings.js";
+import { metricsOf, seal, takeEvent } from "../../quorate_replica.js";
 import { TagReplica } from "../replica.js";
 import { DROPPED, keep, readFile, writeFile } from "./file.js";
 import { Links } from "./links.js";
 import { Listeners } from "./listeners.js";
-import { Silences, throttled } from "./warnings.js";
 
 /** The longest time between two ticks, in milliseconds. A tick notices that the clock was set back. */
 const LONGEST_WAIT = 1_000;
@@ -22,6 +23,7 @@ const LONGEST_WAIT = 1_000;
  * @property {number | undefined} [syncInterval]
  * @property {number | undefined} [maxTombstones]
  * @property {(text: string) => void} warn
+ * @property {import("../../hosting/events.js").Listeners["onEvent"]} [onEvent]
  */
 
 export class Driver {
@@ -29,7 +31,7 @@ export class Driver {
   #storage;
   #links;
   #warn;
-  #silences;
+  #deliver;
   /** @type {Network | undefined} */
   #network;
   /** @type {Listeners<TagChange[]>} */
@@ -84,15 +86,13 @@ export class Driver {
   }
 
   /** @private @param {DriverOptions} options @param {HostStorage} storage @param {Uint8Array | undefined} saved */
-  constructor({ group, id, members, syncInterval, maxTombstones, warn }, storage, saved) {
+  constructor({ group, id, members, syncInterval, maxTombstones, warn, onEvent }, storage, saved) {
     this.#replica = new TagReplica({ group, node: id, members, saved, syncInterval, maxTombstones });
     this.#storage = storage;
     this.#warn = throttled(warn);
-    this.#silences = new Silences(id, warn);
-    this.#silences.watch(members);
+    this.#deliver = deliverTo({ warn, onEvent });
     /** @param {number} from @param {Uint8Array} bytes */
     const receive = (from, bytes) => {
-      this.#silences.hear(from);
       if (!this.#refusal) this.#step({ do: "receive", from, bytes });
     };
     this.#links = new Links(id, group, this.#warn, receive, (error) => void this.#stop(error));
@@ -109,8 +109,13 @@ export class Driver {
   /** @param {readonly number[]} members */
   setMembers(members) {
     this.replica.setMembers(members);
-    this.#silences.watch(members);
+    this.#reportEvents();
     this.#links.keepOnly(members);
+  }
+
+  /** Returns the metrics, as JSON. It also works while the driver closes. */
+  metrics() {
+    return metricsOf(this.#replica);
   }
 
   /** Resolves when it has closed, or rejects with its failure. @returns {Promise<void>} */
@@ -205,6 +210,7 @@ export class Driver {
     try {
       const effects = this.#effectsOf(input);
       if (effects) this.#perform(effects);
+      this.#reportEvents();
       this.#setTimer();
     } catch (error) {
       // The effects that were skipped cannot be recovered.
@@ -252,10 +258,13 @@ export class Driver {
     this.#step({ do: "persisted", io: write.io });
   }
 
+  #reportEvents() {
+    for (let event; (event = takeEvent(this.#replica)); ) this.#deliver(event);
+  }
+
   #setTimer() {
     const dueAt = this.#replica.nextDeadline / 1000;
-    if (dueAt !== this.#dueAt) this.#silences.countRound();
-    else if (this.#timer !== undefined) return;
+    if (dueAt === this.#dueAt && this.#timer !== undefined) return;
     this.#dueAt = dueAt;
     clearTimeout(this.#timer);
     const wake = () => {

@@ -3,23 +3,25 @@
 import { randomUUID } from "node:crypto";
 
 import { refuse, requireId, requireKnown } from "../../hosting/checks.js";
+import { requireListener } from "../../hosting/events.js";
 import { Certificate } from "../../hosting/node/certificate.js";
+import { registerMetrics } from "../../hosting/node/metrics.js";
 import { DEFAULTS, checkPeers, checkProcess, isPeerUrl } from "../../hosting/node/options.js";
 import { Storage } from "../../hosting/node/storage.js";
 import { Transport } from "../../hosting/node/transport.js";
 import { Driver } from "../host/driver.js";
 import { recoverFile } from "../host/file.js";
 import { Member, TUNING } from "../host/member.js";
-import { throttled } from "../host/warnings.js";
 import { init } from "../node.js";
 
 export * from "../../error.js";
 
 const NETWORK = ["peers", "secret", "host", "port", "acceptSecrets", "tls"];
-const KNOWN = ["group", "id", "dir", ...NETWORK, "fileMode", "warn", ...TUNING];
+const KNOWN = ["group", "id", "dir", ...NETWORK, "fileMode", "warn", "onEvent", ...TUNING];
 
 /** @typedef {import("../types.js").TagChange} TagChange */
 /** @typedef {import("../types.js").Stability} Stability */
+/** @typedef {import("../../hosting/events.js").NodeEvent} NodeEvent */
 /** @typedef {{ cert: string | Buffer, key: string | Buffer, ca?: string | Buffer }} Tls */
 /**
  * @typedef {object} TagProcessOptions
@@ -36,6 +38,7 @@ const KNOWN = ["group", "id", "dir", ...NETWORK, "fileMode", "warn", ...TUNING];
  * @property {Tls} [tls] The certificate of this member, and the authority that signed those of its peers.
  * @property {number} [fileMode] The permissions of the file: `0o600` by default.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
+ * @property {(event: NodeEvent) => unknown} [onEvent] Receives absent members, a slow disk and other events.
  * @property {import("../../types.js").Micros} [syncInterval] As for `TagReplica`.
  * @property {number} [maxTombstones] As for `TagReplica`.
  */
@@ -69,7 +72,7 @@ export class TagProcess extends Member {
       };
       // With this name for the process, its peers notice a second one with the same ID.
       const own = { ...links.own, disk: randomUUID() };
-      return (transport = new Transport(own, { ...all, warn: throttled(all.warn) }, owner, certificate));
+      return (transport = new Transport(own, { ...all }, owner, certificate));
     });
     return new TagProcess(driver, /** @type {Transport} */ (transport), all);
   }
@@ -100,6 +103,15 @@ export class TagProcess extends Member {
   /** The port that this member listens on. @returns {number} */
   get port() {
     return this.#transport.port;
+  }
+
+  /**
+   * Adds this member's metrics to a `Registry` of the package `prom-client`, until it stops.
+   *
+   * @param {import("../../hosting/node/metrics.js").MetricsRegistry} registry
+   */
+  registerMetrics(registry) {
+    registerMetrics(registry, () => this.#driver.metrics(), this.#driver.stopped());
   }
 
   /**
@@ -134,6 +146,7 @@ function checked(options) {
   const { id, peers, host = DEFAULTS.host, warn = DEFAULTS.warn } = options;
   requireId(id);
   refuse(typeof warn !== "function", "options.warn must be a function");
+  requireListener(options);
   const port = options.port ?? portOf(peers?.[id]);
   const all = { ...options, peers: without(id, peers), host, port, warn };
   checkProcess(all);

@@ -6,7 +6,7 @@ use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::numbers::number;
+use crate::numbers::{number, unix_time};
 use crate::{Host, errors};
 
 #[wasm_bindgen(typescript_custom_section)]
@@ -28,6 +28,7 @@ export interface Driver {
   reject(request: number, code: any, message: string): void;
   diverged(kind: "result" | "snapshot", index: number, peer: number, outvoted: boolean): void;
   warn(message: string): void;
+  report(event: string): void;
   stopped(code: any, message: string): void;
 }
 export interface Executed {
@@ -94,6 +95,8 @@ extern "C" {
     #[wasm_bindgen(method, catch)]
     fn warn(this: &Driver, message: &str) -> Result<(), JsValue>;
     #[wasm_bindgen(method, catch)]
+    fn report(this: &Driver, event: &str) -> Result<(), JsValue>;
+    #[wasm_bindgen(method, catch)]
     fn stopped(this: &Driver, code: &str, message: &str) -> Result<(), JsValue>;
 
     pub(crate) type Executed;
@@ -116,6 +119,15 @@ impl Host {
         current
             .iter()
             .try_for_each(|it| driver.learn(number(it.id.0), &it.address))
+    }
+
+    /// Passes the node's events to the driver, as JSON.
+    pub(crate) fn report_events(&self, driver: &Driver) -> Result<(), JsValue> {
+        let next = || self.node.borrow_mut().poll_event();
+        while let Some(event) = next() {
+            driver.report(&event.to_json(unix_time()))?;
+        }
+        Ok(())
     }
 
     pub(crate) fn perform(&self, driver: &Driver, output: Output) -> Result<(), JsValue> {

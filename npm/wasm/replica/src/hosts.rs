@@ -1,5 +1,6 @@
 //! The calls that only the package's own classes make. No entry point exports them.
 
+use quorate_base::monitoring::Metric;
 use quorate_replica::{Call, TagChange};
 use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
@@ -47,6 +48,19 @@ pub fn begin_wait(replica: &mut TagReplica) -> Result<f64, QuorateError> {
 #[wasm_bindgen(js_name = lastEndedWait)]
 pub fn last_ended_wait(replica: &TagReplica) -> Result<f64, QuorateError> {
     exact(replica.inner.last_ended_wait())
+}
+
+/// Returns the next event for the operator, as JSON.
+#[wasm_bindgen(js_name = takeEvent)]
+pub fn take_event(replica: &mut TagReplica) -> Option<String> {
+    let event = replica.inner.take_event()?;
+    Some(event.to_json(replica.now()))
+}
+
+/// Returns the replica's metrics, as JSON.
+#[wasm_bindgen(js_name = metricsOf)]
+pub fn metrics_of(replica: &TagReplica) -> String {
+    Metric::to_json(&replica.inner.metrics(replica.now()))
 }
 
 /// Requests a last write, after which the loss of the last edit cannot pass for a torn write.

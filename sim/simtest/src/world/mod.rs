@@ -25,6 +25,8 @@ mod progress;
 #[cfg(feature = "mutants")]
 mod raft_bugs;
 #[cfg(feature = "mutants")]
+mod reports;
+#[cfg(feature = "mutants")]
 mod stragglers;
 #[cfg(feature = "mutants")]
 mod watch;

@@ -65,6 +65,8 @@ pub(super) struct Process {
     pub(super) draining: Option<Vec<RequestId>>,
     #[cfg(feature = "mutants")]
     pub(super) watch: super::watch::Watch,
+    #[cfg(feature = "mutants")]
+    pub(super) reports: super::reports::Reports,
     inbox: Vec<Input>,
     jobs: BTreeMap<JobId, VecDeque<Operation>>,
     /// The time of the next `Event::Wake`.
@@ -191,6 +193,8 @@ impl World {
             draining: None,
             #[cfg(feature = "mutants")]
             watch,
+            #[cfg(feature = "mutants")]
+            reports: super::reports::Reports::default(),
             inbox: Vec::new(),
             jobs: BTreeMap::new(),
             wakes_at: now,
@@ -252,6 +256,8 @@ impl World {
         self.check_commit_age(life)?;
         #[cfg(feature = "mutants")]
         self.watch_rest(life)?;
+        #[cfg(feature = "mutants")]
+        self.check_reports(life)?;
         let Some(process) = self.process(life) else {
             return Ok(());
         };
@@ -353,7 +359,6 @@ impl World {
             Warning::DiskHangs => self.coverage.hung_disks += 1,
             Warning::Throttled => self.coverage.throttles += 1,
             Warning::SlowMember(_) => self.coverage.repeated_transfers += 1,
-            Warning::SlowDisk(_) if self.server(node).disk_stalled_until > Micros::ZERO => {}
             Warning::OtherGroup(_) if has_other_group => {}
             // A founder that has not learned of the group's start yet also refuses a node that joins.
             Warning::OtherFirstState(peer)

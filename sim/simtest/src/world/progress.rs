@@ -147,7 +147,11 @@ fn a_member_with_a_full_backlog_catches_up_from_the_log() {
         };
         set_stall(&mut world, Micros::MAX);
         let leader = world.leader().unwrap();
-        while world.status(leader).followers.iter().all(|it| it.lag < 20)
+        while world
+            .status(leader)
+            .followers
+            .iter()
+            .all(|it| it.lag < Some(20))
             && world.now < Micros::from_secs(9)
         {
             world

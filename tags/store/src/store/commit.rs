@@ -125,6 +125,7 @@ impl TagStore {
                 self.settled[1].clone_from(self.replica.durable());
             }
             self.begin_round();
+            self.observe();
         }
         self.prune_when_due(now);
     }

@@ -26,6 +26,7 @@ mod holders;
 mod last_tombstones;
 mod log;
 mod migrations;
+mod monitoring;
 mod network;
 mod peer;
 mod read;
@@ -56,6 +57,7 @@ use quorate_base::{Micros, NodeId};
 use quorate_crdt::internal::store::Repacker;
 use quorate_crdt::{Dot, ReplicaId, Store, VersionVector};
 use quorate_replica::internal::change_log::damaged_record;
+use quorate_replica::internal::replica::Monitor;
 use quorate_replica::{Alarm, Change, Replica, ReplicaError};
 
 use crate::index::TagIndex;
@@ -131,6 +133,7 @@ pub struct TagStore {
     announcement: Option<Dot>,
     changes: Changes,
     alarms: VecDeque<Alarm>,
+    monitor: Monitor,
     /// The time for which the node has run, without pauses and jumps of its clock.
     uptime: Micros,
     /// `None` at first, because no peer can answer while the log is being read.
@@ -188,6 +191,7 @@ impl TagStore {
                 .then_some(Alarm::torn_log(torn))
                 .into_iter()
                 .collect(),
+            monitor: Monitor::new(node),
             uptime: Micros::ZERO,
             committed_at: None,
             failure: None,
@@ -267,6 +271,7 @@ impl TagStore {
 
     fn follow_members(&mut self) {
         let (own, members) = (self.node(), &self.config.members);
+        self.monitor.set_members(self.uptime, members);
         self.peers.retain(|node, _| members.contains(node));
         if self
             .fill

@@ -86,6 +86,7 @@ impl TagReplica {
         replica.flow.links.retain(|(peer, _)| is_member(*peer));
         replica.held.retain(|(_, envelope)| is_member(envelope.to));
         self.waits.update(replica);
+        self.monitor.set_members(self.uptime.get(), members);
         Ok(())
     }
 }

@@ -41,6 +41,8 @@ pub(super) struct Log {
     pub(super) is_adopted: bool,
     /// The unreadable bytes at the end of the file that was opened.
     pub(super) torn_bytes: usize,
+    /// The size of the file, after the write in flight.
+    pub(super) bytes: u64,
     /// The bytes that may still be appended. It is zero if the file is missing, unnamed, or has a torn end.
     room: usize,
     waiting: Vec<Change>,
@@ -57,6 +59,7 @@ impl Log {
     ) -> Result<(Self, Store), TagReplicaError> {
         let mut log = Self {
             group: group.into(),
+            bytes: file.len() as u64,
             ..Self::default()
         };
         if file.is_empty() {

@@ -7,6 +7,7 @@ mod calls;
 mod error;
 mod group;
 mod log;
+mod monitoring;
 mod replication;
 mod stability;
 
@@ -21,10 +22,12 @@ pub use group::TagMember;
 pub use log::TagWrite;
 pub use stability::Stability;
 
+use quorate_base::monitoring::Uptime;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{Path, ReplicaId, Store, VersionVector};
 
 use super::change_log::damaged_record;
+use super::monitor::Monitor;
 use super::{Alarm, Change, Mutation, Replica, ReplicaConfig, ReplicaError, Writes};
 use crate::keyspace::{KeyKind, Operation, Registry};
 use calls::Calls;
@@ -49,6 +52,8 @@ pub struct TagReplica {
     log: Log,
     waits: Waits,
     last_clock_alarm: Option<Micros>,
+    monitor: Monitor,
+    uptime: Uptime,
     effects: TagEffects,
 }
 
@@ -123,6 +128,8 @@ impl TagReplica {
             log,
             waits: Waits::default(),
             last_clock_alarm: None,
+            monitor: Monitor::new(member.node),
+            uptime: Uptime::default(),
             effects: TagEffects::default(),
         };
         opened.set_members(member.members)?;
@@ -256,8 +263,8 @@ impl TagReplica {
 
     /// Starts a sync round if one is due, and from time to time prunes the tombstones that all members have.
     pub fn tick(&mut self, now: Micros) {
+        let round = self.replica.round();
         let ticked = self.step(now, |replica| {
-            let round = replica.round();
             replica.tick(now);
             if replica.round() > round {
                 replica.prune_stable_when_due(now);
@@ -265,6 +272,9 @@ impl TagReplica {
             Ok(())
         });
         ticked.expect("only a message shows a divergence");
+        if self.replica.round() > round {
+            self.observe();
+        }
     }
 
     /// Handles a message from another member.
@@ -284,6 +294,8 @@ impl TagReplica {
             return Err(TagReplicaError::NotMember(from));
         }
         let message = self.group.decode(from, message)?;
+        let uptime = self.advance(now);
+        self.monitor.hear(&self.replica, from, uptime);
         self.step(now, |replica| replica.receive(now, sender, message))
     }
 
@@ -294,12 +306,19 @@ impl TagReplica {
     /// Fails if `io` is not the number of that write.
     pub fn persisted(&mut self, now: Micros, io: u64) -> Result<(), TagReplicaError> {
         self.log.finish(io)?;
+        let uptime = self.advance(now);
+        self.monitor.finish_write(uptime);
         self.step(now, |replica| replica.persisted(io))
     }
 
     /// Returns the work that has collected since the last call.
     pub fn take_effects(&mut self) -> TagEffects {
         self.effects.write = self.log.next_write(&mut self.replica);
+        if let Some(write) = &self.effects.write {
+            let kept = if write.replaces { 0 } else { self.log.bytes };
+            self.log.bytes = kept + write.bytes.len() as u64;
+            self.monitor.disk.start(self.uptime.get());
+        }
         mem::take(&mut self.effects)
     }
 
@@ -323,6 +342,7 @@ impl TagReplica {
         now: Micros,
         act: impl FnOnce(&mut Replica) -> Result<T, ReplicaError>,
     ) -> Result<T, TagReplicaError> {
+        self.advance(now);
         let (result, outcome) = self.replica.run_step(now, act);
         self.log.add(outcome.changes);
         self.waits.update(&self.replica);

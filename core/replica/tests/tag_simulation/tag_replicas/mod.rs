@@ -4,6 +4,7 @@
 mod cases;
 mod damage;
 mod effects;
+mod events;
 mod formats;
 mod world;
 

@@ -45,9 +45,11 @@ impl Watch {
         others.retain(|id| *id != raft.id() && raft.role() == Role::Leader);
         let behind = |index| raft.commit_index().saturating_sub(index);
         let expected = others.into_iter().map(|id| {
-            let stored = raft.progress(id).map_or(0, |it| it.match_index);
+            let stored = raft.progress(id).map(|it| it.match_index);
+            // Every log that a member confirms has the leader's first entry.
+            let stored = stored.filter(|index| *index > 0);
             let heard = self.newest_link(id).and_then(|link| link.heard);
-            (id, behind(stored), heard.map(|it| behind(it.applied)))
+            (id, stored.map(behind), heard.map(|it| behind(it.applied)))
         });
         let followers = status.followers.iter();
         require!(
