@@ -18,6 +18,8 @@ const WINDOW = "2m";
 const MAX_AGE = 120e6;
 /** A pod's readiness is first recorded within this many microseconds of its start. The HPA assumes the same. */
 const FIRST_PROBE = 30e6;
+/** A pod that becomes ready later than this after its containers started was ready before. */
+const LONGEST_START = 900e6;
 
 const { env } = process;
 const { values: options } = parseArgs({
@@ -131,7 +133,12 @@ function lifecycle({ metadata, status = {} }) {
   const changed = micros(readiness?.lastTransitionTime);
   const node = (state, since) => ({ state, started_at_micros: started, state_since_micros: since });
   if (metadata.deletionTimestamp) return node("draining");
-  if (readiness?.status === "True") return node("ready", changed);
+  if (readiness?.status === "True") {
+    const starts = status.containerStatuses?.map((it) => micros(it.state?.running?.startedAt) ?? 0) ?? [];
+    const running = Math.max(started, ...starts);
+    // An old pod that passes its probe again has not started. Its CPU usage must not be taken for that of a start.
+    return node("ready", changed - running > LONGEST_START ? running : changed);
+  }
   // A pod that has served or crashed is a sign of an outage, and one that is still starting is not.
   const hasFailed = changed - started > FIRST_PROBE || status.containerStatuses?.some((it) => it.restartCount > 0);
   if (hasFailed && status.phase !== "Pending") return node("unready", changed);

@@ -178,16 +178,18 @@ test("no pod is removed while most fail their readiness probes", HANGS, async (t
 
 test("pods are reported with their states and times, and count as ready if they cannot be listed", HANGS, async (t) => {
   const at = (second) => new Date(second * 1000).toISOString();
-  const pod = (phase, ready, since, metadata = {}, restartCount = 0) => ({
+  const pod = (phase, ready, since, metadata = {}, restartCount = 0, startedAt = 110) => ({
     metadata: { creationTimestamp: at(100), ...metadata },
     status: {
       phase,
       conditions: ready && [{ type: "Ready", status: ready, lastTransitionTime: at(since) }],
-      containerStatuses: [{ restartCount }],
+      containerStatuses: [{ restartCount, state: { running: { startedAt: at(startedAt) } } }],
     },
   });
   const cases = [
     [pod("Running", "True", 160, { name: "web-0" }), "ready", 160e6],
+    [pod("Running", "True", 5_000), "ready", 110e6],
+    [pod("Running", "True", 5_000, {}, 1, 4_950), "ready", 5_000e6],
     [pod("Pending"), "starting", 100e6],
     [pod("Pending", "False", 500), "starting", 100e6],
     [pod("Running", "False", 101), "starting", 100e6],
