@@ -44,9 +44,9 @@ fn encode(metric: &Metric, encoder: &mut DescriptorEncoder<'_>) -> fmt::Result {
         Samples::Histogram(histogram) => {
             let (sum, count) = (scaled(histogram.sum().0), histogram.count());
             let bounded = histogram.buckets().map(|(bound, it)| (scaled(bound.0), it));
-            // The library takes the count of each bucket alone, and the largest float for the one without a bound.
+            // The library takes the count of each bucket alone.
             let mut below = 0;
-            let buckets: Vec<_> = (bounded.chain([(f64::MAX, count)]))
+            let buckets: Vec<_> = (bounded.chain([(f64::INFINITY, count)]))
                 .map(|(bound, total)| (bound, total - std::mem::replace(&mut below, total)))
                 .collect();
             encoder.encode_histogram::<NoLabelSet>(sum, count, &buckets, None)

@@ -57,7 +57,9 @@ impl DiskWatch {
             self.writes.record(now.since(started));
             self.previous = (now.since(watched) >= self.slow).then_some(watched);
         }
-        change.or_else(|| self.update(now, false))
+        // The condition has just ended, which this records. It cannot be reported yet if it has also just begun.
+        let next = self.update(now, false);
+        change.or(next)
     }
 
     /// Returns what to report. `is_hung` says that the node has other evidence of a slow disk.

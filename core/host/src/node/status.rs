@@ -50,7 +50,7 @@ pub struct Status {
 pub struct Follower {
     /// The ID of the member.
     pub id: NodeId,
-    /// The number of committed entries that it has not stored, once it has told this leader what it has.
+    /// The number of committed entries that it is not known to have stored, once it has answered this leader.
     pub lag: Option<u64>,
     /// The number of committed entries that it had not applied at its last report, if it is connected.
     pub apply_lag: Option<u64>,
@@ -97,11 +97,11 @@ impl Node {
 
     fn follower(&self, id: NodeId) -> Option<Follower> {
         let behind = |index| self.raft.commit_index().saturating_sub(index);
-        // A new leader starts with index 0 for each member, which says nothing about its log.
-        let stored = Some(self.raft.progress(id)?.match_index).filter(|index| *index > 0);
+        let progress = self.raft.progress(id)?;
         Some(Follower {
             id,
-            lag: stored.map(behind),
+            // A new leader starts with index 0 for each member, which says nothing about its log.
+            lag: progress.is_active.then(|| behind(progress.match_index)),
             apply_lag: self.peers.announced(id).map(|it| behind(it.applied)),
         })
     }

@@ -38,7 +38,7 @@ const TIMEOUTS = {
  * @property {number} version The application version that the group has committed.
  * @property {Micros} [diskStall] How long the disk has kept a write waiting. It is 0 on a healthy disk.
  * @property {{ node: number, lag?: number, applyLag?: number }[]} followers On the leader, the committed entries that
- *   each other member has not stored, and has not applied. Each is missing until the member has told this leader.
+ *   each other member has not stored, and has not applied. Each is missing until the member has answered this leader.
  */
 
 /**

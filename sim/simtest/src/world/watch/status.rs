@@ -45,9 +45,8 @@ impl Watch {
         others.retain(|id| *id != raft.id() && raft.role() == Role::Leader);
         let behind = |index| raft.commit_index().saturating_sub(index);
         let expected = others.into_iter().map(|id| {
-            let stored = raft.progress(id).map(|it| it.match_index);
-            // Every log that a member confirms has the leader's first entry.
-            let stored = stored.filter(|index| *index > 0);
+            let answered = raft.progress(id).filter(|it| it.is_active);
+            let stored = answered.map(|it| it.match_index);
             let heard = self.newest_link(id).and_then(|link| link.heard);
             (id, stored.map(behind), heard.map(|it| behind(it.applied)))
         });
