@@ -40,6 +40,9 @@ pub(crate) enum Failure {
     /// The directory of a Raft node cannot be read.
     #[error("{path}: {1}", path = .0.display())]
     RaftDirectory(PathBuf, String),
+    /// None of the logs has an event. The text names each log with the cause.
+    #[error("{0}")]
+    NoEvents(String),
     /// Two copies of a document cannot be merged.
     #[error("{0}")]
     Copies(inspect::CompareError),

@@ -1,5 +1,6 @@
 //! The `quorate` command: simulates and fuzzes clusters, replays recorded load against autoscaling
-//! policies, makes scaling decisions, checks histories for linearizability, and inspects documents.
+//! policies, makes scaling decisions, checks histories for linearizability, inspects documents, and explains
+//! the logs of nodes.
 //!
 //! Exit codes: 0 success, 1 a check failed, 2 invalid input or no verdict.
 
@@ -9,6 +10,7 @@ mod output;
 
 mod atomic;
 mod decide;
+mod explain;
 mod export;
 mod failure;
 mod fuzz;
@@ -36,8 +38,8 @@ use quorate_sim::presets;
 
 use failure::Failure;
 
-/// Simulate and fuzz Raft and CRDT clusters, evaluate autoscaling policies, check linearizability, and inspect
-/// documents.
+/// Simulate and fuzz Raft and CRDT clusters, evaluate autoscaling policies, check linearizability, inspect
+/// documents, and explain the logs of nodes.
 #[derive(Debug, Parser)]
 #[command(name = "quorate", version)]
 #[command(
@@ -122,6 +124,11 @@ enum Command {
         quorate inspect phone.doc laptop.doc\n  \
         quorate inspect kv-data/1 --entry 42")]
     Inspect(inspect::InspectArguments),
+    /// Merge the events in the logs of nodes and controllers into one timeline, with a summary.
+    #[command(after_help = "Examples:\n  \
+        quorate explain n1.jsonl n2.jsonl n3.jsonl\n  \
+        docker compose logs | quorate explain -")]
+    Explain(explain::ExplainArguments),
 }
 
 fn main() -> ExitCode {
@@ -138,6 +145,7 @@ fn main() -> ExitCode {
         Command::Import(arguments) => export::import(&arguments),
         Command::Lincheck(arguments) => lincheck::run(&arguments),
         Command::Inspect(arguments) => inspect::run(&arguments),
+        Command::Explain(arguments) => explain::run(&arguments),
         Command::Scenarios => {
             list_scenarios();
             Ok(ExitCode::SUCCESS)

@@ -5,7 +5,6 @@ mod raft;
 mod raft_commands;
 mod text;
 
-use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -19,6 +18,7 @@ use quorate::crdt::inspect::{
 use quorate::{Micros, NodeId};
 
 use crate::failure::Failure;
+use crate::output::escape;
 
 /// The command saves nothing, so any ID will do.
 const READER: ReplicaId = ReplicaId::first(NodeId(0));
@@ -173,26 +173,6 @@ fn overlap(one: &str, other: &str) -> bool {
     one.split('/')
         .zip(other.split('/'))
         .all(|(one, other)| one == other)
-}
-
-/// Escapes the characters that would control a terminal or reorder a line, in the notation of JSON.
-fn escape(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character {
-            '\n' => escaped.push_str("\\n"),
-            '\t' => escaped.push_str("\\t"),
-            '\0'..='\x1f'
-            | '\x7f'..='\u{9f}'
-            | '\u{2028}'..='\u{202e}'
-            | '\u{2066}'..='\u{2069}' => {
-                // Writing to a string cannot fail.
-                let _ = write!(escaped, "\\u{:04x}", u32::from(character));
-            }
-            _ => escaped.push(character),
-        }
-    }
-    escaped
 }
 
 fn timestamp(at: Option<Micros>) -> Option<Timestamp> {

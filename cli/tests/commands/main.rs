@@ -11,6 +11,8 @@ mod cluster;
 mod common;
 mod decide;
 mod exercise;
+mod explain;
+mod explain_histories;
 mod export;
 mod files;
 mod fuzz;

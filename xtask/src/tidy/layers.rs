@@ -11,7 +11,7 @@ use super::tree::{SourceFile, Tree};
 const LAYERS: &[(&str, &str)] = &[
     (
         "cli/src",
-        "decide inspect prometheus scale seeds fuzz mutants",
+        "decide explain inspect prometheus scale seeds fuzz mutants",
     ),
     ("client/src", "shared.rs disk net document.rs"),
     ("core/autoscale/src", "evidence guard policy controller"),
