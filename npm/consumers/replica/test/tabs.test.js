@@ -26,7 +26,8 @@ test("all tabs have the same tags, and hear of each change, down to the last tab
 
   const foreign = [...downloads].filter((path) => /\/dist\/(?!replica\/|hosting\/|quorate_replica)/.test(path));
   const names = foreign.map((path) => path.split("/dist/")[1]);
-  assert.deepEqual(names.sort(), ["error.js", "freed.js", "module.js"], "nothing of Raft or documents is loaded");
+  const shared = ["error.js", "freed.js", "module.js", "unless-closed.js"];
+  assert.deepEqual(names.sort(), shared, "nothing of Raft or documents is loaded");
 });
 
 test("a call whose answer was lost resolves, and does not bring back a removed tag", LIMIT, async (t) => {
@@ -93,6 +94,42 @@ test("once the storage is cleared, no tab reads the old tags, and all listeners 
     for (const tab of tabs) await tab.waitForFunction(() => heard.includes("another tab"));
     for (const tab of [...tabs, await open()]) assert.deepEqual(await tab.evaluate(() => tags.objects()), []);
     assert.deepEqual(await tabs[0].evaluate(() => tags.add("mail", "new").then(() => tags.of("mail"))), ["new"]);
+  }
+});
+
+/** The clearing must meet a write in flight, which it does in about half of the rounds. */
+const ROUNDS = 6;
+
+test("tabs go on when the storage is cleared during a write", LIMIT, async (t) => {
+  const page = await (await profile(t))();
+  for (let round = 0; round < ROUNDS; round++) {
+    const found = await page.evaluate(async () => {
+      await tags.add("mail", "private");
+      let isCleared = false;
+      const clearing = fetch("/logout").then(() => (isCleared = true));
+      for (let count = 0; !isCleared; count++) await tags.add("busy", `${count}`);
+      await clearing;
+      return tags.of("mail");
+    });
+    assert.deepEqual(found, []);
+  }
+});
+
+test("a host stops when the storage is cleared during a write", LIMIT, async (t) => {
+  const page = await (await profile(t))();
+  for (let round = 0; round < ROUNDS; round++) {
+    const code = await page.evaluate(async (name) => {
+      const [storage, transport] = [await quorate.IndexedDbStorage.open(name), new quorate.PortTransport()];
+      const host = await quorate.TagHost.open({ group: "mail", id: 1, members: [1], storage, transport, warn() {} });
+      const clearing = fetch("/logout");
+      try {
+        for (let count = 0; ; count++) await host.add("busy", `${count}`);
+      } catch {
+        await clearing;
+        return host.closed.catch((error) => error.code);
+      }
+    }, `member-${round}`);
+    assert.equal(code, "storage-failed");
   }
 });
 

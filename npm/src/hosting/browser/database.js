@@ -7,6 +7,7 @@
 // would keep all others from the database.
 
 import { QuorateError } from "../../error.js";
+import { unlessClosed } from "../../unless-closed.js";
 import { concatenate } from "./bytes.js";
 
 /** Starts the name of a storage's database, and that of its lock. */
@@ -100,16 +101,19 @@ export async function writeFiles(transaction, before, operations) {
 
 /** @param {IDBTransaction} transaction @returns {Promise<unknown>} */
 export function commit(transaction) {
-  return new Promise((resolve, reject) => {
+  const outcome = new Promise((resolve, reject) => {
     transaction.oncomplete = resolve;
     transaction.onabort = () => reject(transaction.error);
     transaction.commit();
   });
+  return unlessClosed(transaction.db, outcome);
 }
 
 /** The event `close` comes only after the transactions have failed, so this tries one. @param {IDBDatabase} database */
-export function isOpen(database) {
+export async function isOpen(database) {
   try {
+    // Chromium fails a running transaction before it tells the page that the connection is closed.
+    await commit(database.transaction("files")).catch(() => {});
     database.transaction("files").commit();
     return true;
   } catch {

@@ -131,7 +131,8 @@ export class IndexedDbStorage {
       try {
         return await work();
       } catch (error) {
-        if (this.#isClosed || idb.isOpen(this.#database)) throw this.#loss ?? error;
+        // The database can be deleted during that check, so `#isClosed` is read afterwards.
+        if ((await idb.isOpen(this.#database)) || this.#isClosed) throw this.#loss ?? error;
         await this.#reconnect();
         return work();
       }

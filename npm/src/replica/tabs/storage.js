@@ -110,7 +110,7 @@ export class TabStorage {
       term.signal.throwIfAborted();
       return await work();
     } catch (error) {
-      if (Object(error).name === "ConstraintError" || !idb.isOpen(this.#database)) term.abort();
+      if (Object(error).name === "ConstraintError" || !(await idb.isOpen(this.#database))) term.abort();
       throw idb.storageFailed(error);
     }
   }
