@@ -263,7 +263,7 @@ fn print(report: &Report, (commands, characters): (usize, usize)) {
     println!("  committed  at least up to index {}", report.commit_index);
     if report.torn_bytes > 0 {
         println!(
-            "  A crash interrupted the last write. Its {} bytes were never acknowledged.",
+            "  The last {} bytes are an incomplete write. If this is a copy, check that it is whole.",
             report.torn_bytes
         );
     }
