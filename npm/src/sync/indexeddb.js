@@ -13,8 +13,10 @@ import {
   addRecord,
   beginWrite,
   deleteRecords,
+  ensureDatabaseId,
   mergeRecords,
   openDatabase,
+  readDatabaseId,
   readDeletions,
   readRecords,
 } from "./records.js";
@@ -39,7 +41,8 @@ const WRITTEN = "written";
  * @param {object} [options]
  * @param {(error: unknown) => void} [options.onError] Called with the browser's error after each failed write, for
  *   example a `QuotaExceededError`. The write is retried until it succeeds. By default the error is uncaught.
- *   It is also called with `deleted` if another store deletes the document, which ends this store.
+ *   It is also called with `deleted` if another store deletes the document, or the site's data is cleared. That ends
+ *   this store.
  * @returns {Promise<Store>}
  */
 export async function storeInBrowser(doc, name, { onError } = {}) {
@@ -74,6 +77,8 @@ class BrowserStore {
   #backoff = new Backoff(250, 30_000);
   /** @type {IDBDatabase | undefined} */
   #database;
+  /** The ID of the database that this store has read. @type {number | undefined} */
+  #databaseId;
   /** After most errors, a connection may stay unusable. It stays open until it is replaced, to notice a deletion. */
   #isSuspect = false;
   /** How often the name had been deleted when this store read it. */
@@ -86,10 +91,8 @@ class BrowserStore {
   #reopening;
   /** Resolves when the writer knows the outcome of every write so far. */
   #reported = Promise.resolve();
-  /** The transactions that merge records. @type {Set<IDBTransaction>} */
-  #merges = new Set();
-  /** Set by `pagehide`. It resolves only if the page lives on. @type {Promise<void> | undefined} */
-  #hiding;
+  /** Resolves when the merges so far have ended. They run in turn, because overlapping ones must be repeated. */
+  #merged = Promise.resolve();
   #records = 0;
   /** About the size of the records that this store knows of. */
   #bytes = 0;
@@ -131,8 +134,10 @@ class BrowserStore {
       throw error;
     }
     store.#guard = guardUnload(doc, store.#writer);
-    globalThis.addEventListener?.("pagehide", store.#onPageHide);
+    globalThis.addEventListener?.("pagehide", store.#flush);
     globalThis.document?.addEventListener?.("visibilitychange", store.#flush);
+    globalThis.document?.addEventListener?.("freeze", store.#beginDoubt);
+    globalThis.document?.addEventListener?.("resume", store.#onResume);
     store.#flush();
     return store;
   }
@@ -205,17 +210,21 @@ class BrowserStore {
     this.#backoff.cancel();
     await this.#reopening;
     await this.#reported;
+    await this.#merged;
     this.#release();
   }
 
   #release() {
-    globalThis.removeEventListener?.("pagehide", this.#onPageHide);
+    globalThis.removeEventListener?.("pagehide", this.#flush);
     globalThis.document?.removeEventListener?.("visibilitychange", this.#flush);
+    globalThis.document?.removeEventListener?.("freeze", this.#beginDoubt);
+    globalThis.document?.removeEventListener?.("resume", this.#onResume);
     this.#backoff.cancel();
     this.#guard?.close();
     this.#channel?.close();
     this.#channel = undefined;
     this.#writer.close(this.#deleted);
+    this.#endDoubt();
     this.#disconnect();
   }
 
@@ -233,7 +242,7 @@ class BrowserStore {
   /**
    * Throws if the document has been deleted.
    *
-   * @param {number} deletions It is lower than before if the browser has evicted the database.
+   * @param {number} deletions It is lower than before if the browser has cleared a database without an ID.
    */
   #checkDeletions(deletions) {
     if (deletions > this.#deletions) this.#onDeleted();
@@ -248,13 +257,20 @@ class BrowserStore {
     if (this.#onError) notify(this.#onError, this.#deleted);
   };
 
-  #end() {
+  /** The browser may have evicted the data without the application's knowledge, so this error must not go unseen. */
+  #onCleared() {
     if (this.#deleted) return;
-    const message = `"${this.#name}" was deleted from IndexedDB, so its edits are no longer stored. Close its view.`;
+    this.#end("was deleted with the site's data");
+    notify(this.#onError ?? throwLater, this.#deleted);
+  }
+
+  #end(event = "was deleted from IndexedDB") {
+    if (this.#deleted) return;
+    const message = `"${this.#name}" ${event}, so its edits are no longer stored. Close its view.`;
     this.#deleted = new QuorateError("deleted", message);
-    this.#release();
     // Otherwise this copy would pass the deleted contents to the next document of that name, which would store them.
-    for (const close of [...this.#session.tabs]) close();
+    for (const { close } of [...this.#session.tabs]) close();
+    this.#release();
   }
 
   #schedule() {
@@ -264,24 +280,6 @@ class BrowserStore {
       this.#isScheduled = false;
       this.#flush();
     });
-  }
-
-  #onPageHide = () => {
-    this.#hiding = new Promise((resolve) => setTimeout(resolve)).then(() => (this.#hiding = undefined));
-    this.#interruptMerges();
-    this.#flush();
-  };
-
-  /** A merge waits for a read, which a closing page never receives. The writes behind it would be lost with it. */
-  #interruptMerges() {
-    for (const transaction of this.#merges) {
-      try {
-        transaction.abort();
-        this.#merges.delete(transaction);
-      } catch {
-        // It is committing, and no longer needs the page.
-      }
-    }
   }
 
   #flush = () => {
@@ -303,6 +301,8 @@ class BrowserStore {
       this.#checkDeletions(await readDeletions(database, this.#name));
       this.#write(this.#beginWrite(database));
     } catch (error) {
+      // The browser aborts requests while it clears the data. Any other failure may last, and must not stop the tabs.
+      if (/** @type {Error | undefined} */ (error)?.name !== "AbortError") this.#endDoubt();
       if (this.#writer.next()) this.#report(Promise.reject(error));
     } finally {
       this.#reopening = undefined;
@@ -318,9 +318,11 @@ class BrowserStore {
   /** @param {IDBTransaction} transaction */
   #write(transaction) {
     const write = this.#writer.next();
+    // Left open, the transaction would wait for this page.
+    if (!write || write.replaces) transaction.abort();
     if (!write) return;
     this.#records = write.replaces ? 1 : this.#records + 1;
-    if (write.replaces) this.#report(this.#merge(transaction, write.bytes));
+    if (write.replaces) this.#report(this.#merge(transaction.db, write.bytes));
     else this.#report(addRecord(transaction, this.#name, write.bytes));
     this.#bytes = (write.replaces ? 0 : this.#bytes) + write.bytes.length;
     // After `prune()`, the new edits have gone first, and the write that replaces the records follows.
@@ -330,29 +332,17 @@ class BrowserStore {
     this.#records = 1;
     this.#bytes = Math.min(this.#bytes, documentBytes);
     // The merge has its own transaction, so that neither its failure nor a closing page takes the write with it.
-    handled(this.#merge(this.#beginWrite(transaction.db)));
+    this.#merge(transaction.db);
   }
 
   /**
-   * Merges the records, and starts again if `pagehide` interrupts that.
-   *
-   * @param {IDBTransaction} transaction
+   * @param {IDBDatabase} database
    * @param {Uint8Array[]} added
-   * @returns {Promise<void>}
    */
-  async #merge(transaction, ...added) {
-    const merged = mergeRecords(transaction, this.#name, ...added);
-    this.#merges.add(transaction);
-    if (this.#hiding) this.#interruptMerges();
-    try {
-      await merged;
-    } catch (error) {
-      if (this.#merges.has(transaction)) throw error;
-      await this.#hiding;
-      await this.#merge(this.#beginWrite(transaction.db), ...added);
-    } finally {
-      this.#merges.delete(transaction);
-    }
+  #merge(database, ...added) {
+    const merged = this.#merged.then(() => mergeRecords(database, this.#name, () => this.#beginWrite(database), added));
+    this.#merged = merged.catch(() => {});
+    return merged;
   }
 
   /**
@@ -395,25 +385,60 @@ class BrowserStore {
 
   async #connect() {
     const database = await openDatabase();
-    if (this.#deleted) {
+    database.onclose = () => this.#database === database && this.#connectionLost();
+    database.onversionchange = ({ newVersion }) => {
       database.close();
-      throw this.#deleted;
+      if (newVersion === null) this.#onDeleted();
+      else if (this.#database === database) this.#connectionLost();
+    };
+    try {
+      await this.#checkDatabase(database);
+      if (this.#deleted) throw this.#deleted;
+    } catch (error) {
+      database.close();
+      throw error;
     }
     this.#disconnect();
     [this.#database, this.#isSuspect] = [database, false];
-    database.onclose = () => this.#database === database && this.#connectionLost();
-    database.onversionchange = ({ newVersion }) => {
-      if (this.#database !== database) return;
-      if (newVersion === null) this.#onDeleted();
-      else this.#connectionLost();
-    };
+    this.#endDoubt();
     return database;
   }
 
-  /** The browser may have evicted the stored data too, so the whole document is written again. */
+  /**
+   * Ends the store if the site's data was cleared. Otherwise an open tab would store the document again after a logout.
+   *
+   * @param {IDBDatabase} database
+   */
+  async #checkDatabase(database) {
+    if (this.#databaseId === undefined) this.#databaseId = await ensureDatabaseId(database);
+    else if (this.#databaseId !== (await readDatabaseId(database))) this.#onCleared();
+  }
+
+  /** The browser may have lost records too, so the whole document is written again. */
   #connectionLost() {
     this.#disconnect();
+    this.#beginDoubt();
     this.#writer.invalidate();
+  }
+
+  /** A frozen page in Chromium still answers other tabs, but learns of a closed connection only when it resumes. */
+  #beginDoubt = () => void this.#session.storesInDoubt.add(this);
+
+  #onResume = async () => {
+    const database = this.#database;
+    // Without a connection, the next attempt to write ends the doubt.
+    if (!database) return;
+    try {
+      await readDatabaseId(database);
+      if (this.#database === database) this.#endDoubt();
+    } catch {
+      if (this.#database === database) this.#connectionLost();
+    }
+  };
+
+  #endDoubt() {
+    if (!this.#session.storesInDoubt.delete(this)) return;
+    for (const { restart } of this.#session.tabs) restart();
   }
 
   #disconnect() {

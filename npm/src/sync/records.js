@@ -1,12 +1,18 @@
 // The records of documents in IndexedDB. The key of a record is `[name, time, random number]`.
 //
 // Each deletion of a name leaves a *marker* with the key `[[name], number]`, which counts from 1.
+//
+// Every transaction makes all of its requests at once, and commits without waiting for their results. One that waited
+// would block all other tabs while this page is frozen, and a closing page would lose the writes behind it.
 
+import { unlessClosed } from "../unless-closed.js";
 import { compactRecords } from "./writer.js";
 
 const DATABASE = "quorate";
 const STORE = "updates";
 const EMPTY = new Uint8Array();
+/** The key of the random number that tells this database from one that is created after the site's data is cleared. */
+const DATABASE_ID = "id";
 
 /** @returns {Promise<IDBDatabase>} */
 export function openDatabase() {
@@ -17,16 +23,43 @@ export function openDatabase() {
 
 /**
  * @param {IDBDatabase} database
+ * @returns {Promise<number | undefined>}
+ */
+export function readDatabaseId(database) {
+  return readAtOnce(database, (store) => resultOf(store.get(DATABASE_ID)));
+}
+
+/**
+ * Gives the database an ID unless it has one. Resolves with the ID, or with `undefined` if it cannot be stored.
+ *
+ * @param {IDBDatabase} database
+ */
+export async function ensureDatabaseId(database) {
+  const id = await readDatabaseId(database);
+  if (id !== undefined) return id;
+  try {
+    const transaction = begin(database);
+    transaction.objectStore(STORE).add(Math.random(), DATABASE_ID);
+    await commit(transaction);
+  } catch {
+    // Another store was first, or the quota is full. The documents must open in both cases.
+  }
+  return readDatabaseId(database);
+}
+
+/**
+ * @param {IDBDatabase} database
  * @param {string} name
  * @returns {Promise<{ records: Uint8Array[], keys: IDBValidKey[], deletions: number }>}
  */
 export async function readRecords(database, name) {
-  const store = database.transaction(STORE, "readonly").objectStore(STORE);
-  const [records, keys, deletions] = await Promise.all([
-    resultOf(store.getAll(rangeOf(name))),
-    resultOf(store.getAllKeys(rangeOf(name))),
-    countMarkers(store, name),
-  ]);
+  const [records, keys, deletions] = await readAtOnce(database, (store) =>
+    Promise.all([
+      resultOf(store.getAll(rangeOf(name))),
+      resultOf(store.getAllKeys(rangeOf(name))),
+      countMarkers(store, name),
+    ]),
+  );
   return { records, keys, deletions };
 }
 
@@ -58,7 +91,7 @@ export async function readRecordsAt(database, name, keys) {
  * @param {string} name
  */
 export function readDeletions(database, name) {
-  return countMarkers(database.transaction(STORE, "readonly").objectStore(STORE), name);
+  return readAtOnce(database, (store) => countMarkers(store, name));
 }
 
 /**
@@ -86,31 +119,33 @@ export function beginWrite(database, name, deletions, onDeleted) {
  */
 export async function addRecord(transaction, name, record) {
   transaction.objectStore(STORE).add(record, newKey(name));
-  transaction.commit?.();
-  await completionOf(transaction);
+  await commit(transaction);
 }
 
 /**
  * Replaces the records of a document by their merge. If one of them is unreadable, all of them stay.
  *
- * @param {IDBTransaction} transaction
+ * @param {IDBDatabase} database
  * @param {string} name
+ * @param {() => IDBTransaction} beginChecked Calls `beginWrite`.
  * @param {Uint8Array[]} added New records to store with them.
- * @returns {Promise<void>}
  */
-export function mergeRecords(transaction, name, ...added) {
-  return new Promise((resolve, reject) => {
+export async function mergeRecords(database, name, beginChecked, added) {
+  for (;;) {
+    const { records, keys } = await readRecords(database, name);
+    const merged = tryToCompact([...added, ...records]);
+    const replaced = merged ? keys : [];
+    const transaction = beginChecked();
     const store = transaction.objectStore(STORE);
-    const request = store.getAll(rangeOf(name));
-    // An exception in this handler aborts the transaction.
-    request.onsuccess = () => {
-      const merged = tryToCompact([...added, ...request.result]);
-      if (merged) store.delete(rangeOf(name));
-      for (const record of merged ?? added) store.add(record, newKey(name));
-      transaction.commit?.();
-    };
-    completionOf(transaction).then(resolve, reject);
-  });
+    const found = store.getAllKeys(rangeOf(name));
+    // Records that were added since the read are not in the merge, so they must stay.
+    for (const key of replaced) store.delete(key);
+    for (const record of merged ?? added) store.add(record, newKey(name));
+    await commit(transaction);
+    // If another tab has merged meanwhile, one of the two results can hold data that the other has erased.
+    const present = new Set(found.result.map(String));
+    if (replaced.every((key) => present.has(String(key)))) return;
+  }
 }
 
 /**
@@ -120,28 +155,32 @@ export function mergeRecords(transaction, name, ...added) {
  * @param {string} name
  */
 export async function deleteRecords(database, name) {
-  const transaction = begin(database);
-  const store = transaction.objectStore(STORE);
-  store.delete(rangeOf(name));
-  const markers = store.count(markersOf(name));
-  markers.onsuccess = () => store.add(EMPTY, [[name], markers.result + 1]);
-  await completionOf(transaction);
-  return markers.result + 1;
+  for (;;) {
+    const deletions = (await readDeletions(database, name)) + 1;
+    const transaction = begin(database);
+    const store = transaction.objectStore(STORE);
+    store.add(EMPTY, [[name], deletions]);
+    store.delete(rangeOf(name));
+    try {
+      await commit(transaction);
+      return deletions;
+    } catch (error) {
+      // Try the next number if another tab has taken this one.
+      if ((await readDeletions(database, name)) < deletions) throw error;
+    }
+  }
 }
 
 /**
- * Commits without waiting for the results. A closing page never receives those, and the writes behind the read would
- * be lost with it.
- *
  * @template R
  * @param {IDBDatabase} database
- * @param {(store: IDBObjectStore) => R} read
+ * @param {(store: IDBObjectStore) => Promise<R>} read
  */
 function readAtOnce(database, read) {
   const transaction = database.transaction(STORE, "readonly");
   const result = read(transaction.objectStore(STORE));
   transaction.commit?.();
-  return result;
+  return unlessClosed(database, result);
 }
 
 /** @param {IDBDatabase} database */
@@ -187,12 +226,15 @@ function rangeOf(name) {
  * @param {IDBTransaction} transaction
  * @returns {Promise<void>}
  */
-function completionOf(transaction) {
-  return new Promise((resolve, reject) => {
+function commit(transaction) {
+  transaction.commit?.();
+  /** @type {Promise<void>} */
+  const outcome = new Promise((resolve, reject) => {
     transaction.oncomplete = () => resolve();
     transaction.onabort = () =>
       reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
   });
+  return unlessClosed(transaction.db, outcome);
 }
 
 /**

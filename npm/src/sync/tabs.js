@@ -18,17 +18,19 @@ export function connectTabs(doc, name) {
     throw new QuorateError("bad-argument", "connectTabs needs the document's name as its second argument");
   }
   bindName(doc, "for connectTabs", `${name}`);
-  const link = new Link(doc, { role: "broadcast", send: (message) => channel.postMessage(message) });
+  const { tabs, storesInDoubt } = sessionOf(doc);
+  // After a logout, the document of this name in another tab may belong to another user.
+  const isReady = () => storesInDoubt.size === 0;
+  const link = new Link(doc, { role: "broadcast", send: (message) => channel.postMessage(message), isReady });
   // An open channel keeps Node running, so it comes after everything that can throw.
   const channel = new BroadcastChannel(`quorate:${name}`);
   const leave = () => link.leave();
   const resume = (/** @type {PageTransitionEvent} */ { persisted }) => persisted && link.start();
-  channel.onmessage = ({ data }) => link.receive(data);
+  channel.onmessage = ({ data }) => isReady() && link.receive(data);
   globalThis.addEventListener?.("pagehide", leave);
   globalThis.addEventListener?.("pageshow", resume);
-  const { tabs } = sessionOf(doc);
   const close = () => {
-    tabs.delete(close);
+    tabs.delete(connection);
     globalThis.removeEventListener?.("pagehide", leave);
     globalThis.removeEventListener?.("pageshow", resume);
     link.leave();
@@ -36,7 +38,8 @@ export function connectTabs(doc, name) {
     link.close();
     channel.close();
   };
-  tabs.add(close);
+  const connection = { close, restart: () => link.start() };
+  tabs.add(connection);
   link.start();
   return { close };
 }

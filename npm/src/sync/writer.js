@@ -82,7 +82,7 @@ export class Writer {
    * same order. A log takes one write at a time; records may have several in flight.
    *
    * With `replaces`, the bytes hold the whole document. A log is then replaced atomically. Records are replaced by
-   * `compactRecords([bytes, ...stored])` in one transaction.
+   * `compactRecords([bytes, ...stored])` in one write.
    *
    * @returns {{ bytes: Bytes, replaces: boolean } | undefined}
    */

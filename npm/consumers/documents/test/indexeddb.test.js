@@ -94,7 +94,7 @@ for (const [name, lose] of Object.entries(LOSSES)) {
     const { mock } = t.mock.method(IDBDatabase.prototype, "transaction");
     const store = await storeInBrowser(doc, name);
     await writeRecords(doc, store, 1);
-    await inOtherTab((records) => records.clear());
+    await inOtherTab((records) => records.delete(IDBKeyRange.bound([name], [name, []])));
     await lose(mock.calls[0].this);
     doc.map("m").set("after", 1);
     await store.saved;
@@ -137,6 +137,88 @@ for (const [name, remove] of Object.entries(DELETIONS)) {
     assert.deepEqual(await read(name), { l: ["secret"] });
   });
 }
+
+for (const [name, lose] of Object.entries(LOSSES)) {
+  test(`a store whose database is cleared and ${name} ends, even if the name is in use again`, async (t) => {
+    const { mock } = t.mock.method(IDBDatabase.prototype, "transaction");
+    const old = await openTab(t, `cleared and ${name}`);
+    const database = mock.calls[0].this;
+    await inOtherTab((records) => records.clear());
+    t.mock.method(BroadcastChannel.prototype, "postMessage", () => {});
+    await openTab(t, `cleared and ${name}`);
+    await lose(database);
+    old.doc.list("l").push("late");
+    await assert.rejects(old.store.saved, { code: "deleted" });
+    assert.equal((await old.errors.find()).code, "deleted");
+    assert.deepEqual(await read(`cleared and ${name}`), { l: ["secret"] });
+  });
+}
+
+test("tabs sync again after a store has found its database intact", async (t) => {
+  const { mock } = t.mock.method(IDBDatabase.prototype, "transaction");
+  const [{ doc }, other] = [await openTab(t, "intact"), new Doc()];
+  for (const each of [doc, other]) defer(t, connectTabs(each, "intact").close);
+  await until(other, () => other.list("l").length === 1);
+  const opening = indexedDB.open("quorate");
+  await resultOf(opening);
+  // The store's own request ends only when the test lets it.
+  const held = { result: opening.result };
+  t.mock.method(indexedDB, "open", () => held, { times: 1 });
+  await LOSSES["closed by the browser"](mock.calls[0].this);
+  const { mock: posts } = t.mock.method(BroadcastChannel.prototype, "postMessage");
+  const channel = new BroadcastChannel("quorate:intact");
+  defer(t, () => channel.close());
+  doc.list("l").push("mine");
+  await undefined;
+  assert.equal(posts.callCount(), 0);
+  other.list("l").push("theirs");
+  await once(channel, "message");
+  await new Promise(setImmediate);
+  held.onsuccess();
+  for (const each of [doc, other]) await until(each, () => each.list("l").length === 3);
+});
+
+test("a tab with an empty document syncs again after its connection was closed", async (t) => {
+  const { mock } = t.mock.method(IDBDatabase.prototype, "transaction");
+  const [doc, other] = [new Doc(), new Doc()];
+  const store = await storeInBrowser(doc, "empty");
+  defer(t, () => store.close());
+  await LOSSES["closed by the browser"](mock.calls[0].this);
+  other.list("l").push("theirs");
+  for (const each of [doc, other]) defer(t, connectTabs(each, "empty").close);
+  await until(doc, () => doc.list("l").length === 1);
+  assert.deepEqual(doc.toJSON(), { l: ["theirs"] });
+});
+
+test("two tabs can delete a document at once", async (t) => {
+  const tabs = [await openTab(t, "both"), await openTab(t, "both")];
+  await Promise.all(tabs.map(({ store }) => store.delete()));
+  assert.deepEqual(await recordsOf("both"), []);
+});
+
+test("a merge keeps the records that arrive meanwhile, and nothing that another tab erases meanwhile", async (t) => {
+  t.mock.method(BroadcastChannel.prototype, "postMessage", () => {});
+  const slow = await openTab(t, "overlap");
+  const fast = await openTab(t, "overlap");
+  const { getAll } = IDBObjectStore.prototype;
+  const wasRead = Promise.withResolvers();
+  const holdResult = function (range) {
+    const [request, held] = [getAll.call(this, range), {}];
+    request.onsuccess = () => wasRead.resolve(Object.assign(held, { result: request.result }));
+    return held;
+  };
+  t.mock.method(IDBObjectStore.prototype, "getAll", holdResult, { times: 1 });
+  slow.doc.prune();
+  const held = await wasRead.promise;
+  fast.doc.list("l").delete(0, 2);
+  fast.doc.prune();
+  await fast.store.saved;
+  await writeRecords(fast.doc, fast.store, 1);
+  held.onsuccess();
+  await slow.store.close();
+  assert.ok(!Buffer.concat(await recordsOf("overlap")).includes("secret"));
+  assert.deepEqual((await read("overlap")).m, { 0: 0 });
+});
 
 test("a write that precedes the message of a deletion stores nothing, even if the name is in use again", async (t) => {
   t.mock.method(BroadcastChannel.prototype, "postMessage", () => {});
@@ -210,13 +292,21 @@ test("the records that version 0.2.0 wrote open", async () => {
   assert.deepEqual(await read("released"), { notes: "crème", todos: ["tent"] });
 });
 
+/** Returns a function that counts the transactions that the page has neither committed nor aborted. */
+function watchOpenTransactions(t) {
+  const begun = t.mock.method(IDBDatabase.prototype, "transaction").mock;
+  const [commits, aborts] = ["commit", "abort"].map((name) => t.mock.method(IDBTransaction.prototype, name).mock);
+  return () => begun.callCount() - commits.callCount() - aborts.callCount();
+}
+
 for (const order of ["edit prune hide", "prune await edit hide", "hide prune await edit", "hide edit prune"]) {
   test(`no edit waits for a read as the page closes: ${order}`, async (t) => {
     const [fire, doc] = [fakePage(t), new Doc()];
     const store = await storeInBrowser(doc, order);
     await writeRecords(doc, store, 2);
-    const [adds, reads] = ["add", "getAll"].map((name) => t.mock.method(IDBObjectStore.prototype, name).mock);
-    const aborts = t.mock.method(IDBTransaction.prototype, "abort").mock;
+    const keysOf = () => inOtherTab((all) => all.getAllKeys(IDBKeyRange.bound([order], [order, []])));
+    const before = new Set((await keysOf()).map(String));
+    const [adds, countOpen] = [t.mock.method(IDBObjectStore.prototype, "add").mock, watchOpenTransactions(t)];
     for (const action of `${order} await`.split(" ")) {
       if (action === "edit") doc.map("m").set("0", "last");
       if (action === "prune") doc.prune();
@@ -224,11 +314,11 @@ for (const order of ["edit prune hide", "prune await edit hide", "hide prune awa
       if (action === "await") await undefined;
     }
     const records = adds.calls.filter(({ arguments: [, [name]] }) => name === order);
-    assert.deepEqual([records.length, aborts.callCount()], [1, reads.callCount()]);
+    assert.deepEqual([records.length, countOpen()], [1, 0]);
     // The page comes back from the browser's cache.
     await store.close();
     await store.saved;
-    assert.equal((await recordsOf(order)).length, 1);
+    assert.ok(before.isDisjointFrom(new Set((await keysOf()).map(String))));
     assert.deepEqual(await read(order), doc.toJSON());
   });
 }
