@@ -1,4 +1,4 @@
-// A set of strings in each library, for `sets.js`. Yjs and Loro have no set, so they store the keys of a map.
+// A set of strings in each library, for the benchmarks. The peers have no set, so they store the keys of a map.
 
 import { importQuorate } from "./package-under-test.js";
 
@@ -15,9 +15,10 @@ import { importQuorate } from "./package-under-test.js";
 
 /**
  * @typedef {object} Sync
- * @property {(from: any, to: any) => Uint8Array} update Encodes what `to` lacks, according to its version vector.
+ * @property {(from: any, to: any) => Uint8Array} update Encodes what `to` lacks.
  * @property {(set: any) => () => Uint8Array} follow Returns a function that encodes the edits since its last call.
- * @property {(from: any, to: any) => void} compare Runs one exchange of a sync request and its response.
+ * @property {(from: any, to: any) => void} [compare] Runs one exchange of a sync request and its response. json-joy
+ *   has no such exchange.
  * @property {(set: any, update: Uint8Array) => unknown} apply
  * @property {(set: any) => Uint8Array} save
  * @property {(bytes: Uint8Array) => any} load
@@ -27,7 +28,7 @@ import { importQuorate } from "./package-under-test.js";
 export const setLibraries = {
   async OrSet() {
     // The main entry point has the same class.
-    const { GCounter, init, OrSet } = await importQuorate();
+    const { GCounter, init, OrSet } = await importQuorate("quorate/crdt");
     await init();
     return {
       create: (node) => new OrSet({ node }),
@@ -36,7 +37,7 @@ export const setLibraries = {
       has: (set, key) => set.has(key),
       values: (set) => set.values(),
       sync: {
-        update: (from, to) => from.deltaSince(to.version()).bytes,
+        update: (from, to) => from.answer(to.greeting()).bytes,
         follow(set) {
           set.takeUpdate();
           return () => set.takeUpdate().bytes;
@@ -122,6 +123,32 @@ export const setLibraries = {
           doc.commit();
         }
         return doc.export({ mode: "snapshot" });
+      },
+    };
+  },
+
+  async "json-joy"() {
+    const { Model, Patch, s } = (await import("json-joy/lib/json-crdt/index.js")).default;
+    const open = (/** @type {any} */ model) => ({ model, map: model.api.obj([]) });
+    const flush = (/** @type {any} */ { model }) => model.api.flush().toBinary();
+    return {
+      create() {
+        // Every replica makes the same root object from the schema, so that patch is not sent.
+        const model = Model.create(s.obj({}));
+        model.api.flush();
+        return open(model);
+      },
+      add: ({ map }, key) => map.set({ [key]: true }),
+      remove: ({ map }, key) => map.del([key]),
+      has: ({ map }, key) => map.node.get(key)?.view() !== undefined,
+      values: ({ map }) => Object.keys(map.view()),
+      sync: {
+        // It has no version vectors, so this is right only for a receiver that got every earlier patch.
+        update: flush,
+        follow: (set) => () => flush(set),
+        apply: ({ model }, update) => model.applyPatch(Patch.fromBinary(update)),
+        save: ({ model }) => model.toBinary(),
+        load: (bytes) => open(Model.fromBinary(bytes)),
       },
     };
   },

@@ -1,4 +1,4 @@
-// Measures a set of strings in Quorate, Yjs, Loro and plain JavaScript, and prints a Markdown table.
+// Measures a set of strings in Quorate, Yjs, Loro, json-joy and plain JavaScript, and prints a Markdown table.
 //
 //   node sets.js [--elements 100000] [--length 20] [--processes 3] [LIBRARY...]
 //
@@ -64,7 +64,7 @@ function round(library, keys) {
   each("Has", keys, (key) => assert.ok(has(ours, key)));
   for (const key of keys) has(ours, key);
   each("Has, after many lookups", keys, (key) => assert.ok(has(ours, key)));
-  assert.equal(whole("List all elements", () => values(ours)).length, keys.length);
+  assert.equal(whole("List all elements, the first time", () => values(ours)).length, keys.length);
   if (sync) {
     const everything = whole("Encode an update with all elements", () => sync.update(ours, theirs));
     figures["Its size, kB"] = everything.length / 1_000;
@@ -87,7 +87,7 @@ function round(library, keys) {
   for (const set of [ours, theirs]) set.free?.();
   const counter = library.count?.(INCREMENTS);
   if (counter) figures[`A counter after ${INCREMENTS} increments, saved bytes`] = counter.length;
-  return { ...figures, ...afterManySessions(library, sync, keys) };
+  return sync.compare ? { ...figures, ...afterManySessions(library, sync, keys) } : figures;
 }
 
 /**

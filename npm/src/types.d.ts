@@ -72,7 +72,7 @@ export interface StandaloneOptions extends ReplicaOptions, DecodeOptions {}
 
 /** An update for another replica. */
 export interface Update {
-  /** `full` if the receiver is behind the pruning horizon, or if the state is smaller. Pass both kinds to `apply`. */
+  /** A `delta` depends on events that its receiver has, and a `full` state does not. Pass both kinds to `apply`. */
   kind: "delta" | "full";
   /** The number of events that the receiver lacks or has conflicting versions of. If it is zero, send nothing. */
   events: number;

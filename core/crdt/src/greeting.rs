@@ -36,9 +36,13 @@ pub struct Greeting {
     pub context: VersionVector,
     /// A hash of the sender's live events, including their times.
     pub content: u64,
+    /// Whether the sender can merge a partial state. Only a set says so.
+    pub(crate) accepts_partial: bool,
 }
 
 /// A sync response: the update that the sender of a [`Greeting`] lacks, with data to detect a reused replica ID.
+///
+/// It is made for that replica. One that lacks an event which the request reported may get [`ApplyError::Gap`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Answer {
@@ -59,6 +63,9 @@ pub enum Update {
     /// Only the events after a given version.
     Delta(Delta),
     /// The sender's whole state.
+    ///
+    /// In the response to a set, it can be a *partial state*, which has only the dots of the events that the requester
+    /// has seen. Only a set can merge that, and [`into_full`](Self::into_full) returns `None` for it.
     Full(FullState),
 }
 
@@ -135,12 +142,12 @@ impl Update {
         }
     }
 
-    /// Converts the update to a full state, or returns `None` if it is a delta that depends on earlier events.
+    /// Converts the update to a full state, or returns `None` if it depends on earlier events.
     ///
     /// A delta from the empty version is a whole state, as long as nothing was pruned.
     pub fn into_full(self) -> Option<FullState> {
         match self {
-            Self::Full(full) => Some(full),
+            Self::Full(full) => full.omitted().is_none().then_some(full),
             Self::Delta(delta) => delta.since.is_empty().then_some(FullState {
                 sender: delta.sender,
                 epoch: delta.epoch,

@@ -24,16 +24,26 @@ const FEATURES: ReplicaId = ReplicaId {
     incarnation: u64::MAX - 0x51,
 };
 
+/// The feature flag of a set that can merge a partial state. Documents use the flag 1 for their own kind of state.
+const ACCEPTS_PARTIAL: u64 = 2;
+
 impl Greeting {
     /// Encodes the sync request together with feature flags.
     #[doc(hidden)]
     pub fn encode_with_features(mut self, flags: u64) -> Vec<u8> {
         self.context.raise(FEATURES, flags);
-        self.encode()
+        self.encode_fields()
     }
 
     /// Encodes the sync request as bytes.
     pub fn encode(&self) -> Vec<u8> {
+        if self.accepts_partial {
+            return self.clone().encode_with_features(ACCEPTS_PARTIAL);
+        }
+        self.encode_fields()
+    }
+
+    fn encode_fields(&self) -> Vec<u8> {
         codec::frame(Kind::Sync, |out| {
             out.put(&[GREETING]);
             put_varint(out, self.epoch.0);
@@ -68,14 +78,14 @@ impl Greeting {
         for (replica, counter) in seen.iter().filter(|&(replica, _)| replica != FEATURES) {
             context.raise(replica, counter);
         }
-        Ok((
-            Self {
-                epoch,
-                context,
-                content: content_hash,
-            },
-            seen.get(FEATURES),
-        ))
+        let flags = seen.get(FEATURES);
+        let greeting = Self {
+            epoch,
+            context,
+            content: content_hash,
+            accepts_partial: flags & ACCEPTS_PARTIAL != 0,
+        };
+        Ok((greeting, flags))
     }
 }
 

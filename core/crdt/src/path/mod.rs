@@ -294,7 +294,9 @@ impl<'a> PathRef<'a> {
         if first_zero(segment).is_none() {
             return Path::terminated(self.0, segment);
         }
-        let mut bytes = Vec::from(self.0);
+        // There is room for every byte to be escaped, so that the vector never grows.
+        let mut bytes = Vec::with_capacity(self.0.len() + 2 * segment.len() + END.len());
+        bytes.extend_from_slice(self.0);
         push_segment(&mut bytes, segment);
         Path::new(&bytes)
     }

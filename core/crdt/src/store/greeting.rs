@@ -19,6 +19,7 @@ impl Store {
             epoch: self.epoch(),
             context: self.context.clone(),
             content: self.content_hash(),
+            accepts_partial: false,
         }
     }
 
@@ -116,7 +117,8 @@ impl Store {
                 })
             }
             Update::Full(full) if full.context == self.context => Some(self.content_hash()),
-            _ => None,
+            Update::Full(full) => self.expected_hash_of_partial(full),
+            Update::Delta(_) => None,
         };
         if expected.is_some_and(|content| content != answer.content) {
             return Err(AnswerError::Clash { dot: None });
@@ -203,7 +205,7 @@ impl Store {
     }
 
     /// Returns whether this store may have removed an event within the version `theirs`, by an event outside `theirs`.
-    fn may_have_removed_from(&self, theirs: &VersionVector) -> bool {
+    pub(super) fn may_have_removed_from(&self, theirs: &VersionVector) -> bool {
         let is_only_local = |dot: &Dot| self.context.contains(*dot) && !theirs.contains(*dot);
         let mut tombstones = self.tombstones_beyond(theirs);
         !theirs.covers(&self.horizon)

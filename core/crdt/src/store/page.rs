@@ -185,6 +185,17 @@ impl Page {
         })
     }
 
+    /// Returns the index of a live event without a search, which works if the page skips no counter before it.
+    #[inline]
+    pub(super) fn guess_index(&self, dot: Dot) -> Option<usize> {
+        let offset = u32::try_from(dot.counter.checked_sub(self.base.counter)?).ok()?;
+        let entry = self.entries.get(offset as usize)?;
+        let is_found = entry.counter_offset == offset
+            && entry.flags_and_len & REMOVED == 0
+            && self.base.replica == dot.replica;
+        is_found.then_some(offset as usize)
+    }
+
     #[inline]
     pub(super) fn dot(&self, index: usize) -> Dot {
         let counter = self.base.counter + u64::from(self.entries[index].counter_offset);

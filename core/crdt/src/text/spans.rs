@@ -44,8 +44,15 @@ impl Spans {
 
     /// The union, and a dot that several of the spans contain.
     pub fn with_duplicate(spans: &[Span]) -> (Self, Option<Dot>) {
-        if let [only] = spans {
-            return (Self(Vec::from([*only])), None);
+        let is_apart = |one: &Span, next: &Span| {
+            if one.replica == next.replica {
+                one.last < next.first.saturating_sub(1)
+            } else {
+                one.replica < next.replica
+            }
+        };
+        if spans.is_sorted_by(is_apart) {
+            return (Self(spans.to_vec()), None);
         }
         let mut union = Vec::<Span>::with_capacity(spans.len());
         let mut duplicate = None;

@@ -144,3 +144,16 @@ test("a mistake throws an error that names it, and changes nothing", () => {
   tags.free();
   assert.throws(() => tags.of("a"), { code: "freed" });
 });
+
+test("the tags of an object and of a change arrive whole, however many and however long they are", () => {
+  const lists = [["a"], ["a", "é", "😀"], ["\0", "a\0b"], ["\ufeff", "\ufeffa"]];
+  for (const length of [100, 127, 128]) lists.push(["a", "b"].map((letter) => letter.repeat(length)));
+  for (const tags of lists) {
+    const group = new Group([1, 2]);
+    const [one, two] = group.nodes.values();
+    for (const tag of tags) one.tags.add("photo", tag);
+    group.run(2);
+    assert.deepEqual(two.tags.of("photo"), tags);
+    assert.deepEqual(two.changed, tags.map((tag) => ({ object: "photo", tag, isPresent: true })));
+  }
+});

@@ -5,14 +5,11 @@ import { test } from "node:test";
 
 import { GCounter, OrSet, init } from "quorate/crdt";
 
+import { generator } from "../random.js";
+
 await init();
 
 const sync = (from, to) => to.apply(from.answer(to.greeting()).bytes);
-
-function generator(seed) {
-  let state = seed;
-  return (below) => Math.floor(((state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0) / 2 ** 32) * below);
-}
 
 test("an update does not grow with the number of replica IDs", () => {
   const [ours, theirs] = [new OrSet({ node: 1 }), new OrSet({ node: 2 })];

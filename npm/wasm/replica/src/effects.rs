@@ -3,7 +3,7 @@
 use quorate_replica::{TagEffects, TagReplica};
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::exact;
-use quorate_wasm::strings::Strings;
+use quorate_wasm::strings::array_of_few;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -28,13 +28,10 @@ pub(crate) fn show(effects: &TagEffects) -> Result<JsValue, QuorateError> {
         set_write(&result, exact(write.io)?, write.replaces, &write.bytes);
     }
     if !effects.changed.is_empty() {
-        let (mut texts, mut is_present) = (Strings::default(), Vec::new());
-        for change in &effects.changed {
-            texts.push(&change.object);
-            texts.push(&change.tag);
-            is_present.push(change.is_present.into());
-        }
-        set_changed(&result, &texts.finish(), &is_present);
+        let changes = effects.changed.iter();
+        let texts = changes.clone().flat_map(|it| [&it.object[..], &it.tag]);
+        let is_present: Vec<u8> = changes.map(|it| it.is_present.into()).collect();
+        set_changed(&result, &array_of_few(texts), &is_present);
     }
     Ok(result)
 }

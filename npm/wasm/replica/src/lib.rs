@@ -12,7 +12,7 @@ use quorate_wasm::argument::{self, Fields, shown};
 use quorate_wasm::clock::{clock, moment};
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{exact, number, record};
-use quorate_wasm::strings::array_of;
+use quorate_wasm::strings::{array_of, array_of_few};
 
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
@@ -71,7 +71,7 @@ impl TagReplica {
         #[wasm_bindgen(unchecked_param_type = "string")] object: &JsValue,
     ) -> Result<JsValue, QuorateError> {
         let tags = self.inner.of(&argument::text(object, "object")?);
-        Ok(array_of(tags.into_iter()))
+        Ok(array_of_few(tags.iter().map(String::as_str)))
     }
 
     /// Returns the objects that have a tag, in the order of their UTF-8 bytes. With `prefix`, it returns only those

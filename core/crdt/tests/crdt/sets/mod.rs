@@ -13,6 +13,7 @@ mod getters;
 mod hostile;
 mod large_merges;
 mod merge;
+mod partial_responses;
 mod pruning;
 mod removed_names;
 mod smaller;

@@ -45,8 +45,15 @@ fn the_response_is_the_smaller_form_and_keeps_unsent_edits() {
                 let answer = set.store().answer_bytes(&away.greeting());
                 answer.unwrap().bytes.len()
             });
+            // The request of a plain store asks for no partial state.
+            let whole = server
+                .answer_bytes(&away.store().greeting())
+                .unwrap()
+                .bytes
+                .len();
+            assert_eq!(whole, sizes[0].min(sizes[1]), "{replaced}: {sizes:?}");
             let (_, sent) = send(&mut server, &mut away).unwrap();
-            assert_eq!(sent, sizes[0].min(sizes[1]), "{replaced}: {sizes:?}");
+            assert!(sent <= whole, "{replaced}: {sent} > {whole}");
             server.add(Micros::ZERO, "unsent").unwrap();
             assert!(away.iter().eq(server.iter()));
         }
