@@ -102,7 +102,7 @@ function timedEach(texts, run) {
   return (timed(() => texts.forEach((text) => run(text))) * 1_000) / texts.length;
 }
 
-/** Returns the milliseconds of a call: CPU time in Node, and wall-clock time in a browser. @param {() => unknown} run */
+/** Returns a call's milliseconds: CPU time in Node, and wall-clock time in a browser. @param {() => unknown} run */
 function timed(run) {
   const start = clock();
   run();
