@@ -47,7 +47,8 @@ function longElements({ create, add }, keys) {
 
 /** Returns a function that times the opening of a document with one counter. @param {number} additions */
 async function savedCounter(additions) {
-  const { Doc } = await importQuorate();
+  const { Doc, init } = await importQuorate();
+  await init();
   const doc = new Doc();
   doc.transact(() => Array.from({ length: additions }, () => doc.counter("votes").add(1)));
   const saved = doc.encode();
