@@ -132,6 +132,7 @@ fn a_template_stores_numbers_as_a_list_and_overwrites_them_like_earlier_releases
 fn an_alias_is_found_in_and_beside_values_that_are_validated() {
     #[derive(Clone, Serialize, Deserialize)]
     struct Style {
+        id: u32,
         #[serde(alias = "colour")]
         color: String,
     }
@@ -142,7 +143,8 @@ fn an_alias_is_found_in_and_beside_values_that_are_validated() {
         style: Style,
     }
     let stored = |color| {
-        let [red, own] = ["red", color].map(|it| json!({"colour": it, "note": "kept"}));
+        let [red, own] = [(1, "red"), (2, color)]
+            .map(|(id, it)| json!({"id": id, "colour": it, "note": "kept"}));
         json!({"corners": [red, own], "layers": {"1": red, "2": own}, "style": own})
     };
     let mut doc = doc(1);

@@ -1,11 +1,12 @@
 //! Comparing two versions of an object, an array or a string.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::identity::relatives;
 use crate::doc::json::{members, put_string};
 
 /// The most cells in the table of [`common`]. Beyond that, two sequences are matched only if they are at most
@@ -16,9 +17,6 @@ const MOST_EDITS: usize = 1 << 10;
 /// The fields that identify an item.
 const IDS: [&str; 4] = ["id", "_id", "uuid", "guid"];
 
-/// Values that unrelated items have in common so often that they identify none.
-const BLANKS: [&str; 8] = ["true", "false", "null", "0", "0.0", "\"\"", "[]", "{}"];
-
 pub(super) type Fields<'a> = BTreeMap<String, &'a str>;
 
 /// When a changed item without an ID continues an old one.
@@ -26,8 +24,8 @@ pub(super) type Fields<'a> = BTreeMap<String, &'a str>;
 pub(super) enum Pairing {
     /// If the two are similar. That suffices if both sequences are known to have the same items.
     Similar,
-    /// If they also have the same place, or share a value that no other item has. Otherwise a new item could take over
-    /// a removed one, with its unknown keys and its concurrent edits, and vanish if someone else has removed that too.
+    /// If they also share a value that identifies them. Otherwise a new item could take over a removed one, with its
+    /// unknown keys and its concurrent edits, and vanish if someone else has removed that too.
     Recognized,
 }
 
@@ -186,7 +184,14 @@ fn nearly_equal<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
 /// 1. Items of equal identity that have kept their order.
 /// 2. Other items of equal identity, which have moved.
 /// 3. Old items without an ID that have been edited, as far as `pairing` can tell.
-pub(super) fn sources(old: &[&str], new: &[&str], pairing: Pairing) -> Vec<Option<usize>> {
+///
+/// `keeps_text` says whether a new item keeps most of a collaborative text in the old item at an index.
+pub(super) fn sources(
+    old: &[&str],
+    new: &[&str],
+    pairing: Pairing,
+    keeps_text: &dyn Fn(usize, &str) -> bool,
+) -> Vec<Option<usize>> {
     let mut sources = vec![None; new.len()];
     let mut left: Unmatched<'_> = old
         .iter()
@@ -227,8 +232,17 @@ pub(super) fn sources(old: &[&str], new: &[&str], pairing: Pairing) -> Vec<Optio
     if pairing == Pairing::Similar {
         pair_similar(&mut sources, &mut left, new);
     } else if !left.is_empty() && sources.contains(&None) {
-        pair_by_unique_values(&mut sources, &mut left, old, new);
-        pair_in_place(&mut sources, &mut left, new);
+        let relatives = relatives(old, new);
+        pair_relatives(&mut sources, &mut left, new, &relatives);
+        // A scalar has no parts to share. Replacing one, or replacing an item by one, is a write, which survives a
+        // concurrent removal.
+        let is_scalar = |item: &str| !item.starts_with(['{', '[']);
+        pair_in_place(&mut sources, &mut left, new, &|index, place| {
+            is_scalar(old[index])
+                || is_scalar(new[place])
+                || relatives[place].contains(&index)
+                || keeps_text(index, new[place])
+        });
     }
     sources
 }
@@ -249,53 +263,39 @@ fn pair_similar(sources: &mut [Option<usize>], left: &mut Unmatched<'_>, new: &[
     }
 }
 
-/// Matches similar items that share a value which only one old and only one new item has in that field.
-fn pair_by_unique_values(
+/// Matches each remaining new item with the most similar of its [`relatives`], wherever that is.
+fn pair_relatives(
     sources: &mut [Option<usize>],
     left: &mut Unmatched<'_>,
-    old: &[&str],
     new: &[&str],
+    relatives: &[BTreeSet<usize>],
 ) {
-    let [old_holders, new_holders] = [old, new].map(sole_holders);
     let mut next = 0;
-    for (source, item) in sources.iter_mut().zip(new) {
+    for ((source, item), relatives) in sources.iter_mut().zip(new).zip(relatives) {
         if source.is_none() {
-            let item = item_fields(item);
-            let holders: Vec<_> = item
-                .iter()
-                .map(|(key, &value)| (key.clone(), value))
-                .filter_map(|field| new_holders[&field].and(*old_holders.get(&field)?))
-                .collect();
-            *source = most_similar(left, &item, next, &|index| holders.contains(&index))
-                .inspect(|index| _ = left.remove(index));
+            *source = most_similar(left, &item_fields(item), next, &|it| {
+                relatives.contains(&it)
+            })
+            .inspect(|index| _ = left.remove(index));
         }
         next = source.unwrap_or(next) + 1;
     }
 }
 
-/// For each value of each field, the index of the item that has it, unless several have it or it is blank.
-fn sole_holders<'a>(items: &[&'a str]) -> BTreeMap<(String, &'a str), Option<usize>> {
-    let mut holders = BTreeMap::new();
-    for (index, item) in items.iter().enumerate() {
-        for (key, value) in item_fields(item) {
-            holders
-                .entry((key, value))
-                .and_modify(|holder| *holder = None)
-                .or_insert((!BLANKS.contains(&value)).then_some(index));
-        }
-    }
-    holders
-}
-
-/// Matches similar items that lie between the same two unmoved neighbours.
-fn pair_in_place(sources: &mut [Option<usize>], left: &mut Unmatched<'_>, new: &[&str]) {
+/// Matches similar items that lie between the same two unmoved neighbours. `may_continue` gets an old and a new index.
+fn pair_in_place(
+    sources: &mut [Option<usize>],
+    left: &mut Unmatched<'_>,
+    new: &[&str],
+    may_continue: &dyn Fn(usize, usize) -> bool,
+) {
     let stays = ascending(sources);
     let unmoved: Vec<_> = (0..new.len())
         .filter_map(|place| sources[place].filter(|_| stays[place]))
         .collect();
     let mut ahead = unmoved.into_iter().peekable();
     let (mut start, mut next) = (0, 0);
-    for (source, item) in sources.iter_mut().zip(new) {
+    for (place, (source, item)) in sources.iter_mut().zip(new).enumerate() {
         if let Some(index) = *source {
             if ahead.next_if_eq(&index).is_some() {
                 (start, next) = (index + 1, index + 1);
@@ -304,7 +304,8 @@ fn pair_in_place(sources: &mut [Option<usize>], left: &mut Unmatched<'_>, new: &
         }
         let gap = start..ahead.peek().copied().unwrap_or(usize::MAX);
         let expected = left.range(next..).next().map_or(next, |(&index, _)| index);
-        *source = most_similar(left, &item_fields(item), expected, &|it| gap.contains(&it))
+        let is_allowed = |index| gap.contains(&index) && may_continue(index, place);
+        *source = most_similar(left, &item_fields(item), expected, &is_allowed)
             .inspect(|index| _ = left.remove(index));
         next = source.map_or(next, |index| index + 1);
     }

@@ -40,13 +40,15 @@ impl Source<'_> {
 /// serializes what it read, and `new` is the changed draft. The first two can differ, because a type may omit fields
 /// and a set may reorder its items. So each new item is matched with an old one, and that with a stored one.
 ///
-/// `is_editable` says whether the stored item at an index can become this string, number or boolean.
+/// `is_editable` says whether the stored item at an index can become this string, number or boolean, and `keeps_text`
+/// whether this object keeps most of a collaborative text in that item.
 pub(super) fn edits<'a>(
     seen: &[&str],
     old: &'a Value,
     new: Site<'_>,
     is_set: bool,
     is_editable: &dyn Fn(usize, &str) -> bool,
+    keeps_text: &dyn Fn(usize, &str) -> bool,
 ) -> ItemEdits<'a> {
     let olds = old.texts();
     let update = new.value.texts();
@@ -58,14 +60,16 @@ pub(super) fn edits<'a>(
                 && stored.trim_end_matches(".0") == read.json.trim_end_matches(".0")
     };
     // For each old item, its stored index.
-    let indices =
+    let indices: Vec<_> =
         if !is_set && seen.len() == olds.len() && seen.iter().zip(&old.parts).all(is_in_place) {
             (0..seen.len()).map(Some).collect()
         } else {
-            sources(seen, &olds, Pairing::Similar)
+            sources(seen, &olds, Pairing::Similar, &|_, _| false)
         };
     // For each new item, the old item that it continues.
-    let mut found = sources(&olds, &update, new.pairing());
+    let mut found = sources(&olds, &update, new.pairing(), &|source, item| {
+        indices[source].is_some_and(|index| keeps_text(index, item))
+    });
     for (source, item) in found.iter_mut().zip(update) {
         // If two users replaced the same string or number by overwriting it, one of their values would be lost. So a
         // changed scalar is a removal and an insertion, unless it can be edited in place. The `n` starts `null`.
@@ -106,7 +110,7 @@ pub(super) fn edits<'a>(
 
 /// For the items of a plain array that are still there, their indices in its current version.
 pub(super) fn follow(seen: &[&str], current: &[&str], pairing: Pairing) -> BTreeMap<usize, usize> {
-    let found = sources(seen, current, pairing);
+    let found = sources(seen, current, pairing, &|_, _| false);
     let is_same = |earlier: usize, later: usize| {
         seen[earlier] == current[later] || seen[earlier].starts_with(['{', '['])
     };

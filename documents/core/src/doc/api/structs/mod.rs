@@ -4,6 +4,7 @@
 
 mod diff;
 mod fields;
+mod identity;
 mod items;
 mod plain;
 mod probe;
@@ -124,8 +125,8 @@ impl Edit<'_> {
     /// The draft is consumed, because a second write would repeat its additions.
     ///
     /// The items of a list are identified by their field `id`, `_id`, `uuid` or `guid`. Without one, a changed item
-    /// continues the similar old item that had its place, or with which it shares a value that no other item has. So
-    /// putting a similar item in the place of another counts as an edit of that one, and merges like an edit.
+    /// continues a similar old item with which it shares a value that no other item has. Booleans and empty values do
+    /// not count. So if you change an item's only such value, it is a new item, without the old one's concurrent edits.
     ///
     /// # Errors
     ///

@@ -127,7 +127,9 @@ fn patch_array(
     if old.kind == Kind::Bytes || new.is_numbers() {
         return Some(new.value.json.clone());
     }
-    let edits = items::edits(&seen, old, new, items::is_set(old, new), &|_, _| false);
+    // A plain value has no containers in it.
+    let never = &|_, _: &str| false;
+    let edits = items::edits(&seen, old, new, items::is_set(old, new), never, never);
     let indices = items::follow(&seen, &current, new.pairing());
     let mut kept: Vec<_> = current
         .iter()

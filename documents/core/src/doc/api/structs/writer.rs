@@ -464,8 +464,19 @@ impl Writer<'_> {
                 _ => self.doc.is_template,
             }
         };
+        let keeps_text = |index, item: &str| {
+            ids.get(&index)
+                .is_some_and(|id| self.keeps_text(&list.entry(Key::Item(id)), stored[index], item))
+        };
         let is_set = items::is_set(change.old, change.new);
-        let edits = items::edits(&stored, change.old, change.new, is_set, &is_editable);
+        let edits = items::edits(
+            &stored,
+            change.old,
+            change.new,
+            is_set,
+            &is_editable,
+            &keeps_text,
+        );
         for id in edits.removed.iter().filter_map(|index| ids.get(index)) {
             self.doc.remove(self.now, list, Key::Item(id))?;
         }
@@ -503,6 +514,23 @@ impl Writer<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Whether a field of the item in an entry was read from a text, and `new` keeps more than half of that text.
+    fn keeps_text(&self, entry: &Path, old: &str, new: &str) -> bool {
+        let item = Place::in_entry(entry, Shape::Map);
+        let new = fields(new);
+        fields(old).into_iter().any(|(key, old)| {
+            let seen = self.seen.get(&item.entry(Key::Name(&key)));
+            if seen.is_some_and(|seen| seen.shape == Shape::Text)
+                && let Ok(old) = from_str::<String>(old)
+                && let Some(Ok(new)) = new.get(&key).map(|new| from_str::<String>(new))
+            {
+                let removed: usize = splices(&old, &new).iter().map(|it| it.0.len()).sum();
+                return 2 * removed < old.len();
+            }
+            false
+        })
     }
 
     /// The IDs of the items that a draft has read, by index. The list may have been a plain array or a default then.
