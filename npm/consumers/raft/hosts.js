@@ -16,6 +16,7 @@ class Member {
   resolved = [];
   #driver = {
     ready() {},
+    report() {},
     store: (job) => this.jobs.push(job),
     send: (_, type, view) => this.sent.push({ type, contents: view.slice() }),
     writeSnapshot: () => this.host.snapshotWritten(0, "the first state"),
