@@ -10,7 +10,7 @@ use crate::common::{file, folder, json, quorate, refusal};
 
 fn save(name: &str, doc: &Doc) -> String {
     let path = file(name, "");
-    fs::write(&path, doc.encode()).unwrap();
+    fs::write(&path, doc.store().encode()).unwrap();
     path
 }
 

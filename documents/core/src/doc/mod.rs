@@ -46,8 +46,11 @@
 //!
 //! # Sending a document
 //!
-//! Send other users the result of `answer` or `encode`, which first delete the edits that are hidden in deleted
-//! containers. `merge`, `full_state`, `delta_since` and `update_since` copy events exactly, including those edits.
+//! The results of `answer`, `encode`, `full_state`, `delta_since` and `update_since` name no deleted key that the
+//! receiver never had. `merge` and the methods of [`store`](quorate_crdt::Replicated::store) copy every tombstone.
+//!
+//! All of them include the edits that are hidden in deleted containers, with the keys of those containers, because
+//! another replica may still show them. To delete those edits first, call [`Doc::sweep`].
 //!
 //! # Text offsets
 //!
@@ -109,10 +112,8 @@ pub use history::patch::{Change, Patch, Step};
 #[doc(hidden)]
 pub use history::scopes::Interest;
 pub(crate) use history::scopes::Scopes;
-pub(crate) use history::swept::Swept;
 pub use history::undo::Undo;
 pub use json::Json;
-pub(crate) use merge::deletions::Moment;
 pub(crate) use migrations::{can_remove, is_repair, is_repair_time};
 pub use paths::layout::Held;
 pub(crate) use paths::layout::register_path;
@@ -136,7 +137,6 @@ use containers::list::sequence::Sequence;
 use containers::list::trail::Trail;
 use containers::text::marks::Marks;
 use history::undone::Undone;
-use merge::deletions::RecentDeletions;
 use migrations::is_labelled;
 use notes::Note;
 use paths::existing::Existing;
@@ -199,7 +199,6 @@ pub struct Doc {
     counters: CounterIndex,
     marks: Marks,
     undone: Undone,
-    pub(super) deletions: RecentDeletions,
     /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
     pub(super) is_template: bool,
     #[cfg(feature = "mutants")]
@@ -268,7 +267,6 @@ impl Doc {
             counters: CounterIndex::default(),
             marks: Marks::default(),
             undone: Undone::default(),
-            deletions: RecentDeletions::default(),
             is_template: false,
             #[cfg(feature = "mutants")]
             injected_bug: None,

@@ -125,7 +125,6 @@ impl Doc {
         for event in removed {
             self.settle(event.path.as_ref());
             self.cache.existing.update(&self.store, Live::from(&event));
-            self.deletions.note_removal(Live::from(&event));
             self.note_copy(event.clone(), false, true);
             self.touch_row((&event).into());
             self.marks.follow((&event).into(), false);
@@ -176,7 +175,6 @@ impl Doc {
                 is_new = is_stand_in(old);
                 if is_container(old) {
                     self.cache.existing.forget_last();
-                    self.deletions.note_removal(old);
                 }
                 replaced = self.notes.is_some().then(|| LiveEvent::from(old));
             })?;

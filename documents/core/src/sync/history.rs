@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use quorate_base::Micros;
 
 use super::{Event, HistoryId, Origin, SyncedDoc};
-use crate::doc::{DocError, Place, Swept, Undo};
+use crate::doc::{DocError, Place, Undo};
 
 /// The options of an undo history: which steps (transactions) it records, and how it groups them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -116,15 +116,6 @@ impl SyncedDoc {
         for index in 0..self.histories.len() {
             let id = self.histories[index].id;
             self.change_history(id, &mut |history| history.record(now, origin, undo));
-        }
-    }
-
-    /// Adds the hidden edits that this replica has swept to the steps that deleted their containers.
-    pub(super) fn keep_swept(&mut self, swept: &Swept) {
-        for history in &mut self.histories {
-            let [done, undone] = &mut history.stacks;
-            let mut steps: Vec<&mut Undo> = undone.iter_mut().chain(done).flatten().collect();
-            swept.add_to(&mut steps);
         }
     }
 

@@ -7,7 +7,6 @@ use quorate_crdt::{Greeting, Replicated, VersionVector};
 
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
-use super::hidden::Reader;
 use super::message::{DECLINED, HELLO, PRESENCE, PROBE, STORED, weight};
 use super::offer;
 use super::outbox::{CHUNK_BYTES, Outbox};
@@ -132,7 +131,6 @@ pub(super) struct Link {
     /// Who the participants that arrive here belong to, and their weight.
     pub(super) owner: Option<u64>,
     pub(super) presence_weight: usize,
-    pub(super) reader: Reader,
 }
 
 impl Link {
@@ -160,7 +158,6 @@ impl Link {
             has_left: false,
             owner: None,
             presence_weight: 0,
-            reader: Reader::default(),
         }
     }
 
@@ -189,9 +186,6 @@ impl Link {
         earlier: &VersionVector,
         revision: u64,
     ) {
-        if self.reader.held_since.is_some() {
-            return;
-        }
         // The handshake will carry it.
         let is_large = || delta.is_none_or(|outgoing| weight(&outgoing.delta) > CHUNK_BYTES);
         let role = self.options.role;
@@ -256,16 +250,9 @@ impl Link {
         self.request(doc);
     }
 
-    /// Sends what a replica with this version lacks. With `is_new_reader`, its version is no proof that it knows a key.
-    pub(super) fn answer(&mut self, doc: &Doc, theirs: &Greeting, is_new_reader: bool) {
-        self.is_unverified |= self.outbox.push_response(doc, theirs, is_new_reader);
-    }
-
-    /// Sends what has happened since a version, without any removed key.
-    pub(super) fn send_without_keys(&mut self, doc: &Doc, since: VersionVector) {
-        let mut theirs = doc.greeting();
-        theirs.context = self.outbox.take_lag().unwrap_or(since);
-        self.answer(doc, &theirs, true);
+    /// Sends what a replica with this version lacks.
+    pub(super) fn answer(&mut self, doc: &Doc, theirs: &Greeting) {
+        self.is_unverified |= self.outbox.push_response(doc, theirs);
     }
 
     /// Asks for a sync if the other side's version has something that has not arrived, or is equal with different

@@ -46,7 +46,6 @@ mod deletion;
 mod error;
 mod event;
 mod export;
-mod hidden;
 mod history;
 mod identity;
 mod last_probe;
@@ -86,9 +85,8 @@ use quorate_crdt::{
     LoadError, PruneOptions, PruneTrigger, ReplicaId, Replicated, Update, VersionVector,
 };
 
-use super::doc::{Doc, Place};
+use super::doc::Doc;
 use event::Source;
-use hidden::Listeners;
 use history::History;
 use link::Link;
 use pending::Pending;
@@ -141,7 +139,6 @@ pub struct SyncedDoc {
     is_in_step: bool,
     tombstones: usize,
     reports: Subscriptions,
-    listeners: Listeners,
     events: VecDeque<Event>,
     pending: Pending,
     presence: Presence,
@@ -206,7 +203,6 @@ impl SyncedDoc {
             is_in_step: false,
             tombstones: TOMBSTONES,
             reports: Subscriptions::default(),
-            listeners: Listeners::default(),
             events: VecDeque::new(),
             pending: Pending::default(),
             deleted: VersionVector::new(),
@@ -332,7 +328,7 @@ impl SyncedDoc {
         if self.is_in_step || self.published.1 == self.doc.revision() {
             return;
         }
-        let hidden = self.publish(source);
+        self.publish(source);
         let (undo, origin) = (
             (!self.histories.is_empty()).then(|| self.doc.undone()),
             source.origin,
@@ -340,9 +336,6 @@ impl SyncedDoc {
         self.report_step(origin);
         if let Some(undo) = undo {
             self.remember(now, origin, &undo);
-        }
-        if !hidden.is_empty() {
-            self.release_held(&hidden);
         }
         self.prune();
     }
@@ -364,42 +357,28 @@ impl SyncedDoc {
         }
     }
 
-    /// Passes what is new to listeners and to every link except its source. Returns the deleted containers that must
-    /// be swept before some of them get it.
-    fn publish(&mut self, source: Source) -> Vec<Place> {
+    /// Passes what is new to listeners and to every link except its source.
+    fn publish(&mut self, source: Source) {
         let mut earlier = core::mem::take(&mut self.published.0);
-        if earlier.is_empty() {
-            // The first step may have loaded a store, whose deletions no link has seen happen.
-            self.doc.deletions.clear();
-        }
-        let hidden = self.send_since(&earlier, source);
+        self.send_since(&earlier, source);
         earlier.clone_from(self.doc.context());
         self.published = (earlier, self.doc.revision());
-        hidden
     }
 
-    fn send_since(&mut self, earlier: &VersionVector, source: Source) -> Vec<Place> {
+    fn send_since(&mut self, earlier: &VersionVector, source: Source) {
         let is_target = |link: &Link| Some(link.id) != source.link;
         let is_reported = self.reports.updates;
         if !is_reported && !self.links.iter().any(is_target) || earlier == self.doc.context() {
-            return Vec::new();
+            return;
         }
         // Below the pruning horizon, each link works out what to send.
         let is_needed = is_reported || earlier.covers(self.doc.store().horizon());
-        let update = is_needed.then(|| self.doc.update_since(earlier));
-        let places = self.places_hiding_since(earlier, update.as_ref());
-        let to_sweep = (!places.is_empty()).then(|| self.relay_hidden(earlier, places, &is_target));
-        if is_reported
-            && !self.listeners.is_held
-            && let Some(update) = &update
-        {
+        let update = is_needed.then(|| self.doc.exact_update_since(earlier));
+        if is_reported && let Some(update) = &update {
             self.events.push_back(Event::Update {
                 bytes: message::encode_update(update),
                 origin: source.origin,
             });
-        }
-        if let Some(places) = to_sweep {
-            return places;
         }
         let mut targets = self.links.iter().filter(|link| is_target(link));
         let texts = targets
@@ -417,6 +396,5 @@ impl SyncedDoc {
         for link in self.links.iter_mut().filter(|link| is_target(link)) {
             link.relay(delta.as_ref(), earlier, self.doc.revision());
         }
-        Vec::new()
     }
 }

@@ -92,26 +92,10 @@ impl Outbox {
     }
 
     /// Adds what a replica with this version lacks, and returns whether it lacks anything.
-    pub(super) fn push_response(
-        &mut self,
-        doc: &Doc,
-        theirs: &Greeting,
-        is_new_reader: bool,
-    ) -> bool {
+    pub(super) fn push_response(&mut self, doc: &Doc, theirs: &Greeting) -> bool {
         let pack = |update| pack(doc, update, self.role);
-        let nothing = VersionVector::new();
-        let known = if is_new_reader {
-            &nothing
-        } else {
-            &theirs.context
-        };
-        let response = copies::response(doc, theirs, known, self.accepts_partial(), &pack);
+        let response = copies::response(doc, theirs, self.accepts_partial(), &pack);
         response.map(|it| self.push(doc, UPDATE, it)).is_some()
-    }
-
-    /// Returns the version after which updates were left out. The caller must send them.
-    pub(super) fn take_lag(&mut self) -> Option<VersionVector> {
-        self.lag.take()
     }
 
     pub(super) fn takes_presence(&self) -> bool {
@@ -227,7 +211,7 @@ impl Outbox {
     }
 
     /// Queues the updates that were left out, as one.
-    pub(super) fn catch_up(&mut self, doc: &Doc) {
+    fn catch_up(&mut self, doc: &Doc) {
         let Some(earlier) = self.lag.take() else {
             return;
         };
@@ -235,11 +219,11 @@ impl Outbox {
         let has_delta =
             earlier.covers(doc.store().horizon()) && !copies::is_revealing_copy(doc, &earlier);
         let update = if has_delta {
-            pack(doc, doc.update_since(&earlier).encode(), self.role)
+            pack(doc, doc.exact_update_since(&earlier).encode(), self.role)
         } else {
             let partial = self
                 .accepts_partial()
-                .then(|| partial::encode(doc, &earlier, &earlier));
+                .then(|| partial::encode(doc, &earlier));
             partial
                 .flatten()
                 .unwrap_or_else(|| pack(doc, copies::full_update(doc), self.role))

@@ -15,7 +15,6 @@ use quorate_base::codec::{self, DecodeError, Kind, Reader, put_bytes, put_varint
 use quorate_crdt::text::{Span, Spans, sort_by_dot};
 use quorate_crdt::{AnswerError, Delta, FullState, Replicated, VersionVector};
 
-use super::copies::horizon_for;
 use crate::doc::Doc;
 
 /// The first byte of the body, which tells it from the other frames of its kind.
@@ -33,21 +32,18 @@ pub(super) struct Remainder {
 }
 
 /// Encodes the partial state for a replica with the version `theirs`, unless a delta or a full state serves it better.
-/// It names only the removed keys that have an event within the version `known`.
-pub(super) fn encode(doc: &Doc, theirs: &VersionVector, known: &VersionVector) -> Option<Vec<u8>> {
+pub(super) fn encode(doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
     let store = doc.store();
     if theirs.is_empty() || store.table().is_managed() {
         return None;
     }
-    let horizon = horizon_for(doc, known);
+    let horizon = doc.horizon_for(theirs);
     if theirs.covers(&horizon) {
         return None;
     }
     let shared = store.live_spans().within(theirs);
     let (hash, bytes) = store.summarize(&shared);
-    // The receiver's version also covers the hidden edits that were swept before they reached it. A full state would
-    // show it those.
-    if bytes < FEWEST_BYTES && doc.places_hiding_from(&VersionVector::new()).is_empty() {
+    if bytes < FEWEST_BYTES {
         return None;
     }
     let mut delta = store.events_since(theirs);

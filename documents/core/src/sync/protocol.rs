@@ -8,7 +8,7 @@ use core::mem;
 
 use quorate_base::Micros;
 use quorate_base::codec::{DecodeError, hash};
-use quorate_crdt::{Greeting, Replicated, Update, VersionVector};
+use quorate_crdt::{Greeting, Replicated, Update};
 
 use super::limits::check_named_replicas;
 use super::link::{Awaits, Link};
@@ -47,11 +47,9 @@ impl SyncedDoc {
         if link.options.role == Role::Server {
             return;
         }
-        // The other side of an interrupted connection may be another program now, which has made no offer and has
-        // seen no deletion.
+        // The other side of an interrupted connection may be another program now, which has made no offer.
         if !link.options.role.is_reliable() {
             link.outbox.uses_stream = false;
-            link.reader.met_at = None;
         }
         link.has_left = false;
         link.request(&self.doc);
@@ -163,7 +161,6 @@ impl SyncedDoc {
         let (&kind, content) = message
             .split_first()
             .ok_or(DecodeError::Truncated { offset: 0 })?;
-        self.hear_from(index);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let (role, offered) = (link.options.role, link.offered.take());
         if role == Role::Server {
@@ -230,14 +227,13 @@ impl SyncedDoc {
 
     fn on_request(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
         let theirs = self.read_version(version)?;
-        let has_swept = self.sweep_for_link(index, &theirs.context);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         // On a shared channel, the updates that wait are for the other members too.
         if link.options.role != Role::Broadcast {
             link.outbox.drop_updates();
             link.outbox.drop_versions();
         }
-        link.answer(doc, &theirs, has_swept);
+        link.answer(doc, &theirs);
         link.answered = Some(hash(version));
         link.offer(doc);
         link.outbox.push(doc, VERSION, doc.greeting().encode());
@@ -251,13 +247,12 @@ impl SyncedDoc {
 
     fn on_version(&mut self, index: usize, version: &[u8]) -> Result<(), SyncError> {
         let theirs = self.read_version(version)?;
-        let has_swept = self.sweep_for_link(index, &theirs.context);
         let (doc, link) = (&self.doc, &mut self.links[index]);
         let is_shared = link.options.role == Role::Broadcast;
         // When both sides start at once, this version was just answered. A peer notices if that was lost. On a shared
         // channel, an equal version can be another member's.
-        if link.answered.take() != Some(hash(version)) || is_shared || has_swept {
-            link.answer(doc, &theirs, has_swept);
+        if link.answered.take() != Some(hash(version)) || is_shared {
+            link.answer(doc, &theirs);
         }
         self.events.push_back(Event::Heard(link.id));
         if matches!(link.awaits, Awaits::Everything(_)) {
@@ -378,7 +373,6 @@ impl SyncedDoc {
     }
 
     fn send_everything(&mut self, index: usize) {
-        self.sweep_for_link(index, &VersionVector::new());
         let (revision, link) = (Some(self.doc.revision()), &mut self.links[index]);
         // Several members of a channel can ask for the same copy. Two peers that both keep their state would never
         // stop.

@@ -326,7 +326,7 @@ impl SharedLog {
         let bytes = if self.purge == Some(Purge::Announce) {
             synced.snapshot()
         } else {
-            encode_update(&synced.doc.update_since(&self.version))
+            encode_update(&synced.doc.exact_update_since(&self.version))
         };
         let SyncedDoc { doc, random, .. } = synced;
         let mut authors = Vec::new();

@@ -329,7 +329,7 @@ impl SyncedDoc {
         let mut update = writer
             .version
             .as_ref()
-            .map(|version| doc.update_since(version));
+            .map(|version| doc.exact_update_since(version));
         // A full state names its writer. A delta does only if that is new, which saves the bytes in all others.
         let replica = doc.store().replica();
         if let Some(Update::Delta(delta)) = &mut update

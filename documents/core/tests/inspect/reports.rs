@@ -103,7 +103,10 @@ fn tombstones_say_who_deleted_what_newest_first_and_weigh_what_pruning_saves() {
         [(7, 0, 2, 0, None), (3, 1, 0, 3, Some(Micros(40)))]
     );
     prune(&mut doc);
-    assert_eq!(summary.tombstone_bytes, summary.bytes - doc.encode().len());
+    assert_eq!(
+        summary.tombstone_bytes,
+        summary.bytes - doc.store().encode().len()
+    );
     assert_eq!(
         &Inspection::new(doc.clone(), None).summary().horizon,
         doc.context()

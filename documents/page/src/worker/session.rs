@@ -39,8 +39,7 @@ impl Replica {
         let doc = self.synced.doc();
         let state = (doc.revision(), doc.store().journal_len());
         if self.measured.get().0 != state {
-            self.measured
-                .set((state, self.synced.with_hidden_edits().encode().len()));
+            self.measured.set((state, self.synced.encode().len()));
         }
         self.measured.get().1
     }
@@ -203,8 +202,7 @@ impl Session {
         [0, 1, 2].map(|device| std::mem::take(&mut self.replicas[device].incoming))
     }
 
-    /// Encodes the merge of all three copies, so that no offline edit is left out. Hidden edits stay for the
-    /// inspector to show.
+    /// Encodes the merge of all three copies, so that no offline edit is left out.
     pub(super) fn save(&self, seed: u64) -> Result<Vec<u8>, CompareError> {
         let mut merged = self.doc(0).clone();
         for device in 1..3 {
@@ -213,9 +211,7 @@ impl Session {
                     inspect::compare(&merged, self.doc(device), files::fresh_id(seed), 0)?.merged;
             }
         }
-        Ok(SyncedDoc::with_doc(merged, seed)
-            .with_hidden_edits()
-            .encode())
+        Ok(SyncedDoc::with_doc(merged, seed).encode())
     }
 
     fn now(&self) -> Micros {

@@ -1,6 +1,5 @@
 // Merges one name into another storage: first its deletion records, then its document.
 
-import { sessionOf } from "../../doc/session.js";
 import { isDeletedCopy, missingFrom } from "../deletion-records.js";
 import { withTemporaryDoc } from "../temporary.js";
 
@@ -39,10 +38,7 @@ export async function mergeDeletions(target, name, deletions) {
 export async function mergeDocument(target, name, source) {
   const fill = async (/** @type {Doc} */ doc, /** @type {Uint8Array[]} */ deletions) => {
     requireNewer(source, deletions);
-    // `deltaSince` would sweep hidden edits in this copy only. Merged with the source later, the copy would then delete
-    // edits that an undo has shown since.
-    const missing = sessionOf(source.doc).state.backupFor(doc.version());
-    if (missing) doc.apply(missing);
+    doc.apply(source.doc.deltaSince(doc.version()));
   };
   const { prefix } = source;
   const merge = async (/** @type {Doc} */ doc) => {

@@ -2,7 +2,6 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { sessionOf } from "../../doc/session.js";
 import { QuorateError } from "../../error.js";
 import { causedBy, messageOf } from "../../sync/failures.js";
 import { adoptRecord, deleteStored } from "../deletion-records.js";
@@ -226,7 +225,7 @@ class PostgresStorage {
       }
       try {
         await withFirstContents(fill, deletions, (doc) => {
-          return this.#tables.create(name, sessionOf(doc).state.backup(), deletions.length);
+          return this.#tables.create(name, /** @type {Uint8Array} */ (doc.deltaSince()), deletions.length);
         });
       } catch (error) {
         if (fill) await this.#tables.dropClaim(name).catch(() => {});

@@ -40,10 +40,9 @@ impl Doc {
     /// Long lists of plain values take less than half the space that they take with
     /// [`encode_compact`](quorate_crdt::Replicated::encode_compact). [`load`](Self::load) reads the result, and
     /// releases without this method reject it. Like [`encode`](quorate_crdt::Replicated::encode), it leaves out the
-    /// edits that are hidden in deleted containers.
+    /// tombstones that would reveal deleted keys.
     pub fn encode_packed(&self) -> Vec<u8> {
-        let swept = self.without_hidden_edits();
-        swept.encode_packed_above(swept.store.horizon())
+        self.encode_packed_above(&self.horizon_for_copy())
     }
 
     /// The packed image without the tombstones within `horizon`.

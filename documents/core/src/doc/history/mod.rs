@@ -4,7 +4,6 @@ pub(super) mod changes;
 mod drafts;
 pub(super) mod patch;
 pub(super) mod scopes;
-pub(super) mod swept;
 mod uncover;
 pub(super) mod undo;
 pub(super) mod undone;

@@ -1,12 +1,12 @@
 //! Merging what other replicas send, and the updates that are sent to them.
 
-pub(super) mod deletions;
+mod removed_keys;
 mod salvage;
 mod sweep;
 
 use alloc::vec::Vec;
 
-use quorate_base::Micros;
+use quorate_base::{Micros, codec};
 use quorate_crdt::internal::path::common_prefix;
 use quorate_crdt::internal::store::CounterRules;
 use quorate_crdt::text::{Listener, Spans, distinct};
@@ -36,26 +36,45 @@ impl Replicated for Doc {
         self.merge_full(full)
     }
 
-    /// Creates the response to a sync request. It first deletes the edits that are hidden in deleted containers, if
-    /// the other replica lacks any.
+    /// Merges another replica in the same process, with all its tombstones.
+    fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
+        match other.store.delta_since(self.context()) {
+            Some(delta) => self.apply(&delta),
+            None => self.apply_full(&other.store.full_state()),
+        }
+    }
+
+    /// Returns the delta that a replica at version `since` lacks, or `None` if that replica needs the
+    /// [full state](Self::full_state). It also does if the delta would name a deleted key that it never had.
+    fn delta_since(&self, since: &VersionVector) -> Option<Delta> {
+        if self.withholds_from(since) {
+            return None;
+        }
+        self.store.delta_since(since)
+    }
+
+    /// Returns the whole state, without the tombstones that would reveal deleted keys.
+    fn full_state(&self) -> FullState {
+        self.state_above(self.horizon_for_copy())
+    }
+
+    /// Creates the response to a sync request. It names no deleted key that the other replica never had.
     fn answer(&mut self, greeting: &Greeting) -> Option<Answer> {
-        self.swept_for(&greeting.context).store.answer(greeting)
+        self.store_for(greeting)?.answer(greeting)
     }
 
     fn answer_bytes(&mut self, greeting: &Greeting) -> Option<UpdateBytes> {
-        self.swept_for(&greeting.context)
-            .store
-            .answer_bytes(greeting)
+        self.store_for(greeting)?.answer_bytes(greeting)
     }
 
-    /// Encodes the document without the edits that are hidden in deleted containers. The result has a deletion of
-    /// those, which reaches this document if the two merge. For an exact backup, encode its [`store`](Self::store).
+    /// Encodes the document without the tombstones that would reveal deleted keys. For an exact copy, encode its
+    /// [`store`](Self::store).
     fn encode(&self) -> Vec<u8> {
-        self.without_hidden_edits().store.encode()
+        self.store.encode_above(&self.horizon_for_copy())
     }
 
     fn encode_compact(&self) -> Vec<u8> {
-        self.without_hidden_edits().store.encode_compact()
+        codec::compact(self.encode())
     }
 
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
@@ -131,12 +150,17 @@ impl Doc {
     ///
     /// Unlike [`delta_since`](Replicated::delta_since), the delta names only the replicas that it depends on: the
     /// authors of its events, of the events that they replace, and of the containers that they lie in. Its size does
-    /// not depend on how many replicas the document has. If the tombstones since `earlier` were pruned, the result
-    /// is the full state.
-    ///
-    /// The update has the edits that are hidden in deleted containers. For a reader that must not get those, call
-    /// [`answer`](Replicated::answer) or [`encode`](Replicated::encode).
+    /// not depend on how many replicas the document has. The result is the [full state](Replicated::full_state) if the
+    /// tombstones since `earlier` were pruned, or would name a key that was both added and deleted since.
     pub fn update_since(&self, earlier: &VersionVector) -> Update {
+        if !earlier.covers(self.store.horizon()) || self.withholds_from(earlier) {
+            return Update::Full(self.full_state());
+        }
+        self.exact_update_since(earlier)
+    }
+
+    /// The same with every tombstone, for this document's stores and for the replicas that follow each of its edits.
+    pub(crate) fn exact_update_since(&self, earlier: &VersionVector) -> Update {
         let store = &self.store;
         if !earlier.covers(store.horizon()) {
             return Update::Full(store.full_state());
@@ -347,7 +371,6 @@ impl Doc {
                 items.push(event.path.clone());
             }
             self.cache.existing.update(&self.store, event.into());
-            self.deletions.note_removal(event.into());
             self.note_copy(event.clone(), false, false);
             self.counters.touch(event.into());
             if !self.injects(DocBug::MergeLeavesStaleMarks) {
@@ -412,7 +435,7 @@ mod tests {
     fn a_new_tombstone_must_not_name_an_event_outside_its_path() {
         let (mut remover, set) = with_elements(1, &["a"]);
         remover.discard(Micros(2), &set, "a").unwrap();
-        let update = Update::Full(remover.full_state());
+        let update = Update::Full(remover.store.full_state());
         let clash = AnswerError::Clash {
             dot: Some(Dot::new(remover.store.replica(), 1)),
         };
@@ -440,7 +463,8 @@ mod tests {
             .unwrap();
         doc.merge(&typist).unwrap();
         doc.merge(&other).unwrap();
-        doc.join_stored(&Update::Full(stored.full_state())).unwrap();
+        doc.join_stored(&Update::Full(stored.store.full_state()))
+            .unwrap();
         assert_eq!(doc.to_json().text, r#"{"set":["new"],"text":"a"}"#);
     }
 

@@ -88,7 +88,7 @@ impl Doc {
         whole.since = VersionVector::new();
         let others = delta.upto.iter().filter(|it| templates.get(it.0) == 0);
         if scratch.apply(&whole).is_ok()
-            && let Some(mut own) = scratch.delta_since(&others.collect())
+            && let Some(mut own) = scratch.store.delta_since(&others.collect())
         {
             (own.since, own.upto) = (VersionVector::new(), templates);
             // If that fails, the amounts are copied like any other.
@@ -236,7 +236,7 @@ mod tests {
         author
             .put(Micros(1), &map, Key::Name("b"), Held::Json("1"))
             .unwrap();
-        let valid = author.delta_since(&VersionVector::default()).unwrap();
+        let valid = author.store.delta_since(&VersionVector::default()).unwrap();
         let (mut late, mut foreign) = (valid.clone(), valid.clone());
         late.live[0].at = Micros(u64::MAX);
         foreign.live[0].payload = [0, 0, b'{'].into();

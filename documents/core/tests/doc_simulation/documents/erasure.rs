@@ -147,7 +147,7 @@ pub(super) fn check_new_client(server: &mut SyncedDoc) -> Verdict {
 }
 
 fn holds_mark(doc: &Doc) -> bool {
-    let state = doc.full_state();
+    let state = doc.store().full_state();
     state
         .live
         .iter()

@@ -125,7 +125,7 @@ fn an_undo_of_several_steps_can_restore_marks_after_it_has_written_one() {
 }
 
 #[test]
-fn a_reconciliation_can_sweep_the_hidden_edits_that_it_has_copied() {
+fn a_reconciliation_keeps_the_hidden_edits_that_it_has_copied() {
     one_server(157, None).0.unwrap();
 }
 

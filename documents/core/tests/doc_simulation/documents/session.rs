@@ -194,17 +194,13 @@ impl Session {
         self.observe(oracle, Call::UndoOrRedo)
     }
 
-    /// Answers a version by hand: as a backup does, or as a reader is answered, after a sweep.
+    /// Answers a version by hand.
     pub(super) fn update_for(
         &mut self,
         oracle: &mut Oracle,
         version: &[u8],
     ) -> Verdict<Option<Vec<u8>>> {
-        let update = if self.doc.doc().revision().is_multiple_of(2) {
-            self.doc.with_hidden_edits().update_for(version)
-        } else {
-            op!(self.doc, update_for(version))
-        };
+        let update = self.doc.update_for(version);
         self.observe(oracle, Call::Other)?;
         Ok(update.expect("a version"))
     }
@@ -313,7 +309,7 @@ impl Session {
             check_saving(&self.doc, oracle)?;
         }
         if is_final {
-            check_new_reader(&self.doc, oracle)?;
+            check_new_reader(&self.doc)?;
         }
         if is_final || self.random.chance(300) {
             self.doc.check_invariants();
@@ -348,23 +344,18 @@ impl Session {
     }
 }
 
-/// Checks that one of the three images loads as the same document without its hidden edits, and previews
-/// as the same contents.
+/// Checks that one of the three images loads as the same document, apart from pruning, and previews as the same
+/// contents.
 fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
     let bytes = [Doc::encode, Doc::encode_compact, Doc::encode_packed][image](doc);
     let reloaded = Doc::load_as_saved(&bytes).expect("its own bytes");
     reloaded.check_invariants();
-    oracle.check_new_reader(&reloaded)?;
-    // If the image has left out hidden edits, merging it sweeps the document in the same way.
-    let mut swept = doc.clone();
-    if reloaded.context() != doc.context() {
-        swept.merge(&reloaded).expect("a later version");
-    }
-    let json = swept.to_json();
+    let mut pruned = doc.store().clone();
+    pruned.raise_horizon(reloaded.store().horizon());
+    let json = doc.to_json();
     let preview = Preview::open(&bytes).inspect(|_| _ = oracle.reached.insert("preview"));
-    let is_same = reloaded == swept
+    let is_same = *reloaded.store() == pruned
         && reloaded.to_json() == json
-        && visible(&reloaded) == visible(doc)
         && preview.is_none_or(|preview| preview.to_json() == json);
     Property::Convergence.require(is_same, || {
         format!(
@@ -380,11 +371,10 @@ fn visible(doc: &Doc) -> Value {
     mirror::normalized(&mirror::parse(&doc.to_json()))
 }
 
-/// Gives a copy of a document to a new replica, in one of the possible ways. That replica must get its contents
-/// and none of its hidden edits.
-fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
-    let mut server =
-        SyncedDoc::load(&synced.with_hidden_edits().encode(), 1).expect("its own bytes");
+/// Gives a copy of a document to a new replica, in one of the possible ways. That replica must get its contents,
+/// and the document must lose nothing.
+fn check_new_reader(synced: &SyncedDoc) -> Verdict {
+    let mut server = SyncedDoc::load(&synced.encode(), 1).expect("its own bytes");
     let mut reader = SyncedDoc::new(2);
     let mut random = Random::new(synced.doc().revision());
     if random.chance(500) {
@@ -395,11 +385,12 @@ fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
         let merged = server.apply(Micros::ZERO, &own, Origin::REMOTE);
         merged.expect("a whole document");
     }
+    let revision = server.doc().revision();
     let copy = match random.below(8) {
-        0 => Some(op!(server, encode())),
-        1 => Some(op!(server, encode_packed())),
-        2 => Some(op!(server, full_update())),
-        3 | 4 => op!(server, update_for(&reader.version())).expect("a version"),
+        0 => Some(server.encode()),
+        1 => Some(server.encode_packed()),
+        2 => Some(server.full_update()),
+        3 | 4 => server.update_for(&reader.version()).expect("a version"),
         way => {
             let roles = [[Role::Client, Role::Server], [Role::Peer; 2]][usize::from(way > 5)];
             let wire = Wire::new(&mut reader, &mut server, roles.map(LinkOptions::new));
@@ -415,15 +406,14 @@ fn check_new_reader(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     Property::Convergence.require(visible(reader.doc()) == visible(synced.doc()), || {
         "a new reader has other contents".into()
     })?;
-    oracle.check_new_reader(reader.doc())
+    Property::Durability.require(server.doc().revision() == revision, || {
+        "a new reader has changed the document".into()
+    })
 }
 
 /// Checks that a saved document has the same contents.
 fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
-    let (doc, saved) = (
-        synced.doc(),
-        Doc::load_as_saved(&synced.with_hidden_edits().encode()),
-    );
+    let (doc, saved) = (synced.doc(), Doc::load_as_saved(&synced.encode()));
     let saved = saved.expect("its own bytes");
     if saved.store().horizon() == doc.store().horizon() {
         return Ok(());
@@ -432,6 +422,6 @@ fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     let mut pruned = doc.store().clone();
     pruned.raise_horizon(saved.store().horizon());
     let is_same = *saved.store() == pruned
-        && Doc::load_as_saved(&synced.with_hidden_edits().encode_packed()) == Ok(saved.clone());
+        && Doc::load_as_saved(&synced.encode_packed()) == Ok(saved.clone());
     Property::Convergence.require(is_same, || "saving is more than pruning".into())
 }

@@ -54,7 +54,7 @@ fn edit(doc: &mut SyncedDoc, random: &mut Random, now: Micros) {
 fn copy_of(doc: &SyncedDoc, seed: u64) -> SyncedDoc {
     let mut copy = SyncedDoc::new(seed);
     assert_eq!(
-        copy.apply(at(0), &doc.with_hidden_edits().full_update(), Origin::NONE),
+        copy.apply(at(0), &doc.full_update(), Origin::NONE),
         Ok(true)
     );
     copy

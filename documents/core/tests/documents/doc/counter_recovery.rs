@@ -71,7 +71,7 @@ fn recover(writes: &[Vec<u8>], damaged: usize) -> SyncedDoc {
 #[test]
 fn each_addition_counts_once_when_the_originals_of_repeated_edits_arrive() {
     sweep(1_000, |seed| {
-        let ([mut user, _], writes) = history(&mut Random::new(seed));
+        let ([user, _], writes) = history(&mut Random::new(seed));
         for damaged in 0..writes.len() {
             let mut doc = recover(&writes, damaged);
             // The server may fill the document again.

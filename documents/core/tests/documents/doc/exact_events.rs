@@ -256,7 +256,7 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
                 .unwrap();
             let (before, history) = (doc.context().clone(), &mut histories[index]);
             match random.below(10) {
-                0..3 => drop(doc.join(&other.update_since(&before)).unwrap()),
+                0..3 => drop(doc.merge(other).unwrap()),
                 3..6 if !history.is_empty() => {
                     let undo =
                         history.remove(history.len() - 1 - random.index(history.len().min(3)));
@@ -264,7 +264,7 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
                 }
                 _ => (0..=random.below(3)).for_each(|_| edit(doc, &mut random, now)),
             }
-            updates.extend(doc.delta_since(&before).unwrap().encode());
+            updates.extend(doc.store().delta_since(&before).unwrap().encode());
             history.extend(Some(doc.undone()).filter(|undo| !undo.is_empty()));
             for (_, ops) in doc.text_changes() {
                 write!(patches, "{ops:?}").unwrap();

@@ -1,11 +1,12 @@
-//! An edit in a deleted record reaches no new reader. The deleter's undo shows it, unless another replica has swept it.
+//! Only a sweep deletes an edit that is hidden in a deleted record. Until then, an undo or a new record can show it.
 
-use quorate::crdt::sync::{HistoryId, HistoryOptions, LinkOptions, Origin, Role, SyncedDoc};
+use quorate::crdt::sync::{HistoryId, HistoryOptions, Origin, SyncedDoc};
 use quorate_testing::sweep;
 
 use super::marks::deltas;
 use super::marks::model::attribute;
-use super::peers::{Steps, Wire, at, send_hidden, shown, sync};
+use super::peers::{Steps, Wire, at, send_missing, shown, sync};
+use super::readers::{WAYS, visit};
 use super::{test, *};
 
 const SECRET: &str = "~secret~";
@@ -67,12 +68,6 @@ impl Client {
         self.doc.check_invariants();
         assert_eq!(self.doc.doc().context(), server.doc().context());
     }
-
-    fn leave(mut self, server: &mut SyncedDoc) -> SyncedDoc {
-        self.doc.disconnect(self.wire.left);
-        server.disconnect(self.wire.right);
-        self.doc
-    }
 }
 
 /// A server at which a client has deleted the record, and a replica that has edited it while offline.
@@ -81,8 +76,6 @@ struct Scene {
     deleter: Client,
     history: HistoryId,
     offline: SyncedDoc,
-    /// The record's contents before the deletion.
-    as_deleted: Value,
 }
 
 impl Scene {
@@ -102,7 +95,6 @@ impl Scene {
         let mut deleter = Client::join(deleter, &mut server);
         offline.set_in(20, SECRET, "role", "2");
         (21..21 + random.below(12)).for_each(|time| edit_record(&mut offline, time, random));
-        let as_deleted = shown(&deleter.doc)["map"][SECRET].clone();
         if random.chance(500) {
             deleter.doc.delete(40, SECRET);
         } else {
@@ -116,7 +108,6 @@ impl Scene {
             deleter,
             history,
             offline,
-            as_deleted,
         }
     }
 }
@@ -129,7 +120,7 @@ fn check_undo(seed: u64, mut deleter: Client, server: &mut SyncedDoc) {
         history,
         ..
     } = Scene::new(seed);
-    send_hidden(&offline, &mut twin);
+    send_missing(&offline, &mut twin);
     for revert in [SyncedDoc::undo, SyncedDoc::redo, SyncedDoc::undo] {
         for doc in [&mut twin, &mut deleter.doc] {
             assert_eq!(revert(doc, at(50), history, Origin::NONE), Ok(true));
@@ -139,18 +130,6 @@ fn check_undo(seed: u64, mut deleter: Client, server: &mut SyncedDoc) {
         assert_eq!(deltas(server.doc()), deltas(twin.doc()));
     }
     assert_eq!(shown(server)["map"][SECRET]["role"], 2);
-}
-
-/// Checks that undo gives the record as its deleter saw it.
-fn check_undo_after_sweep(seed: u64, mut deleter: Client, server: &mut SyncedDoc) {
-    let scene = Scene::new(seed);
-    deleter.run(server);
-    assert_eq!(
-        deleter.doc.undo(at(50), scene.history, Origin::NONE),
-        Ok(true)
-    );
-    deleter.run(server);
-    assert_eq!(shown(server)["map"][SECRET], scene.as_deleted);
 }
 
 #[test]
@@ -172,119 +151,93 @@ fn a_connected_deleter_gets_the_edits_for_its_undo_whether_or_not_the_server_pru
 }
 
 #[test]
-fn a_reader_that_joins_after_the_upload_gets_nothing() {
+fn an_undo_shows_the_edits_whoever_has_read_the_document() {
     sweep(600, |seed| {
         let Scene {
             mut server,
             mut deleter,
+            offline,
+            ..
+        } = Scene::new(seed);
+        Client::join(SyncedDoc::new(4), &mut server);
+        Client::join(offline, &mut server);
+        visit(
+            &mut SyncedDoc::new(5),
+            &mut server,
+            Random::new(seed).index(WAYS),
+        );
+        deleter.run(&mut server);
+        check_undo(seed, deleter, &mut server);
+    });
+}
+
+/// Returns the creator of a record, the author of edits that both see in it, and a replica that is behind. For that
+/// one, the record is deleted and the edits are hidden.
+fn visible_and_hidden(is_undone: bool) -> [SyncedDoc; 3] {
+    let [mut creator, mut author, mut behind] = [1, 2, 3].map(SyncedDoc::new);
+    let votes = within(&record(), "votes", Shape::Counter);
+    creator.step(1, |doc, now| doc.increment(now, &votes, 100));
+    sync(&mut creator, &mut author);
+    let history = creator.keep_history(HistoryOptions::default());
+    creator.delete(2, SECRET);
+    author.set_in(2, SECRET, "role", "2");
+    author.step(2, |doc, now| doc.increment(now, &votes, 1));
+    send_missing(&creator, &mut behind);
+    send_missing(&author, &mut behind);
+    if is_undone {
+        assert_eq!(creator.undo(at(3), history, Origin::NONE), Ok(true));
+    } else {
+        creator.step(3, |doc, now| doc.increment(now, &votes, 100));
+    }
+    sync(&mut creator, &mut author);
+    [creator, author, behind]
+}
+
+#[test]
+fn a_visible_edit_stays_whoever_reads_a_replica_that_is_behind() {
+    for (is_undone, way) in (0..WAYS).flat_map(|way| [(false, way), (true, way)]) {
+        let [mut creator, mut author, mut behind] = visible_and_hidden(is_undone);
+        let expected = serde_json::json!({ "role": 2, "votes": 101 });
+        assert_eq!(shown(&author)["map"][SECRET], expected);
+        let mut reader = SyncedDoc::new(4);
+        visit(&mut reader, &mut behind, way);
+        for other in [&mut behind, &mut reader, &mut author] {
+            sync(&mut creator, other);
+            assert_eq!(shown(other)["map"][SECRET], expected, "way {way}");
+        }
+    }
+}
+
+#[test]
+fn an_edit_that_its_author_deletes_from_the_new_record_does_not_return() {
+    for is_undone in [false, true] {
+        let [mut creator, mut author, mut behind] = visible_and_hidden(is_undone);
+        author.step(4, |doc, now| doc.remove(now, &record(), Key::Name("role")));
+        visit(&mut SyncedDoc::new(4), &mut behind, 0);
+        sync(&mut creator, &mut behind);
+        sync(&mut creator, &mut author);
+        assert_eq!(
+            shown(&author)["map"][SECRET],
+            serde_json::json!({ "votes": 101 })
+        );
+    }
+}
+
+#[test]
+fn a_new_reader_gets_nothing_of_the_record_after_a_sweep() {
+    sweep(600, |seed| {
+        let Scene {
+            mut server,
             offline,
             ..
         } = Scene::new(seed);
         Client::join(offline, &mut server);
-        deleter.run(&mut server);
-        assert!(has_secret(&server), "nobody has asked yet");
-        let away = deleter.leave(&mut server);
-        for reader in [4, 5] {
-            assert!(!has_secret(
-                &Client::join(SyncedDoc::new(reader), &mut server).doc
-            ));
-        }
-        // The deleter then learns of the sweep without its tombstone.
-        if seed % 2 == 0 {
-            server.prune_all();
-        }
-        let deleter = Client::join(away, &mut server);
-        check_undo_after_sweep(seed, deleter, &mut server);
-    });
-}
-
-#[test]
-fn a_reader_that_joined_after_the_deletion_gets_nothing_of_a_later_upload() {
-    sweep(600, |seed| {
-        let Scene {
-            mut server,
-            deleter,
-            offline,
-            ..
-        } = Scene::new(seed);
-        let mut reader = Client::join(SyncedDoc::new(4), &mut server);
-        if seed % 2 == 0 {
-            Client::join(offline, &mut server);
-            reader.run(&mut server);
-        } else {
-            let away = reader.leave(&mut server);
-            Client::join(offline, &mut server);
-            reader = Client::join(away, &mut server);
-        }
-        assert!(!has_secret(&reader.doc));
-        check_undo_after_sweep(seed, deleter, &mut server);
-    });
-}
-
-#[test]
-fn a_read_only_client_gets_nothing_that_it_would_have_to_sweep() {
-    let [mut server, mut offline, mut viewer] = [1, 2, 3].map(SyncedDoc::new);
-    server.set_in(1, SECRET, "role", "1");
-    sync(&mut server, &mut offline);
-    let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
-    options[1].is_read_only = true;
-    let wire = Wire::new(&mut viewer, &mut server, options);
-    wire.run(&mut viewer, &mut server).unwrap();
-    offline.set_in(2, SECRET, "role", "2");
-    server.delete(3, SECRET);
-    let edit = offline.update_for(&server.version()).unwrap().unwrap();
-    server.apply(at(4), &edit, Origin::REMOTE).unwrap();
-    wire.run(&mut viewer, &mut server).unwrap();
-    viewer.encode();
-    assert_eq!(viewer.doc().context(), server.doc().context());
-}
-
-/// Gives a new reader the document in one of the ways that there are.
-fn copy_to(reader: &mut SyncedDoc, from: &mut SyncedDoc, way: u64) {
-    let bytes = match way {
-        0 => from.encode(),
-        1 => from.encode_packed(),
-        2 => from.full_update(),
-        3 => from.update_for(&reader.version()).unwrap().unwrap(),
-        _ => {
-            let wire = Wire::new(reader, from, [LinkOptions::new(Role::Peer); 2]);
-            wire.run(reader, from).unwrap();
-            return;
-        }
-    };
-    assert_eq!(reader.apply(at(0), &bytes, Origin::REMOTE), Ok(true));
-}
-
-#[test]
-fn no_copy_has_a_hidden_edit_and_the_undo_of_its_source_keeps_all() {
-    sweep(600, |seed| {
-        let Scene {
-            mut server,
-            mut deleter,
-            offline,
-            ..
-        } = Scene::new(seed);
-        send_hidden(&offline, &mut deleter.doc);
-        assert!(has_secret(&deleter.doc));
+        assert!(has_secret(&server));
+        server.step(45, Doc::sweep);
         let mut reader = SyncedDoc::new(4);
-        if seed % 2 == 0 {
-            reader.vote(1, 1);
-        }
-        copy_to(&mut reader, &mut deleter.doc, seed % 5);
+        visit(&mut reader, &mut server, Random::new(seed).index(WAYS));
         assert!(!has_secret(&reader));
-        assert_eq!(shown(&reader)["map"], shown(&deleter.doc)["map"]);
-
-        // The copy is merged back after the undo, and takes nothing away.
-        let history = Scene::new(seed).history;
-        let mut twin = Scene::new(seed).deleter.doc;
-        send_hidden(&Scene::new(seed).offline, &mut twin);
-        for doc in [&mut twin, &mut deleter.doc] {
-            assert_eq!(doc.undo(at(50), history, Origin::NONE), Ok(true));
-        }
-        sync(&mut reader, &mut deleter.doc);
-        deleter.run(&mut server);
-        assert_eq!(shown(&server)["map"], shown(&twin)["map"]);
-        assert_eq!(deltas(server.doc()), deltas(twin.doc()));
+        assert_eq!(shown(&reader), shown(&server));
     });
 }
 
@@ -298,27 +251,15 @@ fn a_sweep_that_crosses_an_undo_takes_nothing_away() {
             ..
         } = Scene::new(seed);
         let mut deleter = deleter.doc;
-        send_hidden(&offline, &mut deleter);
-        send_hidden(&deleter, &mut offline);
-        offline.encode();
+        send_missing(&offline, &mut deleter);
+        send_missing(&deleter, &mut offline);
+        offline.step(45, Doc::sweep);
         assert_eq!(deleter.undo(at(50), history, Origin::NONE), Ok(true));
         let undone = (shown(&deleter), deltas(deleter.doc()));
         assert_eq!(undone.0["map"][SECRET]["role"], 2);
         sync(&mut deleter, &mut offline);
         assert_eq!((shown(&offline), deltas(offline.doc())), undone);
     });
-}
-
-#[test]
-fn a_backup_has_the_hidden_edits() {
-    let Scene {
-        deleter, offline, ..
-    } = Scene::new(1);
-    let mut doc = deleter.doc;
-    send_hidden(&offline, &mut doc);
-    let backup = SyncedDoc::load(&doc.with_hidden_edits().encode(), 4).unwrap();
-    assert!(has_secret(&backup));
-    assert_eq!(backup.doc().context(), doc.doc().context());
 }
 
 #[test]
@@ -358,29 +299,6 @@ fn a_new_reader_leaves_an_undone_container_open_for_offline_edits() {
 }
 
 #[test]
-fn a_reader_that_has_only_the_same_template_gets_nothing() {
-    for way in [3, 4] {
-        let [mut deleter, mut offline, mut reader] = [1, 2, 3].map(|seed| {
-            let mut template = SyncedDoc::template(b"staff", seed);
-            template.set(0, "title", "1");
-            template.finish_template();
-            let mut doc = SyncedDoc::new(seed);
-            copy_to(&mut doc, &mut template, 2);
-            doc
-        });
-        deleter.set_in(1, SECRET, "role", "1");
-        sync(&mut deleter, &mut offline);
-        offline.set_in(2, SECRET, "role", &format!("\"{SECRET}\""));
-        deleter.delete(3, SECRET);
-        send_hidden(&offline, &mut deleter);
-        assert!(has_secret(&deleter));
-        copy_to(&mut reader, &mut deleter, way);
-        assert!(!has_secret(&reader), "way {way}");
-        assert_eq!(shown(&reader), shown(&deleter));
-    }
-}
-
-#[test]
 fn undoing_an_outer_deletion_leaves_a_hidden_edit_for_the_undo_of_the_inner_one() {
     let [mut outer_deleter, mut inner_deleter, mut offline] = [1, 2, 3].map(SyncedDoc::new);
     let inner = within(&record(), "inner", Shape::Map);
@@ -399,14 +317,14 @@ fn undoing_an_outer_deletion_leaves_a_hidden_edit_for_the_undo_of_the_inner_one(
     });
     sync(&mut outer_deleter, &mut inner_deleter);
     outer_deleter.delete(4, SECRET);
-    send_hidden(&offline, &mut outer_deleter);
+    send_missing(&offline, &mut outer_deleter);
 
     assert_eq!(
         outer_deleter.undo(at(5), outer_history, Origin::NONE),
         Ok(true)
     );
     assert_eq!(shown(&outer_deleter)["map"][SECRET], serde_json::json!({}));
-    send_hidden(&outer_deleter, &mut inner_deleter);
+    send_missing(&outer_deleter, &mut inner_deleter);
     assert_eq!(
         inner_deleter.undo(at(6), inner_history, Origin::NONE),
         Ok(true)
@@ -441,9 +359,9 @@ fn a_sweep_that_crosses_an_undo_takes_nothing_away_beside_an_inner_deletion() {
         } else {
             deleter.delete(4, SECRET);
         }
-        send_hidden(&offline, &mut deleter);
-        send_hidden(&deleter, &mut offline);
-        offline.encode();
+        send_missing(&offline, &mut deleter);
+        send_missing(&deleter, &mut offline);
+        offline.step(45, Doc::sweep);
 
         assert_eq!(deleter.undo(at(5), history, Origin::NONE), Ok(true));
         sync(&mut offline, &mut deleter);

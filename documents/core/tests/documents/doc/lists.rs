@@ -163,7 +163,7 @@ fn inserting_and_dragging_at_one_spot_keeps_updates_small() {
                     Some(from) => own.shift(Micros(round), &list, from, to).unwrap(),
                     None => type_in(own, &list, to, "x", true),
                 }
-                let size = own.delta_since(&before).unwrap().encode().len();
+                let size = own.store().delta_since(&before).unwrap().encode().len();
                 assert!(
                     size < 120,
                     "{size} bytes in round {round} of {from:?} to {to} by {users}"
@@ -214,7 +214,7 @@ fn dragging_random_items_to_the_middle_never_runs_out_of_positions() {
         own.shift(Micros(round), &list, from, 5).unwrap();
         // Positions are not rewritten, so each of these moves makes the next one a few bits longer.
         assert!(
-            own.delta_since(&before).unwrap().encode().len() as u64 <= 250 + round / 2,
+            own.store().delta_since(&before).unwrap().encode().len() as u64 <= 250 + round / 2,
             "round {round}"
         );
         other.merge(own).unwrap();

@@ -115,7 +115,7 @@ pub(super) fn merge(doc: &mut SyncedDoc, update: &[u8]) {
 /// A copy under another replica ID. Two copies with one seed share their ID.
 pub(super) fn copy(doc: &SyncedDoc, seed: u64) -> SyncedDoc {
     let mut copy = SyncedDoc::new(seed);
-    merge(&mut copy, &doc.with_hidden_edits().full_update());
+    merge(&mut copy, &doc.full_update());
     copy
 }
 

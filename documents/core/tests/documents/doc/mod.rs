@@ -15,7 +15,6 @@ mod counter_restores;
 mod counters;
 mod exact_events;
 mod hidden_edits;
-mod hidden_readers;
 mod histories;
 mod link_limits;
 mod links;
@@ -38,6 +37,7 @@ mod peers;
 mod positions;
 mod presence;
 mod pruning;
+mod readers;
 mod redo;
 mod references;
 mod reloads;
@@ -117,7 +117,7 @@ fn exchange(left: &mut Doc, right: &mut Doc) {
     }
 }
 
-/// The same with the hidden edits, which a sync response would sweep.
+/// The same with every tombstone.
 fn merge_both(left: &mut Doc, right: &mut Doc) {
     left.merge(right).expect("a document");
     right.merge(left).expect("a document");

@@ -12,7 +12,7 @@ fn overwrite(doc: &mut SyncedDoc, times: u64) {
 }
 
 fn reload(doc: &SyncedDoc) -> SyncedDoc {
-    SyncedDoc::load(&doc.with_hidden_edits().encode(), 9).unwrap()
+    SyncedDoc::load(&doc.encode(), 9).unwrap()
 }
 
 fn tombstones(doc: &SyncedDoc) -> usize {

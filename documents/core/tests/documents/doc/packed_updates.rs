@@ -43,13 +43,12 @@ fn response(doc: SyncedDoc, role: Role) -> Vec<u8> {
 }
 
 fn is_as_small_as_packed(bytes: usize, doc: &SyncedDoc) -> bool {
-    bytes <= doc.with_hidden_edits().encode_packed().len() * 21 / 20
-        && bytes < doc.with_hidden_edits().full_update().len() / 3
+    bytes <= doc.encode_packed().len() * 21 / 20 && bytes < doc.full_update().len() / 3
 }
 
 #[test]
 fn a_peer_gets_a_packed_response_and_a_channel_a_plain_one() {
-    let (mut doc, packed) = (lists(), response(lists(), Role::Peer));
+    let (doc, packed) = (lists(), response(lists(), Role::Peer));
     assert!(
         is_as_small_as_packed(packed.len(), &doc),
         "{}",

@@ -38,7 +38,7 @@ fn a_returning_client_sends_what_changed_and_so_does_its_server() {
 
 #[test]
 fn only_a_version_with_the_flag_is_answered_with_a_partial_state() {
-    let (behind, mut ahead) = behind_and_ahead();
+    let (behind, ahead) = behind_and_ahead();
     for (version, is_partial) in [
         (behind.version(), true),
         (behind.doc().greeting().encode(), false),
@@ -53,7 +53,7 @@ fn only_a_version_with_the_flag_is_answered_with_a_partial_state() {
 
 #[test]
 fn a_partial_state_waits_for_the_events_that_it_leaves_out() {
-    let (mut behind, mut ahead) = behind_and_ahead();
+    let (behind, ahead) = behind_and_ahead();
     let update = ahead.update_for(&behind.version()).unwrap().unwrap();
     let mut doc = SyncedDoc::new(3);
     assert_eq!(doc.apply(at(5), &update, Origin::NONE), Ok(false));
@@ -107,7 +107,7 @@ fn replicas_reconcile_if_a_shared_dot_names_a_character_and_a_deleted_value() {
 
 #[test]
 fn a_forged_partial_state_is_refused_or_leaves_a_sound_document() {
-    let (behind, mut ahead) = behind_and_ahead();
+    let (behind, ahead) = behind_and_ahead();
     let update = ahead.update_for(&behind.version()).unwrap().unwrap();
     for bit in 8 * (update.len() - 40)..8 * (update.len() - 4) {
         let mut bytes = update.clone();

@@ -93,20 +93,15 @@ pub(super) fn updates(doc: &mut SyncedDoc, edits: impl FnOnce(&mut SyncedDoc)) -
 
 /// Exchanges updates without a link until both have the same version.
 pub(super) fn sync(left: &mut SyncedDoc, right: &mut SyncedDoc) {
-    let send = |from: &mut SyncedDoc, to: &mut SyncedDoc| {
-        if let Some(update) = from.update_for(&to.version()).unwrap() {
-            assert_eq!(to.apply(at(0), &update, Origin::REMOTE), Ok(true));
-        }
-    };
-    send(left, right);
-    send(right, left);
+    send_missing(left, right);
+    send_missing(right, left);
     assert_eq!(left.doc().context(), right.doc().context());
     assert_eq!(shown(left), shown(right));
 }
 
-/// Gives a replica all that it lacks of another, with the hidden edits.
-pub(super) fn send_hidden(from: &SyncedDoc, to: &mut SyncedDoc) {
-    if let Some(update) = from.with_hidden_edits().update_for(&to.version()).unwrap() {
+/// Gives a replica all that it lacks of another.
+pub(super) fn send_missing(from: &SyncedDoc, to: &mut SyncedDoc) {
+    if let Some(update) = from.update_for(&to.version()).unwrap() {
         assert_eq!(to.apply(at(0), &update, Origin::REMOTE), Ok(true));
     }
 }

@@ -1,8 +1,8 @@
 //! What a document shows depends only on the edits that it has received.
 //!
 //! Each seeded history runs twice, with the same calls, replica IDs and clocks. One run keeps every tombstone in
-//! memory. The other prunes, saves and loads at random points. Every replica must show the same in both runs after
-//! every step. No sweep that crosses an undo may change its result.
+//! memory. The other prunes, saves, loads and serves new readers at random points. Every replica must show the same in
+//! both runs after every step. So none of that may delete an edit, bring one back, or count an addition again.
 
 use quorate::crdt::doc::{DocError, FormattedOp};
 use quorate::crdt::sync::{
@@ -13,6 +13,7 @@ use quorate_testing::sweep;
 use super::marks::deltas;
 use super::marks::model::random_attributes;
 use super::peers::{Wire, at, events};
+use super::readers::{WAYS, visit};
 use super::{test, *};
 
 const WRITERS: usize = 3;
@@ -46,7 +47,7 @@ struct Run {
     pruning: Option<Random>,
     /// The kinds of container in this history. Few kinds make many conflicts.
     shapes: Vec<Shape>,
-    /// Whether the writers encode copies for others, which sweeps hidden edits.
+    /// Whether new readers visit the writers.
     shares_copies: bool,
     sessions: Vec<Session>,
     skews: [u64; REPLICAS],
@@ -73,7 +74,7 @@ impl Run {
             sessions: (0..REPLICAS)
                 .map(|_| Session::new(SyncedDoc::new(users.next_u64())))
                 .collect(),
-            shares_copies: seed % 4 == 2,
+            shares_copies: prunes && seed % 4 >= 2,
             skews: [0; REPLICAS],
             updates: Vec::new(),
             users,
@@ -93,12 +94,8 @@ impl Run {
             2 => self.skews[index] = [0, 60_000, 86_400_000][self.users.index(3)],
             3..13 => self.pull(index, other),
             13..23 => {
-                let before = self.pruning.is_none().then(|| doc.doc().clone());
                 let revert = [SyncedDoc::undo, SyncedDoc::redo][usize::from(choice >= 20)];
                 revert(doc, now, *history, Origin::NONE).unwrap();
-                if let Some(before) = before {
-                    check_crossing_sweep(before, doc.doc().clone());
-                }
             }
             _ => doc.transact(now, origin, |doc| {
                 for _ in 0..[1, 1, 1, 3][self.users.index(4)] {
@@ -110,7 +107,7 @@ impl Run {
             }),
         }
         if self.shares_copies && index < WRITERS && time.is_multiple_of(4) {
-            self.sessions[index].doc.encode();
+            serve_new_reader(&mut self.sessions[index].doc, time);
         }
         self.collect_updates();
         if let Some(random) = &mut self.pruning {
@@ -140,16 +137,13 @@ impl Run {
         if to == WRITERS {
             let mut options = [Role::Client, Role::Server].map(LinkOptions::new);
             options[1].is_read_only = true;
+            let revision = sender.doc.doc().revision();
             let wire = Wire::new(&mut receiver.doc, &mut sender.doc, options);
             wire.run(&mut receiver.doc, &mut sender.doc).unwrap();
+            assert_eq!(sender.doc.doc().revision(), revision);
             receiver.doc.disconnect(wire.left);
             sender.doc.disconnect(wire.right);
-        } else if let Some(update) = sender
-            .doc
-            .with_hidden_edits()
-            .update_for(&receiver.doc.version())
-            .unwrap()
-        {
+        } else if let Some(update) = sender.doc.update_for(&receiver.doc.version()).unwrap() {
             assert_eq!(receiver.doc.apply(at(0), &update, Origin::REMOTE), Ok(true));
         }
     }
@@ -163,19 +157,15 @@ impl Run {
         match self.pruning.as_mut().map(|random| random.below(4)) {
             None => {
                 _ = doc
-                    .apply(
-                        at(0),
-                        &old.with_hidden_edits().full_update(),
-                        Origin::REMOTE,
-                    )
+                    .apply(at(0), &old.full_update(), Origin::REMOTE)
                     .unwrap();
             }
-            Some(0) => doc = SyncedDoc::load(&old.with_hidden_edits().encode(), seed).unwrap(),
+            Some(0) => doc = SyncedDoc::load(&old.encode(), seed).unwrap(),
             Some(1) => {
-                doc = SyncedDoc::load(&old.with_hidden_edits().encode_packed(), seed).unwrap();
+                doc = SyncedDoc::load(&old.encode_packed(), seed).unwrap();
             }
             Some(2) => {
-                let stored = records::compact(&[&old.with_hidden_edits().full_update()]).unwrap();
+                let stored = records::compact(&[&old.full_update()]).unwrap();
                 let store = doc.attach_store(StoreLayout::Records);
                 doc.load_records(at(0), store, &[&stored[0]], Origin::REMOTE)
                     .unwrap();
@@ -207,22 +197,19 @@ fn shown(synced: &SyncedDoc) -> Shown {
     (synced.doc().to_json().text, deltas(synced.doc()))
 }
 
-/// Checks that the result of an undo stays if another replica has swept the document as it was before.
-fn check_crossing_sweep(before: Doc, after: Doc) {
-    let mut sweeper = SyncedDoc::with_fresh_id(before, !1);
-    let revision = sweeper.doc().revision();
-    let swept = sweeper.full_update();
-    if sweeper.doc().revision() == revision {
-        return;
-    }
-    let mut undoer = SyncedDoc::with_fresh_id(after, !2);
-    let mut crossed = SyncedDoc::with_fresh_id(undoer.doc().clone(), !3);
-    assert_eq!(crossed.apply(at(0), &swept, Origin::REMOTE), Ok(true));
-    // An empty top-level container is listed while it has hidden edits.
-    for doc in [&mut undoer, &mut crossed] {
-        doc.encode();
-    }
-    assert_eq!(shown(&crossed), shown(&undoer));
+/// Gives the document to a new reader, and merges that reader's copy back.
+fn serve_new_reader(writer: &mut SyncedDoc, time: u64) {
+    let mut reader = SyncedDoc::new(!time);
+    visit(
+        &mut reader,
+        writer,
+        Random::new(time ^ writer.doc().revision()).index(WAYS),
+    );
+    assert_eq!(shown(&reader), shown(writer));
+    assert_eq!(
+        writer.apply(at(0), &reader.full_update(), Origin::REMOTE),
+        Ok(true)
+    );
 }
 
 /// Edits a random container, up to three levels deep.
@@ -293,11 +280,8 @@ fn check(seed: u64) {
         assert_eq!(pruned.shown(), kept.shown(), "seed {seed}, step {time}");
     }
 
-    // The last sync with the reader may sweep hidden edits, which is an edit too.
     for run in [&mut kept, &mut pruned] {
         (1..WRITERS).for_each(|from| run.pull(0, from));
-        run.pull(WRITERS, 0);
-        run.collect_updates();
     }
 
     // This replica receives the same edits in another order.
@@ -332,11 +316,4 @@ fn no_seed_shows_other_contents_after_pruning_saving_or_loading() {
 #[test]
 fn a_counter_is_counted_again_after_it_was_deleted_with_one_nested_under_its_key() {
     check(7_480);
-}
-
-#[test]
-fn an_undo_restores_the_same_whether_or_not_it_has_seen_the_tombstone_of_a_sweep() {
-    [499, 621, 1_232, 1_323, 1_381, 1_681]
-        .into_iter()
-        .for_each(check);
 }

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::sync::{LinkOptions, Origin, Role, StoreLayout, SyncedDoc};
+use quorate::crdt::sync::{Origin, StoreLayout, SyncedDoc};
 
-use super::messages::{copy, fill, merge};
+use super::messages::{copy, fill};
 use super::peers::{Steps, Wire, at, shown};
+use super::readers::{WAYS, visit};
 use super::{test, *};
 
 /// The ways to use a key: each leaves other tombstones.
@@ -48,29 +49,10 @@ fn contains(bytes: &[u8], key: &str) -> bool {
 
 /// Encoded paths share their prefixes, so the search is in the decoded ones.
 fn holds(doc: &Doc, key: &str) -> bool {
-    let state = doc.full_state();
+    let state = doc.store().full_state();
     let live = state.live.iter().map(|it| &it.path);
     let mut paths = live.chain(state.tombstones.iter().map(|it| &it.path));
     paths.any(|path| contains(path.as_bytes(), key))
-}
-
-fn visit(reader: &mut SyncedDoc, writer: &mut SyncedDoc, way: usize) {
-    let roles = match way {
-        0 => [Role::Client, Role::Server],
-        1 => [Role::Peer; 2],
-        2 => [Role::Broadcast; 2],
-        3 => return merge(reader, &writer.full_update()),
-        4 => return merge(reader, &writer.encode()),
-        5 => return merge(reader, &writer.encode_packed()),
-        _ => {
-            let update = writer.update_for(&reader.version()).unwrap();
-            return update.iter().for_each(|update| merge(reader, update));
-        }
-    };
-    let wire = Wire::new(reader, writer, roles.map(LinkOptions::new));
-    wire.run(reader, writer).unwrap();
-    reader.disconnect(wire.left);
-    writer.disconnect(wire.right);
 }
 
 #[test]
@@ -98,7 +80,7 @@ fn a_reader_holds_only_keys_that_it_was_shown() {
                 }
                 _ => {
                     let (reader, seen) = &mut readers[random.index(3)];
-                    visit(reader, &mut writer, random.index(7));
+                    visit(reader, &mut writer, random.index(WAYS));
                     assert_eq!(shown(reader), shown(&writer));
                     let json = shown(reader).to_string();
                     seen.extend(keys.iter().filter(|&key| json.contains(key)).cloned());
@@ -112,13 +94,25 @@ fn a_reader_holds_only_keys_that_it_was_shown() {
 }
 
 #[test]
+fn no_way_of_sending_names_a_removed_key_to_a_new_reader() {
+    for (usage, way) in (0..USES).flat_map(|usage| (0..WAYS).map(move |way| (usage, way))) {
+        let ([mut doc, mut reader], key) = ([1, 2].map(SyncedDoc::new), ("secret".into(), usage));
+        add(&mut doc, &key);
+        remove(&mut doc, &key);
+        visit(&mut reader, &mut doc, way);
+        assert_eq!(reader.doc().context(), doc.doc().context());
+        assert!(!holds(reader.doc(), "secret"), "use {usage}, way {way}");
+    }
+}
+
+#[test]
 fn a_saved_copy_lacks_the_key_that_the_open_document_keeps() {
     for way in 0..USES {
         let (mut doc, key) = (SyncedDoc::new(1), ("secret".into(), way));
         add(&mut doc, &key);
-        assert!(doc.with_hidden_edits().saves_all_tombstones());
+        assert!(doc.saves_all_tombstones());
         remove(&mut doc, &key);
-        assert!(!doc.with_hidden_edits().saves_all_tombstones());
+        assert!(!doc.saves_all_tombstones());
         assert!(holds(doc.doc(), "secret"));
         for bytes in [doc.encode(), doc.full_update()] {
             assert!(!contains(&bytes, "secret"), "{way}");
@@ -132,7 +126,7 @@ fn a_reader_that_connected_before_the_store_was_loaded_gets_no_removed_key() {
     writer.set(1, "kept", "1");
     writer.set(1, "secret", "1");
     writer.delete(2, "secret");
-    let stored = writer.doc().full_state().encode();
+    let stored = writer.doc().store().full_state().encode();
 
     let [mut server, mut reader] = [2, 3].map(SyncedDoc::new);
     let store = server.attach_store(StoreLayout::Records);

@@ -274,7 +274,7 @@ fn equal_versions_with_different_contents_cause_a_sync_request() {
 
 /// A client and a server with equal versions. If an ID `is_reused`, their contents differ.
 fn client_and_server(is_reused: bool) -> (End, SyncedDoc) {
-    let (mut end, twin) = in_conflict(Client);
+    let (end, twin) = in_conflict(Client);
     let state = if is_reused {
         twin
     } else {

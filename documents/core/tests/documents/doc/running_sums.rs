@@ -203,8 +203,8 @@ fn a_late_undo_adds_nothing_that_a_swept_deletion_has_seen_of_a_sum() {
         receive(&mut user, &updates[..seen]);
         assert_eq!(receive(&mut user.clone(), &updates[seen..]), 11);
         delete(&mut user);
+        user.sweep(NOW).unwrap();
         let mut synced = SyncedDoc::with_fresh_id(user, 1);
-        synced.encode();
         let user = synced.begin();
         assert_eq!(cutoffs(user), 0);
         add(user, 50_000);

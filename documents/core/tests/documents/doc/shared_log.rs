@@ -30,10 +30,7 @@ impl Process {
         let log = SharedLog::attach(&mut doc);
         let mut process = Self { doc, log };
         process
-            .read(Reply::Whole(vec![row(
-                1,
-                &first.with_hidden_edits().full_update(),
-            )]))
+            .read(Reply::Whole(vec![row(1, &first.full_update())]))
             .unwrap();
         process
     }
@@ -61,7 +58,7 @@ impl Process {
 
     /// Takes all events of a client that stays connected, loses the race to append it, and reads the row that won.
     fn race(&mut self, client: &SyncedDoc, winner: &[u8]) -> Result<(), SyncError> {
-        merge(&mut self.doc, &client.doc().full_state().encode());
+        merge(&mut self.doc, &client.doc().store().full_state().encode());
         self.append();
         self.finish(Reply::Retry)?;
         self.read(Reply::Tail(vec![row(self.log.cursor().number + 1, winner)]))
@@ -327,10 +324,8 @@ fn a_tombstone_that_differs_between_a_row_and_a_client_is_a_reused_id() {
                 edit(&mut twin);
                 twin
             });
-            let row = match winner.doc().update_since(base.doc().context()) {
-                Update::Delta(delta) => delta.encode(),
-                Update::Full(full) => full.encode(),
-            };
+            let since = Some(base.doc().context());
+            let row = winner.doc().store().update_since(since).bytes;
             let outcome = Process::open(&base).race(&client, &row);
             let expected = if is_reused { Err(true) } else { Ok(()) };
             assert_eq!(

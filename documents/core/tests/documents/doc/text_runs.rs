@@ -90,7 +90,7 @@ fn session(seed: u64) -> Vec<u8> {
     let texts = [text(), place("other", Shape::Text)];
     let (mut docs, mut carets) = ([1, 2, 3].map(doc), [(0, 0); 3]);
     let mut record = |doc: &Doc, since: &VersionVector| {
-        let delta = doc.delta_since(since).unwrap();
+        let delta = doc.store().delta_since(since).unwrap();
         for event in &delta.live {
             bytes.extend_from_slice(&event.payload);
         }
@@ -102,7 +102,7 @@ fn session(seed: u64) -> Vec<u8> {
         let user = random.index(3);
         let (own, (which, caret)) = (&mut docs[user], &mut carets[user]);
         if random.chance(150) {
-            *own = Doc::load(&own.encode(), ReplicaId::first(NodeId(10 + turn))).unwrap();
+            *own = Doc::load(&own.store().encode(), ReplicaId::first(NodeId(10 + turn))).unwrap();
         }
         own.watch(true);
         own.changes();
@@ -136,7 +136,7 @@ fn session(seed: u64) -> Vec<u8> {
         if random.chance(600) {
             docs.rotate_left(user);
             let [own, other, _] = &mut docs;
-            exchange(own, other);
+            merge_both(own, other);
             docs.rotate_right(user);
         }
     }

@@ -3,7 +3,7 @@
 use quorate::crdt::sync::{HistoryId, HistoryOptions, Origin, SyncedDoc};
 use serde_json::json;
 
-use super::peers::{Steps, at, send_hidden, shown};
+use super::peers::{Steps, at, send_missing, shown};
 use super::{test, *};
 
 pub(super) struct User {
@@ -24,7 +24,7 @@ impl User {
 
     /// Another session, which has loaded what this one saved.
     pub(super) fn copy(&self, seed: u64) -> Self {
-        Self::with(SyncedDoc::load(&self.doc.with_hidden_edits().encode(), seed).unwrap())
+        Self::with(SyncedDoc::load(&self.doc.encode(), seed).unwrap())
     }
 
     pub(super) fn undo(&mut self) {
@@ -37,8 +37,8 @@ impl User {
 
     /// Syncs with hidden edits, and returns what both show under the key `card`.
     pub(super) fn sync(&mut self, other: &mut Self) -> Value {
-        send_hidden(&self.doc, &mut other.doc);
-        send_hidden(&other.doc, &mut self.doc);
+        send_missing(&self.doc, &mut other.doc);
+        send_missing(&other.doc, &mut self.doc);
         assert_eq!(shown(&self.doc), shown(&other.doc));
         shown(&self.doc)["map"]["card"].clone()
     }

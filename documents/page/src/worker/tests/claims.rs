@@ -40,7 +40,7 @@ impl Visit {
             &session.replicas[inside.device].synced,
             session.doc(inside.device),
         );
-        let bytes = synced.with_hidden_edits().encode().len();
+        let bytes = synced.encode().len();
         let tombstones = doc.store().tombstones().count();
         let size = format!("{bytes} bytes when saved {tombstones} tombstone");
         assert!(inside.size.replace(',', "").starts_with(&size));

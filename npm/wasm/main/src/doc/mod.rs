@@ -218,11 +218,7 @@ impl DocState {
     }
 
     /// What a replica with this version lacks; `undefined` if nothing. Everything, if it is left out.
-    pub fn answer(
-        &mut self,
-        version: &JsValue,
-        is_own: bool,
-    ) -> Result<Option<Vec<u8>>, QuorateError> {
+    pub fn answer(&self, version: &JsValue, is_own: bool) -> Result<Option<Vec<u8>>, QuorateError> {
         if version.is_undefined() {
             return Ok(Some(self.synced.full_update()));
         }
@@ -232,17 +228,6 @@ impl DocState {
             version = plain.encode();
         }
         Ok(self.synced.update_for(&version)?)
-    }
-
-    /// What another storage of this document lacks, with the hidden edits. It makes no edit.
-    #[wasm_bindgen(js_name = backupFor)]
-    pub fn backup_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, QuorateError> {
-        Ok(self.synced.with_hidden_edits().update_for(version)?)
-    }
-
-    /// The same for an empty storage.
-    pub fn backup(&self) -> Vec<u8> {
-        self.synced.with_hidden_edits().full_update()
     }
 
     /// Merges an update, or keeps it until it fits.
@@ -292,24 +277,23 @@ impl DocState {
     }
 
     /// Everything, to be stored.
-    pub fn encode(&mut self) -> Vec<u8> {
-        self.synced.sweep_for_copy();
-        let swept = self.synced.with_hidden_edits();
+    pub fn encode(&self) -> Vec<u8> {
         // Earlier releases have saved tombstones that reveal deleted keys.
-        let is_current = |_: &&Vec<u8>| self.doc().revision() == 1 && swept.saves_all_tombstones();
+        let is_current =
+            |_: &&Vec<u8>| self.doc().revision() == 1 && self.synced.saves_all_tombstones();
         let loaded = self.loaded.as_ref().filter(is_current);
-        loaded.map_or_else(|| swept.encode(), Clone::clone)
+        loaded.map_or_else(|| self.synced.encode(), Clone::clone)
     }
 
     /// The same in fewer bytes.
     #[wasm_bindgen(js_name = encodeCompact)]
-    pub fn encode_compact(&mut self) -> Vec<u8> {
+    pub fn encode_compact(&self) -> Vec<u8> {
         compact(self.synced.encode())
     }
 
     /// The same in the fewest bytes.
     #[wasm_bindgen(js_name = encodePacked)]
-    pub fn encode_packed(&mut self) -> Vec<u8> {
+    pub fn encode_packed(&self) -> Vec<u8> {
         self.synced.encode_packed()
     }
 }

@@ -111,7 +111,7 @@ impl Ledger {
         self.check_additions(edit, after, added)
     }
 
-    /// Undo removes only what its session wrote, and restores only what its session removed, or a sweep.
+    /// Undo removes only what its session wrote, and restores only what its session removed.
     ///
     /// It may also write and collect marks of an attribute that its session has changed in that text. The model in
     /// `documents/doc/marks/undo.rs` checks their effect on each character.
@@ -130,7 +130,6 @@ impl Ledger {
             let change = &self.changes[change];
             change.session == session && matches!(change.kind, Kind::Edit | Kind::Undo)
         };
-        let is_sweep = |change: ChangeId| self.changes[change].kind == Kind::Other;
         // The copies of a write that have its time.
         let copies = |id: WriteId| {
             let all = self.copies[self.records[id].original]
@@ -146,8 +145,7 @@ impl Ledger {
                 let record = &self.records[other];
                 let mut removals = record.removed_by.iter();
                 record.write.attribute().0 == write.attribute().0
-                    && (is_earlier_own(record.change)
-                        || removals.any(|&it| is_earlier_own(it) || is_sweep(it)))
+                    && (is_earlier_own(record.change) || removals.any(|&it| is_earlier_own(it)))
             };
             write.content == Content::Mark && self.marks[&write.owner].iter().any(is_touched)
         };
@@ -199,8 +197,7 @@ impl Ledger {
             })?;
         }
         for &id in &self.changes[own].added {
-            let was_removed =
-                copies(id).any(|copy| copy.removed_by.iter().any(|&it| is_own(it) || is_sweep(it)));
+            let was_removed = copies(id).any(|copy| copy.removed_by.iter().any(|&it| is_own(it)));
             let is_new = self.copies[self.records[id].original][0] == id;
             let is_right =
                 was_removed || self.write(id).is_marker() || is_new && is_reformatted(id);
@@ -211,8 +208,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// A reconciliation keeps a copy of everything that its replica held. A copy in a deleted container is a new hidden
-    /// edit, which the same call may sweep before its links get it.
+    /// A reconciliation keeps a copy of everything that its replica held.
     pub(super) fn check_reconciliation(&mut self, before: &View, after: &View) -> Verdict {
         self.has_reuse = true;
         for (id, change) in self.changes.iter_mut().enumerate() {
@@ -227,10 +223,7 @@ impl Ledger {
         for id in before.writes() {
             let copies = self.copies[self.records[id].original].iter().copied();
             let kept: Vec<WriteId> = copies.filter(|&copy| after.holds(copy)).collect();
-            let may_vanish = self.write(id).is_marker()
-                || self.is_in_deleted_container(before, id)
-                    && self.is_in_deleted_container(after, id);
-            Property::Durability.require(may_vanish || !kept.is_empty(), || {
+            Property::Durability.require(self.write(id).is_marker() || !kept.is_empty(), || {
                 format!("reconciling lost {:?}", self.write(id))
             })?;
             self.records[id]

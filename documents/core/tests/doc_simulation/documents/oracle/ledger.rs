@@ -20,7 +20,7 @@ pub(super) enum Kind {
     Edit,
     /// An undo or a redo.
     Undo,
-    /// Any other call. Its events can only sweep hidden edits.
+    /// Any other call. It must make no event.
     Other,
     Reconciliation,
 }

@@ -53,8 +53,7 @@ pub(super) enum Property {
     Liveness,
     /// Only the edits of a read-only client are declined, and none of them is stored.
     Access,
-    /// After an erasure, no deleted key, value or text is in a store or is sent to a new client. No new client
-    /// is sent a hidden edit.
+    /// After an erasure, no deleted key, value or text is in a store or is sent to a new client.
     Erasure,
     /// No assertion fails.
     Invariants,
@@ -74,7 +73,7 @@ pub(super) enum Call<'a> {
     Edit(&'a Edit),
     UndoOrRedo,
     Reconcile,
-    /// Any other call. It may merge, and sweep hidden edits.
+    /// Any other call. It may merge, but makes no event.
     Other,
 }
 
@@ -173,10 +172,8 @@ impl Oracle {
             }
             Call::Reconcile => ledger.check_reconciliation(before, &after)?,
             Call::Other => {
-                if let Some(own) = own {
-                    ledger.enter_sweep(before, &after, own)?;
-                    self.reached.insert("hidden edits swept");
-                }
+                Property::Intention
+                    .require(own.is_none(), || "a merge has made an event".into())?;
             }
         }
         ledger

@@ -78,7 +78,7 @@ impl World {
         let Some(other) = other.as_ref().filter(|_| process != SERVER) else {
             return Ok(());
         };
-        let everything = other.session.doc.with_hidden_edits().full_update();
+        let everything = other.session.doc.full_update();
         let (now, session, oracle) = self.call(process);
         let Err(error) = session.doc.apply(now, &everything, Origin::REMOTE) else {
             return session.observe(oracle, Call::Other);

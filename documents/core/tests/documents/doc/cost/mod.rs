@@ -174,6 +174,7 @@ fn replicas_converge_on_a_deep_text_with_many_restorations() {
         let merge = |replicas: &mut [(Doc, String)], to: usize, from: usize| {
             let update = replicas[from]
                 .0
+                .store()
                 .delta_since(replicas[to].0.context())
                 .unwrap();
             let (doc, copy) = &mut replicas[to];

@@ -59,11 +59,11 @@ fn send(server: Doc, delta: &Delta) -> Case {
 
 /// The concurrent edits of many replicas to a small document without text, as one delta.
 fn crowd(base: &Doc, nodes: impl Iterator<Item = usize>, edit: impl Fn(&mut Doc, usize)) -> Delta {
-    let mut all = base.delta_since(base.context()).unwrap();
+    let mut all = base.store().delta_since(base.context()).unwrap();
     for node in nodes {
         let mut author = copy(base, node);
         edit(&mut author, node);
-        let delta = author.delta_since(base.context()).unwrap();
+        let delta = author.store().delta_since(base.context()).unwrap();
         all.upto.join(&delta.upto);
         all.live.extend(delta.live);
         all.tombstones.extend(delta.tombstones);
@@ -187,7 +187,7 @@ pub(super) fn many_texts(n: usize) -> Case {
 
 pub(super) fn many_texts_sent_again(n: usize) -> Case {
     let server = with_texts(n);
-    let update = server.full_state().encode();
+    let update = server.store().full_state().encode();
     Case { server, update }
 }
 
@@ -307,7 +307,7 @@ pub(super) fn one_large_value_removed_by_many(n: usize) -> Case {
         removes: Dot::new(replica(1), 1).into(),
         at: NOW,
     };
-    let mut delta = client.delta_since(server.context()).unwrap();
+    let mut delta = client.store().delta_since(server.context()).unwrap();
     delta.upto.raise(replica(2), n as u64);
     delta.tombstones = (1..=n as u64).map(removal).collect();
     client = copy(&server, 3);
@@ -487,7 +487,7 @@ pub(super) fn replicas_without_events(n: usize) -> Case {
 pub(super) fn overwrites_of_a_long_key(n: usize) -> Case {
     let (mut client, key) = (doc(2), "k".repeat(10 * n));
     (0..2).for_each(|_| set(&mut client, &top("m", Shape::Map), &key));
-    let mut delta = client.delta_since(&VersionVector::new()).unwrap();
+    let mut delta = client.store().delta_since(&VersionVector::new()).unwrap();
     let path = delta.live.remove(0).path;
     let overwrite = |counter| Tombstone {
         dot: Dot::new(replica(2), counter),
@@ -504,7 +504,7 @@ pub(super) fn overwrites_of_a_long_key(n: usize) -> Case {
 pub(super) fn concurrent_values_of_a_long_key(n: usize) -> Case {
     let mut client = doc(2);
     set(&mut client, &top("m", Shape::Map), &"k".repeat(10 * n));
-    let mut delta = client.delta_since(&VersionVector::new()).unwrap();
+    let mut delta = client.store().delta_since(&VersionVector::new()).unwrap();
     let first = delta.live.remove(0);
     let value = |counter| LiveEvent {
         dot: Dot::new(replica(2), counter),

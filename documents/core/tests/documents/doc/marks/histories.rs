@@ -415,7 +415,7 @@ fn collaborate(
 fn replicas_converge_on_the_latest_values_that_no_edit_has_overwritten() {
     sweep(100, |seed| {
         let random = &mut Random::new(seed);
-        let mut first = Editor::new(seed, ORIGINAL);
+        let first = Editor::new(seed, ORIGINAL);
         let mut editors =
             [(); 3].map(|()| Editor::load(&first.synced.encode(), &first.text, random.next_u64()));
         let mut calls = Vec::new();
