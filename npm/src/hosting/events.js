@@ -48,7 +48,8 @@ export function deliverTo({ onEvent, warn }) {
   let hasFailed = false;
   /** @param {unknown} error */
   const reportFailure = (error) => {
-    if (!hasFailed) later(() => warn(`onEvent has failed, which is reported only once: ${String(error)}`));
+    const cause = error instanceof Error ? error.message : "it threw something other than an Error";
+    if (!hasFailed) later(() => warn(`onEvent has failed, which is reported only once: ${cause}`));
     hasFailed = true;
   };
   return (json) => {

@@ -163,9 +163,9 @@ impl Subject {
             Self::Majority => format!("{node} has lost the majority of the voters"),
             Self::Leader => format!("{node} has been without a leader"),
             Self::Disk => format!("The disk of {node} has been slow"),
-            Self::Tombstones(peer, 1) => format!("1 tombstone on {node} has waited for {peer}"),
+            Self::Tombstones(peer, 1) => format!("1 tombstone on {node} waits for {peer}"),
             Self::Tombstones(peer, count) => {
-                format!("{count} tombstones on {node} have waited for {peer}")
+                format!("{count} tombstones on {node} wait for {peer}")
             }
         }
     }
@@ -175,11 +175,15 @@ impl Subject {
             Self::Peer(_) => "Check its process and the network, or remove it from the members.",
             Self::Majority => "It commits nothing until more voters can be reached.",
             Self::Leader => {
-                "It reaches a majority, so check the disks, or raise the election timeout."
+                "It reaches a majority. If another node leads, check the link to it. Otherwise check the disks."
             }
             Self::Disk => "That delays every write. Check the disk and its other users.",
+            // They are counted only once the member is down, so the time says nothing.
             Self::Tombstones(..) => {
-                "They stay until it returns or is removed, or reach their limit."
+                return format!(
+                    "{}. Pruning waits until it returns or is removed, or until the limit of tombstones.",
+                    self.symptom(node)
+                );
             }
         };
         format!("{} for {span}. {advice}", self.symptom(node))

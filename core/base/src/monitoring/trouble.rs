@@ -14,7 +14,7 @@ pub struct Timing {
     pub patience: Micros,
     /// How long it must be gone. A shorter gap does not end an occurrence.
     pub settling: Micros,
-    /// The earliest time of a beginning.
+    /// The earliest time of a beginning. An occurrence that ends before is expected, and starts no series.
     pub not_before: Micros,
 }
 
@@ -63,6 +63,9 @@ impl Trouble {
     pub fn update(&mut self, now: Micros, since: Option<Micros>, timing: Timing) -> Option<Change> {
         match (self.since, since) {
             (None, Some(since)) => self.occur(since.max(self.ended), timing),
+            (Some(_), None) if now < timing.not_before && !self.is_reported => {
+                *self = Self::default();
+            }
             (Some(_), None) => (self.since, self.ended) = (None, now),
             _ => {}
         }

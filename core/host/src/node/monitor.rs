@@ -36,6 +36,8 @@ pub(super) struct Monitor {
     pub(super) disk: DiskWatch,
     majority: Trouble,
     elections: Trouble,
+    /// Until then, the start or a lost majority explains why there is no leader.
+    explained_until: Micros,
     /// The last leader that was reported, and its term.
     last_leader: Option<(NodeId, u64)>,
     pub(super) leader_changes: u64,
@@ -64,6 +66,7 @@ impl Monitor {
             disk: DiskWatch::new(options.raft.election_timeout),
             majority: Trouble::default(),
             elections: Trouble::default(),
+            explained_until: START,
             last_leader: None,
             leader_changes: 0,
             led_at: Micros::ZERO,
@@ -273,11 +276,16 @@ impl Node {
         let change = (monitor.majority).update(now, since, timing(MAJORITY_PATIENCE));
         monitor.reporter.report_change(Subject::Majority, change);
 
-        // Once it is reported, only a leader ends it. Losing the majority is no recovery.
-        let is_unexplained = outnumbered.is_none() || monitor.elections.is_reported();
-        let since = (is_leaderless && is_unexplained).then_some(now);
         let patience = LEADER_PATIENCE.max(self.options.raft.election_timeout.times(4));
-        let change = monitor.elections.update(now, since, timing(patience));
+        // A lost majority explains the lack of a leader, also during the election that follows.
+        if since.is_some() {
+            monitor.explained_until = now + patience;
+        }
+        let timing = Timing {
+            not_before: monitor.explained_until,
+            ..timing(patience)
+        };
+        let change = (monitor.elections).update(now, is_leaderless.then_some(now), timing);
         monitor.reporter.report_change(Subject::Leader, change);
     }
 
@@ -293,8 +301,8 @@ impl Node {
         };
         let is_planned = matches!(reason, "leadership_offered" | "campaign_requested");
         // One warning covers a whole series of elections.
-        let is_warning =
-            leader == id && previous.is_some() && !is_planned && !monitor.elections.is_reported();
+        let is_covered = monitor.elections.is_reported() || monitor.majority.is_reported();
+        let is_warning = leader == id && previous.is_some() && !is_planned && !is_covered;
         monitor.leader_changes += 1;
         let event = monitor.reporter.report("leader", message);
         (event.leader, event.peer, event.reason) = (Some(leader), previous, Some(reason));

@@ -219,6 +219,36 @@ mod tests {
     }
 
     #[test]
+    fn each_of_four_outages_is_reported_once_and_so_is_the_election_after_it() {
+        sweep(SEEDS / 2, |seed| {
+            let mut world = settled(seed);
+            let [a, b, c] = world.roles();
+            for _ in 0..4 {
+                for (one, other) in [(a, b), (b, c), (a, c)] {
+                    world.cut(one, other, world.now + seconds(12));
+                }
+                world.pass(seconds(20));
+            }
+            let mut elections = 0;
+            for node in [a, b, c] {
+                let count = |kind| {
+                    let warnings = world.warnings(node);
+                    warnings.iter().filter(|it| it.1.kind == kind).count()
+                };
+                let kinds = [
+                    "majority_lost",
+                    "majority_regained",
+                    "peer_up",
+                    "leader_unstable",
+                ];
+                assert_eq!(kinds.map(count), [4, 4, 8, 0], "{:?}", world.troubles(node));
+                elections += count("leader");
+            }
+            assert!(elections >= 4);
+        });
+    }
+
+    #[test]
     fn a_link_that_flaps_for_minutes_is_reported_once() {
         sweep(SEEDS / 2, |seed| {
             let mut world = settled(seed);

@@ -102,7 +102,7 @@ fn session(seed: u64) -> Vec<u8> {
         let user = random.index(3);
         let (own, (which, caret)) = (&mut docs[user], &mut carets[user]);
         if random.chance(150) {
-            *own = Doc::load(&own.encode(), ReplicaId::first(NodeId(10 + turn))).unwrap();
+            *own = Doc::load(&own.store().encode(), ReplicaId::first(NodeId(10 + turn))).unwrap();
         }
         own.watch(true);
         own.changes();
