@@ -11,7 +11,7 @@ import { Lab } from "./tests/lab.mjs";
 const PORT = 4175;
 const origin = `http://127.0.0.1:${PORT}`;
 /** The second of the dashboard's run at which each of its tiles has something to show. */
-const MOMENT = 60.5;
+const MOMENT = 64.5;
 /** The step of each subject's first chapter that shows its mechanism. */
 const STEPS = { merges: 5, tombstones: 6, elections: 7, scaling: 5 };
 

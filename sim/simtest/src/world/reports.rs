@@ -249,6 +249,23 @@ mod tests {
     }
 
     #[test]
+    fn half_of_the_voters_are_no_majority() {
+        let mut setup = Setup::new(4);
+        setup.faults = crate::Faults::none();
+        let mut world = World::new(setup, 1);
+        world.pass(seconds(15));
+        for (one, other) in [(1, 3), (1, 4), (2, 3), (2, 4)] {
+            world.cut(NodeId(one), NodeId(other), world.now + seconds(20));
+        }
+        world.pass(seconds(18));
+        for node in (1..=4).map(NodeId) {
+            let mut troubles = world.troubles(node);
+            troubles.sort_unstable();
+            assert_eq!(troubles, ["majority_lost", "peer_down", "peer_down"]);
+        }
+    }
+
+    #[test]
     fn a_link_that_flaps_for_minutes_is_reported_once() {
         sweep(SEEDS / 2, |seed| {
             let mut world = settled(seed);

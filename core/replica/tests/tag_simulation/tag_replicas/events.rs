@@ -70,6 +70,10 @@ fn an_absent_member_and_the_tombstones_that_wait_for_it_are_reported_once_with_t
         assert!((60..=61).contains(&events[0].duration.unwrap().as_secs()));
         assert_eq!(events[1].tombstones, Some(2));
         assert_eq!(gauge(&world, "_age_seconds"), 0);
+
+        // This time, no tombstone waits.
+        world.settle(20, Some(AWAY));
+        assert_eq!(kinds(&warnings(&mut world)), ["peer_down"]);
     });
 }
 
