@@ -19,7 +19,8 @@
 //!
 //! Also give the node its [address](Node::advertise) and the [time of day](Node::set_clock), and dial the addresses in
 //! [`Node::profiles`]. A state that survives restarts needs [`Stored::attach_state`], [`Node::poll_commit`] and
-//! [`Node::report_progress`]. For the operator, log what [`Node::poll_event`] returns, and serve [`Node::measurements`].
+//! [`Node::report_progress`]. For the operator, log what [`Node::poll_event`] returns, and serve
+//! [`Node::measurements`].
 //!
 //! This driver runs a group of one node. Its files are in memory, and its state machine echoes each command:
 //!

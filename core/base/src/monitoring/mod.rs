@@ -1,7 +1,7 @@
 //! What running nodes report: events for their logs, and metrics. Raft's host and the replicas of tags share it.
 //!
-//! `trouble` and `disk` decide when a condition is worth an event, `reporter` words the events, and `event` and `metric`
-//! are what drivers deliver.
+//! `trouble` and `disk` decide when a condition is worth an event, `reporter` words the events, and `event` and
+//! `metric` are what drivers deliver.
 
 mod disk;
 mod event;

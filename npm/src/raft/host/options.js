@@ -7,7 +7,8 @@ import { requireMachine } from "./commands.js";
 /**
  * @typedef {import("./commands.js").WholeStateMachine<any, any>
  *   | import("./commands.js").ChunkedStateMachine<any, any, any>} AnyMachine
- * @typedef {typeof DEFAULTS & { id: number, machine: AnyMachine } & import("../../hosting/events.js").Listeners} Options
+ * @typedef {import("../../hosting/events.js").Listeners} Listeners
+ * @typedef {typeof DEFAULTS & { id: number, machine: AnyMachine } & Listeners} Options
  */
 
 const DEFAULTS = {

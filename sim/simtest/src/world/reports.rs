@@ -138,7 +138,7 @@ mod tests {
     #[test]
     fn after_any_faults_every_trouble_ends() {
         sweep(5 * SEEDS, |seed| {
-            let mut world = World::new(Setup::new(3 + seed as usize % 3), seed);
+            let mut world = World::new(Setup::new(3 + (seed % 3) as usize), seed);
             world.run().unwrap();
             // A series of short troubles ends after a quiet minute.
             world.pass(seconds(75));
