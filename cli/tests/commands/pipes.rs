@@ -10,6 +10,7 @@ const OBSERVED: &str = "{\"at_micros\": 0, \"nodes\": [{\"node\": 1, \"state\": 
 const MANIFEST: &str = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nspec:\n  \
      scaleTargetRef: {kind: Deployment, name: web}\n  minReplicas: 2\n  maxReplicas: 9\n";
 const HISTORY: &str = "{\"client\":1,\"type\":\"invoke\",\"op\":\"read\",\"key\":\"x\"}\n";
+const EVENT: &str = r#"{"event":"started","source":"raft","at_micros":1,"node":1,"term":0,"members":[1],"message":"Up."}"#;
 const DOCUMENT: &str = concat!(
     env!("CARGO_MANIFEST_DIR"),
     "/../core/tests/stored/19167e3/trip.document"
@@ -40,6 +41,7 @@ fn every_subcommand() -> Vec<(Vec<String>, String)> {
         ("import MANIFEST", ""),
         ("lincheck HISTORY", ""),
         ("inspect DOCUMENT", ""),
+        ("explain -", EVENT),
         ("help", ""),
         ("--version", ""),
     ];

@@ -190,15 +190,9 @@ struct Prometheus {
 
 impl Prometheus {
     fn start(directory: &Path, target: u16) -> Self {
-        let rules = GUIDE
-            .split("```yaml file=quorate-rules.yml\n")
-            .nth(1)
-            .unwrap();
-        fs::write(
-            directory.join("rules.yml"),
-            rules.split("```").next().unwrap(),
-        )
-        .unwrap();
+        let (_, rest) = GUIDE.split_once("```text\n").unwrap();
+        let (rules, _) = rest.split_once("```").unwrap();
+        fs::write(directory.join("rules.yml"), rules).unwrap();
         let config = format!(
             "global: {{ scrape_interval: 500ms, evaluation_interval: 500ms }}\n\
              rule_files: [rules.yml]\n\

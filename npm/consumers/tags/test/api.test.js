@@ -170,7 +170,8 @@ test("waits end with a clear answer, and a concurrent addition wins", async (t) 
   await ok(one, "GET /objects/a?contact=2&timeout=60");
   const again = { addLabels: ["kept"] };
   const { token } = await refused(/504 too_few_copies/, one, "PATCH /objects/a?copies=2&timeout=0.1", again);
-  await until(async () => /tombstones 1\n.*peer_lag_changes\{peer="2"\} 1\n/s.test(await ok(one, "GET /metrics")));
+  await until(async () => /peer_lag_changes\{peer="2"\} 1\n.*tombstones 1\n/s.test(await ok(one, "GET /metrics")));
+  assert.match(await ok(one, "GET /metrics"), /age_seconds \d{1,3}\.\d+\n.*sync_seconds_count [1-9]/s);
   await ok(one, `GET /objects/a?after=${token}&timeout=0`);
   await Promise.all([one.stop(), two.stop()]);
   await two.start();
