@@ -151,6 +151,8 @@ impl Subject for Member {
             Call::Seal => op!(self.replica, seal(NOW)),
             Call::ReadLog(_) => {}
         }
+        // These runs are too short for any trouble. The simulation of tag replicas judges the events.
+        while op!(self.replica, take_event()).is_some() {}
         let effects = op!(self.replica, take_effects());
         self.is_writing |= effects.write.is_some();
         self.check_wait();
