@@ -305,6 +305,21 @@ fn a_clock_that_is_set_back_does_not_reopen_a_trouble() {
 }
 
 #[test]
+fn a_clock_is_corrected_only_if_it_differs_equally_at_all_elections() {
+    let is_corrected = |skews: [i64; 3]| {
+        let mut log = String::new();
+        for (term, skew) in (2..).zip(skews) {
+            let fields = json!({"term": term, "leader": 1, "peer": 3, "duration_micros": 80_000});
+            log += &event(term * 100_000, 1, "leader", &fields);
+            log += &event(term * 100_000 + skew, 2, "leader", &fields);
+        }
+        explain(&log).contains("The times above are by")
+    };
+    assert!(is_corrected([5_000, 5_000, 5_000]));
+    assert!(!is_corrected([5_000, 5_000, 20_000]));
+}
+
+#[test]
 fn a_term_with_two_winners_is_not_used_for_ordering() {
     let win = |millis, node, term| {
         event(

@@ -131,6 +131,16 @@ fn a_request_without_the_flag_and_a_set_with_a_chosen_id_get_the_whole_state() {
 }
 
 #[test]
+fn a_chosen_id_prevents_a_partial_state_even_if_the_requester_has_all_its_events() {
+    let [chosen, mut server] = synced(ReplicaId::first(NodeId(1)), 500);
+    let mut client = Set::new(random_id(3));
+    client.merge(&chosen).unwrap();
+    remove_and_prune(&mut server, 0..100);
+    let whole = Update::Full(server.full_state());
+    assert_eq!(respond(&mut server, &client).unwrap().update, whole);
+}
+
+#[test]
 fn a_replica_behind_the_requester_gets_a_gap_and_nothing_takes_the_response_for_a_whole_state() {
     let [mut server, mut client] = synced(random_id(1), 500);
     let behind = client.clone();

@@ -126,6 +126,15 @@ fn empty_values_and_those_of_other_items_identify_no_item() {
         [|it| it.all[1] = item("eggs"), |it| _ = it.all.pop()],
         json!([item("milk"), item("eggs")]),
     );
+    // No other item has the empty values here.
+    assert_items(
+        json!([{"title": "tea", "note": "", "tags": [], "extra": {}}]),
+        [
+            |it| it.all[0] = json!({"title": "eggs", "note": "", "tags": [], "extra": {}}),
+            |it| _ = it.all.pop(),
+        ],
+        json!([{"title": "eggs", "note": "", "tags": [], "extra": {}}]),
+    );
 }
 
 #[test]
