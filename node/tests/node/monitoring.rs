@@ -34,7 +34,7 @@ fn value<M>(node: &Node<M>, sample: &str) -> u64 {
 #[tokio::test]
 async fn events_reach_tracing_with_their_fields() {
     let log = tempfile::NamedTempFile::new().unwrap();
-    // With a single dispatcher, `tracing` lets the thread of another test decide that nobody wants these events.
+    // With a single dispatcher, `tracing` lets the thread of another test disable these events.
     let _second = tracing::Dispatch::new(tracing_subscriber::registry());
     let logger = tracing_subscriber::fmt().json();
     let _guard =

@@ -1,4 +1,4 @@
-//! What running nodes report: events for their logs, and metrics. Raft's host and the replicas of tags share it.
+//! The events and metrics of running nodes. Raft's host and the replicas of tags share this module.
 //!
 //! `trouble` and `disk` decide when a condition is worth an event, `reporter` words the events, and `event` and
 //! `metric` are what drivers deliver.
