@@ -1,4 +1,4 @@
-// Sync messages that no real client sends, built from `documents/core/FORMAT.md`.
+// Sync messages that no real client sends, built from `products/documents/core/FORMAT.md`.
 
 import { xxhash3 } from "hash-wasm";
 

@@ -94,8 +94,7 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
                 "npm",
                 "bench",
                 "web",
-                "advisor",
-                "documents",
+                "products",
                 "xtask/manual",
                 "xtask/readers",
             ])

@@ -48,7 +48,7 @@ pub(crate) const WITHOUT_MODULES: [Page; 2] = [
 /// The pages that take a while to build, in the order of their builds.
 pub(crate) const WITH_MODULES: [Page; 2] = [
     Page {
-        folder: "documents/page",
+        folder: "products/documents/page",
         name: "documents.html",
         scripts: &[
             "devices.js",
@@ -63,7 +63,7 @@ pub(crate) const WITH_MODULES: [Page; 2] = [
         }),
     },
     Page {
-        folder: "advisor/workbench",
+        folder: "products/advisor/workbench",
         name: "workbench.html",
         scripts: &["workbench.js", "workbench-worker.js"],
         module: Some(Module {

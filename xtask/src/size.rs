@@ -1,6 +1,6 @@
 //! Compares the download sizes with their budgets.
 //!
-//! Sizes are taken after `gzip -9`, which every server has. MAINTAINING.md says how to set a budget.
+//! Sizes are taken after `gzip -9`, which every server has. xtask/README.md says how to set a budget.
 
 use std::collections::BTreeSet;
 use std::ffi::OsStr;

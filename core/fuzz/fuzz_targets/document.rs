@@ -7,7 +7,7 @@
 
 use libfuzzer_sys::fuzz_target;
 
-#[path = "../../../documents/core/tests/documents/damaged/document_input.rs"]
+#[path = "../../../products/documents/core/tests/documents/damaged/document_input.rs"]
 mod document_input;
 
 fuzz_target!(|input: &[u8]| {

@@ -1,4 +1,4 @@
-// Whether and how a document that does not exist is created. `documents/core/src/sync/template.rs` has the rules by
+// Whether and how a document that does not exist is created. `products/documents/core/src/sync/template.rs` has the rules by
 // which a client's copy is recognized.
 
 import { sessionOf } from "../doc/session.js";

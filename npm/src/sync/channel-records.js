@@ -1,4 +1,4 @@
-// The records with which several connections share one WebSocket. `documents/core/FORMAT.md` specifies them.
+// The records with which several connections share one WebSocket. `products/documents/core/FORMAT.md` specifies them.
 //
 // A *channel* carries exactly the messages that one WebSocket otherwise carries.
 

@@ -2,5 +2,5 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../documents/core/tests/documents/damaged/mod.rs"]
+#[path = "../../../products/documents/core/tests/documents/damaged/mod.rs"]
 pub mod damaged;

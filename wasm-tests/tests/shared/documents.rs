@@ -2,7 +2,7 @@
 
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
 
-#[path = "../../../documents/core/tests/documents/doc/mod.rs"]
+#[path = "../../../products/documents/core/tests/documents/doc/mod.rs"]
 pub mod doc;
-#[path = "../../../documents/core/tests/doc_simulation/documents/mod.rs"]
+#[path = "../../../products/documents/core/tests/doc_simulation/documents/mod.rs"]
 pub mod simulation;

@@ -9,13 +9,13 @@ pub mod flaws;
 pub mod footprint;
 #[path = "../../../core/replica/tests/replica/keyspace/histories.rs"]
 pub mod histories;
-#[path = "../../../tags/store/tests/index/objects.rs"]
+#[path = "../../../products/tag-store/tests/index/objects.rs"]
 pub mod objects;
 #[path = "../../../core/replica/tests/replica/keyspace/operations.rs"]
 pub mod operations;
 #[path = "../../../core/replica/tests/replica/keyspace/oracle.rs"]
 pub mod oracle;
-#[path = "../../../tags/store/tests/index/queries.rs"]
+#[path = "../../../products/tag-store/tests/index/queries.rs"]
 pub mod queries;
 #[path = "../../../core/replica/tests/replica/keyspace/registry.rs"]
 pub mod registry;

@@ -1,4 +1,4 @@
-//! The parts of the project. Each is a top-level folder, and has the native crates in that folder.
+//! The parts of the project. Each is a top-level folder or a product, and has the native crates in that folder.
 
 use clap::ValueEnum;
 
@@ -9,21 +9,24 @@ use crate::workspace::Workspace;
 /// The crate that re-exports the kernel. It also re-exports products, so its tests compile them.
 const FACADE: &str = "quorate";
 
-/// A top-level folder.
+/// The readers of recorded load. No simulator uses them.
+const READERS: &str = "quorate-recordings";
+
+/// A top-level folder, or a folder of `products/`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Part {
     /// The kernel, natively and as WebAssembly, and the programs that use it through npm
     Core,
-    /// The simulators
+    /// The simulators, and the readers of recorded load
     Sim,
-    /// The readers of recorded load
-    Recordings,
     /// The dashboard, the laboratory and Measure
     Web,
     /// The advisor and its workbench
     Advisor,
     /// Documents, with their servers, clients, editors and page
     Documents,
+    /// The tag store, which has no I/O
+    TagStore,
     /// `quorate-client`
     Client,
     /// `quorate-node`
@@ -48,9 +51,16 @@ impl Part {
     pub(super) const PROGRAMS: [Self; 5] =
         [Self::Cli, Self::Client, Self::Node, Self::Tags, Self::Xtask];
 
-    fn folder(self) -> String {
+    fn name(self) -> String {
         let value = self.to_possible_value().expect("no part is hidden");
         value.get_name().to_owned()
+    }
+
+    fn folder(self) -> String {
+        match self {
+            Self::Advisor | Self::Documents | Self::TagStore => format!("products/{}", self.name()),
+            _ => self.name(),
+        }
     }
 
     /// The suites that test it. The full tier's are among them.
@@ -62,14 +72,15 @@ impl Part {
         match self {
             Self::Core => &[Native, Seeds, Doc, Consumers, WasmNode, Compat],
             Self::Sim => &[Native, Seeds, Doc, WasmNode, Compat],
-            Self::Recordings | Self::Node | Self::Cli => &[Native, Doc, Compat],
+            Self::Node | Self::Cli => &[Native, Doc, Compat],
             Self::Web => &[E2e, WasmNode, Engines],
             Self::Advisor => &[Native, Doc, Consumers, E2e, WasmNode, Compat],
             Self::Documents => &[
                 Native, Seeds, Doc, Consumers, RustClient, E2e, WasmNode, Engines, Compat,
             ],
             Self::Client => &[Native, Doc, RustClient, Compat],
-            Self::Tags => &[Native, Seeds, Doc, TagServer, Compat],
+            Self::TagStore => &[Native, Seeds, Doc, TagServer, Compat],
+            Self::Tags => &[Native, Doc, TagServer, Compat],
             Self::Npm => &[Exports, Consumers, RustClient, TagServer, Engines, Compat],
             Self::WasmTests => &[WasmNode, WasmChrome],
             Self::Xtask => &[Native],
@@ -107,7 +118,7 @@ pub(super) fn crates(workspace: &Workspace, parts: &[Part]) -> Result<Vec<String
 /// The crates of the quick tier: those of the kernel and the simulator, which compile no product.
 pub(super) fn quick_crates(workspace: &Workspace) -> Result<Vec<String>, Error> {
     let mut names = crates(workspace, &Part::QUICK)?;
-    names.retain(|name| name != FACADE);
+    names.retain(|name| name != FACADE && name != READERS);
     Ok(names)
 }
 
@@ -134,7 +145,7 @@ mod tests {
         let workspace = Workspace::locate().unwrap();
         for part in Part::value_variants() {
             assert!(workspace.path(&part.folder()).is_dir(), "{part:?}");
-            assert!(Suite::from_str(&part.folder(), false).is_err(), "{part:?}");
+            assert!(Suite::from_str(&part.name(), false).is_err(), "{part:?}");
         }
     }
 

@@ -20,9 +20,9 @@ const LAYERS: &[(&str, &str)] = &[
         "collections path event text store stability membership encoding types seed",
     ),
     ("core/replica/src", "keyspace replica"),
-    ("documents/core/src", "doc sync inspect"),
+    ("products/documents/core/src", "doc sync inspect"),
     (
-        "documents/core/src/doc",
+        "products/documents/core/src/doc",
         "paths containers history merge format api",
     ),
     (
@@ -40,14 +40,14 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     ("npm/src/replica", "host tabs browser process"),
     ("npm/src/raft", "host node browser"),
-    ("advisor/core/src", "comparison sweep study report"),
+    ("products/advisor/core/src", "comparison sweep study report"),
     (
         "sim/src",
         "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab measure exercise presets fuzz shrink mutation",
     ),
     ("sim/testkit/src", "consensus spec cluster"),
     ("tags/src", "json http commands"),
-    ("tags/store/src", "index store"),
+    ("products/tag-store/src", "index store"),
     ("web/src", "shared dashboard lab measure"),
     (
         "web/src/lab",

@@ -1,5 +1,5 @@
 // Converts single nodes and marks to attributes of a text, and back. This is a stored format, which
-// documents/core/TEXT-FORMAT.md describes.
+// products/documents/core/TEXT-FORMAT.md describes.
 
 import { Fragment, Mark } from "prosemirror-model";
 

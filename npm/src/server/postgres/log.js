@@ -1,4 +1,4 @@
-// Performs the requests of one document's shared log. `documents/core/src/sync/shared.rs` decides what they are.
+// Performs the requests of one document's shared log. `products/documents/core/src/sync/shared.rs` decides what they are.
 
 import { sessionOf } from "../../doc/session.js";
 import { QuorateError } from "../../error.js";

@@ -1,4 +1,4 @@
-// The tables and functions in PostgreSQL, and their versions. `documents/core/FORMAT.md` describes them.
+// The tables and functions in PostgreSQL, and their versions. `products/documents/core/FORMAT.md` describes them.
 
 import { QuorateError } from "../../error.js";
 import { causedBy } from "../../sync/failures.js";

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use quorate_base::Micros;
 use quorate_traces::{Gaps, LoadCurve, LoadError, LoadSpec, Trace, TraceSpec};
 
-const FLASH_DAY: &str = include_str!("../../../sim/traces/data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../../traces/data/flash_day.csv");
 
 const fn secs(secs: u64) -> Micros {
     Micros::from_secs(secs)

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use quorate_base::Micros;
 use quorate_traces::{GapRule, Interpolation, Refinement, Trace};
 
-const FLASH_DAY: &str = include_str!("../../../sim/traces/data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../../traces/data/flash_day.csv");
 
 fn trace(text: &str) -> Trace {
     quorate_recordings::parse("test.csv", text).unwrap()

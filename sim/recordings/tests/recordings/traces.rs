@@ -8,7 +8,7 @@ use quorate_traces::{Gaps, LoadCurve, LoadSpec, Trace, TraceSpec};
 
 fn read(name: &str) -> Trace {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../shared/data/traces")
+        .join("../../../shared/data/traces")
         .join(name);
     let text = std::fs::read_to_string(&path).unwrap();
     quorate_recordings::parse(name, &text).unwrap()

@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     /// The page's style sheet, of which these are copies.
-    const TOKENS: &str = include_str!("../../../../web/src/shared/styles/tokens.css");
+    const TOKENS: &str = include_str!("../../../../../web/src/shared/styles/tokens.css");
 
     #[test]
     fn the_colours_are_those_of_the_page() {

@@ -12,7 +12,7 @@
 //!     spec: {scaleTargetRef: {kind: Deployment, name: web}, minReplicas: 30, maxReplicas: 40}}";
 //! let found = quorate_manifests::read(text, None, NodeSize::default())?;
 //! let subject = Subject::imported("web", found, Manifest::new("web.yaml", text, None));
-//! let trace = quorate_recordings::parse("day", include_str!("../../../../sim/traces/data/flash_day.csv"))?;
+//! let trace = quorate_recordings::parse("day", include_str!("../../../../../sim/traces/data/flash_day.csv"))?;
 //!
 //! let ticks = own_period(&trace, &subject.policy);
 //! let study = Study::new(&trace, ticks, &mut NoColumns, &[subject], &Inputs::default())?;

@@ -126,7 +126,7 @@ fn the_safest_settings_have_less_overload_at_no_more_cost() {
 fn an_unchecked_replay_does_not_justify_a_higher_cost() {
     let sale = quorate_recordings::parse(
         "sale",
-        include_str!("../../../../sim/traces/data/flash_day.csv"),
+        include_str!("../../../../../sim/traces/data/flash_day.csv"),
     )
     .unwrap();
     let findings = tune(&sale, &[built_in("hpa")], &known_capacity());

@@ -9,7 +9,7 @@ use crate::contenders::{CONTENDERS, Service, shipped};
 use crate::model::prompt;
 use crate::quorate_scaler::QuorateScaler;
 
-const FLASH_DAY: &str = include_str!("../../../../sim/traces/data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../../../../sim/traces/data/flash_day.csv");
 
 fn trace() -> Trace {
     quorate_recordings::parse("flash_day.csv", FLASH_DAY).unwrap()

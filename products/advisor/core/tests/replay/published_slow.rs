@@ -18,7 +18,7 @@ use crate::traces::{self, Series};
 static SERIES: LazyLock<Vec<Series>> = LazyLock::new(|| traces::all(&directory()).unwrap());
 
 fn directory() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/traces")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/data/traces")
 }
 
 fn series(name: &str) -> &'static Series {

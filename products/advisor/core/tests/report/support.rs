@@ -8,7 +8,7 @@ use serde_json::json;
 pub(crate) fn flash_day(name: &str) -> Trace {
     quorate_recordings::parse(
         name,
-        include_str!("../../../../sim/traces/data/flash_day.csv"),
+        include_str!("../../../../../sim/traces/data/flash_day.csv"),
     )
     .unwrap()
 }

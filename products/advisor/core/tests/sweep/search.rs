@@ -9,7 +9,7 @@ use quorate_testing::{is_full, scaled};
 use quorate_traces::Refinement;
 use serde_json::json;
 
-const FLASH_DAY: &str = include_str!("../../../../sim/traces/data/flash_day.csv");
+const FLASH_DAY: &str = include_str!("../../../../../sim/traces/data/flash_day.csv");
 
 fn quorate() -> Policy {
     serde_json::from_value(json!({"strategy": {"kind": "quorate"}})).unwrap()

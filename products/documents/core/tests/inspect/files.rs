@@ -219,7 +219,7 @@ fn files_under(path: &Path) -> Vec<PathBuf> {
 #[test]
 fn the_documents_and_logs_of_every_release_open_and_its_other_files_do_not() {
     let (root, mut found) = (
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."),
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("../../.."),
         Vec::new(),
     );
     let folders = ["core/tests/stored", "npm/consumers/stored/releases"];

@@ -6,7 +6,7 @@ use quorate_crdt::{Answer, Update};
 
 use crate::protocol::{Device, LATENCY_MS, Message};
 
-/// The first byte of a sync message that carries events. See documents/core/FORMAT.md.
+/// The first byte of a sync message that carries events. See products/documents/core/FORMAT.md.
 const UPDATE: u8 = 3;
 
 /// The messages that one device sent in one step.

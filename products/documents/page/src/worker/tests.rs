@@ -517,5 +517,5 @@ fn the_code_on_the_page_is_the_code_that_the_manual_runs() {
         .collect::<String>()
         .replace("&gt;", ">");
     let block = format!("```js\n{code}\n```\n\n```text output\n{output}\n```");
-    assert!(include_str!("../../../../docs/tutorials/three-devices.md").contains(&block));
+    assert!(include_str!("../../../../../docs/tutorials/three-devices.md").contains(&block));
 }

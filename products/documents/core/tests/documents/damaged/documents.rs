@@ -197,7 +197,7 @@ fn changed_input_is_refused_or_leaves_a_sound_document() {
 fn the_fuzz_seeds_are_accepted() {
     let folder = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../../core/fuzz/document-seeds"
+        "/../../../core/fuzz/document-seeds"
     );
     for (selector, entry) in (0..).zip(ENTRIES) {
         let name = format!("{entry:?}")

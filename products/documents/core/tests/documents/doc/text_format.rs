@@ -1,4 +1,4 @@
-//! Text events and cursors, against `documents/core/TEXT-FORMAT.md`: what is accepted, and what is refused.
+//! Text events and cursors, against `products/documents/core/TEXT-FORMAT.md`: what is accepted, and what is refused.
 
 use quorate::codec::{put_bytes, put_varint, zigzag};
 use quorate::crdt::doc::{Cursor, Stick};

@@ -1,4 +1,4 @@
-//! One stored value, read from its event as `documents/core/FORMAT.md` describes it.
+//! One stored value, read from its event as `products/documents/core/FORMAT.md` describes it.
 
 use std::collections::BTreeMap;
 use std::fmt;

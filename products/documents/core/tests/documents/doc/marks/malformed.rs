@@ -1,4 +1,4 @@
-//! Marks that no release writes, built as `documents/core/TEXT-FORMAT.md` describes them.
+//! Marks that no release writes, built as `products/documents/core/TEXT-FORMAT.md` describes them.
 
 use quorate::Micros;
 use quorate::codec::{hash, hash_with_seed};
