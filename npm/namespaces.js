@@ -3,11 +3,11 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 
-const script = await readFile(new URL("dist/doc/shared.js", import.meta.url), "utf8");
+const script = await readFile(new URL("dist/documents/doc/shared.js", import.meta.url), "utf8");
 const before = script.slice(0, script.indexOf("export const shared ="));
 const comment = before.slice(before.lastIndexOf("/**"));
 
-const file = new URL("dist/doc/shared.d.ts", import.meta.url);
+const file = new URL("dist/documents/doc/shared.d.ts", import.meta.url);
 const declarations = await readFile(file, "utf8");
 await writeFile(
   file,

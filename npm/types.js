@@ -68,7 +68,7 @@ const text = await compile(
 );
 const head = `// Written by \`npm/types.js\` out of \`docs/scenario.schema.json\`.
 
-import type { Duration, Micros } from "./types.js";
+import type { Duration, Micros } from "./shared/types.js";
 `;
 const declarations = text
   .replace("export interface Unused {}\n", "")

@@ -5,8 +5,8 @@ import { collaborate, writeNode } from "quorate/prosemirror";
 import { initProseMirrorDoc, prosemirrorToYDoc, ySyncPlugin, yUndoPlugin } from "y-prosemirror";
 import * as Y from "yjs";
 
-import { createView, schema } from "../../npm/consumers/editors/rich-text/kit.js";
-import { openPeers } from "../../npm/consumers/editors/rich-text/peers.js";
+import { createView, schema } from "../../npm/consumers/documents/editors/rich-text/kit.js";
+import { openPeers } from "../../npm/consumers/documents/editors/rich-text/peers.js";
 
 const quorate = {
   openPeers,

@@ -5,9 +5,9 @@ import assert from "node:assert/strict";
 import { joinBackward, selectTextblockStart, splitBlock, toggleMark } from "prosemirror-commands";
 import { EditorState, TextSelection } from "prosemirror-state";
 
-import { doc, h2, li, marked, p, row, schema, table, ul } from "../../npm/consumers/editors/rich-text/kit.js";
-import { Typist } from "../../npm/consumers/editors/rich-text/random.js";
-import { SCENARIOS, play } from "../../npm/consumers/editors/rich-text/scenarios.js";
+import { doc, h2, li, marked, p, row, schema, table, ul } from "../../npm/consumers/documents/editors/rich-text/kit.js";
+import { Typist } from "../../npm/consumers/documents/editors/rich-text/random.js";
+import { SCENARIOS, play } from "../../npm/consumers/documents/editors/rich-text/scenarios.js";
 import { cpuTime, cpuTimeSince, generator, mean, median } from "./measure.js";
 
 const ROUNDS = 9;

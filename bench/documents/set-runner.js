@@ -11,7 +11,7 @@ import { resolveQuorate } from "./package-under-test.js";
 
 /** For each library, what Node imports, and the path of that in the page. */
 const ENTRIES = {
-  OrSet: [resolveQuorate("quorate/crdt"), "/quorate/crdt/index.js"],
+  OrSet: [resolveQuorate("quorate/crdt"), "/quorate/sets/crdt/index.js"],
   "Y.Map": ["yjs", "/yjs"],
   LoroMap: ["loro-crdt", "/loro-crdt/base64"],
   "json-joy": ["json-joy/lib/json-crdt/index.js", "/json-joy"],
@@ -70,15 +70,16 @@ async function inBrowser(workloads, name, scale) {
     } catch (error) {
       post({ error: String(error) });
     }`;
+  const paths = JSON.stringify({ quorate: "/quorate/index.js", "quorate/crdt": ENTRIES.OrSet[1] });
   const files = {
     "/page.js": page,
-    "/package-under-test.js": `export const importQuorate = (entry = "quorate") => import("/" + entry + "/index.js");`,
+    "/package-under-test.js": `export const importQuorate = (entry = "quorate") => import(${paths}[entry]);`,
     "/yjs": await bundle("yjs"),
     "/loro-crdt/base64": await bundle("loro-crdt/base64"),
     "/json-joy": await bundle(ENTRIES["json-joy"][0]),
   };
   for (const file of [workloads, ...ADAPTERS]) files[`/${file}`] = await withPagePaths(file);
-  const packaged = (/** @type {string} */ path) => new URL(path.replace("/quorate", ".."), ENTRIES.OrSet[0]);
+  const packaged = (/** @type {string} */ path) => new URL(path.replace("/quorate", "../.."), ENTRIES.OrSet[0]);
   return runPage("", async (path) => files[path] ?? readFile(packaged(path)));
 }
 

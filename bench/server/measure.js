@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { Postgres } from "../../npm/consumers/documents/postgres.js";
+import { Postgres } from "../../npm/consumers/documents/node/postgres.js";
 import { startRedis } from "./redis.js";
 import { start } from "./start.js";
 

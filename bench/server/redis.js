@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 
-import { freePort } from "../../npm/consumers/documents/postgres.js";
+import { freePort } from "../../npm/consumers/documents/node/postgres.js";
 
 /** @param {string} dir */
 export async function startRedis(dir) {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import pg from "pg";
 
-import { Postgres } from "../../npm/consumers/documents/postgres.js";
+import { Postgres } from "../../npm/consumers/documents/node/postgres.js";
 import { cpuOf } from "./measure.js";
 import { CREATE_TABLE, PostgresTags } from "./node_modules/quorate/npm/examples/tag-store/tags.js";
 

@@ -1,4 +1,4 @@
-//! The tests that need no server. The others are in `npm/consumers/rust-client`.
+//! The tests that need no server. The others are in `npm/consumers/documents/rust-client`.
 
 use std::future;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -1,4 +1,5 @@
-//! A client that the tests in `npm/consumers/rust-client` control. Each command and each reply is one line of JSON.
+//! A client that the tests in `npm/consumers/documents/rust-client` control. Each command and each reply is one line of
+//! JSON.
 
 use std::convert::Infallible;
 use std::time::Duration;

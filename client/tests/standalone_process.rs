@@ -1,5 +1,5 @@
-//! A standalone CRDT that the tests in `npm/consumers/rust-client` control. Each command and each reply is one line of
-//! JSON, with bytes in Base64.
+//! A standalone CRDT that the tests in `npm/consumers/documents/rust-client` control. Each command and each reply is
+//! one line of JSON, with bytes in Base64.
 
 use std::error::Error;
 use std::{env, io};

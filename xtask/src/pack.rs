@@ -155,7 +155,8 @@ const DISPOSABLE: &str = "/// <reference path=\"./disposable.d.ts\" />\n";
 const LOADING: &str = "export type InitInput";
 
 /// The same for our own scripts, which are the only ones that load it.
-const LOAD: &str = "declare const load: import(\"./module.js\").Load;\nexport default load;\n";
+const LOAD: &str =
+    "declare const load: import(\"./shared/module.js\").Load;\nexport default load;\n";
 
 /// What to build.
 #[derive(Debug, Default, Args)]

@@ -70,43 +70,43 @@ const BUDGETS: [Budget; 15] = [
     Budget {
         what: "npm package, sets, counters and registers (wasm and scripts)",
         directory: "npm/dist",
-        part: Part::Entry("crdt/index.js"),
+        part: Part::Entry("sets/crdt/index.js"),
         bytes: 118_300,
     },
     Budget {
         what: "npm package, tag replica (wasm and scripts)",
         directory: "npm/dist",
-        part: Part::Entry("replica/index.js"),
+        part: Part::Entry("sets/replica/index.js"),
         bytes: 158_000,
     },
     Budget {
         what: "npm package, tags in a browser (wasm and scripts)",
         directory: "npm/dist",
-        part: Part::Entry("replica/browser/index.js"),
+        part: Part::Entry("sets/replica/browser/index.js"),
         bytes: 171_700,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
         directory: "npm/dist",
-        part: Part::Entry("autoscale/index.js"),
+        part: Part::Entry("autoscaling/autoscale/index.js"),
         bytes: 229_400,
     },
     Budget {
         what: "npm package, manifests (wasm and scripts)",
         directory: "npm/dist",
-        part: Part::Entry("manifests/index.js"),
+        part: Part::Entry("autoscaling/manifests/index.js"),
         bytes: 232_700,
     },
     Budget {
         what: "npm package, advise (wasm and scripts)",
         directory: "npm/dist",
-        part: Part::Entry("advise/index.js"),
+        part: Part::Entry("autoscaling/advise/index.js"),
         bytes: 545_800,
     },
     Budget {
         what: "npm package, legacy formats (wasm and scripts)",
         directory: "npm/dist",
-        part: Part::Entry("legacy/index.js"),
+        part: Part::Entry("sets/legacy/index.js"),
         // Converting a set needs the event store and its encoding.
         bytes: 123_100,
     },
@@ -132,7 +132,7 @@ const BUDGETS: [Budget; 15] = [
     Budget {
         what: "npm package, simulator (wasm and scripts)",
         directory: "npm/dist",
-        part: Part::Entry("simulation.js"),
+        part: Part::Entry("simulation/index.js"),
         // It holds nine autoscaling strategies, the Raft host, and every fault and invariant with its JSON and its
         // messages.
         bytes: 1_066_700,

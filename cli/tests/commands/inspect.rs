@@ -137,7 +137,7 @@ fn control_characters_in_a_document_are_escaped() {
 
 #[test]
 fn a_directory_is_read_through_its_log_and_a_torn_write_is_a_warning() {
-    let stored = "/../npm/consumers/stored/releases/133facf/trip.log/journal";
+    let stored = "/../npm/consumers/package/stored/releases/133facf/trip.log/journal";
     let mut log = fs::read([env!("CARGO_MANIFEST_DIR"), stored].concat()).unwrap();
     log.extend([9, 0]);
     let directory = folder("torn-directory");

@@ -1,4 +1,4 @@
-//! The npm package is tested against records of what this program prints, in `npm/consumers/autoscale`. Here
+//! The npm package is tested against records of what this program prints, in `npm/consumers/autoscaling`. Here
 //! the program is held against the same records, so that they cannot part.
 
 use std::fs;
@@ -12,7 +12,7 @@ use crate::common::{FLASH_DAY, json, quorate_with};
 fn recorded(name: &str) -> String {
     let folder = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../npm/consumers/autoscale/recorded"
+        "/../npm/consumers/autoscaling/recorded"
     );
     fs::read_to_string(Path::new(folder).join(name)).unwrap()
 }

@@ -1,4 +1,4 @@
-//! The lock that gives a directory to one process. It must agree with `npm/src/disk/lock.js`, which explains it.
+//! The lock that gives a directory to one process. It must agree with `npm/src/shared/disk/lock.js`, which explains it.
 //!
 //! Node.js cannot lock files, so the lock is a listening Unix socket, named `lock-RANDOM-HOST-KERNEL`.
 

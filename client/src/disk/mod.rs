@@ -1,4 +1,4 @@
-//! Stores a document in a directory, in the format of `npm/src/sync/directory-log.js`.
+//! Stores a document in a directory, in the format of `npm/src/documents/sync/directory-log.js`.
 
 mod directory;
 mod files;

@@ -1,4 +1,4 @@
-//! Syncs a document with the server, as `npm/src/sync/websocket.js` does.
+//! Syncs a document with the server, as `npm/src/documents/sync/websocket.js` does.
 
 mod attempt;
 mod connection;

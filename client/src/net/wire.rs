@@ -1,4 +1,4 @@
-//! The text messages and close codes of the document server. `npm/src/sync/wire.js` describes them.
+//! The text messages and close codes of the document server. `npm/src/documents/sync/wire.js` describes them.
 
 use quorate_base::NodeId;
 use quorate_crdt::{Dot, ReplicaId};

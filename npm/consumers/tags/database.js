@@ -1,14 +1,11 @@
 // The example for PostgreSQL as the package ships it, and databases for it.
 
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-
 import pg from "pg";
 
 export { endMirror, mirror } from "./node_modules/quorate/npm/examples/tag-store/mirror.js";
 export { CREATE_TABLE, PostgresTags } from "./node_modules/quorate/npm/examples/tag-store/tags.js";
 
-const { Postgres } = await import(pathToFileURL(join(process.env.QUORATE_ROOT, "npm/consumers/documents/postgres.js")));
+const { Postgres } = await import(`${process.env.QUORATE_ROOT}/npm/consumers/documents/node/postgres.js`);
 
 /** Returns a pool for a new server. */
 export async function database(t) {

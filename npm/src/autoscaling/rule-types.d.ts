@@ -1,6 +1,6 @@
 // A scaling rule of your own, and what it gets.
 
-import type { Micros } from "./types.js";
+import type { Micros } from "../shared/types.js";
 
 /** Returns the number of nodes that it proposes: a whole number from 0 to 100,000,000. The guards then limit it. */
 export type Rule = (input: RuleInput) => number;

@@ -1,6 +1,6 @@
 // Stands between a user's scaling rule and the kernel: it keeps the rule's state, and checks every answer.
 
-import { QuorateError } from "./error.js";
+import { QuorateError } from "../shared/error.js";
 import { watchedInput } from "./rule-input.js";
 import { copyState, isPlainObject } from "./rule-state.js";
 

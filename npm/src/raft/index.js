@@ -2,7 +2,7 @@
 
 import { module } from "./member.js";
 
-export * from "../error.js";
+export * from "../shared/error.js";
 export { Raft, Sessions } from "./member.js";
 export * from "./types.js";
 
@@ -10,7 +10,7 @@ export * from "./types.js";
  * Loads the WebAssembly module of `quorate/raft`. Await it before you use anything else from this entry point.
  * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
  *
- * @param {import("../types.js").ModuleSource | Promise<import("../types.js").ModuleSource>} [source]
+ * @param {import("../shared/types.js").ModuleSource | Promise<import("../shared/types.js").ModuleSource>} [source]
  *   By default, the package's own file.
  * @returns {Promise<void>}
  */

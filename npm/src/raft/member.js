@@ -1,9 +1,9 @@
 // Raft and its sessions: the generated classes, behind the guards that generated code does not have.
 
 import load, * as generated from "../quorate_raft.js";
-import { QuorateError } from "../error.js";
-import { refuseFreed } from "../freed.js";
-import { Module } from "../module.js";
+import { QuorateError } from "../shared/error.js";
+import { refuseFreed } from "../shared/freed.js";
+import { Module } from "../shared/module.js";
 
 export const module = new Module(load);
 
@@ -40,8 +40,8 @@ export class Raft extends generated.Raft {
    *
    * @param {import("./types.js").RaftConfig} config
    * @param {Uint8Array} [disk]
-   * @param {import("../types.js").Micros} [now] By default `Math.floor(performance.now() * 1000)`. If you pass your
-   *   own time, pass the same monotonic clock to every `step`. Otherwise the timers never fire.
+   * @param {import("../shared/types.js").Micros} [now] By default `Math.floor(performance.now() * 1000)`. If you pass
+   *   your own time, pass the same monotonic clock to every `step`. Otherwise the timers never fire.
    */
   constructor(config, disk, now) {
     module.require("new Raft");

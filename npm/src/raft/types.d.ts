@@ -1,6 +1,6 @@
 // What a member of a Raft group is told, and what its host has to do.
 
-import type { Bytes, Micros } from "../types.js";
+import type { Bytes, Micros } from "../shared/types.js";
 
 /** The configuration of a member. Only `id` is required. */
 export interface RaftConfig {

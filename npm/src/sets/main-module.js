@@ -1,7 +1,7 @@
 // The main module, and its two standalone CRDTs.
 
-import load, * as generated from "./quorate.js";
-import { Module } from "./module.js";
+import load, * as generated from "../quorate.js";
+import { Module } from "../shared/module.js";
 import { completeCounter, completeSet } from "./standalone.js";
 
 export const module = new Module(load);
@@ -26,7 +26,8 @@ export class OrSet extends generated.OrSet {
   /**
    * Creates an empty set.
    *
-   * @param {import("./types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
+   * @param {import("../shared/types.js").StandaloneOptions} options Identifies the replica, and can limit its
+   *   tombstones.
    */
   constructor(options) {
     module.require("new OrSet");
@@ -36,7 +37,7 @@ export class OrSet extends generated.OrSet {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("./types.js").DecodeOptions} [options]
+   * @param {import("../shared/types.js").DecodeOptions} [options]
    * @returns {OrSet}
    */
   static decode(bytes, options) {
@@ -62,7 +63,8 @@ export class GCounter extends generated.GCounter {
   /**
    * Creates a counter with the value zero.
    *
-   * @param {import("./types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
+   * @param {import("../shared/types.js").StandaloneOptions} options Identifies the replica, and can limit its
+   *   tombstones.
    */
   constructor(options) {
     module.require("new GCounter");
@@ -72,7 +74,7 @@ export class GCounter extends generated.GCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("./types.js").DecodeOptions} [options]
+   * @param {import("../shared/types.js").DecodeOptions} [options]
    * @returns {GCounter}
    */
   static decode(bytes, options) {

@@ -1,6 +1,6 @@
 // The members that `standalone.js` adds to the generated classes.
 
-import type { CounterMergeReport, MergeReport, Micros } from "./types.js";
+import type { CounterMergeReport, MergeReport, Micros } from "../shared/types.js";
 
 interface Members<Class, Name, Report> {
   /**

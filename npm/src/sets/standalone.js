@@ -1,8 +1,8 @@
 // Completes the generated classes of standalone CRDTs, for `quorate` and `quorate/crdt`. `standalone-types.d.ts`
 // declares and describes the members that are added here.
 
-import { QuorateError } from "./error.js";
-import { refuseFreed } from "./freed.js";
+import { QuorateError } from "../shared/error.js";
+import { refuseFreed } from "../shared/freed.js";
 import { cachingMethods } from "./lookups.js";
 import { withLazyLists } from "./merge-report.js";
 

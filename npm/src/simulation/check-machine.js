@@ -3,16 +3,16 @@
 import { Readable } from "node:stream";
 import { inspect } from "node:util";
 
-import { QuorateError } from "../../error.js";
-import { refuse } from "../../hosting/checks.js";
-import { Module } from "../../module.js";
-import { readPackaged } from "../../packaged.js";
-import load, { checkSeed } from "../../quorate_check.js";
-import { execute, requireChunk, requireMachine, stringifyCommand } from "../host/commands.js";
-import { isManaged, noteInitial, requireNothingUnsaved, restoreWhole, snapshotWhole } from "../host/state.js";
+import { QuorateError } from "../shared/error.js";
+import { refuse } from "../shared/hosting/checks.js";
+import { Module } from "../shared/module.js";
+import { readPackaged } from "../shared/packaged.js";
+import load, { checkSeed } from "../quorate_check.js";
+import { execute, requireChunk, requireMachine, stringifyCommand } from "../raft/host/commands.js";
+import { isManaged, noteInitial, requireNothingUnsaved, restoreWhole, snapshotWhole } from "../raft/host/state.js";
 
 /**
- * @typedef {import("../../simulation-types.js").CheckMachineOptions<any>} Options
+ * @typedef {import("./simulation-types.js").CheckMachineOptions<any>} Options
  * @typedef {object} Instance
  * @property {ReturnType<Options["machine"]>} machine
  * @property {Buffer} [state] Caches its snapshot.
@@ -23,10 +23,10 @@ const FIELDS = ["machine", "commands", "nodes", "seeds", "faults"];
 const CLOCK_STEP = 90_061_001;
 
 const module = new Module(load);
-const file = () => new URL("../../quorate_check_bg.wasm", import.meta.url);
-const script = () => import("../../quorate_check_bg.embedded.js");
+const file = () => new URL("../quorate_check_bg.wasm", import.meta.url);
+const script = () => import("../quorate_check_bg.embedded.js");
 
-/** @type {typeof import("../../simulation.js").checkMachine} */
+/** @type {typeof import("./index.js").checkMachine} */
 export async function checkMachine(options) {
   const [from, to] = seedRange(options);
   await module.loadOnce(() => readPackaged(file, script));

@@ -1,9 +1,9 @@
 // `quorate/simulation` in browsers, workers and bundlers.
 
-import { QuorateError } from "./error.js";
+import { QuorateError } from "../shared/error.js";
 import { module } from "./simulator.js";
 
-export * from "./error.js";
+export * from "../shared/error.js";
 export * from "./simulation-types.js";
 export { Simulation } from "./simulator.js";
 
@@ -11,7 +11,7 @@ export { Simulation } from "./simulator.js";
  * Loads the WebAssembly module of `quorate/simulation`. Await it before you use anything else from this entry point.
  * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
  *
- * @param {import("./types.js").ModuleSource | Promise<import("./types.js").ModuleSource>} [source]
+ * @param {import("../shared/types.js").ModuleSource | Promise<import("../shared/types.js").ModuleSource>} [source]
  *   By default, the package's own file.
  * @returns {Promise<void>}
  */

@@ -1,10 +1,10 @@
 // The simulator: the generated class, behind the guards that generated code does not have.
 
-import load, * as generated from "./quorate_simulation.js";
-import { QuorateError } from "./error.js";
-import { refuseFreed } from "./freed.js";
-import { Module } from "./module.js";
-import { RuleRun, refuseReentry } from "./rule.js";
+import load, * as generated from "../quorate_simulation.js";
+import { QuorateError } from "../shared/error.js";
+import { refuseFreed } from "../shared/freed.js";
+import { Module } from "../shared/module.js";
+import { RuleRun, refuseReentry } from "../autoscaling/rule.js";
 
 export const module = new Module(load);
 
@@ -49,7 +49,7 @@ export class Simulation extends generated.Simulation {
    * Scales the fleet with a rule of your own, within the scenario's guards. Call it before the first evaluation. The
    * scenario records the rule's answers, so it repeats the run without the function.
    *
-   * @param {import("./rule-types.js").Rule} rule
+   * @param {import("../autoscaling/rule-types.js").Rule} rule
    */
   scaleWith(rule) {
     super.scaleWith(new RuleRun(rule).ask);

@@ -2,7 +2,7 @@
 // `node sim/examples/event_speed/shipped.mjs [EVENTS [NATIVE_NANOSECONDS]]`. The native figure is that of
 // `cargo run --profile bench -p quorate-sim --example event_speed -- labs [EVENTS]`.
 
-import { init, Simulation } from "../../../npm/dist/simulation-node.js";
+import { init, Simulation } from "../../../npm/dist/simulation/node.js";
 
 const PRESETS = ["five-nodes", "bad-network", "leader-cut-off"];
 const RUNS = 5;

@@ -14,41 +14,49 @@ use crate::tools::Tool;
 use crate::workspace::{Workspace, copy_directory};
 use crate::{pack, process, tools};
 
+const CONSUMERS: &str = "npm/consumers";
+
 /// The consumers that are suites of their own.
-pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
-const ENGINES: &str = "npm/consumers/engines";
-pub(super) const MANUAL: &str = "npm/consumers/manual";
-pub(super) const PLATFORMS: &str = "npm/consumers/platforms";
-pub(super) const RUST_CLIENT: &str = "npm/consumers/rust-client";
+pub(super) const BUNDLERS: &str = "npm/consumers/package/bundlers";
+const ENGINES: &str = "npm/consumers/package/engines";
+pub(super) const MANUAL: &str = "npm/consumers/package/manual";
+pub(super) const PLATFORMS: &str = "npm/consumers/package/platforms";
+pub(super) const RUST_CLIENT: &str = "npm/consumers/documents/rust-client";
 pub(super) const TAGS: &str = "npm/consumers/tags";
 
 /// The file in the target directory that describes the native build to a consumer.
 const NATIVE_BUILD: &str = "native-build.json";
 
-/// The other directories of `npm/consumers/` that are npm packages.
-fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
-    let Ok(entries) = fs::read_dir(workspace.path("npm/consumers")) else {
-        return Vec::new();
-    };
-    let mut directories: Vec<PathBuf> = entries
-        .filter_map(|entry| Some(entry.ok()?.path()))
-        .filter(|path| path.join("package.json").is_file())
-        .filter(|path| {
-            ![BUNDLERS, ENGINES, MANUAL, PLATFORMS, RUST_CLIENT, TAGS]
-                .iter()
-                .any(|own| path.ends_with(own))
-        })
-        .collect();
-    directories.sort();
-    directories
+/// The npm packages in this folder. A subject of `npm/consumers` is either one package, or a folder of them.
+fn packages_in(folder: PathBuf) -> Result<Vec<PathBuf>, Error> {
+    if folder.join("package.json").is_file() {
+        return Ok(vec![folder]);
+    }
+    let mut packages = Vec::new();
+    for entry in fs::read_dir(&folder).map_err(Error::file(&folder))? {
+        let path = entry.map_err(Error::file(&folder))?.path();
+        if path.is_dir() && !path.ends_with("node_modules") {
+            packages.extend(packages_in(path)?);
+        }
+    }
+    packages.sort();
+    Ok(packages)
+}
+
+/// The path of a consumer within `npm/consumers`, such as `raft/node`.
+fn name_of(workspace: &Workspace, consumer: &Path) -> String {
+    let name = consumer.strip_prefix(workspace.path(CONSUMERS));
+    name.unwrap_or(consumer).display().to_string()
 }
 
 /// The suite `consumers`.
 pub(super) fn run_selected_consumers(context: &Context) -> Ran {
-    let mut selected = consumers(context.workspace);
+    let mut selected = packages_in(context.workspace.path(CONSUMERS)).map_err(before_counting)?;
     selected.retain(|path| {
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        context.parts.iter().any(|part| part.has_consumer(&name))
+        let name = name_of(context.workspace, path);
+        let own_suites = [BUNDLERS, ENGINES, MANUAL, PLATFORMS, RUST_CLIENT, TAGS];
+        !own_suites.iter().any(|own| path.ends_with(own))
+            && context.parts.iter().any(|part| part.has_consumer(&name))
     });
     run_consumers(context, &selected)
 }
@@ -87,21 +95,23 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
     let tarball = packed(context).map_err(before_counting)?;
     let (mut total, mut failure) = (Counts::default(), None);
     for consumer in consumers {
-        let name = consumer.file_name().unwrap_or_default();
+        let name = name_of(context.workspace, consumer);
         let files =
             test_files(consumer, context.selection).map_err(|error| (total.clone(), error))?;
         // Without files, Node would run all of them.
         if files.is_empty() {
             continue;
         }
-        let needed: &[Tool] = match name.to_str() {
-            Some("tags") => &[Tool::Proxies, Tool::Postgres],
-            Some("documents") => &[Tool::Postgres],
-            Some("editors" | "kanban" | "raft-browser" | "replica") => &[Tool::Browser],
+        let needed: &[Tool] = match name.as_str() {
+            "tags" => &[Tool::Proxies, Tool::Postgres],
+            "documents/node" => &[Tool::Postgres],
+            "documents/editors" | "documents/kanban" | "raft/browser" | "sets/replica" => {
+                &[Tool::Browser]
+            }
             _ => &[],
         };
         if let Some(reason) = context.tools.first_missing(needed) {
-            total += Counts::skipped(&name.to_string_lossy(), reason);
+            total += Counts::skipped(&name, reason);
             continue;
         }
         let copy = context.workspace.target().join("consumers").join(name);
@@ -211,7 +221,7 @@ mod tests {
 
     #[test]
     fn ci_leaves_out_only_the_files_that_are_marked_as_slow() {
-        let consumer = Workspace::locate().unwrap().path("npm/consumers/raft");
+        let consumer = Workspace::locate().unwrap().path("npm/consumers/raft/node");
         let mut left_out = test_files(&consumer, Selection::All).unwrap();
         let in_ci = test_files(&consumer, Selection::Ci).unwrap();
         left_out.retain(|file| !in_ci.contains(file));

@@ -90,8 +90,8 @@ impl Part {
     /// Whether this directory of `npm/consumers` tests it.
     pub(super) fn has_consumer(self, name: &str) -> bool {
         match self {
-            Self::Advisor => name == "autoscale",
-            Self::Documents => ["documents", "editors", "kanban", "oldest-editors"].contains(&name),
+            Self::Advisor => name == "autoscaling",
+            Self::Documents => name.starts_with("documents/"),
             _ => self.suites().contains(&Suite::Consumers),
         }
     }

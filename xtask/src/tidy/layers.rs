@@ -36,9 +36,13 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "npm/src",
-        "tags crdt disk hosting replica autoscale manifests advise legacy doc editors sync react server raft",
+        "shared sets|raft|autoscaling|tags documents|simulation",
     ),
-    ("npm/src/replica", "host tabs browser process"),
+    ("npm/src/autoscaling", "autoscale manifests advise"),
+    ("npm/src/documents", "doc editors sync react server"),
+    ("npm/src/shared", "disk hosting"),
+    ("npm/src/sets", "crdt|legacy|replica"),
+    ("npm/src/sets/replica", "host tabs browser process"),
     ("npm/src/raft", "host node browser"),
     ("products/advisor/core/src", "comparison sweep study report"),
     (

@@ -27,8 +27,8 @@ export async function servePage(t) {
 /** Runs in the page. */
 async function defineCommands(token) {
   const { Doc, init } = await import("/index.js");
-  const { storeInBrowser } = await import("/sync/indexeddb.js");
-  const { connect } = await import("/sync/websocket.js");
+  const { storeInBrowser } = await import("/documents/sync/indexeddb.js");
+  const { connect } = await import("/documents/sync/websocket.js");
   await init();
   const doc = new Doc();
   const store = await storeInBrowser(doc, "list");

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 
 import { until } from "./browsers.js";
 
-export const ROOT = resolve(process.env.QUORATE_ROOT ?? "../../..");
+export const ROOT = resolve(process.env.QUORATE_ROOT ?? "../../../..");
 
 /** Serves a directory on loopback until the tests end, and returns its origin. */
 export async function serve(directory) {

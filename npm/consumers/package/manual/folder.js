@@ -9,7 +9,7 @@ import { delimiter, dirname, join } from "node:path";
 import { runInBrowser } from "./browser.js";
 import { firstMissing } from "./page.js";
 
-const { Postgres } = await import(`${process.env.QUORATE_ROOT}/npm/consumers/documents/postgres.js`);
+const { Postgres } = await import(`${process.env.QUORATE_ROOT}/npm/consumers/documents/node/postgres.js`);
 
 /** Ends a sample that hangs, so that the other pages still run. */
 const TIMEOUT = 120_000;

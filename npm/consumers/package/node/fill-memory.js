@@ -4,7 +4,7 @@
 
 import { init, Raft } from "quorate/raft";
 
-import { loadInstrumented } from "./instrumented.js";
+const { loadInstrumented } = await import(`${process.env.QUORATE_ROOT}/npm/consumers/sets/node/instrumented.js`);
 
 const [commandBytes, takenPages] = process.argv.slice(2).map(Number);
 const { memory } = await loadInstrumented(init);

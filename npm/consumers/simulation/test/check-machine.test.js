@@ -170,6 +170,6 @@ test("options are checked, and so is a generator whose commands all fail", async
 });
 
 test("the entry point for browsers says that it needs Node", async () => {
-  const browser = await import(new URL("simulation.js", import.meta.resolve("quorate/simulation.wasm")));
+  const browser = await import(new URL("index.js", import.meta.resolve("quorate/simulation")));
   await assert.rejects(browser.checkMachine({}), { code: "unsupported", message: /needs Node/ });
 });

@@ -1,7 +1,7 @@
 // The arguments and the results of `replay` and `advise`.
 
 import type { Policy, StrategyName } from "../autoscale/autoscale-types.js";
-import type { Duration, InMicros } from "../types.js";
+import type { Duration, InMicros } from "../../shared/types.js";
 
 /**
  * A recorded load: a table with a time column and a numeric column.

@@ -1,7 +1,7 @@
 // Advice on the settings of an autoscaler, and the replay of recorded load.
 
-import load, * as generated from "../quorate_advise.js";
-import { Module } from "../module.js";
+import load, * as generated from "../../quorate_advise.js";
+import { Module } from "../../shared/module.js";
 import { RuleRun } from "../rule.js";
 
 /** @typedef {import("../autoscale/autoscale-types.js").Policy} Policy */

@@ -1,8 +1,8 @@
 // The data of autoscaling: plain objects, with the names of the files and of the command line.
 
 import type { Rule, RuleInput, RuleNode } from "../rule-types.js";
-import type { Decision, Micros } from "../simulation-types.js";
-import type { Duration } from "../types.js";
+import type { Decision } from "../decision-types.js";
+import type { Duration, Micros } from "../../shared/types.js";
 import type { Guards, Strategy, StrategyName } from "./policy-types.js";
 
 export type { Decision, Duration, Micros, Rule, RuleInput, RuleNode };

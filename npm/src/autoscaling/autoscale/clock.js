@@ -1,8 +1,8 @@
 // The clocks of a controller: the system's, and one that a test advances.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 
-/** @typedef {import("../types.js").Micros} Micros */
+/** @typedef {import("../../shared/types.js").Micros} Micros */
 
 /** `setTimeout` fires at once for a longer delay, in milliseconds. */
 const LONGEST_TIMEOUT = 2 ** 31 - 1;

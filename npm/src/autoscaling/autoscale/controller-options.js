@@ -1,6 +1,6 @@
 // Validation of a controller's callbacks. The kernel's binding validates the options that are data.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 
 const KNOWN = ["provider", "executor", "saved", "persist", "onEvent", "onError", "settings", "term", "clock"];
 

@@ -1,7 +1,7 @@
 // Runs the kernel's controller on timers and promises. The kernel decides what to order, repeat, cancel and save.
 
-import { QuorateError } from "../error.js";
-import { ControllerCore } from "../quorate_autoscale.js";
+import { QuorateError } from "../../shared/error.js";
+import { ControllerCore } from "../../quorate_autoscale.js";
 import { RuleRun, refuseReentry } from "../rule.js";
 import { systemClock } from "./clock.js";
 import { checkOptions } from "./controller-options.js";

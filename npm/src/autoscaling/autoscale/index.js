@@ -2,7 +2,7 @@
 
 import { module } from "./policies.js";
 
-export * from "../error.js";
+export * from "../../shared/error.js";
 export * from "./autoscale-types.js";
 export { ManualClock } from "./clock.js";
 export { Controller } from "./controller.js";
@@ -12,7 +12,7 @@ export { Autoscaler } from "./policies.js";
  * Loads the WebAssembly module of `quorate/autoscale`. Await it before you use anything else from this entry point.
  * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
  *
- * @param {import("../types.js").ModuleSource | Promise<import("../types.js").ModuleSource>} [source]
+ * @param {import("../../shared/types.js").ModuleSource | Promise<import("../../shared/types.js").ModuleSource>} [source]
  *   By default, the package's own file.
  * @returns {Promise<void>}
  */

@@ -1,18 +1,18 @@
 // `quorate/autoscale` in Node.
 
-import { readPackaged } from "../packaged.js";
+import { readPackaged } from "../../shared/packaged.js";
 import { module } from "./policies.js";
 
-export * from "../error.js";
+export * from "../../shared/error.js";
 export * from "./autoscale-types.js";
 export { ManualClock } from "./clock.js";
 export { Controller } from "./controller.js";
 export { Autoscaler } from "./policies.js";
 
-const file = () => new URL("../quorate_autoscale_bg.wasm", import.meta.url);
-const script = () => import("../quorate_autoscale_bg.embedded.js");
+const file = () => new URL("../../quorate_autoscale_bg.wasm", import.meta.url);
+const script = () => import("../../quorate_autoscale_bg.embedded.js");
 
-/** @type {import("../module.js").Init} */
+/** @type {import("../../shared/module.js").Init} */
 export function init(source) {
   return module.loadOnce(() => source ?? readPackaged(file, script));
 }

@@ -1,8 +1,8 @@
 // The policies: the generated class, behind the guards that generated code does not have.
 
-import load, * as generated from "../quorate_autoscale.js";
-import { refuseFreed } from "../freed.js";
-import { Module } from "../module.js";
+import load, * as generated from "../../quorate_autoscale.js";
+import { refuseFreed } from "../../shared/freed.js";
+import { Module } from "../../shared/module.js";
 import { RuleRun, refuseReentry } from "../rule.js";
 
 /** @typedef {import("./autoscale-types.js").Policy | import("./autoscale-types.js").StrategyName} PolicyOrName */

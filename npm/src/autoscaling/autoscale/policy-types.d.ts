@@ -2,7 +2,7 @@
 //
 // Shares are thousandths unless a name says percent; quantities are thousandths of their unit.
 
-import type { FreezeSchedule, Strategy as AnyStrategy } from "../scenario-types.js";
+import type { FreezeSchedule, Strategy as AnyStrategy } from "../../scenario-types.js";
 
 export type {
   ApplicationScalingStrategy,
@@ -21,7 +21,7 @@ export type {
   StepScalingStrategy,
   ThresholdStrategy,
   WpaStrategy,
-} from "../scenario-types.js";
+} from "../../scenario-types.js";
 
 /** A built-in strategy with its settings. */
 export type Strategy = Exclude<AnyStrategy, { kind: "custom" }>;

@@ -1,7 +1,7 @@
 // Policies as files of other systems.
 
 import type { Micros, Policy } from "../autoscale/autoscale-types.js";
-import type { Duration, InMicros } from "../types.js";
+import type { Duration, InMicros } from "../../shared/types.js";
 
 export type { Micros, Policy };
 

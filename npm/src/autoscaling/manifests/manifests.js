@@ -1,7 +1,7 @@
 // Policies as files: the generated functions, behind the guards that generated code does not have.
 
-import load, * as generated from "../quorate_manifests.js";
-import { Module } from "../module.js";
+import load, * as generated from "../../quorate_manifests.js";
+import { Module } from "../../shared/module.js";
 
 /** @typedef {import("../autoscale/autoscale-types.js").Policy} Policy */
 /** @typedef {import("../autoscale/autoscale-types.js").StrategyName} StrategyName */

@@ -2,11 +2,11 @@
 //
 // A container is a handle: an address, and the session of the document. It holds no contents.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import * as direct from "./direct.js";
 import { checkFunction, shownType } from "./values.js";
 
-/** @import { DocState } from "../quorate.js" */
+/** @import { DocState } from "../../quorate.js" */
 /** @import { BriefChange } from "./doc.js" */
 /** @typedef {import("./doc.js").Change} Change */
 /** @typedef {import("./session.js").Session} Session */

@@ -2,7 +2,7 @@
 //
 // Reading returns plain data. To edit something nested in place, open its handle.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Container, SHAPES, levelOf, within } from "./container.js";
 import * as direct from "./direct.js";
 import { SharedText } from "./text.js";
@@ -20,7 +20,7 @@ import {
   unpack,
 } from "./values.js";
 
-/** @import { DocState } from "../quorate.js" */
+/** @import { DocState } from "../../quorate.js" */
 /** @import { Change } from "./doc.js" */
 /** @import { Fields, Input, ItemOf, KeyFor, KeyOf, ValueAt, VariantKey } from "./schema-types.js" */
 /** @import { Packed } from "./values.js" */

@@ -1,6 +1,6 @@
 // A saved document that is loaded only when something needs more than its contents.
 
-import { DocPreview, DocState } from "../quorate.js";
+import { DocPreview, DocState } from "../../quorate.js";
 
 export class Deferred {
   #bytes;

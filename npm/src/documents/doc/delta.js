@@ -1,6 +1,6 @@
 // Validates deltas and attributes on their way into WebAssembly.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { checkCount, checkPlain, checkRecord, checkString, checkText, shownType } from "./values.js";
 
 /** @import { TextDelta } from "./text.js" */

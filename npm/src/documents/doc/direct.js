@@ -2,7 +2,7 @@
 //
 // Each function does what the method of `DocState` with its name does. It calls that one if its arguments are too long.
 
-import { DocState } from "../quorate.js";
+import { DocState } from "../../quorate.js";
 
 const SIZE = 16 << 10;
 const [RECEIVE, APPLY, LENGTH, WITHIN, PUT, PUT_CONTAINER, INSERT_MAP, SPLICE] = [0, 1, 2, 3, 4, 5, 6, 7];

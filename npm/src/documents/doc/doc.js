@@ -1,8 +1,8 @@
 // A document: containers by name, steps, events, and the exchange with others.
 
-import { module } from "../sets.js";
-import { QuorateError } from "../error.js";
-import { DocState } from "../quorate.js";
+import { module } from "../../sets/main-module.js";
+import { QuorateError } from "../../shared/error.js";
+import { DocState } from "../../quorate.js";
 import { SHAPES } from "./container.js";
 import { Counter, Flag, SharedList, SharedMap, SharedSet } from "./containers.js";
 import { Deferred } from "./deferred.js";
@@ -14,7 +14,7 @@ import { SharedText } from "./text.js";
 import { bytesOf, checkFunction, checkRecord, checkText } from "./values.js";
 
 /** @import { ItemOf, KeyFor } from "./schema-types.js" */
-/** @typedef {import("../types.js").Bytes} Bytes */
+/** @typedef {import("../../shared/types.js").Bytes} Bytes */
 
 /**
  * Something that a step changed. Apply the changes of a step in order to keep a plain copy up to date.
@@ -302,8 +302,8 @@ export class Doc {
    * Offline replicas can still merge. Every store of the document is rewritten without the deleted contents.
    * To erase all of them, call `sweep` first.
    *
-   * @param {Omit<import("../types.js").PruneOptions, "frontier"> & { frontier?: Uint8Array }} [options] Selects
-   *   tombstones as for an `OrSet`, with a `version()` as the frontier. Without options, all are pruned.
+   * @param {Omit<import("../../shared/types.js").PruneOptions, "frontier"> & { frontier?: Uint8Array }} [options]
+   *   Selects tombstones as for an `OrSet`, with a `version()` as the frontier. Without options, all are pruned.
    * @returns {number}
    */
   prune(options) {

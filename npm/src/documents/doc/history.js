@@ -1,6 +1,6 @@
 // Undo and redo.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { locate } from "./container.js";
 import { checkFunction } from "./values.js";
 

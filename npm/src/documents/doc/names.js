@@ -3,7 +3,7 @@
 // To make a hundred thousand strings takes longer than to change a few in a list. So an element that is added to a set
 // here, or deleted, is put in its place in the list, or taken out; after any other change everything is listed again.
 
-/** @typedef {import("../quorate.js").DocState} DocState */
+/** @typedef {import("../../quorate.js").DocState} DocState */
 /** @typedef {[address: Uint8Array, element: string]} Element An element of the set with this address. */
 
 /** With more changes than this a list is rebuilt. */

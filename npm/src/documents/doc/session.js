@@ -1,7 +1,7 @@
 // What a document shares with its containers, connections and stores: the WebAssembly object, and the loop that
 // delivers its events.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Deferred } from "./deferred.js";
 import { NOTHING, takeBytes, takeJson } from "./direct.js";
 import { Listener, Scope, registrations } from "./listeners.js";
@@ -10,7 +10,7 @@ import { Origins } from "./origins.js";
 import { Paths, withoutValues } from "./paths.js";
 import { hexOf, unpack } from "./values.js";
 
-/** @typedef {import("../quorate.js").DocState} DocState */
+/** @typedef {import("../../quorate.js").DocState} DocState */
 /** @typedef {import("./listeners.js").Audience & { kind: number, id: number, data: any }} QueuedEvent */
 
 /**

@@ -1,6 +1,6 @@
 // Describes nested containers, so that one write creates them with their contents.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { SHAPES, kindAt, locate } from "./container.js";
 import { insertAll, putAll } from "./containers.js";
 import { packDelta } from "./delta.js";

@@ -9,7 +9,7 @@ import { isBefore } from "./names.js";
 import { PATCHES, sessions } from "./session.js";
 import { unpack } from "./values.js";
 
-/** @import { DocState } from "../quorate.js" */
+/** @import { DocState } from "../../quorate.js" */
 /** @import { Container } from "./container.js" */
 /** @import { BriefChange, Doc } from "./doc.js" */
 /** @import { SnapshotOf } from "./schema-types.js" */

@@ -1,6 +1,6 @@
 // Collaborative text, with formatting.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Container, locate } from "./container.js";
 import { packDelta } from "./delta.js";
 import * as direct from "./direct.js";

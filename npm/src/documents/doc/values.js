@@ -3,7 +3,7 @@
 // It travels as JSON. `JSON.stringify` drops what it does not know: a `Date` becomes a string, a `Map` an empty
 // object, `NaN` is `null`. Such a value would come back as another one, so it is refused.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 
 /** Objects and arrays within each other. */
 const DEPTH_MAX = 200;
@@ -22,7 +22,7 @@ export class NewContainer {
 
   /**
    * @param {number} shape
-   * @param {(state: import("../quorate.js").DocState, address: Uint8Array) => unknown} fill Writes the contents.
+   * @param {(state: import("../../quorate.js").DocState, address: Uint8Array) => unknown} fill Writes the contents.
    * @param {number} [inner] How many levels of containers the contents have.
    */
   constructor(shape, fill, inner = 0) {

@@ -4,7 +4,7 @@ import { locate } from "../doc/container.js";
 import { History } from "../doc/history.js";
 import { SharedText } from "../doc/text.js";
 import { shownType } from "../doc/values.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { toCursors } from "./cursors.js";
 import { editsOf } from "./edits.js";
 import { PassedHistory } from "./passed-history.js";

@@ -4,7 +4,7 @@ import { Node } from "prosemirror-model";
 
 import { locate } from "../doc/container.js";
 import { shownType } from "../doc/values.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { checkArguments } from "./binding.js";
 import { positionAt } from "./rich-text/boxes.js";
 import { createPlugin, revert } from "./rich-text/plugin.js";

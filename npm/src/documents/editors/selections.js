@@ -3,7 +3,7 @@
 import { Presence } from "../doc/presence.js";
 import { idOfText } from "../doc/text.js";
 import { checkFunction } from "../doc/values.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { toCursors, toRange } from "./cursors.js";
 
 /** @import { SharedText } from "../doc/text.js" */

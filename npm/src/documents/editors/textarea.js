@@ -3,7 +3,7 @@
 // These elements cannot hold every line break. A textarea shows CR LF and CR as LF, and an input shows any line break
 // as a space. The text keeps them as they are, so an *offset* in the element can differ from an *index* in the text.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Binding, checkArguments, refusesFreed } from "./binding.js";
 import { between, diff, isHigh, mapRange, rebase } from "./edits.js";
 import { GuardedValue } from "./textarea-value.js";

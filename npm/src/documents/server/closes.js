@@ -1,6 +1,6 @@
 // The close code and the reason that a client gets for each error. Details of the storage go to the log only.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { messageOf } from "../sync/failures.js";
 import { CLOSE, REFUSED } from "../sync/wire.js";
 import { NotCreated } from "./creation.js";

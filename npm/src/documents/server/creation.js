@@ -1,9 +1,9 @@
-// Whether and how a document that does not exist is created. `products/documents/core/src/sync/template.rs` has the rules by
-// which a client's copy is recognized.
+// Whether and how a document that does not exist is created. `products/documents/core/src/sync/template.rs` has the
+// rules by which a client's copy is recognized.
 
 import { sessionOf } from "../doc/session.js";
-import { Doc } from "../node.js";
-import { DocState } from "../quorate.js";
+import { Doc } from "../../node.js";
+import { DocState } from "../../quorate.js";
 import { causedBy, messageOf } from "../sync/failures.js";
 import { withinDeadline } from "./deadline.js";
 

@@ -6,11 +6,11 @@
 import { readFile, readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 
-import { JOURNAL } from "../disk/directory.js";
+import { JOURNAL } from "../../shared/disk/directory.js";
 import { forgetIds } from "../sync/ids.js";
 import { NAME_FILE, exists, ifMissing } from "./directory-names.js";
 
-/** @typedef {import("../disk/directory.js").Directory} Directory */
+/** @typedef {import("../../shared/disk/directory.js").Directory} Directory */
 
 /** Holds one record on each line, in Base64. */
 const DELETIONS_FILE = "deletions";

@@ -1,6 +1,6 @@
 // The file in which a follower of a directory records the state of each document that it has handled.
 
-import { Directory } from "../disk/directory.js";
+import { Directory } from "../../shared/disk/directory.js";
 import { causedBy } from "../sync/failures.js";
 
 /** Matches no document, and no absent one. */

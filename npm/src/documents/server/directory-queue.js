@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { open, readFile, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 
-import { Directory, JOURNAL } from "../disk/directory.js";
+import { Directory, JOURNAL } from "../../shared/disk/directory.js";
 import { directoryOf, exists, ifMissing } from "./directory-names.js";
 import { IN_PROGRESS, Progress } from "./directory-progress.js";
 import { MOST_LISTED_FAILURES, requireSamePrefix } from "./follow/queue.js";

@@ -4,8 +4,8 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { mkdir, open, readFile, readdir, rm } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 
-import { Directory, JOURNAL } from "../disk/directory.js";
-import { requireUnlocked } from "../disk/lock.js";
+import { Directory, JOURNAL } from "../../shared/disk/directory.js";
+import { requireUnlocked } from "../../shared/disk/lock.js";
 import { DirectoryLog, loadJournal } from "../sync/directory-log.js";
 import { messageOf, storageAdvice } from "../sync/failures.js";
 import { Writer } from "../sync/writer.js";

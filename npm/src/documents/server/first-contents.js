@@ -1,6 +1,6 @@
 // The first contents of a new document, for both kinds of storage.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { withTemporaryDoc } from "./temporary.js";
 
 /**

@@ -5,7 +5,7 @@ import { createServer as createPlainServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { WebSocketServer } from "ws";
 
-import { init } from "../node.js";
+import { init } from "../../node.js";
 import { HEADER_BYTES } from "../sync/channel-records.js";
 import { messageOf, notify } from "../sync/failures.js";
 import { CHUNK_BYTES, REFUSED } from "../sync/wire.js";

@@ -1,6 +1,6 @@
 // The names of documents, and how the path of a request leads to one.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 
 const LONGEST_NAME_BYTES = 1_024;
 /** The most segments of a base path that `splitsOf` tries. Each costs a look at the storage. */

@@ -1,6 +1,6 @@
 // The options of `serveDocuments`, and their validation.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { SHORTEST_TOKEN } from "./access.js";
 import { DEFAULT_BASE_PATH } from "./names.js";
 import { originOf } from "./origins.js";

@@ -1,8 +1,8 @@
 // The documents that a server has open. A document stays open while it has users or edits that are not yet stored.
 
 import { sessionOf } from "../doc/session.js";
-import { QuorateError } from "../error.js";
-import { Doc } from "../node.js";
+import { QuorateError } from "../../shared/error.js";
+import { Doc } from "../../node.js";
 import { messageOf, storageAdvice } from "../sync/failures.js";
 import { NotCreated, chooseFill } from "./creation.js";
 import { keepOwnId, reuseOwnId } from "./own-ids.js";

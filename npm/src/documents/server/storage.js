@@ -1,5 +1,5 @@
 // The interface between the server and its storage. `directory-storage.js` and `postgres/` implement it, and
-// `npm/consumers/documents/test/storage.test.js` holds both to it.
+// `npm/consumers/documents/node/test/storage.test.js` holds both to it.
 
 /** @typedef {import("../doc/doc.js").Doc<any>} Doc */
 

@@ -1,6 +1,6 @@
 // A document that exists for one task.
 
-import { Doc } from "../node.js";
+import { Doc } from "../../node.js";
 
 /**
  * @template R

@@ -1,7 +1,7 @@
 // One WebSocket or channel of a client, from fetching the token until it closes.
 
-import { QuorateError } from "../error.js";
-import { DocState } from "../quorate.js";
+import { QuorateError } from "../../shared/error.js";
+import { DocState } from "../../quorate.js";
 import { causedBy, messageOf } from "./failures.js";
 import { Link } from "./link.js";
 import { CLOSE, CONNECT_MS, FIRST_TOKEN, REFUSED, RENEW, SILENCE_MS, TOKEN } from "./wire.js";
@@ -144,7 +144,7 @@ export class Attempt {
       this.#lastProbe = { probe, settle };
       this.#isClosing = true;
       this.#closeLink();
-      this.#socket?.send(/** @type {import("../types.js").Bytes} */ (probe));
+      this.#socket?.send(/** @type {import("../../shared/types.js").Bytes} */ (probe));
     });
   }
 

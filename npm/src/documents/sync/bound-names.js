@@ -1,7 +1,7 @@
 // Keeps a `Doc` from being synced or stored under a second name, which would copy one document into another for good.
 
 import { sessionOf } from "../doc/session.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 
 /**
  * Throws if the document already has another name in this place.

@@ -5,15 +5,15 @@
 import { rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-import { JOURNAL } from "../disk/directory.js";
+import { JOURNAL } from "../../shared/disk/directory.js";
 import { sessionOf } from "../doc/session.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Backoff } from "./backoff.js";
 import { causedBy, handled, messageOf, notify, storageAdvice } from "./failures.js";
 import { IDS_FILE, Ids } from "./ids.js";
 import { Writer } from "./writer.js";
 
-/** @typedef {import("../disk/directory.js").Directory} Directory */
+/** @typedef {import("../../shared/disk/directory.js").Directory} Directory */
 /** @typedef {import("../doc/doc.js").Doc<any>} Doc */
 /**
  * @typedef {object} Scheduler Decides when a log is merged, and when a write is encoded.

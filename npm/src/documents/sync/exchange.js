@@ -1,6 +1,6 @@
 // Syncs two documents over any transport that carries messages in both directions.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Link } from "./link.js";
 
 /** @typedef {import("../doc/doc.js").Doc} Doc */
@@ -11,15 +11,15 @@ export class Exchange {
 
   /**
    * @param {import("../doc/doc.js").Doc<any>} doc
-   * @param {(message: import("../types.js").Bytes) => void} send May throw or do nothing while there is no connection:
-   *   `start` recovers the lost messages.
+   * @param {(message: import("../../shared/types.js").Bytes) => void} send May throw or do nothing while there is no
+   *   connection: `start` recovers the lost messages.
    * @param {object} [options]
    * @param {boolean} [options.leads] Set it on a server. If a replica ID was used twice, the other side takes another.
    * @param {boolean} [options.shared] Set it if every message reaches several others, as on a message bus.
    * @param {() => void} [options.heard] Called when the other side's version has arrived and was answered.
    */
   constructor(doc, send, { leads = false, shared = false, heard } = {}) {
-    /** @param {import("../types.js").Bytes} message */
+    /** @param {import("../../shared/types.js").Bytes} message */
     const sendOrLose = (message) => {
       try {
         send(message);

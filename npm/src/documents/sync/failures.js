@@ -1,6 +1,6 @@
 // How transports and storage adapters report errors.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 
 /**
  * Reports an error as uncaught without interrupting the caller.

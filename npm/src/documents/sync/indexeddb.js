@@ -4,7 +4,7 @@
 // waiting for earlier ones, because a page that is closing can only finish what the browser already knows about.
 
 import { sessionOf } from "../doc/session.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Backoff } from "./backoff.js";
 import { bindName } from "./bound-names.js";
 import { causedBy, handled, messageOf, notify, throwLater } from "./failures.js";

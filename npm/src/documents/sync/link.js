@@ -3,9 +3,9 @@
 import { NOTHING, receive, takeBytes } from "../doc/direct.js";
 import { sessionOf } from "../doc/session.js";
 import { bytesOf } from "../doc/values.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 
-/** @typedef {import("../types.js").Bytes} Bytes */
+/** @typedef {import("../../shared/types.js").Bytes} Bytes */
 /** @typedef {import("../doc/session.js").Confirmation} Confirmation */
 
 /**

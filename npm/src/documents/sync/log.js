@@ -3,9 +3,9 @@
 import { access, realpath } from "node:fs/promises";
 import { join } from "node:path";
 
-import { Directory, JOURNAL } from "../disk/directory.js";
-import { QuorateError } from "../error.js";
-import { init } from "../node.js";
+import { Directory, JOURNAL } from "../../shared/disk/directory.js";
+import { QuorateError } from "../../shared/error.js";
+import { init } from "../../node.js";
 import { bindName } from "./bound-names.js";
 import { DirectoryLog } from "./directory-log.js";
 import { causedBy, messageOf, throwLater } from "./failures.js";

@@ -5,7 +5,7 @@
 // Every transaction makes all of its requests at once, and commits without waiting for their results. One that waited
 // would block all other tabs while this page is frozen, and a closing page would lose the writes behind it.
 
-import { unlessClosed } from "../unless-closed.js";
+import { unlessClosed } from "../../shared/unless-closed.js";
 import { compactRecords } from "./writer.js";
 
 const DATABASE = "quorate";

@@ -4,7 +4,7 @@
 // waits for a handshake that begins after it was asked for, as a socket of its own would. Otherwise it could open as a
 // user who has signed out. The new socket then hands its channels and its headers over to the earlier one.
 
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Backoff } from "./backoff.js";
 import { Carrier } from "./carrier.js";
 import { Channel } from "./channel.js";

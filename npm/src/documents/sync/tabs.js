@@ -1,7 +1,7 @@
 // Documents in several tabs, workers and frames of one browser, or threads of one Node process.
 
 import { sessionOf } from "../doc/session.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { bindName } from "./bound-names.js";
 import { Link } from "./link.js";
 

@@ -2,7 +2,7 @@
 
 import { sessionOf } from "../doc/session.js";
 import { checkFunction } from "../doc/values.js";
-import { QuorateError } from "../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { Attempt } from "./attempt.js";
 import { Backoff } from "./backoff.js";
 import { bindPath } from "./bound-names.js";

@@ -1,10 +1,10 @@
 // What a storage adapter has to write. The decisions are made in WebAssembly; the adapter only performs the writes.
 
 import { sessionOf } from "../doc/session.js";
-import { QuorateError } from "../error.js";
-import { DocState } from "../quorate.js";
+import { QuorateError } from "../../shared/error.js";
+import { DocState } from "../../quorate.js";
 
-/** @typedef {import("../types.js").Bytes} Bytes */
+/** @typedef {import("../../shared/types.js").Bytes} Bytes */
 
 /**
  * @typedef {object} WriterOptions

@@ -1,7 +1,7 @@
 // A member of a group, on a storage and a transport that the program passes in.
 
-import { whenLost } from "../../hosting/browser/indexeddb.js";
-import { inUse, isWhole, refuse, requireParts } from "../../hosting/checks.js";
+import { whenLost } from "../../shared/hosting/browser/indexeddb.js";
+import { inUse, isWhole, refuse, requireParts } from "../../shared/hosting/checks.js";
 import { Host } from "../../quorate_host.js";
 import { Driver } from "../host/driver.js";
 import { JOURNAL, readContents } from "../host/files.js";
@@ -17,8 +17,8 @@ const NAMES = { className: "RaftHost", storageOption: "storage", membersOption: 
 const REQUIRED = ["id", "machine", "storage", "transport"];
 const DEFAULTS = { members: undefined, warn: (/** @type {string} */ text) => console.warn(text) };
 
-/** @typedef {import("../../types.js").Micros} Micros */
-/** @typedef {import("../../hosting/storage.js").HostStorage} RaftStorage */
+/** @typedef {import("../../shared/types.js").Micros} Micros */
+/** @typedef {import("../../shared/hosting/storage.js").HostStorage} RaftStorage */
 /**
  * @template Command, Result
  * @template [Machine=import("../host/commands.js").StateMachine<Command, Result>]
@@ -28,7 +28,7 @@ const DEFAULTS = { members: undefined, warn: (/** @type {string} */ text) => con
  * @property {Machine} machine The state machine, in its
  *   initial state.
  * @property {RaftStorage} storage The files of this member. The host closes it when it stops, or fails to start.
- * @property {import("../../hosting/links.js").HostTransport} transport The network. The host closes it too.
+ * @property {import("../../shared/hosting/links.js").HostTransport} transport The network. The host closes it too.
  * @property {boolean} [join] Lets `open` start on a storage that holds no member. The member then waits to be added to
  *   a group by `changeMembers`. Set it only for the first start.
  * @property {number} [version] The version of your application, 0 by default. The group commits it once all members
@@ -41,8 +41,8 @@ const DEFAULTS = { members: undefined, warn: (/** @type {string} */ text) => con
  * @property {"stop-on-results" | "stop" | "warn" | "ignore"} [divergence] What to do if members differ, as for
  *   `RaftNode`.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `console.warn` by default.
- * @property {(event: import("../../hosting/events.js").NodeEvent) => unknown} [onEvent] Receives elections, absent
- *   members, a slow disk and other events.
+ * @property {(event: import("../../shared/hosting/events.js").NodeEvent) => unknown} [onEvent] Receives elections,
+ *   absent members, a slow disk and other events.
  */
 /**
  * @template Command, Result

@@ -2,10 +2,10 @@
 
 import { module } from "../host/module.js";
 
-export * from "../../error.js";
+export * from "../../shared/error.js";
 export { RaftHost } from "./host.js";
-export { IndexedDbStorage } from "../../hosting/browser/indexeddb.js";
-export { PortTransport } from "../../hosting/browser/ports.js";
+export { IndexedDbStorage } from "../../shared/hosting/browser/indexeddb.js";
+export { PortTransport } from "../../shared/hosting/browser/ports.js";
 
 /**
  * @template Command, Result
@@ -21,20 +21,20 @@ export { PortTransport } from "../../hosting/browser/ports.js";
  * @typedef {import("../host/commands.js").ManagedStateMachine<Command, Result>} ManagedStateMachine
  */
 /** @typedef {import("../host/commands.js").ApplyContext} ApplyContext */
-/** @typedef {import("../../hosting/storage.js").HostStorage} RaftStorage */
-/** @typedef {import("../../hosting/storage.js").StorageOperation} StorageOperation */
-/** @typedef {import("../../hosting/links.js").HostTransport} RaftTransport */
-/** @typedef {import("../../hosting/links.js").Link} Link */
-/** @typedef {import("../../hosting/links.js").Identity} Identity */
-/** @typedef {import("../../hosting/links.js").Receiver} Receiver */
-/** @typedef {import("../../hosting/browser/ports.js").Port} Port */
-/** @typedef {import("../../hosting/browser/ports.js").PortTransportOptions} PortTransportOptions */
+/** @typedef {import("../../shared/hosting/storage.js").HostStorage} RaftStorage */
+/** @typedef {import("../../shared/hosting/storage.js").StorageOperation} StorageOperation */
+/** @typedef {import("../../shared/hosting/links.js").HostTransport} RaftTransport */
+/** @typedef {import("../../shared/hosting/links.js").Link} Link */
+/** @typedef {import("../../shared/hosting/links.js").Identity} Identity */
+/** @typedef {import("../../shared/hosting/links.js").Receiver} Receiver */
+/** @typedef {import("../../shared/hosting/browser/ports.js").Port} Port */
+/** @typedef {import("../../shared/hosting/browser/ports.js").PortTransportOptions} PortTransportOptions */
 
 /**
  * Loads the WebAssembly module of `quorate/raft/browser`. Await it before you start a `RaftHost`.
  * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
  *
- * @param {import("../../types.js").ModuleSource | Promise<import("../../types.js").ModuleSource>} [source]
+ * @param {import("../../shared/types.js").ModuleSource | Promise<import("../../shared/types.js").ModuleSource>} [source]
  *   By default, the package's own file.
  * @returns {Promise<void>}
  */

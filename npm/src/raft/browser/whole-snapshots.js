@@ -1,7 +1,7 @@
 // Snapshots on a storage that reads and writes whole files. Each is in memory while it is used.
 
-import { QuorateError } from "../../error.js";
-import { concatenate } from "../../hosting/browser/bytes.js";
+import { QuorateError } from "../../shared/error.js";
+import { concatenate } from "../../shared/hosting/browser/bytes.js";
 import { REPLACE } from "../host/files.js";
 import { hex, sha256Now } from "../host/hash.js";
 
@@ -13,7 +13,7 @@ const HASH_BYTES = 32;
 export class WholeSnapshots {
   #storage;
 
-  /** @param {import("../../hosting/storage.js").HostStorage} storage */
+  /** @param {import("../../shared/hosting/storage.js").HostStorage} storage */
   constructor(storage) {
     this.#storage = storage;
   }

@@ -6,7 +6,7 @@ import { init as initFrom } from "./index.js";
 
 export * from "./index.js";
 
-/** @type {import("../../module.js").Init} */
+/** @type {import("../../shared/module.js").Init} */
 export function init(source) {
   return initFrom(source ?? compiled);
 }

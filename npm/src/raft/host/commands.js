@@ -1,6 +1,6 @@
 // What a node and `checkMachine` ask of a state machine, and how both encode and execute a command.
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { hasDefaultParameter } from "./default-parameter.js";
 import { isManaged, requireState } from "./state.js";
 
@@ -10,8 +10,8 @@ import { isManaged, requireState } from "./state.js";
  * @typedef {object} ApplyContext
  * @property {number} index The index of the log entry. Concurrent commands can share an entry.
  * @property {number} position The position of the command in its entry, from 0.
- * @property {import("../../types.js").Micros} time The leader's time since the Unix epoch. It never goes back, and is 0
- *   for the commands in a log that precede the ID of the group, as those of Quorate 0.2.0 do.
+ * @property {import("../../shared/types.js").Micros} time The leader's time since the Unix epoch. It never goes back,
+ *   and is 0 for the commands in a log that precede the ID of the group, as those of Quorate 0.2.0 do.
  */
 /**
  * A state machine whose `state` the node saves and restores. `apply` must be synchronous and deterministic. Apart from

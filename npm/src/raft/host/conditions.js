@@ -1,6 +1,6 @@
 // The callers who wait until the local state meets a condition.
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../shared/error.js";
 
 /** A longer timer fires at once. In milliseconds. */
 export const LONGEST_TIMER = 2 ** 31 - 1;

@@ -3,8 +3,8 @@
 // Events go to the host as they occur. Once per turn of the event loop, its outputs go to the parts that carry them
 // out: the storage, `Peers`, `Machine` and `Requests`.
 
-import { QuorateError } from "../../error.js";
-import { deliverTo } from "../../hosting/events.js";
+import { QuorateError } from "../../shared/error.js";
+import { deliverTo } from "../../shared/hosting/events.js";
 import { Conditions, LONGEST_TIMER } from "./conditions.js";
 import { Divergences } from "./divergences.js";
 import { Machine } from "./machine.js";
@@ -20,9 +20,9 @@ import { Work } from "./work.js";
  * What differs between Node and a browser.
  *
  * @typedef {object} Platform
- * @property {Pick<import("../../hosting/storage.js").HostStorage, "run" | "close">} storage
+ * @property {Pick<import("../../shared/hosting/storage.js").HostStorage, "run" | "close">} storage
  * @property {import("./snapshots.js").SnapshotStore} snapshots
- * @property {(own: import("../../hosting/links.js").Identity, peers: Peers) => Network} connect
+ * @property {(own: import("../../shared/hosting/links.js").Identity, peers: Peers) => Network} connect
  */
 /**
  * @typedef {object} Network
@@ -115,7 +115,7 @@ export class Driver {
     return this.#stopping.signal.aborted;
   }
 
-  /** @param {number} job @param {import("../../hosting/storage.js").StorageOperation[]} operations */
+  /** @param {number} job @param {import("../../shared/hosting/storage.js").StorageOperation[]} operations */
   async #store(job, operations) {
     this.#jobs += 1;
     try {

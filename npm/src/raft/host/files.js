@@ -7,7 +7,7 @@ export const ROSTER = "node.json";
 export const REPLACE = "remove this node from its group, and add one with a new ID";
 
 /**
- * @param {Pick<import("../../hosting/storage.js").HostStorage, "names" | "read">} storage
+ * @param {Pick<import("../../shared/hosting/storage.js").HostStorage, "names" | "read">} storage
  * @returns {Promise<import("../../quorate_host.js").Contents>}
  */
 export async function readContents(storage) {

@@ -1,6 +1,6 @@
 // Runs the program's state machine: executes commands, and writes and loads snapshots.
 
-import { refuse } from "../../hosting/checks.js";
+import { refuse } from "../../shared/hosting/checks.js";
 import { ASYNCHRONOUS, execute, failure, requireChunk } from "./commands.js";
 import { claimMachine } from "./reuse.js";
 import { restoreWhole, snapshotWhole } from "./state.js";

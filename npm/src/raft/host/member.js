@@ -1,7 +1,7 @@
 // The calls of a running node, which are the same on every platform.
 
-import { refuse } from "../../hosting/checks.js";
-import { MOST_BYTES } from "../../hosting/links.js";
+import { refuse } from "../../shared/hosting/checks.js";
+import { MOST_BYTES } from "../../shared/hosting/links.js";
 import { stringifyCommand } from "./commands.js";
 import { copyOf } from "./copy.js";
 import { requireVersion } from "./options.js";
@@ -25,7 +25,7 @@ const TIMEOUTS = {
   change: { timeouts: ["busy", "timeout"], late: "the membership change timed out: check `status()`, and try again" },
 };
 
-/** @typedef {import("../../types.js").Micros} Micros */
+/** @typedef {import("../../shared/types.js").Micros} Micros */
 /** @typedef {import("../types.js").RaftStatus} RaftStatus */
 /**
  * A change to one member.

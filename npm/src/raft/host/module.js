@@ -1,6 +1,6 @@
 // The WebAssembly module that holds the logic of a node.
 
-import { Module } from "../../module.js";
+import { Module } from "../../shared/module.js";
 import load from "../../quorate_host.js";
 
 export const module = new Module(load);

@@ -1,13 +1,13 @@
 // The options that a node has on every platform.
 
-import { isWhole, refuse, requireKnown } from "../../hosting/checks.js";
-import { requireListener } from "../../hosting/events.js";
+import { isWhole, refuse, requireKnown } from "../../shared/hosting/checks.js";
+import { requireListener } from "../../shared/hosting/events.js";
 import { requireMachine } from "./commands.js";
 
 /**
  * @typedef {import("./commands.js").WholeStateMachine<any, any>
  *   | import("./commands.js").ChunkedStateMachine<any, any, any>} AnyMachine
- * @typedef {import("../../hosting/events.js").Listeners} Listeners
+ * @typedef {import("../../shared/hosting/events.js").Listeners} Listeners
  * @typedef {typeof DEFAULTS & { id: number, machine: AnyMachine } & Listeners} Options
  */
 

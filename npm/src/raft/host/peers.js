@@ -1,13 +1,13 @@
 // Moves frames and snapshots between the host and its links.
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { PIECE, SNAPSHOT, Transfer } from "./transfer.js";
 
 /** The most bytes that wait for a slow peer. The host drops further messages, and Raft repeats them. */
 const MOST_QUEUED = 32 << 20;
 
 /**
- * @typedef {import("../../hosting/links.js").Link} Link
+ * @typedef {import("../../shared/hosting/links.js").Link} Link
  * @typedef {{ peer: number, link: Link, transfer: Transfer, isCongested: boolean }} Connection
  * @typedef {object} Parts
  * @property {import("../../quorate_host.js").Host} host
@@ -42,8 +42,8 @@ export class Peers {
   }
 
   /**
-   * @param {import("../../hosting/links.js").Identity} identity @param {Link} link
-   * @returns {import("../../hosting/links.js").Receiver}
+   * @param {import("../../shared/hosting/links.js").Identity} identity @param {Link} link
+   * @returns {import("../../shared/hosting/links.js").Receiver}
    */
   accept({ id: peer, disk, founders }, link) {
     const isValid = peer >= 0 && /^[0-9a-f]{16}$/.test(disk) && /^[0-9a-f]{1,16}$/.test(founders ?? "0");

@@ -1,11 +1,11 @@
 // The promises of the requests that the host is working on.
 
-import { QuorateError } from "../../error.js";
-import { refuse } from "../../hosting/checks.js";
+import { QuorateError } from "../../shared/error.js";
+import { refuse } from "../../shared/hosting/checks.js";
 import { text } from "./machine.js";
 
 /**
- * @typedef {import("../../error.js").QuorateErrorCode} Code
+ * @typedef {import("../../shared/error.js").QuorateErrorCode} Code
  * @typedef {object} Details
  * @property {() => unknown} [view] What a read calls.
  * @property {Code[]} [timeouts] The codes that this kind of request reports as `timeout`.

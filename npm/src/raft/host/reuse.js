@@ -2,7 +2,7 @@
 //
 // Memory outlasts a node only within one process, so nothing of this is stored.
 
-import { refuse } from "../../hosting/checks.js";
+import { refuse } from "../../shared/hosting/checks.js";
 import { isManaged, noteInitial } from "./state.js";
 import { changeablePartsOf } from "./storable.js";
 

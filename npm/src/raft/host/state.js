@@ -1,7 +1,7 @@
 // Saves and restores the `state` of a machine that has no `snapshot`. `core/host/FORMAT.md` specifies the format.
 
-import { QuorateError } from "../../error.js";
-import { refuse } from "../../hosting/checks.js";
+import { QuorateError } from "../../shared/error.js";
+import { refuse } from "../../shared/hosting/checks.js";
 import { parseInto, put, textOf } from "./state-text.js";
 import { changeablePartsOf, requireStorable, typeOf } from "./storable.js";
 

@@ -1,6 +1,6 @@
 // Finds the parts of a `state` that a snapshot would lose or change. The node then keeps its log instead.
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../shared/error.js";
 import { extraKeysOf, isLongAndDense } from "./lists.js";
 
 /** Decoding is recursive. A snapshot that overflows another node's stack could not replace the log. */

@@ -22,7 +22,7 @@ export class Transfer {
   #incoming;
 
   /**
-   * @param {import("../../hosting/links.js").Link} link @param {import("./snapshots.js").Snapshots} files
+   * @param {import("../../shared/hosting/links.js").Link} link @param {import("./snapshots.js").Snapshots} files
    * @param {number} delay How long a heartbeat may wait behind the pieces, in milliseconds.
    */
   constructor(link, files, delay) {

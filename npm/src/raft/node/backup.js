@@ -3,11 +3,11 @@
 import { readFile, readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 
-import { JOURNAL } from "../../disk/directory.js";
-import { lock } from "../../disk/lock.js";
-import { QuorateError } from "../../error.js";
-import { refuse } from "../../hosting/checks.js";
-import { Storage } from "../../hosting/node/storage.js";
+import { JOURNAL } from "../../shared/disk/directory.js";
+import { lock } from "../../shared/disk/lock.js";
+import { QuorateError } from "../../shared/error.js";
+import { refuse } from "../../shared/hosting/checks.js";
+import { Storage } from "../../shared/hosting/node/storage.js";
 import { ROSTER } from "../host/files.js";
 import { snapshotName } from "../host/snapshots.js";
 import { SnapshotFiles, readSnapshot } from "./snapshot-files.js";
@@ -96,7 +96,7 @@ export async function copySnapshot(from, target, index, files) {
   await target.run(commit(snapshotName(index)));
 }
 
-/** @param {string} to @returns {import("../../hosting/node/storage.js").Operation[]} */
+/** @param {string} to @returns {import("../../shared/hosting/node/storage.js").Operation[]} */
 function commit(to) {
   return [{ do: "sync", file: TEMPORARY }, { do: "rename", file: TEMPORARY, to }, { do: "syncDirectory" }];
 }

@@ -1,8 +1,8 @@
 // `quorate/raft/node`: a member of a group as a Node program.
 
-import { QuorateError } from "../../error.js";
-import { refuse } from "../../hosting/checks.js";
-import { registerMetrics } from "../../hosting/node/metrics.js";
+import { QuorateError } from "../../shared/error.js";
+import { refuse } from "../../shared/hosting/checks.js";
+import { registerMetrics } from "../../shared/hosting/node/metrics.js";
 import { Member } from "../host/member.js";
 import { init } from "../index-node.js";
 import { writeBackup } from "./backup.js";
@@ -10,9 +10,9 @@ import { loadHost } from "./module.js";
 import { openNode } from "./open.js";
 import { checked, checkedSource } from "./options.js";
 
-export * from "../../error.js";
+export * from "../../shared/error.js";
 
-/** @typedef {import("../../types.js").Micros} Micros */
+/** @typedef {import("../../shared/types.js").Micros} Micros */
 /** @typedef {import("../host/member.js").MemberChange} MemberChange */
 /**
  * @template Command, Result
@@ -35,7 +35,7 @@ export * from "../../error.js";
  * @template Command, Result
  * @typedef {import("./options.js").StreamingStateMachine<Command, Result>} StreamingStateMachine
  */
-/** @typedef {import("../../hosting/events.js").NodeEvent} NodeEvent */
+/** @typedef {import("../../shared/hosting/events.js").NodeEvent} NodeEvent */
 /** @typedef {import("../host/divergences.js").Divergence} Divergence */
 /** @typedef {import("../host/commands.js").ApplyContext} ApplyContext */
 /** @typedef {import("../types.js").RaftStatus} RaftStatus */
@@ -138,7 +138,7 @@ export class RaftNode extends Member {
   /**
    * Adds this node's metrics to a `Registry` of the package `prom-client`, until it stops.
    *
-   * @param {import("../../hosting/node/metrics.js").MetricsRegistry} registry
+   * @param {import("../../shared/hosting/node/metrics.js").MetricsRegistry} registry
    */
   registerMetrics(registry) {
     const { driver } = this.#parts;

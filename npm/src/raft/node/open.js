@@ -1,9 +1,9 @@
 // Starts the driver on a directory and on WebSockets.
 
-import { refuse } from "../../hosting/checks.js";
-import { Certificate } from "../../hosting/node/certificate.js";
-import { Storage } from "../../hosting/node/storage.js";
-import { Transport } from "../../hosting/node/transport.js";
+import { refuse } from "../../shared/hosting/checks.js";
+import { Certificate } from "../../shared/hosting/node/certificate.js";
+import { Storage } from "../../shared/hosting/node/storage.js";
+import { Transport } from "../../shared/hosting/node/transport.js";
 import { Host } from "../../quorate_host.js";
 import { Driver } from "../host/driver.js";
 import { REPLACE, readContents } from "../host/files.js";
@@ -12,7 +12,7 @@ import { BACKUP, copySnapshot, lockSource, readSource, requireUnused } from "./b
 import { SnapshotFiles } from "./snapshot-files.js";
 
 /** @typedef {import("./options.js").Options} Options */
-/** @typedef {import("../../hosting/node/transport.js").Owner} Owner */
+/** @typedef {import("../../shared/hosting/node/transport.js").Owner} Owner */
 /** @typedef {ReturnType<typeof import("./options.js").checkedSource>} Source */
 /** @typedef {{ driver: Driver, storage: Storage, transport: Transport }} Parts */
 

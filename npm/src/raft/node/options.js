@@ -1,7 +1,7 @@
 // What a node is told when it starts.
 
-import { isWhole, refuse } from "../../hosting/checks.js";
-import { DEFAULTS, checkProcess } from "../../hosting/node/options.js";
+import { isWhole, refuse } from "../../shared/hosting/checks.js";
+import { DEFAULTS, checkProcess } from "../../shared/hosting/node/options.js";
 import { withDefaults } from "../host/options.js";
 
 /**
@@ -26,18 +26,18 @@ import { withDefaults } from "../host/options.js";
  * @property {number} [fileMode] The permissions of the node's files and backups: `0o600` by default.
  * @property {{ cert: string | Buffer, key: string | Buffer, ca?: string | Buffer }} [tls] The certificate of this
  *   node, and the authority that signed the certificates of its peers.
- * @property {import("../../types.js").Micros} [timeout] How long `propose`, `read` and `openSession` wait: 10 seconds
- *   by default.
- * @property {import("../../types.js").Micros} [electionTimeout] How long a leader may be silent before an election:
- *   half a second by default. Use the same value on all nodes.
+ * @property {import("../../shared/types.js").Micros} [timeout] How long `propose`, `read` and `openSession` wait: 10
+ *   seconds by default.
+ * @property {import("../../shared/types.js").Micros} [electionTimeout] How long a leader may be silent before an
+ *   election: half a second by default. Use the same value on all nodes.
  * @property {number} [snapshotBytes] The log growth that triggers a snapshot: 16 MiB by default, and at least a
  *   quarter of the previous snapshot.
  * @property {"stop-on-results" | "stop" | "warn" | "ignore"} [divergence] What to do if nodes differ. By default
  *   (`stop-on-results`), a node whose results differ from those of a majority stops with the code `diverged`. With
  *   `stop`, so does one whose snapshot differs. With `warn`, none stops.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
- * @property {(event: import("../../hosting/events.js").NodeEvent) => unknown} [onEvent] Receives elections, absent
- *   members, a slow disk and other events.
+ * @property {(event: import("../../shared/hosting/events.js").NodeEvent) => unknown} [onEvent] Receives elections,
+ *   absent members, a slow disk and other events.
  */
 /**
  * @template Command, Result

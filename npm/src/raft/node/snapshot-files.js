@@ -5,8 +5,8 @@ import { statfsSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { Readable } from "node:stream";
 
-import { QuorateError } from "../../error.js";
-import { PRIVATE } from "../../hosting/node/storage.js";
+import { QuorateError } from "../../shared/error.js";
+import { PRIVATE } from "../../shared/hosting/node/storage.js";
 import { REPLACE } from "../host/files.js";
 
 const HASH_BYTES = 32;
@@ -18,7 +18,7 @@ export class SnapshotFiles {
   #reserve;
 
   /**
-   * @param {import("../../hosting/node/storage.js").Storage} storage
+   * @param {import("../../shared/hosting/node/storage.js").Storage} storage
    * @param {() => number} reserve Returns the free bytes that a journal on the same volume needs.
    */
   constructor(storage, reserve) {

@@ -1,7 +1,7 @@
 // The module of `quorate/crdt`, and its four classes.
 
-import load, * as generated from "../quorate_crdt.js";
-import { Module } from "../module.js";
+import load, * as generated from "../../quorate_crdt.js";
+import { Module } from "../../shared/module.js";
 import { completeCounter, completeRegister, completeSet } from "../standalone.js";
 
 export const module = new Module(load);
@@ -29,7 +29,8 @@ export class OrSet extends generated.OrSet {
   /**
    * Creates an empty set.
    *
-   * @param {import("../types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
+   * @param {import("../../shared/types.js").StandaloneOptions} options Identifies the replica, and can limit its
+   *   tombstones.
    */
   constructor(options) {
     module.require("new OrSet");
@@ -39,7 +40,7 @@ export class OrSet extends generated.OrSet {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("../types.js").DecodeOptions} [options]
+   * @param {import("../../shared/types.js").DecodeOptions} [options]
    * @returns {OrSet}
    */
   static decode(bytes, options) {
@@ -65,7 +66,8 @@ export class GCounter extends generated.GCounter {
   /**
    * Creates a counter with the value zero.
    *
-   * @param {import("../types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
+   * @param {import("../../shared/types.js").StandaloneOptions} options Identifies the replica, and can limit its
+   *   tombstones.
    */
   constructor(options) {
     module.require("new GCounter");
@@ -75,7 +77,7 @@ export class GCounter extends generated.GCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("../types.js").DecodeOptions} [options]
+   * @param {import("../../shared/types.js").DecodeOptions} [options]
    * @returns {GCounter}
    */
   static decode(bytes, options) {
@@ -103,7 +105,8 @@ export class PnCounter extends generated.PnCounter {
   /**
    * Creates a counter with the value zero.
    *
-   * @param {import("../types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
+   * @param {import("../../shared/types.js").StandaloneOptions} options Identifies the replica, and can limit its
+   *   tombstones.
    */
   constructor(options) {
     module.require("new PnCounter");
@@ -113,7 +116,7 @@ export class PnCounter extends generated.PnCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("../types.js").DecodeOptions} [options]
+   * @param {import("../../shared/types.js").DecodeOptions} [options]
    * @returns {PnCounter}
    */
   static decode(bytes, options) {
@@ -141,7 +144,8 @@ export class LwwRegister extends generated.LwwRegister {
   /**
    * Creates an empty register.
    *
-   * @param {import("../types.js").StandaloneOptions} options Identifies the replica, and can limit its tombstones.
+   * @param {import("../../shared/types.js").StandaloneOptions} options Identifies the replica, and can limit its
+   *   tombstones.
    */
   constructor(options) {
     module.require("new LwwRegister");
@@ -151,7 +155,7 @@ export class LwwRegister extends generated.LwwRegister {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("../types.js").DecodeOptions} [options]
+   * @param {import("../../shared/types.js").DecodeOptions} [options]
    * @returns {LwwRegister}
    */
   static decode(bytes, options) {

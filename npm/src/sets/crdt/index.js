@@ -2,15 +2,15 @@
 
 import { module } from "./classes.js";
 
-export * from "../error.js";
-export * from "../types.js";
+export * from "../../shared/error.js";
+export * from "../../shared/types.js";
 export { GCounter, LwwRegister, OrSet, PnCounter } from "./classes.js";
 
 /**
  * Loads the WebAssembly module of `quorate/crdt`. Await it before you use anything else from this entry point.
  * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
  *
- * @param {import("../types.js").ModuleSource | Promise<import("../types.js").ModuleSource>} [source]
+ * @param {import("../../shared/types.js").ModuleSource | Promise<import("../../shared/types.js").ModuleSource>} [source]
  *   By default, the package's own file.
  * @returns {Promise<void>}
  */

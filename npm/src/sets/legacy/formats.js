@@ -1,7 +1,7 @@
 // The legacy JSON formats: the generated functions, with their types and a check that `init` has finished.
 
-import load, * as generated from "../quorate_legacy.js";
-import { Module } from "../module.js";
+import load, * as generated from "../../quorate_legacy.js";
+import { Module } from "../../shared/module.js";
 
 /** @typedef {import("./legacy-types.js").LegacyJson} LegacyJson */
 
@@ -37,12 +37,12 @@ export function mergeSets(first, second) {
  *
  * @param {LegacyJson} json
  * @param {{ node: number }} options
- * @returns {import("../types.js").Bytes}
+ * @returns {import("../../shared/types.js").Bytes}
  */
 export function importSet(json, options) {
   module.require("importSet");
   const [random = 0n] = crypto.getRandomValues(new BigUint64Array(1));
-  return /** @type {import("../types.js").Bytes} */ (generated.importSet(json, options, random));
+  return /** @type {import("../../shared/types.js").Bytes} */ (generated.importSet(json, options, random));
 }
 
 /**

@@ -1,6 +1,6 @@
 // The contents of legacy documents, as plain data.
 
-import type { Bytes } from "../types.js";
+import type { Bytes } from "../../shared/types.js";
 
 /** A JSON document, as text or as UTF-8 bytes. */
 export type LegacyJson = string | Uint8Array;

@@ -1,9 +1,9 @@
 // `quorate/legacy` in Node.
 
-import { readPackaged } from "../packaged.js";
+import { readPackaged } from "../../shared/packaged.js";
 import { module } from "./formats.js";
 
-export * from "../error.js";
+export * from "../../shared/error.js";
 export * from "./legacy-types.js";
 export {
   exportSet,
@@ -22,10 +22,10 @@ export {
   writeRegister,
 } from "./formats.js";
 
-const file = () => new URL("../quorate_legacy_bg.wasm", import.meta.url);
-const script = () => import("../quorate_legacy_bg.embedded.js");
+const file = () => new URL("../../quorate_legacy_bg.wasm", import.meta.url);
+const script = () => import("../../quorate_legacy_bg.embedded.js");
 
-/** @type {import("../module.js").Init} */
+/** @type {import("../../shared/module.js").Init} */
 export function init(source) {
   return module.loadOnce(() => source ?? readPackaged(file, script));
 }

@@ -1,10 +1,10 @@
 // The generated class, behind the guards that generated code does not have.
 
-import load, * as generated from "../quorate_replica.js";
-import { QuorateError } from "../error.js";
-import { refuseFreed } from "../freed.js";
-import { concatenate } from "../hosting/browser/bytes.js";
-import { Module } from "../module.js";
+import load, * as generated from "../../quorate_replica.js";
+import { QuorateError } from "../../shared/error.js";
+import { refuseFreed } from "../../shared/freed.js";
+import { concatenate } from "../../shared/hosting/browser/bytes.js";
+import { Module } from "../../shared/module.js";
 
 export const module = new Module(load);
 
@@ -37,8 +37,8 @@ export class TagReplica extends generated.TagReplica {
    * Starts a member from `options.saved`, or without any tags. A damaged file throws `bad-bytes`.
    *
    * @param {import("./types.js").TagReplicaOptions} options
-   * @param {import("../types.js").Micros} [now] The system clock by default. If you pass your own time, pass it to
-   *   every `step` too.
+   * @param {import("../../shared/types.js").Micros} [now] The system clock by default. If you pass your own time, pass
+   *   it to every `step` too.
    */
   constructor(options, now) {
     module.require("new TagReplica");
@@ -63,7 +63,7 @@ export class TagReplica extends generated.TagReplica {
    *
    * @override
    * @param {import("./types.js").TagInput} input
-   * @param {import("../types.js").Micros} [now] The system clock by default.
+   * @param {import("../../shared/types.js").Micros} [now] The system clock by default.
    * @returns {import("./types.js").TagEffects}
    */
   step(input, now) {

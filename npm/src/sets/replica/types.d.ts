@@ -1,6 +1,6 @@
 // The plain data of `quorate/replica`.
 
-import type { Bytes, Micros } from "../types.js";
+import type { Bytes, Micros } from "../../shared/types.js";
 
 export interface TagReplicaOptions {
   /** The name of the group. Members with different names do not sync. A file without a name adopts it. */

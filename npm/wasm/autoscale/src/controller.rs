@@ -1,4 +1,5 @@
-//! The kernel's controller, one step at a time. `autoscale/controller.js` supplies the timers and awaits the promises.
+//! The kernel's controller, one step at a time. `autoscaling/autoscale/controller.js` supplies the timers and awaits
+//! the promises.
 
 use js_sys::{Array, Object, Reflect};
 use quorate_autoscale::controller::{

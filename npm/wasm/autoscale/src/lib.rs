@@ -17,6 +17,8 @@ pub use controller::ControllerCore;
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
 const IMPORTED_TYPES: &str = r#"
-import type { Decision, Executed, Policy, Rule, RulePolicy, Seen, StrategyName } from "./autoscale/autoscale-types.js";
-import type { Step } from "./autoscale/controller-types.js";
+import type {
+  Decision, Executed, Policy, Rule, RulePolicy, Seen, StrategyName,
+} from "./autoscaling/autoscale/autoscale-types.js";
+import type { Step } from "./autoscaling/autoscale/controller-types.js";
 "#;

@@ -1,4 +1,5 @@
-//! The legacy JSON formats, for JavaScript. `legacy/formats.js` has the types and the documentation of these functions.
+//! The legacy JSON formats, for JavaScript. `sets/legacy/formats.js` has the types and the documentation of these
+//! functions.
 
 mod convert;
 mod set;

@@ -18,8 +18,10 @@ use quorate_wasm::plain::plain;
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
 const IMPORTED_TYPES: &str = r#"
-import type { Policy, StrategyName } from "./autoscale/autoscale-types.js";
-import type { Manifest, ManifestOptions, ReadOptions, WrittenManifest } from "./manifests/manifest-types.js";
+import type { Policy, StrategyName } from "./autoscaling/autoscale/autoscale-types.js";
+import type {
+  Manifest, ManifestOptions, ReadOptions, WrittenManifest,
+} from "./autoscaling/manifests/manifest-types.js";
 "#;
 
 /// The fields of an options object that say how large a node is.

@@ -1,4 +1,4 @@
-//! Passes the effects of a step to `replica/effects.js`, which makes the plain objects.
+//! Passes the effects of a step to `sets/replica/effects.js`, which makes the plain objects.
 
 use quorate_replica::{TagEffects, TagReplica};
 use quorate_wasm::error::QuorateError;
@@ -7,7 +7,7 @@ use quorate_wasm::strings::array_of_few;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-#[wasm_bindgen(raw_module = "./replica/effects.js")]
+#[wasm_bindgen(raw_module = "./sets/replica/effects.js")]
 extern "C" {
     #[wasm_bindgen(js_name = newEffects)]
     fn new_effects(alarm: Option<String>) -> JsValue;

@@ -17,7 +17,7 @@ use quorate_wasm::strings::{array_of, array_of_few};
 /// The types of the data are written by hand and travel with the package.
 #[wasm_bindgen(typescript_custom_section)]
 const IMPORTED_TYPES: &str = r#"
-import type { Stability, TagEffects, TagInput, TagReplicaOptions } from "./replica/types.js";
+import type { Stability, TagEffects, TagInput, TagReplicaOptions } from "./sets/replica/types.js";
 "#;
 
 /// Tags on objects, replicated between the members of a group, without I/O.

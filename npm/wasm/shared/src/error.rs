@@ -143,7 +143,7 @@ impl Code {
     }
 }
 
-#[wasm_bindgen(raw_module = "./error.js")]
+#[wasm_bindgen(raw_module = "./shared/error.js")]
 extern "C" {
     /// The class as scripts see it.
     #[wasm_bindgen(js_name = QuorateError)]

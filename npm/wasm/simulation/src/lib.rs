@@ -25,7 +25,7 @@ use quorate_wasm::rule::ScriptRule;
 const IMPORTED_TYPES: &str = r#"
 import type {
   Action, Focus, MeasureOptions, Measurements, Preset, Progress, Rule, Scenario, Snapshot, TraceFile,
-} from "./simulation-types.js";
+} from "./simulation/simulation-types.js";
 "#;
 
 /// A deterministic simulation of a cluster: the production code runs over a simulated network, disks and

@@ -1,9 +1,9 @@
-//! The functions of `npm/src/standalone-results.js`, which build updates and merge reports as plain objects.
+//! The functions of `npm/src/sets/standalone-results.js`, which build updates and merge reports as plain objects.
 
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-#[wasm_bindgen(raw_module = "./standalone-results.js")]
+#[wasm_bindgen(raw_module = "./sets/standalone-results.js")]
 extern "C" {
     #[wasm_bindgen(js_name = newReport)]
     pub(crate) fn new_report(

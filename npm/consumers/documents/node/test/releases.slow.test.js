@@ -14,7 +14,7 @@ import { scratch } from "../hosts.js";
 import { Network, generator, send } from "../replicas.js";
 
 await init();
-const peers = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers");
+const peers = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers");
 const packages = ["quorate-3706e79a.tgz", "quorate-40450d59.tgz"].filter((file) => existsSync(join(peers, file)));
 if (packages.length === 0) test("released packages", { skip: "../shared/compat/peers is missing" });
 const seeds = 10 * Number(process.env.QUORATE_EFFORT ?? 5);

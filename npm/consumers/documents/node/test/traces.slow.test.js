@@ -9,7 +9,7 @@ import { gunzipSync } from "node:zlib";
 import { Doc, init } from "quorate";
 
 await init();
-const folder = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/data/editing-traces");
+const folder = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/data/editing-traces");
 const files = existsSync(folder) ? readdirSync(folder, { recursive: true }) : [];
 
 function edit(doc, { patches }) {

@@ -9,7 +9,7 @@ import { Doc, init } from "quorate";
 import { snapshot } from "quorate/snapshot";
 
 await init();
-const guide = readFileSync(join(process.env.QUORATE_ROOT ?? "../../..", "docs/guides/trees.md"), "utf8");
+const guide = readFileSync(join(process.env.QUORATE_ROOT ?? "../../../..", "docs/guides/trees.md"), "utf8");
 const source = guide.match(/```js\n(.*?)```/s)[1].replace(/^import .*/gm, "");
 const { move, parentsOf } = new Function("snapshot", `${source}; return { move, parentsOf };`)(snapshot);
 

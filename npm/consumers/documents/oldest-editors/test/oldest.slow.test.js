@@ -6,7 +6,7 @@ import { registerHooks } from "node:module";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 
-const editors = pathToFileURL(`${process.env.QUORATE_ROOT}/npm/consumers/editors/`).href;
+const editors = pathToFileURL(`${process.env.QUORATE_ROOT}/npm/consumers/documents/editors/`).href;
 
 // The imported tests must find this folder's packages, and not those beside them.
 registerHooks({

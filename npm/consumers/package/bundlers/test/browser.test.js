@@ -86,8 +86,8 @@ test("no bundler", async (t) => {
   await cp("node_modules/quorate/dist", `${folder}/quorate`, { recursive: true });
   const imports = {
     quorate: "./quorate/index.js",
-    "quorate/crdt": "./quorate/crdt/index.js",
-    "quorate/tabs": "./quorate/sync/tabs.js",
+    "quorate/crdt": "./quorate/sets/crdt/index.js",
+    "quorate/tabs": "./quorate/documents/sync/tabs.js",
   };
   const page = `<!doctype html><body>
     <script type="importmap">${JSON.stringify({ imports })}</script>

@@ -14,7 +14,7 @@ const FIELDS = ["textarea", "input"];
 const GROUPS = { anyEditor: [...FIELDS, "codemirror"], fields: FIELDS, codeMirror: ["codemirror"] };
 
 // In this copy, the cases import the packed package.
-cpSync(`${ROOT}/npm/consumers/editors/page`, "dist", { recursive: true });
+cpSync(`${ROOT}/npm/consumers/documents/editors/page`, "dist", { recursive: true });
 cpSync("node_modules/quorate/dist/quorate_bg.wasm", "dist/quorate_bg.wasm");
 cpSync("node_modules/quorate/dist/quorate_crdt_bg.wasm", "dist/quorate_crdt_bg.wasm");
 writeFileSync("dist/index.html", '<!doctype html><meta charset="utf-8"><body>');

@@ -89,7 +89,7 @@ for (const entry of Object.keys(exports).filter((entry) => !/\.(wasm|json)$/.tes
 }
 
 test("errors.md has a row for each error code, and for no other", async () => {
-  const types = await readFile(join(PACKAGE, "dist/error.d.ts"), "utf8");
+  const types = await readFile(join(PACKAGE, "dist/shared/error.d.ts"), "utf8");
   const page = await readFile(join(REFERENCE, "errors.md"), "utf8");
   const codes = [...types.matchAll(/^\s*\| "([a-z-]+)"/gm)].map(([, code]) => code);
   const rows = [...page.matchAll(/^\| `([a-z-]+)` \|[^|\n]+\|[^|\n]+\|$/gm)].map(([, code]) => code);

@@ -296,7 +296,7 @@ test("what is saved today says what went in", async (t) => {
   const lines = Object.entries(expected).map(([file, says]) => `${JSON.stringify(file)}: ${JSON.stringify(says)}`);
   writeFileSync(join(folder, "reads.json"), `{\n${lines.join(",\n")}\n}\n`);
   // This test runs in a copy, and the release belongs in the project.
-  addRelease(`${process.env.QUORATE_ROOT}/npm/consumers/stored/releases`, process.env.QUORATE_RELEASE, folder);
+  addRelease(`${process.env.QUORATE_ROOT}/npm/consumers/package/stored/releases`, process.env.QUORATE_RELEASE, folder);
 });
 
 const releases = fileURLToPath(new URL("../releases/", import.meta.url));

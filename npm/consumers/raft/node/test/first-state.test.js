@@ -13,7 +13,7 @@ import * as current from "quorate/raft/browser";
 import { LIMIT, Nodes } from "../nodes.js";
 import { Bus, startHost } from "../ports.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-40450d59.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
 const MIXED = { ...LIMIT, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 
 /** A machine that sells tickets, and answers with the list of buyers. */

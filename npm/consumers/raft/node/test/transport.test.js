@@ -11,7 +11,7 @@ import { Hosts, MESSAGE } from "../hosts.js";
 import { LIMIT, internal, signal } from "../nodes.js";
 
 const [{ Transport }, { PIECE, Transfer }, { Peers }] = await Promise.all(
-  ["../../hosting/node/transport.js", "../host/transfer.js", "../host/peers.js"].map(internal),
+  ["../../shared/hosting/node/transport.js", "../host/transfer.js", "../host/peers.js"].map(internal),
 );
 const BATCH = 4;
 

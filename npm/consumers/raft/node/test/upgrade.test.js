@@ -15,7 +15,7 @@ import { Load } from "../load.js";
 import { counter } from "../nodes.js";
 import { Bus, startHost } from "../ports.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
 const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 const OPTIONS = { electionTimeout: 300_000, snapshotBytes: 20_000 };
 /** How many writes are answered between two steps. */

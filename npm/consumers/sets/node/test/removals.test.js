@@ -15,7 +15,7 @@ import { generator } from "../random.js";
 
 await Promise.all([init(), main.init()]);
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-40450d59.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
 const MIXED = { skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 const ELEMENTS = Array.from({ length: 2_000 }, (_, index) => `${Math.imul(index, 2_654_435_761) >>> 0}`);
 

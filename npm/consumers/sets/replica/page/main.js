@@ -1,7 +1,11 @@
 // Opens the tags, and gives the tests the package and a way to hold back this tab's messages.
 
-// The fragment of the URL may name the directory of another release.
-const loading = import(`../${location.hash.slice(1) || "node_modules/quorate"}/dist/replica/browser/index.js`);
+/** The fragment of the URL may name the directory of another release, whose files lie elsewhere. */
+async function loadPackage() {
+  const folder = `/${location.hash.slice(1) || "node_modules/quorate"}`;
+  const { exports } = await (await fetch(`${folder}/package.json`)).json();
+  return import(`${folder}/${exports["./replica/browser"].default}`);
+}
 
 const { postMessage } = BroadcastChannel.prototype;
 /** The messages that wait for `release`, once `hold` was called. */
@@ -19,7 +23,7 @@ function release() {
 }
 
 const heard = [];
-const opened = loading.then(async (quorate) => {
+const opened = loadPackage().then(async (quorate) => {
   const tags = await quorate.TagTabs.open("mail");
   tags.subscribe((changes) => heard.push(changes ?? "another tab"));
   Object.assign(globalThis, { quorate, tags });

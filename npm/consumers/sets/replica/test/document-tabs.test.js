@@ -9,7 +9,7 @@ import { LIMIT } from "../support.js";
 
 /** Runs in a tab. It defines `openDocument`, whose promise `ended` resolves when the document is deleted. */
 async function loadPackage() {
-  const paths = ["index.js", "sync/indexeddb.js", "sync/tabs.js"];
+  const paths = ["index.js", "documents/sync/indexeddb.js", "documents/sync/tabs.js"];
   const modules = await Promise.all(paths.map((path) => import(`/node_modules/quorate/dist/${path}`)));
   const { Doc, connectTabs, init, storeInBrowser } = Object.assign({}, ...modules);
   await init();

@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 import { profile } from "../devtools.js";
 import { LIMIT } from "../support.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-40450d59.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-40450d59.tgz");
 const MIXED = { ...LIMIT, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 
 const add = (tab, tag) => tab.evaluate((it) => tags.add("mail", it), tag);

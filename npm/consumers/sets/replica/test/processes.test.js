@@ -12,7 +12,7 @@ import { TagProcess } from "quorate/replica/node";
 
 import { LIMIT, SECRET, directory, until } from "../support.js";
 
-const CERTIFICATE = pathToFileURL(join(process.env.QUORATE_ROOT, "npm/consumers/raft/certificate.js"));
+const CERTIFICATE = pathToFileURL(join(process.env.QUORATE_ROOT, "npm/consumers/raft/node/certificate.js"));
 
 /** Returns a function that opens a member, whose `warnings` are collected. */
 async function opener(t) {
@@ -204,7 +204,6 @@ test("the entry point imports nothing of Raft or of documents", async () => {
     const imports = (await readFile(file, "utf8")).matchAll(/(?:from|import)\s*"(\.[^"]+)"/g);
     for (const [, path] of imports) files.add(join(dirname(file), path));
   }
-  const tops = new Set([...files].map((file) => relative(join(entry, "../../.."), file).split(/[\\/.]/)[0]));
-  const expected = ["disk", "error", "freed", "hosting", "module", "packaged", "quorate_replica", "replica"];
-  assert.deepEqual([...tops].sort(), expected);
+  const tops = new Set([...files].map((file) => relative(join(entry, "../../../.."), file).split(/[\\/.]/)[0]));
+  assert.deepEqual([...tops].sort(), ["quorate_replica", "sets", "shared"]);
 });

@@ -24,10 +24,8 @@ test("all tabs have the same tags, and hear of each change, down to the last tab
   await second.close();
   assert.deepEqual(await (await open()).evaluate(() => tags.objects()), ["mail-1"]);
 
-  const foreign = [...downloads].filter((path) => /\/dist\/(?!replica\/|hosting\/|quorate_replica)/.test(path));
-  const names = foreign.map((path) => path.split("/dist/")[1]);
-  const shared = ["error.js", "freed.js", "module.js", "unless-closed.js"];
-  assert.deepEqual(names.sort(), shared, "nothing of Raft or documents is loaded");
+  const foreign = [...downloads].filter((path) => /\/dist\/(?!sets\/replica\/|shared\/|quorate_replica)/.test(path));
+  assert.deepEqual(foreign, [], "nothing of Raft or documents is loaded");
 });
 
 test("a call whose answer was lost resolves, and does not bring back a removed tag", LIMIT, async (t) => {

@@ -11,7 +11,7 @@ import * as current from "quorate/replica";
 
 import { SEEDS, directory, seeded } from "../support.js";
 
-const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
+const PACKAGE = join(process.env.QUORATE_ROOT ?? "../../../..", "../shared/compat/peers/quorate-3706e79a.tgz");
 const LIMIT = { timeout: 120_000, skip: !existsSync(PACKAGE) && "../shared/compat/peers is missing" };
 const IDS = [1, 2, 3];
 const STEP_MICROS = 50_000;

@@ -3,7 +3,7 @@
 
 import { readFile } from "node:fs/promises";
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 import { messageOf } from "../../sync/failures.js";
 import { serve } from "./serve.js";
 import { HELP, readSettings } from "./settings.js";
@@ -16,7 +16,7 @@ try {
   if (command === "help") {
     console.log(HELP);
   } else if (command === "version") {
-    console.log(JSON.parse(await readFile(new URL("../../../package.json", import.meta.url), "utf8")).version);
+    console.log(JSON.parse(await readFile(new URL("../../../../package.json", import.meta.url), "utf8")).version);
   } else {
     process.exitCode = (await COMMANDS[command](settings)) ? 0 : 1;
   }

@@ -2,7 +2,7 @@
 
 import { parseArgs } from "node:util";
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 import { messageOf } from "../../sync/failures.js";
 import { DEFAULT_LIMITS as LIMITS } from "../options.js";
 

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { stat } from "node:fs/promises";
 
-import { init } from "../../node.js";
+import { init } from "../../../node.js";
 import { messageOf } from "../../sync/failures.js";
 import { openStorage } from "../open-storage.js";
 import { withTemporaryDoc } from "../temporary.js";

@@ -1,6 +1,6 @@
 // The followers that run in one server.
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 import { Runner } from "./runner.js";
 
 /**

@@ -1,6 +1,6 @@
 // The interface between a follower and the storage, which knows the documents that it has yet to handle.
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 
 /** @typedef {Required<import("../options.js").FollowOptions>} Settings */
 

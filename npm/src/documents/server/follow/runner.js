@@ -3,7 +3,7 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 import { messageOf } from "../../sync/failures.js";
 import { withTemporaryDoc } from "../temporary.js";
 

@@ -1,6 +1,6 @@
 // Lends a transaction to one call of a follower's handler.
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 import { handled } from "../../sync/failures.js";
 
 /** Catches the habit of wrapping statements in a transaction, which would record the change as handled too early. */

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 import { causedBy, messageOf } from "../../sync/failures.js";
 import { adoptRecord, deleteStored } from "../deletion-records.js";
 import { withFirstContents } from "../first-contents.js";

@@ -1,7 +1,8 @@
-// Performs the requests of one document's shared log. `products/documents/core/src/sync/shared.rs` decides what they are.
+// Performs the requests of one document's shared log. `products/documents/core/src/sync/shared.rs` decides what they
+// are.
 
 import { sessionOf } from "../../doc/session.js";
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 import { Backoff } from "../../sync/backoff.js";
 import { causedBy, handled, messageOf } from "../../sync/failures.js";
 import { scheduleLoad, scheduleWrite } from "../scheduler.js";

@@ -1,6 +1,6 @@
 // The tables and functions in PostgreSQL, and their versions. `products/documents/core/FORMAT.md` describes them.
 
-import { QuorateError } from "../../error.js";
+import { QuorateError } from "../../../shared/error.js";
 import { causedBy } from "../../sync/failures.js";
 import { databaseError } from "./database.js";
 import { REVISIONS } from "./revisions.js";

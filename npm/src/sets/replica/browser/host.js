@@ -1,8 +1,8 @@
 // A member of a group, on a storage and a transport that the program passes in.
 
-import { whenLost } from "../../hosting/browser/indexeddb.js";
-import { inUse, refuse, requireId, requireKnown, requireParts } from "../../hosting/checks.js";
-import { requireListener } from "../../hosting/events.js";
+import { whenLost } from "../../../shared/hosting/browser/indexeddb.js";
+import { inUse, refuse, requireId, requireKnown, requireParts } from "../../../shared/hosting/checks.js";
+import { requireListener } from "../../../shared/hosting/events.js";
 import { Driver } from "../host/driver.js";
 import { recoverFile } from "../host/file.js";
 import { Member, TUNING } from "../host/member.js";
@@ -10,18 +10,18 @@ import { init } from "../index.js";
 
 const KNOWN = ["group", "id", "members", "storage", "transport", "warn", "onEvent", ...TUNING];
 
-/** @typedef {import("../../hosting/storage.js").HostStorage} HostStorage */
-/** @typedef {import("../../hosting/events.js").NodeEvent} NodeEvent */
+/** @typedef {import("../../../shared/hosting/storage.js").HostStorage} HostStorage */
+/** @typedef {import("../../../shared/hosting/events.js").NodeEvent} NodeEvent */
 /**
  * @typedef {object} TagHostOptions
  * @property {string} group The name of the group. Members with different names do not sync.
  * @property {number} id The ID of this member, a whole number.
  * @property {readonly number[]} members The IDs of all members, including this one.
  * @property {HostStorage} storage The file of this member. The host closes it when it stops, or fails to start.
- * @property {import("../../hosting/links.js").HostTransport} transport The network. The host closes it too.
+ * @property {import("../../../shared/hosting/links.js").HostTransport} transport The network. The host closes it too.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `console.warn` by default.
  * @property {(event: NodeEvent) => unknown} [onEvent] Receives absent members, a slow disk and other events.
- * @property {import("../../types.js").Micros} [syncInterval] As for `TagReplica`.
+ * @property {import("../../../shared/types.js").Micros} [syncInterval] As for `TagReplica`.
  * @property {number} [maxTombstones] As for `TagReplica`.
  */
 

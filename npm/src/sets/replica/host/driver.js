@@ -1,9 +1,9 @@
 // Drives a `TagReplica`, which makes all decisions: performs its effects, and runs its timer.
 
-import { QuorateError } from "../../error.js";
-import { deliverTo } from "../../hosting/events.js";
-import { throttled } from "../../hosting/warnings.js";
-import { metricsOf, seal, takeEvent } from "../../quorate_replica.js";
+import { QuorateError } from "../../../shared/error.js";
+import { deliverTo } from "../../../shared/hosting/events.js";
+import { throttled } from "../../../shared/hosting/warnings.js";
+import { metricsOf, seal, takeEvent } from "../../../quorate_replica.js";
 import { TagReplica } from "../replica.js";
 import { DROPPED, keep, readFile, writeFile } from "./file.js";
 import { Links } from "./links.js";
@@ -14,7 +14,7 @@ const LONGEST_WAIT = 1_000;
 
 /**
  * @typedef {import("../types.js").TagChange} TagChange
- * @typedef {import("../../hosting/storage.js").HostStorage} HostStorage
+ * @typedef {import("../../../shared/hosting/storage.js").HostStorage} HostStorage
  * @typedef {{ open(): Promise<void> | void, close(): Promise<void> | void }} Network
  * @typedef {object} DriverOptions
  * @property {string} group
@@ -23,7 +23,7 @@ const LONGEST_WAIT = 1_000;
  * @property {number | undefined} [syncInterval]
  * @property {number | undefined} [maxTombstones]
  * @property {(text: string) => void} warn
- * @property {import("../../hosting/events.js").Listeners["onEvent"]} [onEvent]
+ * @property {import("../../../shared/hosting/events.js").Listeners["onEvent"]} [onEvent]
  */
 
 export class Driver {

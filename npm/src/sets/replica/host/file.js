@@ -1,7 +1,7 @@
 // The file of a replica, as operations on a storage.
 
-import { QuorateError } from "../../error.js";
-import { concatenate } from "../../hosting/browser/bytes.js";
+import { QuorateError } from "../../../shared/error.js";
+import { concatenate } from "../../../shared/hosting/browser/bytes.js";
 import { TagReplica } from "../replica.js";
 
 const FILE = "tags";
@@ -10,7 +10,7 @@ export const DROPPED = "tags.dropped";
 /** A directory removes a file with this name if a crash has left it behind. */
 const UNFINISHED = "new-0";
 
-/** @typedef {import("../../hosting/storage.js").HostStorage} HostStorage */
+/** @typedef {import("../../../shared/hosting/storage.js").HostStorage} HostStorage */
 
 /** @param {HostStorage} storage @returns {Promise<Uint8Array | undefined>} */
 export async function readFile(storage) {

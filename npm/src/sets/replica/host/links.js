@@ -1,11 +1,11 @@
 // Moves a replica's messages over the links of a transport.
 
-import { concatenate } from "../../hosting/browser/bytes.js";
+import { concatenate } from "../../../shared/hosting/browser/bytes.js";
 import { EARLIER_PIECE, Outbox } from "./outbox.js";
 
 /**
- * @typedef {import("../../hosting/links.js").Identity} Identity
- * @typedef {import("../../hosting/links.js").Link} Link
+ * @typedef {import("../../../shared/hosting/links.js").Identity} Identity
+ * @typedef {import("../../../shared/hosting/links.js").Link} Link
  */
 
 export class Links {
@@ -34,7 +34,7 @@ export class Links {
     this.#fail = fail;
   }
 
-  /** @param {Identity} peer @param {Link} link @returns {import("../../hosting/links.js").Receiver} */
+  /** @param {Identity} peer @param {Link} link @returns {import("../../../shared/hosting/links.js").Receiver} */
   accept({ id, disk, service }, link) {
     if (service !== this.own.service) {
       throw new Error(`node ${id} belongs to another group: check its address, and its option \`group\``);

@@ -1,6 +1,6 @@
 // The subscribers of a host.
 
-import { refuse } from "../../hosting/checks.js";
+import { refuse } from "../../../shared/hosting/checks.js";
 
 /** @template Value */
 export class Listeners {

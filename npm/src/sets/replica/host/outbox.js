@@ -12,7 +12,7 @@ const MOST_QUEUED = 32 << 20;
 export const [LAST_PIECE, EARLIER_PIECE] = [0, 1];
 
 /**
- * @typedef {import("../../hosting/links.js").Link} Link
+ * @typedef {import("../../../shared/hosting/links.js").Link} Link
  * @typedef {{ bytes: Uint8Array, isState: boolean }} Message
  */
 

@@ -2,26 +2,26 @@
 
 import { randomUUID } from "node:crypto";
 
-import { refuse, requireId, requireKnown } from "../../hosting/checks.js";
-import { requireListener } from "../../hosting/events.js";
-import { Certificate } from "../../hosting/node/certificate.js";
-import { registerMetrics } from "../../hosting/node/metrics.js";
-import { DEFAULTS, checkPeers, checkProcess, isPeerUrl } from "../../hosting/node/options.js";
-import { Storage } from "../../hosting/node/storage.js";
-import { Transport } from "../../hosting/node/transport.js";
+import { refuse, requireId, requireKnown } from "../../../shared/hosting/checks.js";
+import { requireListener } from "../../../shared/hosting/events.js";
+import { Certificate } from "../../../shared/hosting/node/certificate.js";
+import { registerMetrics } from "../../../shared/hosting/node/metrics.js";
+import { DEFAULTS, checkPeers, checkProcess, isPeerUrl } from "../../../shared/hosting/node/options.js";
+import { Storage } from "../../../shared/hosting/node/storage.js";
+import { Transport } from "../../../shared/hosting/node/transport.js";
 import { Driver } from "../host/driver.js";
 import { recoverFile } from "../host/file.js";
 import { Member, TUNING } from "../host/member.js";
 import { init } from "../node.js";
 
-export * from "../../error.js";
+export * from "../../../shared/error.js";
 
 const NETWORK = ["peers", "secret", "host", "port", "acceptSecrets", "tls"];
 const KNOWN = ["group", "id", "dir", ...NETWORK, "fileMode", "warn", "onEvent", ...TUNING];
 
 /** @typedef {import("../types.js").TagChange} TagChange */
 /** @typedef {import("../types.js").Stability} Stability */
-/** @typedef {import("../../hosting/events.js").NodeEvent} NodeEvent */
+/** @typedef {import("../../../shared/hosting/events.js").NodeEvent} NodeEvent */
 /** @typedef {{ cert: string | Buffer, key: string | Buffer, ca?: string | Buffer }} Tls */
 /**
  * @typedef {object} TagProcessOptions
@@ -39,7 +39,7 @@ const KNOWN = ["group", "id", "dir", ...NETWORK, "fileMode", "warn", "onEvent", 
  * @property {number} [fileMode] The permissions of the file: `0o600` by default.
  * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
  * @property {(event: NodeEvent) => unknown} [onEvent] Receives absent members, a slow disk and other events.
- * @property {import("../../types.js").Micros} [syncInterval] As for `TagReplica`.
+ * @property {import("../../../shared/types.js").Micros} [syncInterval] As for `TagReplica`.
  * @property {number} [maxTombstones] As for `TagReplica`.
  */
 
@@ -64,7 +64,7 @@ export class TagProcess extends Member {
     /** @type {Transport | undefined} */
     let transport;
     const driver = await Driver.open({ ...all, members: membersOf(all) }, storage, (links) => {
-      /** @type {import("../../hosting/node/transport.js").Owner} */
+      /** @type {import("../../../shared/hosting/node/transport.js").Owner} */
       const owner = {
         accept: (peer, link) => links.accept(peer, link),
         isConnected: (peer) => links.isConnected(peer),
@@ -108,7 +108,7 @@ export class TagProcess extends Member {
   /**
    * Adds this member's metrics to a `Registry` of the package `prom-client`, until it stops.
    *
-   * @param {import("../../hosting/node/metrics.js").MetricsRegistry} registry
+   * @param {import("../../../shared/hosting/node/metrics.js").MetricsRegistry} registry
    */
   registerMetrics(registry) {
     registerMetrics(registry, () => this.#driver.metrics(), this.#driver.stopped());

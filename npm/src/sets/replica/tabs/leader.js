@@ -1,7 +1,7 @@
 // Answers the calls of all tabs, in the tab that holds the lock.
 
-import { QuorateError } from "../../error.js";
-import { editOnce, keepCallers } from "../../quorate_replica.js";
+import { QuorateError } from "../../../shared/error.js";
+import { editOnce, keepCallers } from "../../../quorate_replica.js";
 import { Driver } from "../host/driver.js";
 import { namesOf } from "./messages.js";
 import { TabStorage } from "./storage.js";

@@ -3,10 +3,10 @@
 // A new leader *revokes* every other that may still live: it stores the key `["revoked", ID]` among the chunks. Each
 // write first tries to add its own such key, which makes the database abort the transaction of a revoked leader.
 
-import * as idb from "../../hosting/browser/database.js";
-import { lock } from "../../hosting/browser/indexeddb.js";
+import * as idb from "../../../shared/hosting/browser/database.js";
+import { lock } from "../../../shared/hosting/browser/indexeddb.js";
 
-/** @typedef {import("../../hosting/storage.js").StorageOperation} StorageOperation */
+/** @typedef {import("../../../shared/hosting/storage.js").StorageOperation} StorageOperation */
 /**
  * @typedef {object} Claim
  * @property {number} id The ID of the new leader.
@@ -22,7 +22,7 @@ export class TabStorage {
   #database;
   #claim;
   #release;
-  /** @type {Map<string, import("../../hosting/browser/database.js").File>} */
+  /** @type {Map<string, import("../../../shared/hosting/browser/database.js").File>} */
   #files = new Map();
 
   /** @param {string} name @param {Claim} claim */

@@ -1,8 +1,8 @@
 // One tab's view of the tags that all tabs share. `messages.js` describes how they work together.
 
-import { QuorateError } from "../../error.js";
-import { hasLocks } from "../../hosting/browser/locks.js";
-import { refuse } from "../../hosting/checks.js";
+import { QuorateError } from "../../../shared/error.js";
+import { hasLocks } from "../../../shared/hosting/browser/locks.js";
+import { refuse } from "../../../shared/hosting/checks.js";
 import { Listeners } from "../host/listeners.js";
 import { init } from "../index.js";
 import { Election } from "./election.js";

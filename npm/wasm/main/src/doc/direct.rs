@@ -1,4 +1,5 @@
-//! The most frequent calls, with their arguments and results in one buffer. `doc/direct.js` is the other side.
+//! The most frequent calls, with their arguments and results in one buffer. `documents/doc/direct.js` is the other
+//! side.
 //!
 //! Generated calls allocate for each argument, and return an array. These take and return only numbers.
 

@@ -25,7 +25,7 @@ pub(super) fn show(json: &Json) -> JsValue {
     Array::of2(&pieces, &bytes).into()
 }
 
-/// The changes of a step as one flat array, which is faster to parse than objects. `doc/paths.js` reads it.
+/// The changes of a step as one flat array, which is faster to parse than objects. `documents/doc/paths.js` reads it.
 pub(super) fn changes(patches: &[Patch]) -> Json {
     let mut json = Json::default();
     json.text.reserve(USUAL_BYTES * patches.len());

@@ -7,7 +7,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, number, to_js};
 
-/// In the order of `ROLES` in `sync/link.js`.
+/// In the order of `ROLES` in `documents/sync/link.js`.
 const ROLES: [Role; 5] = [
     Role::Client,
     Role::Server,

@@ -1,4 +1,4 @@
-//! The binding of [`SyncedDoc`], behind the scripts in `npm/src/doc/` and `npm/src/sync/`.
+//! The binding of [`SyncedDoc`], behind the scripts in `npm/src/documents/doc/` and `npm/src/documents/sync/`.
 //!
 //! One object stands for a whole document. Handles of containers live in JavaScript, where the garbage collector
 //! knows them, and a container is an address in bytes. Data crosses as JSON text, which is the fastest way for a
@@ -105,8 +105,8 @@ impl DocState {
         self.synced.subscribe_updates(updates);
     }
 
-    /// Adds `count` listeners to a container, or to the document if the address is empty. `doc/session.js` names the
-    /// interests.
+    /// Adds `count` listeners to a container, or to the document if the address is empty. `documents/doc/session.js`
+    /// names the interests.
     pub fn listen(&mut self, address: &[u8], interest: usize, count: i32) {
         let interest = [Interest::Patches, Interest::Values, Interest::Text][interest];
         self.synced.subscribe_formatting(true);
@@ -178,7 +178,7 @@ impl DocState {
         data
     }
 
-    /// The kind of the last event, plus 16 times its origin or ID. `doc/session.js` names the kinds.
+    /// The kind of the last event, plus 16 times its origin or ID. `documents/doc/session.js` names the kinds.
     pub fn event(&self) -> f64 {
         self.event
     }

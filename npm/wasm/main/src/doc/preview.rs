@@ -7,7 +7,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use super::address::read_place;
 use super::json::show;
 
-/// See `doc/deferred.js`.
+/// See `documents/doc/deferred.js`.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct DocPreview(Preview);

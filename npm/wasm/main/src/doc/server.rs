@@ -20,7 +20,7 @@ impl DocState {
         self.synced.finish_template();
     }
 
-    /// What a client's message shows that it has, as an index of `ARRIVALS` in `server/creation.js`.
+    /// What a client's message shows that it has, as an index of `ARRIVALS` in `documents/server/creation.js`.
     pub fn arrival(key: &[u8], message: &[u8]) -> Result<u8, QuorateError> {
         Ok(match SyncedDoc::arrival(key, message)? {
             None => 0,

@@ -1,4 +1,4 @@
-//! The shared log of a document, behind `server/postgres/log.js`.
+//! The shared log of a document, behind `documents/server/postgres/log.js`.
 
 use js_sys::Array;
 use quorate_doc::sync::Origin;

@@ -52,7 +52,7 @@ impl DocState {
         Ok(json.text)
     }
 
-    /// Applies a result of `packDelta` in `doc/delta.js`.
+    /// Applies a result of `packDelta` in `documents/doc/delta.js`.
     #[wasm_bindgen(js_name = applyDelta)]
     pub fn apply_delta(&mut self, text: &[u8], parts: &Array) -> Result<(), QuorateError> {
         let mut ops = Vec::new();

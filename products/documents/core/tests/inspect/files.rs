@@ -222,7 +222,7 @@ fn the_documents_and_logs_of_every_release_open_and_its_other_files_do_not() {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../../.."),
         Vec::new(),
     );
-    let folders = ["core/tests/stored", "npm/consumers/stored/releases"];
+    let folders = ["core/tests/stored", "npm/consumers/package/stored/releases"];
     for path in folders
         .iter()
         .flat_map(|folder| files_under(&root.join(folder)))
