@@ -7,7 +7,7 @@ use super::drawn::note_variant;
 use super::machine::{decode_list, encode_item};
 use super::mistakes::Release;
 use super::operator::Order;
-use super::process::{Life, Process};
+use super::process::{Process, ProcessId};
 use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 
 const CLIENTS: usize = 5;
@@ -113,9 +113,9 @@ impl World {
 
     pub(super) fn request(&mut self, node: NodeId, request: Request, caller: Caller) {
         note_variant(&request);
-        if let Some((life, id, deadline)) = self.open_request(node, caller) {
+        if let Some((pid, id, deadline)) = self.open_request(node, caller) {
             self.input(
-                life,
+                pid,
                 Input::Request {
                     id,
                     request,
@@ -132,13 +132,17 @@ impl World {
         caller: Caller,
         method: impl FnOnce(&mut Process, RequestId, Micros),
     ) {
-        if let Some((life, id, deadline)) = self.open_request(node, caller) {
-            method(self.process(life).expect("it runs"), id, deadline);
-            self.wake_at(life, self.now);
+        if let Some((pid, id, deadline)) = self.open_request(node, caller) {
+            method(self.process(pid).expect("it runs"), id, deadline);
+            self.wake_at(pid, self.now);
         }
     }
 
-    fn open_request(&mut self, node: NodeId, caller: Caller) -> Option<(Life, RequestId, Micros)> {
+    fn open_request(
+        &mut self,
+        node: NodeId,
+        caller: Caller,
+    ) -> Option<(ProcessId, RequestId, Micros)> {
         let id = RequestId(self.next_number());
         let deadline = self.now + self.delay(ELECTION_TIMEOUT.times(8));
         let is_served = !self.is_stray(node);
@@ -147,23 +151,23 @@ impl World {
             return None;
         };
         process.requests.insert(id, (caller, deadline));
-        Some((process.life, id, deadline))
+        Some((process.pid, id, deadline))
     }
 
     pub(super) fn executed(
         &mut self,
-        life: Life,
+        pid: ProcessId,
         requests: &[RequestId],
         replies: &[u8],
     ) -> Checked {
-        self.check_not_outvoted(life)?;
+        self.check_not_outvoted(pid)?;
         let positions = decode_list(replies)?;
         if positions.len() != requests.len() {
-            return Err(format!("{} got the wrong number of replies", life.node));
+            return Err(format!("{} got the wrong number of replies", pid.node));
         }
         for (request, position) in requests.iter().zip(positions) {
             if let Some(process) = self
-                .process(life)
+                .process(pid)
                 .filter(|it| it.requests.contains_key(request))
             {
                 if process
@@ -173,32 +177,37 @@ impl World {
                 {
                     return Err(format!(
                         "{} accepted a command while it was draining",
-                        life.node
+                        pid.node
                     ));
                 }
-                self.finish(life, *request, Outcome::Executed(position))?;
+                self.finish(pid, *request, Outcome::Executed(position))?;
             }
         }
         Ok(())
     }
 
-    pub(super) fn finish(&mut self, life: Life, request: RequestId, outcome: Outcome) -> Checked {
+    pub(super) fn finish(
+        &mut self,
+        pid: ProcessId,
+        request: RequestId,
+        outcome: Outcome,
+    ) -> Checked {
         let open = self
-            .process(life)
+            .process(pid)
             .and_then(|it| it.requests.remove(&request));
-        match open.ok_or_else(|| format!("{} ended a request twice", life.node))? {
+        match open.ok_or_else(|| format!("{} ended a request twice", pid.node))? {
             (Caller::Client(client), _) => return self.finish_client(client, outcome),
             (Caller::Operator, _) if matches!(outcome, Outcome::Done) => {
-                self.check_change(life)?;
+                self.check_change(pid)?;
                 self.finish_change(true);
             }
             (Caller::Operator, _) => self.finish_change(false),
-            (Caller::Order(order), _) => return self.finish_order(life, order, &outcome),
+            (Caller::Order(order), _) => return self.finish_order(pid, order, &outcome),
             (Caller::LocalRead { observed }, _) if matches!(outcome, Outcome::Read(seen) if seen < observed) =>
             {
                 return Err(format!(
                     "{} answered a local read before it had the state",
-                    life.node
+                    pid.node
                 ));
             }
             (Caller::Fault | Caller::LocalRead { .. }, _) => {}

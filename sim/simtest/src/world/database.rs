@@ -5,7 +5,7 @@ use quorate_host::{Commit, Replicated, Stored, Task};
 
 use super::drawn::op;
 use super::machine::{Machine, Work};
-use super::process::{Life, Process};
+use super::process::{Process, ProcessId};
 use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 use crate::run::Instance;
 
@@ -57,22 +57,22 @@ impl World {
         machine
     }
 
-    pub(super) fn poll_commit(&mut self, life: Life) -> Checked {
-        if let Some(process) = self.durable_process(life)
+    pub(super) fn poll_commit(&mut self, pid: ProcessId) -> Checked {
+        if let Some(process) = self.durable_process(pid)
             && let Some(commit) = op!(process.node, poll_commit())
         {
             // The commit would make the wrong result permanent, and no replay could repair it.
             if process.is_outvoted {
-                return Err(format!("{} commits after it was outvoted", life.node));
+                return Err(format!("{} commits after it was outvoted", pid.node));
             }
-            self.queue_work(life, Work::Commit(commit));
+            self.queue_work(pid, Work::Commit(commit));
         }
         Ok(())
     }
 
-    pub(super) fn check_commit_age(&mut self, life: Life) -> Checked {
+    pub(super) fn check_commit_age(&mut self, pid: ProcessId) -> Checked {
         let now = self.now;
-        let Some(process) = self.durable_process(life) else {
+        let Some(process) = self.durable_process(pid) else {
             return Ok(());
         };
         let Machine {
@@ -84,40 +84,40 @@ impl World {
             // An outvoted node runs until it has recorded that, and must not commit its wrong state meanwhile.
             && !process.is_outvoted
         {
-            return Err(format!("{} has left a change without a commit", life.node));
+            return Err(format!("{} has left a change without a commit", pid.node));
         }
         Ok(())
     }
 
     /// Finishes the work of a closed node as a driver does, after which no change may be left without a commit.
-    pub(super) fn close_database(&mut self, life: Life) -> Checked {
+    pub(super) fn close_database(&mut self, pid: ProcessId) -> Checked {
         let now = self.now;
-        while let Some(output) = self.durable_process(life).and_then(|it| it.node.poll(now)) {
-            self.carry_out(life, output)?;
+        while let Some(output) = self.durable_process(pid).and_then(|it| it.node.poll(now)) {
+            self.carry_out(pid, output)?;
         }
-        self.poll_commit(life)?;
-        let Some(process) = self.durable_process(life) else {
+        self.poll_commit(pid)?;
+        let Some(process) = self.durable_process(pid) else {
             return Ok(());
         };
         process.machine.slow_entries.clear();
         process.machine.busy_until = None;
         for _ in 0..process.machine.tasks.len() {
-            self.perform_task(life)?;
+            self.perform_task(pid)?;
         }
-        let process = self.process(life).expect("it runs");
+        let process = self.process(pid).expect("it runs");
         if process.machine.changed_at.is_some()
             && !is_being_replaced(process)
             && !process.is_outvoted
         {
-            return Err(format!("{} was closed without a commit", life.node));
+            return Err(format!("{} was closed without a commit", pid.node));
         }
         Ok(())
     }
 
     /// Returns when the next task can end, if it is a batch that takes longer than until now.
-    pub(super) fn end_of_slow_batch(&mut self, life: Life) -> Option<Micros> {
+    pub(super) fn end_of_slow_batch(&mut self, pid: ProcessId) -> Option<Micros> {
         let now = self.now;
-        let machine = &mut self.durable_process(life)?.machine;
+        let machine = &mut self.durable_process(pid)?.machine;
         if machine.busy_until.is_some() {
             machine.busy_until.take_if(|end| *end <= now);
             return machine.busy_until;
@@ -130,41 +130,41 @@ impl World {
         let mut end = None;
         for duration in durations {
             let at = end.unwrap_or(now) + duration;
-            self.at(at, Event::Progress(life));
+            self.at(at, Event::Progress(pid));
             end = Some(at);
         }
-        self.process(life)?.machine.busy_until = end;
+        self.process(pid)?.machine.busy_until = end;
         end
     }
 
-    pub(super) fn report_progress(&mut self, life: Life) {
-        if let Some(process) = self.durable_process(life) {
+    pub(super) fn report_progress(&mut self, pid: ProcessId) {
+        if let Some(process) = self.durable_process(pid) {
             op!(process.node, report_progress());
-            self.wake_at(life, self.now);
+            self.wake_at(pid, self.now);
         }
     }
 
     /// Sometimes cuts the power when a leader's snapshot has just cleared the database.
-    pub(super) fn interrupt_load(&mut self, life: Life) {
+    pub(super) fn interrupt_load(&mut self, pid: ProcessId) {
         if self
-            .durable_process(life)
+            .durable_process(pid)
             .is_some_and(|it| it.is_ready && !it.node.is_stopped())
             && self.setup.faults.power_failures
             && self.now < FAULTS_END
             && self.random.chance(300)
         {
-            self.lose_power(life.node, ELECTION_TIMEOUT);
+            self.lose_power(pid.node, ELECTION_TIMEOUT);
         }
     }
 
-    fn durable_process(&mut self, life: Life) -> Option<&mut Process> {
-        let is_durable = self.server(life.node).database.is_durable();
-        self.process(life).filter(|_| is_durable)
+    fn durable_process(&mut self, pid: ProcessId) -> Option<&mut Process> {
+        let is_durable = self.server(pid.node).database.is_durable();
+        self.process(pid).filter(|_| is_durable)
     }
 
-    pub(super) fn commit(&mut self, life: Life, commit: Commit) -> Checked {
+    pub(super) fn commit(&mut self, pid: ProcessId, commit: Commit) -> Checked {
         let now = self.now;
-        let server = self.server_mut(life.node);
+        let server = self.server_mut(pid.node);
         assert!(server.database.is_durable());
         let process = server.process.as_mut().expect("it runs");
         let Machine {
@@ -182,8 +182,8 @@ impl World {
         // The reports of earlier tasks come first.
         process.handle_inbox(now);
         op!(process.node, finish_commit(now, commit));
-        self.wake_at(life, now);
-        self.check_release(life.node, executed)
+        self.wake_at(pid, now);
+        self.check_release(pid.node, executed)
     }
 }
 

@@ -6,7 +6,7 @@ use quorate_base::NodeId;
 use quorate_host::Divergence;
 
 use super::nemesis::Repair;
-use super::process::Life;
+use super::process::ProcessId;
 use super::{Checked, ELECTION_TIMEOUT, Event, World};
 
 /// What has happened to the `apply` of a server.
@@ -40,37 +40,37 @@ impl World {
     }
 
     /// Returns what a node adds to the digests of the next commands. It is zero on a correct node.
-    pub(super) fn digest_error(&self, life: Life) -> u64 {
-        let server = self.server(life.node);
-        let is_wrong = server.defect.is_active || self.has_wrong_state(life.node);
-        if is_wrong { life.node.0 } else { 0 }
+    pub(super) fn digest_error(&self, pid: ProcessId) -> u64 {
+        let server = self.server(pid.node);
+        let is_wrong = server.defect.is_active || self.has_wrong_state(pid.node);
+        if is_wrong { pid.node.0 } else { 0 }
     }
 
     /// Checks that a reported difference involves a faulty node, and that only such a node is outvoted.
-    pub(super) fn check_divergence(&mut self, life: Life, found: Divergence) -> Checked {
+    pub(super) fn check_divergence(&mut self, pid: ProcessId, found: Divergence) -> Checked {
         let is_faulty = |node| self.server(node).defect.has_been_active;
-        if !is_faulty(life.node) && (found.is_outvoted || !is_faulty(found.peer)) {
-            return Err(format!("{} has diverged from {}", life.node, found.peer));
+        if !is_faulty(pid.node) && (found.is_outvoted || !is_faulty(found.peer)) {
+            return Err(format!("{} has diverged from {}", pid.node, found.peer));
         }
-        self.process(life).expect("it has reported").is_outvoted |= found.is_outvoted;
+        self.process(pid).expect("it has reported").is_outvoted |= found.is_outvoted;
         Ok(())
     }
 
     /// Checks a node that is about to answer a request.
-    pub(super) fn check_not_outvoted(&mut self, life: Life) -> Checked {
-        if self.process(life).is_some_and(|it| it.is_outvoted) {
-            return Err(format!("{} answers after it was outvoted", life.node));
+    pub(super) fn check_not_outvoted(&mut self, pid: ProcessId) -> Checked {
+        if self.process(pid).is_some_and(|it| it.is_outvoted) {
+            return Err(format!("{} answers after it was outvoted", pid.node));
         }
         Ok(())
     }
 
     /// Checks a node that has become ready. After a divergence, it may be so only with a correct state and code.
-    pub(super) fn check_return(&mut self, life: Life) -> Checked {
-        if !std::mem::take(&mut self.server_mut(life.node).defect.has_stopped) {
+    pub(super) fn check_return(&mut self, pid: ProcessId) -> Checked {
+        if !std::mem::take(&mut self.server_mut(pid.node).defect.has_stopped) {
             return Ok(());
         }
-        if self.digest_error(life) != 0 {
-            return Err(format!("{} runs again with a diverged state", life.node));
+        if self.digest_error(pid) != 0 {
+            return Err(format!("{} runs again with a diverged state", pid.node));
         }
         self.coverage.repaired_divergences += 1;
         Ok(())

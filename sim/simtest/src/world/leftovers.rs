@@ -4,9 +4,9 @@ use quorate_base::NodeId;
 use quorate_host::{Backup, File, Frame, Identity, Input, OpenError, Operation, Request, Stored};
 use quorate_raft::roster::{Disk, DiskId};
 
-use super::ambush::Action;
 use super::clients::Caller;
 use super::machine::encode_item;
+use super::midway::Action;
 use super::mistakes::Release;
 use super::{Checked, ELECTION_TIMEOUT, World};
 
@@ -59,14 +59,14 @@ impl World {
         let Some(process) = self.server(node).process.as_ref().filter(|it| it.is_ready) else {
             return;
         };
-        let (life, is_member) = (process.life, process.node.raft().last_index() > 0);
+        let (pid, is_member) = (process.pid, process.node.raft().last_index() > 0);
         let peer = Identity {
             id: STRANGER,
             disk: DiskId(0),
             ..process.node.identity()
         };
-        let link = self.dead_end(life);
-        self.input(life, Input::Connected { link, peer });
+        let link = self.dead_end(pid);
+        self.input(pid, Input::Connected { link, peer });
         let mut frames = vec![Frame::Roster(vec![(victim, Disk::Known(DiskId(0)))])];
         frames.extend(is_member.then(|| Frame::Excluded("a stranger says so".into())));
         #[cfg(feature = "mutants")]
@@ -74,9 +74,9 @@ impl World {
             frames.push(self.leftover_vote_request(STRANGER, node));
         }
         for frame in frames {
-            self.input(life, Input::Frame { link, frame });
+            self.input(pid, Input::Frame { link, frame });
         }
-        self.input(life, Input::Disconnected(link));
+        self.input(pid, Input::Disconnected(link));
     }
 
     /// A second process with a member's ID and an empty disk connects. The member must stay.
@@ -87,7 +87,7 @@ impl World {
         if !self.nemesis.members.contains(&node) || !self.is_known_to_all(member) {
             return;
         }
-        let (life, disk) = (process.life, DiskId(0));
+        let (pid, disk) = (process.pid, DiskId(0));
         let peer = Identity {
             id: member,
             disk,
@@ -95,11 +95,11 @@ impl World {
         };
         // A node that meets its own ID gives another warning.
         if member != node {
-            let link = self.dead_end(life);
-            self.input(life, Input::Connected { link, peer });
+            let link = self.dead_end(pid);
+            self.input(pid, Input::Connected { link, peer });
             let frame = Frame::Roster(vec![(member, Disk::Known(disk))]);
-            self.input(life, Input::Frame { link, frame });
-            self.input(life, Input::Disconnected(link));
+            self.input(pid, Input::Frame { link, frame });
+            self.input(pid, Input::Disconnected(link));
         }
     }
 

@@ -10,7 +10,7 @@ use quorate_host::{
 
 use super::clients::Outcome;
 use super::drawn::op;
-use super::process::Life;
+use super::process::ProcessId;
 use super::{Checked, Event, FAULTS_END, World};
 use crate::disk::FULL;
 use crate::run::Instance;
@@ -105,8 +105,8 @@ pub(super) fn decode_list(bytes: &[u8]) -> Result<Vec<usize>, String> {
 }
 
 impl World {
-    pub(super) fn queue_task(&mut self, life: Life, task: Task) {
-        let process = self.process(life).expect("a running node gives tasks");
+    pub(super) fn queue_task(&mut self, pid: ProcessId, task: Task) {
+        let process = self.process(pid).expect("a running node gives tasks");
         if let Task::Read(requests) = &task {
             // The node has ended these requests, so their deadlines no longer apply.
             for request in requests {
@@ -114,48 +114,48 @@ impl World {
                 open.and_modify(|(_, deadline)| *deadline = Micros::MAX);
             }
         }
-        self.queue_work(life, Work::Task(task));
+        self.queue_work(pid, Work::Task(task));
     }
 
-    pub(super) fn queue_work(&mut self, life: Life, work: Work) {
-        let process = self.process(life).expect("a running node gives tasks");
+    pub(super) fn queue_work(&mut self, pid: ProcessId, work: Work) {
+        let process = self.process(pid).expect("a running node gives tasks");
         process.machine.tasks.push_back(work);
         let stalled_until = process.machine.stalled_until;
         let at = self.now.max(stalled_until) + self.delay(self.task_delay);
-        self.at(at, Event::Task(life));
+        self.at(at, Event::Task(pid));
     }
 
-    pub(super) fn perform_task(&mut self, life: Life) -> Checked {
-        if let Some(end) = self.end_of_slow_batch(life) {
-            self.at(end, Event::Task(life));
+    pub(super) fn perform_task(&mut self, pid: ProcessId) -> Checked {
+        if let Some(end) = self.end_of_slow_batch(pid) {
+            self.at(end, Event::Task(pid));
             return Ok(());
         }
-        let Some(machine) = self.process(life).map(|process| &mut process.machine) else {
+        let Some(machine) = self.process(pid).map(|process| &mut process.machine) else {
             return Ok(());
         };
         let task = match machine.tasks.pop_front().expect("each event has its task") {
             Work::Task(task) => task,
-            Work::Commit(commit) => return self.commit(life, commit),
+            Work::Commit(commit) => return self.commit(pid, commit),
         };
         match task {
-            Task::Apply(batch) => self.apply(life, &batch)?,
-            Task::Restore { index } => self.restore(life, index)?,
+            Task::Apply(batch) => self.apply(pid, &batch)?,
+            Task::Restore { index } => self.restore(pid, index)?,
             Task::Read(requests) => {
                 let executed = machine.executed;
-                self.check_release(life.node, executed)?;
-                self.check_first_state(life.node)?;
+                self.check_release(pid.node, executed)?;
+                self.check_first_state(pid.node)?;
                 for request in requests {
-                    self.finish(life, request, Outcome::Read(executed))?;
+                    self.finish(pid, request, Outcome::Read(executed))?;
                 }
             }
             Task::Snapshot { file, .. } => {
                 let bytes = machine.snapshot();
                 if let Some(time) = self.nemesis.snapshot_time.filter(|_| self.now < FAULTS_END) {
-                    self.at(self.now + time, Event::FrozenSnapshot(life, file, bytes));
+                    self.at(self.now + time, Event::FrozenSnapshot(pid, file, bytes));
                 } else if self.random.chance(500) {
-                    self.write_snapshot(life, file, bytes);
+                    self.write_snapshot(pid, file, bytes);
                 } else {
-                    let event = Event::FrozenSnapshot(life, file, bytes);
+                    let event = Event::FrozenSnapshot(pid, file, bytes);
                     self.after(self.task_delay.times(30), event);
                 }
             }
@@ -163,31 +163,31 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn write_snapshot(&mut self, life: Life, file: File, contents: Vec<u8>) {
+    pub(super) fn write_snapshot(&mut self, pid: ProcessId, file: File, contents: Vec<u8>) {
         // Only first states are compared. A restore also takes a snapshot before it is ready, but after its log.
-        let opening = self.process(life).filter(|it| !it.is_ready);
+        let opening = self.process(pid).filter(|it| !it.is_ready);
         let first = opening.filter(|it| it.machine.sessions == Replicated::default());
         let digest = first.map(|it| it.machine.first_state);
         let bytes = contents.len() as u64;
         let report = Report::SnapshotWritten { bytes, digest };
-        let server = self.server_mut(life.node);
+        let server = self.server_mut(pid.node);
         if server.disk.is_small
-            && let Some(process) = server.process.as_ref().filter(|it| it.life == life)
+            && let Some(process) = server.process.as_ref().filter(|it| it.pid == pid)
         {
             server.disk.fill(file, process.node.disk_reserve());
             self.coverage.oversized_snapshots += 1;
-            self.after(self.task_delay.times(30), Event::FailedSnapshot(life));
+            self.after(self.task_delay.times(30), Event::FailedSnapshot(pid));
         } else if self
-            .write_file(life, file, contents, Input::Report(report))
+            .write_file(pid, file, contents, Input::Report(report))
             .is_err()
         {
-            self.fail_snapshot(life);
+            self.fail_snapshot(pid);
         }
     }
 
-    pub(super) fn fail_snapshot(&mut self, life: Life) {
+    pub(super) fn fail_snapshot(&mut self, pid: ProcessId) {
         let now = self.now;
-        if let Some(process) = self.process(life) {
+        if let Some(process) = self.process(pid) {
             let before = process.node.status().failed_snapshots;
             op!(process.node, abandon_snapshot(now, FULL.into()));
             let is_counted = process.node.status().failed_snapshots == before + 1;
@@ -195,31 +195,31 @@ impl World {
                 is_counted || process.node.is_stopped(),
                 "the status omits a failed snapshot"
             );
-            self.wake_at(life, now);
+            self.wake_at(pid, now);
         }
     }
 
     /// Writes a file as a driver does, without a sync, and passes `done` to the node if that succeeds.
     pub(super) fn write_file(
         &mut self,
-        life: Life,
+        pid: ProcessId,
         file: File,
         bytes: Vec<u8>,
         done: Input,
     ) -> Result<(), &'static str> {
-        if self.process(life).is_some() {
-            self.server_mut(life.node)
+        if self.process(pid).is_some() {
+            self.server_mut(pid.node)
                 .disk
                 .perform(Operation::Write { file, bytes })?;
-            self.input(life, done);
+            self.input(pid, done);
         }
         Ok(())
     }
 
-    fn apply(&mut self, life: Life, batch: &Batch) -> Checked {
+    fn apply(&mut self, pid: ProcessId, batch: &Batch) -> Checked {
         self.oracle.applying(batch);
-        let (framing, now, error) = (self.framing, self.now, self.digest_error(life));
-        let machine = &mut self.process(life).expect("it runs").machine;
+        let (framing, now, error) = (self.framing, self.now, self.digest_error(pid));
+        let machine = &mut self.process(pid).expect("it runs").machine;
         let (instance, first, mut commands) = (machine.instance, machine.executed, Vec::new());
         let report = machine.sessions.apply(batch, |list, context| {
             let start = first + commands.len();
@@ -241,7 +241,7 @@ impl World {
         }
         #[cfg(feature = "mutants")]
         if let Some((_, context)) = commands.last() {
-            let process = self.process(life).expect("it runs");
+            let process = self.process(pid).expect("it runs");
             process.watch.executed(context.index);
         }
         for (position, (command, context)) in (first..).zip(commands) {
@@ -252,30 +252,30 @@ impl World {
             }
             self.oracle.timed(position, context)?;
             self.check_founders()?;
-            self.check_first_state(life.node)?;
+            self.check_first_state(pid.node)?;
             self.check_time(context.time)?;
-            self.check_release(life.node, position + 1)?;
+            self.check_release(pid.node, position + 1)?;
         }
-        let report = report.map_err(|error| format!("on {}, {error}", life.node))?;
-        self.input(life, Input::Report(report));
+        let report = report.map_err(|error| format!("on {}, {error}", pid.node))?;
+        self.input(pid, Input::Report(report));
         Ok(())
     }
 
-    fn restore(&mut self, life: Life, index: u64) -> Checked {
-        let (node, file) = (life.node, File::Snapshot(index));
+    fn restore(&mut self, pid: ProcessId, index: u64) -> Checked {
+        let (node, file) = (pid.node, File::Snapshot(index));
         let contents = self.server(node).disk.read(file).map(<[u8]>::to_vec);
         let contents = contents.ok_or_else(|| format!("{node} has removed {file} too early"))?;
         self.server_mut(node).database.bookmark.clear();
-        let process = self.process(life).expect("it runs");
+        let process = self.process(pid).expect("it runs");
         let from = process.machine.restore(&contents);
         let from = from.ok_or_else(|| format!("{file} of {node} is damaged"))?;
         let (executed, is_running) = (process.machine.executed, process.is_ready);
         self.coverage.installed_snapshots += usize::from(is_running);
         let instance = self.oracle.restore(node, from, executed);
-        self.process(life).expect("it runs").machine.instance = instance;
+        self.process(pid).expect("it runs").machine.instance = instance;
         let bytes = contents.len() as u64;
-        self.input(life, Input::Report(Report::Restored { index, bytes }));
-        self.interrupt_load(life);
+        self.input(pid, Input::Report(Report::Restored { index, bytes }));
+        self.interrupt_load(pid);
         Ok(())
     }
 }

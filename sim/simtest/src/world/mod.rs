@@ -1,6 +1,5 @@
 //! The event loop of a simulated group. A run has a period of faults, and then one in which the group must recover.
 
-mod ambush;
 mod clients;
 mod database;
 mod divergence;
@@ -13,6 +12,7 @@ mod founders;
 mod invariants;
 mod leftovers;
 mod machine;
+mod midway;
 mod mistakes;
 mod nemesis;
 mod network;
@@ -40,7 +40,7 @@ use self::clients::Client;
 use self::nemesis::{Nemesis, Repair};
 use self::network::{Network, Packet};
 use self::oracle::Oracle;
-use self::process::{Life, Server};
+use self::process::{ProcessId, Server};
 use crate::faults::Setup;
 use crate::run::{Coverage, Run, Violation};
 
@@ -76,13 +76,13 @@ struct World {
 }
 
 enum Event {
-    Wake(Life),
-    Operation(Life, JobId),
-    Task(Life),
-    Progress(Life),
-    FrozenSnapshot(Life, File, Vec<u8>),
-    FailedSnapshot(Life),
-    Packet(Life, LinkId, Packet),
+    Wake(ProcessId),
+    Operation(ProcessId, JobId),
+    Task(ProcessId),
+    Progress(ProcessId),
+    FrozenSnapshot(ProcessId, File, Vec<u8>),
+    FailedSnapshot(ProcessId),
+    Packet(ProcessId, LinkId, Packet),
     Start(NodeId),
     Dial,
     Client(usize),
@@ -165,13 +165,13 @@ impl World {
             let ((at, _), event) = next.remove_entry();
             self.now = at;
             match event {
-                Event::Wake(life) => self.wake(life)?,
-                Event::Operation(life, job) => self.perform_operation(life, job),
-                Event::Task(life) => self.perform_task(life)?,
-                Event::Progress(life) => self.report_progress(life),
-                Event::FrozenSnapshot(life, file, bytes) => self.write_snapshot(life, file, bytes),
-                Event::FailedSnapshot(life) => self.fail_snapshot(life),
-                Event::Packet(life, link, packet) => self.deliver(life, link, packet)?,
+                Event::Wake(pid) => self.wake(pid)?,
+                Event::Operation(pid, job) => self.perform_operation(pid, job),
+                Event::Task(pid) => self.perform_task(pid)?,
+                Event::Progress(pid) => self.report_progress(pid),
+                Event::FrozenSnapshot(pid, file, bytes) => self.write_snapshot(pid, file, bytes),
+                Event::FailedSnapshot(pid) => self.fail_snapshot(pid),
+                Event::Packet(pid, link, packet) => self.deliver(pid, link, packet)?,
                 Event::Start(node) => self.start(node)?,
                 Event::Dial => self.dial(),
                 Event::Client(client) => self.send_request(client),

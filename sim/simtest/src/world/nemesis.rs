@@ -6,12 +6,12 @@ use quorate_base::{Micros, NodeId, Random};
 use quorate_host::{Change, File, Input, LinkId, Operation, Request};
 use quorate_raft::{Role, Standing};
 
-use super::ambush::{Action, Ambush};
 use super::clients::Caller;
 use super::drawn::note_variant;
 use super::founders::Stray;
+use super::midway::{Action, MidwayFault};
 use super::mistakes::Release;
-use super::process::Life;
+use super::process::ProcessId;
 use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 use crate::disk::Disk;
 use crate::faults::Setup;
@@ -43,8 +43,9 @@ pub(super) struct Nemesis {
     /// Whether the operator has begun to lower the version, after which clients send no new commands.
     pub(super) is_lowering: bool,
     /// How many of a thousand actions are interrupted, and the next interruption.
-    pub(super) ambush_permille: u32,
-    pub(super) ambush: Option<Ambush>,
+    /// The share of multi-step actions that a fault interrupts.
+    pub(super) midway_fault_permille: u32,
+    pub(super) midway_fault: Option<MidwayFault>,
     /// The operator's mistakes that have not been noticed yet. The members do not change meanwhile.
     pub(super) stray: Option<Stray>,
     pub(super) has_faulty_member: bool,
@@ -92,7 +93,7 @@ enum Fault {
 pub(super) enum Repair {
     FreeSpace(NodeId),
     RollBack(NodeId),
-    Decongest(Life, LinkId),
+    Decongest(ProcessId, LinkId),
     /// The node restarts with an empty disk, at the worst moment: while the leader is down.
     SwapDisk(NodeId),
     Flap(NodeId, NodeId, Micros),
@@ -160,8 +161,8 @@ impl Nemesis {
             observed: 0,
             has_slow_clock: false,
             is_lowering: false,
-            ambush_permille: [0, 200, 700][random.index(3)],
-            ambush: None,
+            midway_fault_permille: [0, 200, 700][random.index(3)],
+            midway_fault: None,
             stray: None,
             has_faulty_member: false,
             restores: allowed.lost_disks && setup.nodes >= 3 && random.chance(300),
@@ -270,9 +271,9 @@ impl World {
             Repair::RollBack(_) if self.now >= FAULTS_END => {}
             Repair::RollBack(node) if self.random.chance(400) => self.lower_version(node),
             Repair::RollBack(node) => self.deploy(node, Release::RolledBack),
-            Repair::Decongest(life, link) => {
+            Repair::Decongest(pid, link) => {
                 let is_congested = false;
-                self.input(life, Input::Congested { link, is_congested });
+                self.input(pid, Input::Congested { link, is_congested });
             }
             Repair::Flap(a, b, until) => self.flap(a, b, until),
             Repair::Founder => self.correct_founder(),
@@ -327,7 +328,7 @@ impl World {
     }
 
     /// Checks that a node has applied the change that it reports, and that a new voter had loaded the state.
-    pub(super) fn check_change(&mut self, life: Life) -> Checked {
+    pub(super) fn check_change(&mut self, pid: ProcessId) -> Checked {
         let (node, standing) = match self.nemesis.changes.front() {
             Some(&Change::Voter(node)) => {
                 self.oracle.promoted(node, self.nemesis.observed)?;
@@ -337,13 +338,13 @@ impl World {
             Some(&Change::Remove(node)) => (node, Standing::Outsider),
             None => return Ok(()),
         };
-        let raft = self.process(life).expect("it has answered").node.raft();
+        let raft = self.process(pid).expect("it has answered").node.raft();
         if raft.membership().standing(node) == standing {
             return Ok(());
         }
         Err(format!(
             "{} reported a change of {node} that it had not applied",
-            life.node
+            pid.node
         ))
     }
 

@@ -6,9 +6,9 @@ use quorate_base::{Micros, NodeId};
 use quorate_host::{File, Frame, Identity, Input, LinkId};
 use quorate_raft::Message;
 
-use super::ambush::Action;
+use super::midway::Action;
 use super::nemesis::Repair;
-use super::process::Life;
+use super::process::ProcessId;
 use super::{Checked, ELECTION_TIMEOUT, Event, World};
 use crate::disk::READ_FAILED;
 
@@ -20,7 +20,7 @@ pub(super) struct Network {
 }
 
 struct Link {
-    ends: [Life; 2],
+    ends: [ProcessId; 2],
     /// The arrival time of the last packet to each end.
     last_arrival: [Micros; 2],
     state: State,
@@ -49,7 +49,7 @@ impl Network {
         self.blocked.get(&(from, to)).copied().unwrap_or_default()
     }
 
-    fn open_links(&self, is_wanted: impl Fn([Life; 2]) -> bool) -> Vec<LinkId> {
+    fn open_links(&self, is_wanted: impl Fn([ProcessId; 2]) -> bool) -> Vec<LinkId> {
         let links = self.links.iter();
         let open = links.filter(|(_, link)| link.state == State::Open && is_wanted(link.ends));
         open.map(|(id, _)| *id).collect()
@@ -61,7 +61,7 @@ impl World {
     pub(super) fn dial(&mut self) {
         let running = self.servers.iter().filter_map(|it| it.process.as_ref());
         let ready = running.filter(|it| it.is_ready && it.paused_until <= self.now);
-        let ready: Vec<_> = ready.map(|it| (it.life, it.node.identity())).collect();
+        let ready: Vec<_> = ready.map(|it| (it.pid, it.node.identity())).collect();
         for (at, a) in ready.iter().enumerate() {
             for b in &ready[..at] {
                 let (network, from, to) = (&self.network, a.0.node, b.0.node);
@@ -78,7 +78,7 @@ impl World {
         self.after(Micros(ELECTION_TIMEOUT.0 / 2), Event::Dial);
     }
 
-    pub(super) fn send_frame(&mut self, from: Life, link: LinkId, frame: &Frame) -> Checked {
+    pub(super) fn send_frame(&mut self, from: ProcessId, link: LinkId, frame: &Frame) -> Checked {
         self.oracle.sent(from, frame)?;
         let mut contents = Vec::new();
         frame.encode_into(&mut contents);
@@ -86,7 +86,13 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn send_snapshot(&mut self, from: Life, link: LinkId, index: u64, message: Message) {
+    pub(super) fn send_snapshot(
+        &mut self,
+        from: ProcessId,
+        link: LinkId,
+        index: u64,
+        message: Message,
+    ) {
         let file = self.server(from.node).disk.read(File::Snapshot(index));
         let contents = file.filter(|_| index > 0).map(<[u8]>::to_vec);
         let fails = std::mem::take(&mut self.server_mut(from.node).fails_next_read);
@@ -108,7 +114,7 @@ impl World {
         self.transmit(from, link, Packet::Snapshot(message, contents));
     }
 
-    pub(super) fn deliver(&mut self, to: Life, link: LinkId, packet: Packet) -> Checked {
+    pub(super) fn deliver(&mut self, to: ProcessId, link: LinkId, packet: Packet) -> Checked {
         match packet {
             Packet::Close => self.input(to, Input::Disconnected(link)),
             _ if self.network.links[&link].state == State::Reset => {}
@@ -158,8 +164,8 @@ impl World {
         }
     }
 
-    pub(super) fn close_links(&mut self, life: Life) {
-        for link in self.network.open_links(|ends| ends.contains(&life)) {
+    pub(super) fn close_links(&mut self, pid: ProcessId) {
+        for link in self.network.open_links(|ends| ends.contains(&pid)) {
             if self.random.chance(500) {
                 self.close_link(link);
             } else {
@@ -210,19 +216,20 @@ impl World {
 
     /// Fills the send queues from one node to another, so that the first drops its messages.
     pub(super) fn congest(&mut self, from: NodeId, to: NodeId, until: Micros) {
-        let joins = |ends: [Life; 2]| [[from, to], [to, from]].contains(&ends.map(|end| end.node));
+        let joins =
+            |ends: [ProcessId; 2]| [[from, to], [to, from]].contains(&ends.map(|end| end.node));
         for link in self.network.open_links(joins) {
             let ends = self.network.links[&link].ends;
-            let (life, is_congested) = (ends[usize::from(ends[1].node == from)], true);
-            self.input(life, Input::Congested { link, is_congested });
-            self.at(until, Event::Repair(Repair::Decongest(life, link)));
+            let (pid, is_congested) = (ends[usize::from(ends[1].node == from)], true);
+            self.input(pid, Input::Congested { link, is_congested });
+            self.at(until, Event::Repair(Repair::Decongest(pid, link)));
         }
     }
 
     /// Breaks the links between two nodes, and keeps them apart.
     pub(super) fn cut(&mut self, a: NodeId, b: NodeId, until: Micros) {
         self.stall(a, b, until);
-        let joins = |ends: [Life; 2]| [[a, b], [b, a]].contains(&ends.map(|end| end.node));
+        let joins = |ends: [ProcessId; 2]| [[a, b], [b, a]].contains(&ends.map(|end| end.node));
         for link in self.network.open_links(joins) {
             self.reset_link(link, ELECTION_TIMEOUT);
         }
@@ -238,10 +245,10 @@ impl World {
     }
 
     /// Returns a link on which everything that the process sends is lost.
-    pub(super) fn dead_end(&mut self, life: Life) -> LinkId {
+    pub(super) fn dead_end(&mut self, pid: ProcessId) -> LinkId {
         let id = LinkId(self.next_number());
         let link = Link {
-            ends: [life; 2],
+            ends: [pid; 2],
             last_arrival: [self.now; 2],
             state: State::Closed,
         };
@@ -249,7 +256,7 @@ impl World {
         id
     }
 
-    fn connect(&mut self, a: (Life, Identity), b: (Life, Identity)) {
+    fn connect(&mut self, a: (ProcessId, Identity), b: (ProcessId, Identity)) {
         let link = LinkId(self.next_number());
         let open = Link {
             ends: [a.0, b.0],
@@ -261,7 +268,7 @@ impl World {
         self.input(b.0, Input::Connected { link, peer: a.1 });
     }
 
-    fn transmit(&mut self, from: Life, id: LinkId, packet: Packet) {
+    fn transmit(&mut self, from: ProcessId, id: LinkId, packet: Packet) {
         let delay = self.delay(self.network_delay);
         let ends = self.network.links[&id].ends;
         let side = usize::from(ends[0] == from);

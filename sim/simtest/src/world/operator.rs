@@ -1,34 +1,35 @@
 //! An operator's requests to one node, and what must hold when they succeed.
+//!
+//! A request that takes several steps calls `begin_action`, so that a fault may interrupt it. See `midway`.
 
 use quorate_base::NodeId;
 use quorate_host::{File, Input, Request, RequestError, RequestId, Stop};
 
-use super::ambush::Action;
 use super::clients::{Caller, Outcome};
 use super::drawn::{note, op};
 use super::machine::encode_item;
+use super::midway::Action;
 use super::mistakes::Release;
-use super::process::{Life, MAX_COMMAND_BYTES};
+use super::process::{MAX_COMMAND_BYTES, ProcessId};
 use super::{Checked, ELECTION_TIMEOUT, World};
 
+/// An operator's request, with what is needed to check its result.
 #[derive(Clone, Copy)]
 pub(super) enum Order {
     /// The snapshot must have at least this many commands.
-    Checkpoint {
-        observed: usize,
-    },
+    Checkpoint { observed: usize },
     /// The target must lead in this term or a later one.
-    Transfer {
-        to: Option<NodeId>,
-        term: u64,
-    },
+    Transfer { to: Option<NodeId>, term: u64 },
+    /// The commands that the node had accepted must have ended.
     Drain,
+    /// The version of the state machine is lowered, so that the older release must start on the node's data.
     Lower,
     /// A command that the node must refuse.
     Invalid,
 }
 
 impl World {
+    /// Asks a node for a snapshot. A node with a durable database may be asked to prepare a backup instead.
     pub(super) fn checkpoint(&mut self, node: NodeId) {
         if self.server(node).database.is_durable() && self.random.chance(500) {
             let caller = Caller::Order(Order::Checkpoint { observed: 0 });
@@ -43,6 +44,7 @@ impl World {
         self.request(node, Request::Checkpoint, Caller::Order(order));
     }
 
+    /// Asks a node to transfer the leadership to `to`, or else to a node of its choice.
     pub(super) fn transfer(&mut self, node: NodeId, to: Option<NodeId>) {
         self.begin_action(Action::Transfer);
         let process = self.server(node).process.as_ref();
@@ -100,6 +102,7 @@ impl World {
         }
     }
 
+    /// Sends a command that is too large, or that has an invalid sequence number.
     pub(super) fn send_invalid_command(&mut self, node: NodeId) {
         let mut command = encode_item(self.framing, self.oracle.forbidden_command());
         let request = if self.random.chance(500) {
@@ -115,8 +118,14 @@ impl World {
         self.request(node, request, Caller::Order(Order::Invalid));
     }
 
-    pub(super) fn finish_order(&mut self, life: Life, order: Order, outcome: &Outcome) -> Checked {
-        let (node, is_done) = (life.node, matches!(outcome, Outcome::Done));
+    /// Checks the answer to a request, and takes the operator's next step after a drain or a lowering.
+    pub(super) fn finish_order(
+        &mut self,
+        pid: ProcessId,
+        order: Order,
+        outcome: &Outcome,
+    ) -> Checked {
+        let (node, is_done) = (pid.node, matches!(outcome, Outcome::Done));
         let server = self.server(node);
         let process = server.process.as_ref().expect("it has answered");
         let holds = match order {
@@ -131,7 +140,7 @@ impl World {
             Order::Drain => {
                 let mut accepted = process.draining.iter().flatten();
                 let is_idle = !accepted.any(|id| process.requests.contains_key(id));
-                self.input(life, Input::Stop(Stop::Closed));
+                self.input(pid, Input::Stop(Stop::Closed));
                 is_idle || !is_done
             }
             Order::Lower if is_done => {

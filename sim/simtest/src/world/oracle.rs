@@ -10,7 +10,7 @@ use quorate_raft::sessions::Command;
 
 use super::Checked;
 use super::machine::decode_list;
-use super::process::Life;
+use super::process::ProcessId;
 use crate::run::{Coverage, Instance, Step};
 
 #[derive(Default)]
@@ -33,7 +33,7 @@ pub(super) struct Oracle {
     pub(super) lost_index: u64,
     spans: Vec<Span>,
     leaders: BTreeMap<u64, NodeId>,
-    read_ids: BTreeMap<(NodeId, u64), Life>,
+    read_ids: BTreeMap<(NodeId, u64), ProcessId>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -216,7 +216,7 @@ impl Oracle {
     }
 
     /// A reused read ID rarely causes a stale read within one run, so the reuse itself counts as the violation.
-    pub(super) fn sent(&mut self, life: Life, frame: &Frame) -> Checked {
+    pub(super) fn sent(&mut self, pid: ProcessId, frame: &Frame) -> Checked {
         let messages = match frame {
             Frame::Message(message) => std::slice::from_ref(message),
             Frame::Batch(messages) => messages,
@@ -224,12 +224,12 @@ impl Oracle {
         };
         for message in messages {
             if let Body::Propose { payload, .. } = &message.body {
-                self.forwarded(life.node, message.term, payload)?;
+                self.forwarded(pid.node, message.term, payload)?;
             }
             if let Body::Read { id } = message.body
-                && *self.read_ids.entry((life.node, id)).or_insert(life) != life
+                && *self.read_ids.entry((pid.node, id)).or_insert(pid) != pid
             {
-                return Err(format!("{} reused read ID {id} after a restart", life.node));
+                return Err(format!("{} reused read ID {id} after a restart", pid.node));
             }
         }
         Ok(())

@@ -21,9 +21,9 @@ use crate::disk::{Disk, FULL, READ_FAILED, SYNC_FAILED};
 
 pub(super) const MAX_COMMAND_BYTES: usize = 1 << 10;
 
-/// One process of a node. Events for an earlier one are ignored.
+/// Identifies one process of a node, from its start to its end. Events for an earlier one are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Life {
+pub(super) struct ProcessId {
     pub(super) node: NodeId,
     number: u64,
 }
@@ -53,7 +53,7 @@ pub(super) struct Server {
 }
 
 pub(super) struct Process {
-    pub(super) life: Life,
+    pub(super) pid: ProcessId,
     pub(super) node: Node,
     pub(super) machine: Machine,
     pub(super) is_ready: bool,
@@ -120,9 +120,9 @@ impl World {
         &mut self.servers[place(node)]
     }
 
-    pub(super) fn process(&mut self, life: Life) -> Option<&mut Process> {
-        let process = self.server_mut(life.node).process.as_mut();
-        process.filter(|process| process.life == life)
+    pub(super) fn process(&mut self, pid: ProcessId) -> Option<&mut Process> {
+        let process = self.server_mut(pid.node).process.as_mut();
+        process.filter(|process| process.pid == pid)
     }
 
     /// Starts a node. On an empty disk it is created with its original settings, as a careless operator would do.
@@ -178,12 +178,12 @@ impl World {
         if voters.is_empty() && self.setup.faults.pauses {
             machine.stalled_until = now + self.delay(ELECTION_TIMEOUT.times(5));
         }
-        let life = Life {
+        let pid = ProcessId {
             node: id,
             number: self.next_number(),
         };
         self.server_mut(id).process = Some(Process {
-            life,
+            pid,
             node,
             machine,
             is_ready: false,
@@ -200,7 +200,7 @@ impl World {
             wakes_at: now,
         });
         self.read_at_start(id, commit_index);
-        self.at(now, Event::Wake(life));
+        self.at(now, Event::Wake(pid));
         Ok(())
     }
 
@@ -220,7 +220,7 @@ impl World {
         if let Some(process) = self.server_mut(node).process.take() {
             #[cfg(feature = "mutants")]
             self.invariants.crashed(node);
-            self.close_links(process.life);
+            self.close_links(process.pid);
             for (caller, _) in process.requests.into_values() {
                 self.abandon(caller);
             }
@@ -229,123 +229,121 @@ impl World {
     }
 
     /// Queues an input. Those that arrive close together are handled in one turn.
-    pub(super) fn input(&mut self, life: Life, input: Input) {
+    pub(super) fn input(&mut self, pid: ProcessId, input: Input) {
         let at = self.now + self.delay(Micros(200));
-        if let Some(process) = self.process(life) {
+        if let Some(process) = self.process(pid) {
             process.inbox.push(input);
-            self.wake_at(life, at);
+            self.wake_at(pid, at);
         }
     }
 
-    pub(super) fn wake(&mut self, life: Life) -> Checked {
+    pub(super) fn wake(&mut self, pid: ProcessId) -> Checked {
         let now = self.now;
-        let Some(process) = self.process(life).filter(|it| it.wakes_at == now) else {
+        let Some(process) = self.process(pid).filter(|it| it.wakes_at == now) else {
             return Ok(());
         };
         process.wakes_at = Micros::MAX;
         if now < process.paused_until {
-            self.wake_at(life, now);
+            self.wake_at(pid, now);
             return Ok(());
         }
         process.handle_inbox(now);
-        while let Some(output) = self.process(life).and_then(|it| op!(it.node, poll(now))) {
-            self.carry_out(life, output)?;
-            self.count_output(life.node);
+        while let Some(output) = self.process(pid).and_then(|it| op!(it.node, poll(now))) {
+            self.carry_out(pid, output)?;
+            self.count_output(pid.node);
         }
-        self.poll_commit(life)?;
-        self.check_commit_age(life)?;
+        self.poll_commit(pid)?;
+        self.check_commit_age(pid)?;
         #[cfg(feature = "mutants")]
-        self.watch_rest(life)?;
+        self.watch_rest(pid)?;
         #[cfg(feature = "mutants")]
-        self.check_reports(life)?;
-        let Some(process) = self.process(life) else {
+        self.check_reports(pid)?;
+        let Some(process) = self.process(pid) else {
             return Ok(());
         };
         if process.requests.values().any(|(_, at)| *at <= now) {
-            return Err(format!("a request to {} outlived its deadline", life.node));
+            return Err(format!("a request to {} outlived its deadline", pid.node));
         }
         let (raft, deadline) = (process.node.raft(), process.node.deadline());
         if let (Role::Leader, term) = (raft.role(), raft.term())
-            && !self.is_stray(life.node)
+            && !self.is_stray(pid.node)
         {
-            self.oracle.leads(life.node, term)?;
+            self.oracle.leads(pid.node, term)?;
         }
         if deadline <= now {
-            return Err(format!("{} has a deadline in the past", life.node));
+            return Err(format!("{} has a deadline in the past", pid.node));
         }
-        self.wake_at(life, deadline);
+        self.wake_at(pid, deadline);
         Ok(())
     }
 
-    pub(super) fn perform_operation(&mut self, life: Life, job: JobId) {
-        let Some(process) = self.process(life) else {
+    pub(super) fn perform_operation(&mut self, pid: ProcessId, job: JobId) {
+        let Some(process) = self.process(pid) else {
             return;
         };
         let Some(operation) = process.jobs.get_mut(&job).and_then(VecDeque::pop_front) else {
             process.jobs.remove(&job);
-            return self.input(life, Input::Stored(job));
+            return self.input(pid, Input::Stored(job));
         };
-        let server = self.server_mut(life.node);
+        let server = self.server_mut(pid.node);
         if server
             .fatal_operation
             .take_if(|it| *it == operation)
             .is_some()
         {
-            return self.lose_power(life.node, ELECTION_TIMEOUT);
+            return self.lose_power(pid.node, ELECTION_TIMEOUT);
         }
         match server.disk.perform(operation) {
-            Ok(()) => self.schedule_operation(life, job),
+            Ok(()) => self.schedule_operation(pid, job),
             Err(reason) => {
                 let reason = reason.into();
-                self.input(life, Input::StorageFailed { job, reason });
+                self.input(pid, Input::StorageFailed { job, reason });
             }
         }
     }
 
-    pub(super) fn carry_out(&mut self, life: Life, output: Output) -> Checked {
+    pub(super) fn carry_out(&mut self, pid: ProcessId, output: Output) -> Checked {
         #[cfg(feature = "mutants")]
-        self.watch_output(life, &output)?;
-        let process = self
-            .process(life)
-            .expect("the process has just been polled");
+        self.watch_output(pid, &output)?;
+        let process = self.process(pid).expect("the process has just been polled");
         match output {
             Output::Ready => {
                 process.is_ready = true;
-                self.server_mut(life.node).adopted_state = None;
-                self.check_return(life)?;
+                self.server_mut(pid.node).adopted_state = None;
+                self.check_return(pid)?;
             }
             Output::Store(job) => {
                 process.jobs.insert(job.id, job.operations.into());
-                self.schedule_operation(life, job.id);
+                self.schedule_operation(pid, job.id);
             }
             Output::Task(task) => {
                 if let Task::Read(_) = task {
-                    self.check_not_outvoted(life)?;
+                    self.check_not_outvoted(pid)?;
                 }
-                self.queue_task(life, task);
+                self.queue_task(pid, task);
             }
-            Output::Send { link, frame } => self.send_frame(life, link, &frame)?,
+            Output::Send { link, frame } => self.send_frame(pid, link, &frame)?,
             Output::SendSnapshot {
                 link,
                 index,
                 message,
-            } => self.send_snapshot(life, link, index, message),
+            } => self.send_snapshot(pid, link, index, message),
             Output::Disconnect(link) => self.close_link(link),
-            Output::Executed { requests, replies } => self.executed(life, &requests, &replies)?,
+            Output::Executed { requests, replies } => self.executed(pid, &requests, &replies)?,
             Output::SessionOpened { request, session } => {
-                self.finish(life, request, Outcome::Session(session))?;
+                self.finish(pid, request, Outcome::Session(session))?;
             }
-            Output::Done(request) => self.finish(life, request, Outcome::Done)?,
+            Output::Done(request) => self.finish(pid, request, Outcome::Done)?,
             Output::Failed { request, error } => {
-                self.finish(life, request, Outcome::Failed(error))?;
+                self.finish(pid, request, Outcome::Failed(error))?;
             }
-            Output::Warning(warning) => self.warned(life.node, &warning)?,
-            Output::Diverged(found) => self.check_divergence(life, found)?,
+            Output::Warning(warning) => self.warned(pid.node, &warning)?,
+            Output::Diverged(found) => self.check_divergence(pid, found)?,
             Output::Stopped(reason) => {
                 if reason == Stop::Closed {
-                    self.close_database(life)?;
+                    self.close_database(pid)?;
                 }
-                self.stopped(life.node, &reason)?;
+                self.stopped(pid.node, &reason)?;
             }
         }
         Ok(())
@@ -396,22 +394,22 @@ impl World {
         Ok(())
     }
 
-    fn schedule_operation(&mut self, life: Life, job: JobId) {
-        let next = self.process(life).and_then(|it| it.jobs[&job].front());
+    fn schedule_operation(&mut self, pid: ProcessId, job: JobId) {
+        let next = self.process(pid).and_then(|it| it.jobs[&job].front());
         let is_slow = matches!(next, Some(Operation::Sync(_) | Operation::SyncDirectory));
         let delay = self.delay(if is_slow { self.disk_delay } else { Micros(50) });
-        let start = self.now.max(self.server(life.node).disk_stalled_until);
-        self.at(start + delay, Event::Operation(life, job));
+        let start = self.now.max(self.server(pid.node).disk_stalled_until);
+        self.at(start + delay, Event::Operation(pid, job));
     }
 
-    pub(super) fn wake_at(&mut self, life: Life, at: Micros) {
-        let Some(process) = self.process(life) else {
+    pub(super) fn wake_at(&mut self, pid: ProcessId, at: Micros) {
+        let Some(process) = self.process(pid) else {
             return;
         };
         let at = at.max(process.paused_until);
         if at < process.wakes_at {
             process.wakes_at = at;
-            self.at(at, Event::Wake(life));
+            self.at(at, Event::Wake(pid));
         }
     }
 

@@ -194,7 +194,7 @@ fn elected(
     let mut world = calm(seed, false);
     world.invariants.injected_bug = bug;
     world.invariants.reads = reads;
-    world.nemesis.ambush_permille = 0;
+    world.nemesis.midway_fault_permille = 0;
     // A follower that has missed entries gets those, and no snapshot.
     world.nemesis.snapshot_bytes = 1 << 20;
     world.advance(ELECTION_TIMEOUT.times(10))?;

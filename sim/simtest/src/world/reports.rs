@@ -6,7 +6,7 @@ use quorate_base::monitoring::Event;
 use quorate_base::{Micros, NodeId};
 
 use super::drawn::op;
-use super::process::Life;
+use super::process::ProcessId;
 use super::{Checked, World};
 
 /// The beginning and the end of each trouble.
@@ -53,25 +53,25 @@ impl Reports {
 
 impl World {
     /// Call it when a process has no more outputs.
-    pub(super) fn check_reports(&mut self, life: Life) -> Checked {
-        let (now, is_stray) = (self.now, self.is_stray(life.node));
-        while let Some(event) = self.process(life).and_then(|it| op!(it.node, poll_event())) {
+    pub(super) fn check_reports(&mut self, pid: ProcessId) -> Checked {
+        let (now, is_stray) = (self.now, self.is_stray(pid.node));
+        while let Some(event) = self.process(pid).and_then(|it| op!(it.node, poll_event())) {
             if let Some((leader, term)) = event.leader.zip(event.term).filter(|_| !is_stray) {
                 self.oracle.leads(leader, term)?;
             }
-            let process = self.process(life).expect("it has just been polled");
+            let process = self.process(pid).expect("it has just been polled");
             process.reports.add(now, event)?;
         }
-        let Some(process) = self.process(life).filter(|it| !it.node.is_stopped()) else {
+        let Some(process) = self.process(pid).filter(|it| !it.node.is_stopped()) else {
             return Ok(());
         };
         let (raft, reports) = (process.node.raft(), &process.reports);
         let known = Some((Some(raft.term()), raft.leader()));
         if raft.leader().is_some() && reports.leader != known {
-            return Err(format!("{} has not reported {known:?}", life.node));
+            return Err(format!("{} has not reported {known:?}", pid.node));
         }
         if op!(process.node, measurements()).leader_changes != reports.leaders {
-            return Err(format!("{} has miscounted its leaders", life.node));
+            return Err(format!("{} has miscounted its leaders", pid.node));
         }
         Ok(())
     }

@@ -5,12 +5,12 @@ use quorate_host::{Frame, LinkId};
 use quorate_raft::{Body, Cause, Message};
 
 use super::network::Packet;
-use super::process::Life;
+use super::process::ProcessId;
 use super::{ELECTION_TIMEOUT, Event, FAULTS_END, World};
 
 impl World {
     /// Now and then puts off a reply, as a second link between two nodes can. Returns whether it has.
-    pub(super) fn holds_back(&mut self, to: Life, link: LinkId, frame: &Frame) -> bool {
+    pub(super) fn holds_back(&mut self, to: ProcessId, link: LinkId, frame: &Frame) -> bool {
         let Frame::Message(message) = frame else {
             return false;
         };

@@ -18,7 +18,7 @@ use self::files::Files;
 use self::links::Link;
 use self::requests::Asked;
 use self::transfers::Transfers;
-use super::process::Life;
+use super::process::ProcessId;
 use super::{Checked, World};
 
 /// Fails with a formatted description unless a condition holds.
@@ -110,8 +110,8 @@ impl Watch {
 }
 
 impl World {
-    pub(super) fn watch_output(&mut self, life: Life, output: &Output) -> Checked {
-        let (now, server) = (self.now, self.server_mut(life.node));
+    pub(super) fn watch_output(&mut self, pid: ProcessId, output: &Output) -> Checked {
+        let (now, server) = (self.now, self.server_mut(pid.node));
         let process = server.process.as_mut().expect("it has been polled");
         let (watch, node) = (&mut process.watch, &process.node);
         let checked = match *output {
@@ -138,17 +138,17 @@ impl World {
         checked
             .and_then(|()| watch.transfers.output(now, output))
             .and_then(|()| watch.files.output(now, watch.is_ready, output))
-            .map_err(|error| format!("{} {error}", life.node))
+            .map_err(|error| format!("{} {error}", pid.node))
     }
 
     /// Checks a node that has no more outputs.
-    pub(super) fn watch_rest(&mut self, life: Life) -> Checked {
+    pub(super) fn watch_rest(&mut self, pid: ProcessId) -> Checked {
         // The unit tests are not optimized. Under random faults, the sweep of the integration tests does this faster.
         if cfg!(test) && self.setup.faults != crate::Faults::none() {
             return Ok(());
         }
-        let (now, server) = (self.now, self.server_mut(life.node));
-        let Some(process) = server.process.as_mut().filter(|it| it.life == life) else {
+        let (now, server) = (self.now, self.server_mut(pid.node));
+        let Some(process) = server.process.as_mut().filter(|it| it.pid == pid) else {
             return Ok(());
         };
         let (watch, node) = (&mut process.watch, &process.node);
@@ -169,6 +169,6 @@ impl World {
             watch.end_transfers(now, &status);
             watch.check_files(now, node, &server.disk, &server.database)
         };
-        check().map_err(|error| format!("{} {error}", life.node))
+        check().map_err(|error| format!("{} {error}", pid.node))
     }
 }

@@ -1,4 +1,4 @@
-//! Faults that strike between two outputs of a node, in the middle of a transfer or of an operator's action.
+//! Midway faults, which strike between two outputs of a node, in the middle of a transfer or of an operator's action.
 //!
 //! Such an action takes milliseconds, so a fault at a random time would rarely meet it.
 
@@ -22,8 +22,9 @@ pub(super) enum Action {
     Transfer,
 }
 
+/// A fault that is planned for a later step of an action.
 #[derive(Clone, Copy)]
-pub(super) struct Ambush {
+pub(super) struct MidwayFault {
     action: Action,
     /// The number of outputs that pass first.
     outputs: u64,
@@ -34,16 +35,16 @@ impl World {
     pub(super) fn begin_action(&mut self, action: Action) {
         // A restore comes after the period of faults.
         let is_allowed = self.now < FAULTS_END || action == Action::Restore;
-        if is_allowed && self.random.chance(self.nemesis.ambush_permille) {
+        if is_allowed && self.random.chance(self.nemesis.midway_fault_permille) {
             let most = 1 + self.random.below(MOST_OUTPUTS);
             let outputs = self.random.below(most);
-            self.nemesis.ambush = Some(Ambush { action, outputs });
+            self.nemesis.midway_fault = Some(MidwayFault { action, outputs });
         }
     }
 
     /// Counts an output of a node, and strikes that node if it is time.
     pub(super) fn count_output(&mut self, node: NodeId) {
-        let Some(Ambush { action, outputs }) = &mut self.nemesis.ambush else {
+        let Some(MidwayFault { action, outputs }) = &mut self.nemesis.midway_fault else {
             return;
         };
         if *outputs > 0 {
@@ -51,7 +52,7 @@ impl World {
             return;
         }
         note_variant(action);
-        self.nemesis.ambush = None;
+        self.nemesis.midway_fault = None;
         let (allowed, downtime) = (self.setup.faults, ELECTION_TIMEOUT.times(3));
         let until = self.now + self.delay(downtime);
         match self.random.below(4) {
