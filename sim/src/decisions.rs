@@ -36,6 +36,8 @@ pub struct ScalingDecision {
 pub enum DecisionOutcome {
     /// The scaling order has been proposed to the log, and is not committed yet.
     Proposed,
+    /// The order needs the machines of these nodes, which are leaving. Each boots again once it has stopped.
+    Waiting(Vec<NodeId>),
     /// These nodes are booting.
     Booting(Vec<NodeId>),
     /// These nodes are finishing their requests.

@@ -50,11 +50,28 @@ pub(crate) struct OpenOrder {
 /// The stage that an open order has reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Stage {
+    /// The order needs the machines of these leaving workers. Its other nodes may be booting already.
+    Waiting(Vec<NodeId>),
     Booting,
     Draining,
     /// A leader has given up on the drain for this reason. The log has not cancelled it yet.
     Cancelling(String),
     Leaving,
+}
+
+impl Stage {
+    /// Returns the stage of a scale-out that still needs the machines of `leavers`, which may be empty.
+    pub(crate) fn booting_after(leavers: Vec<NodeId>) -> Self {
+        if leavers.is_empty() {
+            Self::Booting
+        } else {
+            Self::Waiting(leavers)
+        }
+    }
+
+    const fn adds_nodes(&self) -> bool {
+        matches!(self, Self::Waiting(_) | Self::Booting)
+    }
 }
 
 impl Orders {
@@ -90,12 +107,13 @@ impl Orders {
 
     /// Records that the log has accepted an order, or has moved it to its next stage.
     pub(crate) fn advance(&mut self, now: Micros, id: OrderId, stage: Stage, nodes: Vec<NodeId>) {
-        let outcome = match stage {
-            Stage::Booting => DecisionOutcome::Booting,
-            Stage::Draining | Stage::Cancelling(_) => DecisionOutcome::Draining,
-            Stage::Leaving => DecisionOutcome::Leaving,
+        let outcome = match &stage {
+            Stage::Waiting(leavers) => DecisionOutcome::Waiting(leavers.clone()),
+            Stage::Booting => DecisionOutcome::Booting(nodes.clone()),
+            Stage::Draining | Stage::Cancelling(_) => DecisionOutcome::Draining(nodes.clone()),
+            Stage::Leaving => DecisionOutcome::Leaving(nodes.clone()),
         };
-        self.decisions.advance(now, id, outcome(nodes.clone()));
+        self.decisions.advance(now, id, outcome);
         self.open.retain(|order| order.id != id);
         self.open.push(OpenOrder {
             id,
@@ -105,10 +123,42 @@ impl Orders {
         });
     }
 
-    /// Records that a node has finished booting or leaving, and completes any order that waited only for this node.
-    pub(crate) fn node_done(&mut self, now: Micros, node: NodeId, stage: &Stage) {
+    /// Records that a worker has finished booting.
+    pub(crate) fn booted(&mut self, now: Micros, worker: NodeId) {
+        self.node_done(now, worker, Stage::adds_nodes);
+    }
+
+    /// Records that a leaving worker has stopped, which frees its machine for an order that waits.
+    pub(crate) fn stopped(&mut self, now: Micros, worker: NodeId) {
+        self.node_done(now, worker, |stage| *stage == Stage::Leaving);
+        for order in self.open.clone() {
+            if let Stage::Waiting(mut leavers) = order.stage
+                && leavers.contains(&worker)
+            {
+                leavers.retain(|other| *other != worker);
+                self.advance(now, order.id, Stage::booting_after(leavers), order.nodes);
+            }
+        }
+    }
+
+    /// Abandons the order that waits for machines, if the order `later` takes its place.
+    pub(crate) fn replace_waiting(
+        &mut self,
+        now: Micros,
+        later: OrderId,
+    ) -> Option<&AbandonedOrder> {
+        let is_replaced =
+            |order: &OpenOrder| matches!(order.stage, Stage::Waiting(_)) && order.id < later;
+        let index = self.open.iter().position(is_replaced)?;
+        let order = self.open.remove(index);
+        let reason = "a later order replaced it before enough machines were free";
+        Some(self.abandon(now, order.id, order.to_string(), reason.into()))
+    }
+
+    /// Ends the wait for `node` in the orders whose stage `is_affected`, and completes those that waited only for it.
+    fn node_done(&mut self, now: Micros, node: NodeId, is_affected: fn(&Stage) -> bool) {
         self.open.retain_mut(|order| {
-            if order.stage == *stage {
+            if is_affected(&order.stage) {
                 order.nodes.retain(|other| *other != node);
             }
             if order.nodes.is_empty() {
@@ -162,7 +212,7 @@ impl Orders {
 
 impl fmt::Display for OpenOrder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(if self.stage == Stage::Booting {
+        f.write_str(if self.stage.adds_nodes() {
             "add"
         } else {
             "remove"

@@ -13,10 +13,10 @@ use quorate_base::{Micros, NodeId};
 pub(crate) enum Event {
     /// The message in this slot of the network arrives, unless a fault stops it.
     Deliver { slot: u32 },
-    /// An event at one node. It is ignored if the node has restarted since, which `life` detects.
+    /// An event at one node. It is ignored if the node has restarted since, which `generation` detects.
     Node {
         node: NodeId,
-        life: u32,
+        generation: u32,
         what: NodeEvent,
     },
     /// A random fault begins.

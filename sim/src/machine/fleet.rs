@@ -2,8 +2,11 @@
 //!
 //! A worker is ordered, serves, drains and leaves. The log records each stage, so that a new leader continues where the
 //! last one stopped. Each order has a number and is applied once, however often a controller repeats it.
+//!
+//! The platform has only as many machines as the fleet's maximum, and a worker that leaves still occupies one. An order
+//! that finds too few free machines reserves those of leaving workers. Each boots again as soon as it has stopped.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_autoscale::controller::{Effect, OrderId};
 use quorate_base::NodeId;
@@ -37,6 +40,8 @@ pub(crate) struct Fleet {
     last_order: Option<OrderId>,
     /// How many workers of each name have been stopped.
     stopped: BTreeMap<NodeId, u64>,
+    /// The leaving workers whose machines the last order waits for.
+    reserved: BTreeSet<NodeId>,
 }
 
 impl Fleet {
@@ -49,6 +54,8 @@ impl Fleet {
     ) -> Option<(Sizing, Vec<NodeId>)> {
         match effect {
             Effect::Drain { order, nodes } => {
+                // The fleet is to shrink, so an earlier order must not add to it any more.
+                self.reserved.clear();
                 self.update_states(nodes, |state| match state {
                     WorkerState::Active => WorkerState::Draining { order: *order },
                     other => other,
@@ -68,7 +75,9 @@ impl Fleet {
             } if self.last_order.is_none_or(|last| last < *order) => {
                 self.last_order = Some(*order);
                 self.update_states(remove, |_| WorkerState::Leaving { order: *order });
-                let started = self.start(to.saturating_sub(*from), free);
+                let missing = to.saturating_sub(*from) as usize;
+                let started = self.start(missing, free);
+                self.reserve(missing - started.len());
                 let (order, from, to) = (*order, *from, *to);
                 return Some((Sizing { order, from, to }, started));
             }
@@ -77,14 +86,23 @@ impl Fleet {
         None
     }
 
-    /// Removes a worker that is leaving. Returns `false` if it was not leaving.
+    /// Removes a worker that is leaving, or replaces it with a new one if its machine is reserved. Returns `false` if
+    /// it was not leaving.
     pub(crate) fn stop(&mut self, worker: NodeId) -> bool {
         let is_leaving = matches!(self.workers.get(&worker), Some(WorkerState::Leaving { .. }));
         if is_leaving {
             self.workers.remove(&worker);
             *self.stopped.entry(worker).or_default() += 1;
+            if self.reserved.remove(&worker) {
+                self.workers.insert(worker, WorkerState::Active);
+            }
         }
         is_leaving
+    }
+
+    /// Returns the leaving workers whose machines the last order waits for.
+    pub(crate) fn reserved(&self) -> Vec<NodeId> {
+        self.reserved.iter().copied().collect()
     }
 
     /// Iterates over the workers in order of ID.
@@ -124,6 +142,9 @@ impl Fleet {
             let (tag, order) = match *state {
                 WorkerState::Active => (0, None),
                 WorkerState::Draining { order } => (1, Some(order)),
+                WorkerState::Leaving { order } if self.reserved.contains(worker) => {
+                    (3, Some(order))
+                }
                 WorkerState::Leaving { order } => (2, Some(order)),
             };
             put_varint(out, tag);
@@ -139,7 +160,7 @@ impl Fleet {
     /// Reads what [`encode_into`](Self::encode_into) wrote.
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let last_order = read_order(reader)?;
-        let mut workers = BTreeMap::new();
+        let (mut workers, mut reserved) = (BTreeMap::new(), BTreeSet::new());
         // Each worker takes at least three bytes: its ID, its state and its order.
         for _ in 0..reader.count(3)? {
             let worker = NodeId(reader.varint()?);
@@ -148,6 +169,10 @@ impl Fleet {
                 (0, None) => WorkerState::Active,
                 (1, Some(order)) => WorkerState::Draining { order },
                 (2, Some(order)) => WorkerState::Leaving { order },
+                (3, Some(order)) => {
+                    reserved.insert(worker);
+                    WorkerState::Leaving { order }
+                }
                 _ => return Err(Reader::bad_value(offset, "the state of a worker")),
             };
             workers.insert(worker, state);
@@ -160,6 +185,7 @@ impl Fleet {
             workers,
             last_order,
             stopped,
+            reserved,
         })
     }
 
@@ -172,14 +198,24 @@ impl Fleet {
     }
 
     /// Adds up to `missing` workers with unused IDs from `free`, and returns them.
-    fn start(&mut self, missing: u32, free: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
+    fn start(&mut self, missing: usize, free: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
         let started: Vec<NodeId> = free
             .filter(|node| !self.workers.contains_key(node))
-            .take(missing as usize)
+            .take(missing)
             .collect();
         let active = started.iter().map(|&node| (node, WorkerState::Active));
         self.workers.extend(active);
         started
+    }
+
+    /// Reserves the machines of up to `missing` leaving workers, in place of any earlier reservation.
+    fn reserve(&mut self, missing: usize) {
+        self.reserved = self
+            .workers()
+            .filter(|(_, state)| matches!(state, WorkerState::Leaving { .. }))
+            .map(|(worker, _)| worker)
+            .take(missing)
+            .collect();
     }
 }
 
@@ -242,6 +278,38 @@ mod tests {
         fleet.encode_into(&mut bytes);
         let fleet = Fleet::read(&mut Reader::new(&bytes)).unwrap();
         assert!(fleet.is_dismissed(first) && !fleet.is_dismissed(fleet.replica(worker)));
+    }
+
+    /// A fleet at its maximum, in which n8 is leaving and a later order waits for its machine.
+    fn waiting_for_n8() -> Fleet {
+        let mut fleet = Fleet::default();
+        fleet.apply(&scale(1, 5, 8, &[]), FREE.into_iter());
+        fleet.apply(&scale(2, 8, 7, &[NodeId(8)]), FREE.into_iter());
+        fleet.apply(&scale(3, 7, 8, &[]), FREE.into_iter());
+        fleet
+    }
+
+    #[test]
+    fn a_reserved_machine_gets_a_new_worker_also_after_a_snapshot() {
+        let mut bytes = Vec::new();
+        waiting_for_n8().encode_into(&mut bytes);
+        let mut fleet = Fleet::read(&mut Reader::new(&bytes)).unwrap();
+        let leaver = fleet.replica(NodeId(8));
+        assert!(fleet.stop(NodeId(8)));
+        assert_eq!(fleet.state(NodeId(8)), Some(WorkerState::Active));
+        assert!(fleet.is_dismissed(leaver));
+        assert!(!fleet.stop(NodeId(8)), "a repeated stop is for the leaver");
+    }
+
+    #[test]
+    fn a_scale_in_ends_a_reservation() {
+        let (order, nodes) = (OrderId { term: 1, number: 4 }, vec![NodeId(7)]);
+        for effect in [scale(4, 7, 6, &nodes), Effect::Drain { order, nodes }] {
+            let mut fleet = waiting_for_n8();
+            fleet.apply(&effect, FREE.into_iter());
+            fleet.stop(NodeId(8));
+            assert_eq!(fleet.state(NodeId(8)), None);
+        }
     }
 
     #[test]

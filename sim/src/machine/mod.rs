@@ -85,9 +85,15 @@ pub(crate) enum Applied {
         sizes: Vec<Sizing>,
         /// The workers to boot.
         boot: Vec<NodeId>,
+        /// The leaving workers whose machines are to boot again.
+        reserved: Vec<NodeId>,
     },
     /// The platform switches a worker off.
-    Stop { worker: NodeId },
+    Stop {
+        worker: NodeId,
+        /// Whether an order has reserved its machine for a new worker.
+        boots_again: bool,
+    },
 }
 
 impl Applied {
@@ -136,7 +142,10 @@ impl StateMachine {
             Ok(Command::Client(command)) => self.apply_client_command(index, &command),
             Ok(Command::Replicas(change)) => self.apply_membership_entry(Epoch(index), change),
             Ok(Command::Scaling(scaling)) => self.scale(entry.term(), scaling),
-            Ok(Command::Stop { worker }) if self.fleet.stop(worker) => Applied::Stop { worker },
+            Ok(Command::Stop { worker }) if self.fleet.stop(worker) => Applied::Stop {
+                worker,
+                boots_again: self.fleet.state(worker).is_some(),
+            },
             Ok(Command::Write { value }) => {
                 // No client uses this key, so the write is not part of the history that must be linearizable.
                 let key = u32::MAX;
@@ -274,6 +283,7 @@ impl StateMachine {
             scaling,
             sizes,
             boot,
+            reserved: self.fleet.reserved(),
         }
     }
 }

@@ -49,7 +49,7 @@ impl Node {
     /// Opens the host from the disk, and loads its snapshot. That takes no simulated time.
     pub(super) fn open_host(&mut self, env: &mut Environment) -> Result<(), OpenError> {
         let (scenario, now) = (&env.scenario, self.clock.local(env.now));
-        let seed = scenario.seed ^ (u64::from(self.life) << 32) ^ self.id.0;
+        let seed = scenario.seed ^ (u64::from(self.generation) << 32) ^ self.id.0;
         let mut options = Options::new(self.id, seed);
         options.raft = scenario.raft_config(self.id, seed);
         self.mutant.inject_into_raft(&mut options.raft);

@@ -1,4 +1,6 @@
-//! The worker role: handles scaling orders and sends reports.
+//! The worker role: follows a leader's instructions, and sends reports.
+//!
+//! An instruction gives a worker its [`Duty`], which is either to serve requests or to drain.
 
 use quorate_autoscale::controller::OrderId;
 use quorate_base::Micros;
@@ -13,20 +15,20 @@ impl Node {
     /// Accepts a leader's instruction unless it is older than the last accepted one, by term and then by send time.
     /// Returns whether it was accepted.
     pub(crate) fn accept_instruction(&mut self, term: u64, sent: Micros) -> bool {
-        let is_newest = (term, sent) >= (self.duty_term, self.duty_sent);
+        let is_newest = (term, sent) >= (self.instruction_term, self.instruction_sent);
         if is_newest {
-            (self.duty_term, self.duty_sent) = (term, sent);
+            (self.instruction_term, self.instruction_sent) = (term, sent);
         }
         is_newest
     }
 
     /// Starts or stops draining, as a leader instructs. Initial voters ignore this.
-    pub(crate) fn take_duty(&mut self, env: &mut Environment, term: u64, duty: Duty) {
+    pub(crate) fn follow_instruction(&mut self, env: &mut Environment, term: u64, duty: Duty) {
         let is_initial_voter = self.id.0 <= u64::from(env.scenario.voters);
-        if is_initial_voter || term < self.duty_term {
+        if is_initial_voter || term < self.instruction_term {
             return;
         }
-        self.duty_term = term;
+        self.instruction_term = term;
         let kind = match (self.process, duty) {
             (Process::Running, Duty::Drain) => {
                 self.process = Process::Draining;
@@ -49,15 +51,15 @@ impl Node {
         order: OrderId,
     ) {
         if self.accept_instruction(term, sent) {
-            self.take_duty(env, term, Duty::Drain);
+            self.follow_instruction(env, term, Duty::Drain);
             self.handover = Some(order);
         }
     }
 
     /// Forgets the leaders' instructions, because the disk that stored them is lost.
-    pub(crate) fn forget_duty(&mut self) {
-        self.duty_term = 0;
-        self.duty_sent = Micros::ZERO;
+    pub(crate) fn forget_instructions(&mut self) {
+        self.instruction_term = 0;
+        self.instruction_sent = Micros::ZERO;
         self.handover = None;
         if self.process == Process::CrashedDraining {
             self.process = Process::Crashed;

@@ -69,7 +69,7 @@ pub(crate) struct Node {
     pub(crate) process: Process,
     /// The generation of the process, which increases at every start and stop. Events of an earlier generation are
     /// ignored.
-    pub(crate) life: u32,
+    pub(crate) generation: u32,
     /// How often the process has started. Each start has its own session.
     pub(crate) starts: u64,
     /// Whether the process is paused, and the input that is queued for it.
@@ -98,9 +98,9 @@ pub(crate) struct Node {
     pub(crate) entered: Epoch,
     /// The term of the last leader that told this node to drain or to serve. Like that instruction, it counts as stored
     /// on disk and survives a crash. Otherwise a restarted worker could obey a deposed leader.
-    pub(crate) duty_term: u64,
+    pub(crate) instruction_term: u64,
     /// The send time of that leader's last accepted instruction. Instructions sent earlier are ignored.
-    pub(crate) duty_sent: Micros,
+    pub(crate) instruction_sent: Micros,
     /// The last order for which the node was asked to hand over its data.
     pub(crate) handover: Option<OrderId>,
     /// How many workers of this name have been scaled in.
@@ -143,7 +143,7 @@ impl Node {
         Self {
             id,
             process: Process::Absent,
-            life: 0,
+            generation: 0,
             starts: 0,
             pause: Pause::default(),
             clock: Clock::new(0),
@@ -159,8 +159,8 @@ impl Node {
             replica: None,
             replica_disk: ReplicaDisk::new(store),
             entered: Epoch(0),
-            duty_term: 0,
-            duty_sent: Micros::ZERO,
+            instruction_term: 0,
+            instruction_sent: Micros::ZERO,
             handover: None,
             times_scaled_in: 0,
             last_scaled_in: None,
@@ -184,8 +184,15 @@ impl Node {
 
     /// Schedules an event for this node. The event is dropped if the process starts or stops before then.
     pub(crate) fn schedule(&self, env: &mut Environment, at: Micros, what: NodeEvent) {
-        let (node, life) = (self.id, self.life);
-        env.queue.schedule(at, Event::Node { node, life, what });
+        let (node, generation) = (self.id, self.generation);
+        env.queue.schedule(
+            at,
+            Event::Node {
+                node,
+                generation,
+                what,
+            },
+        );
     }
 
     /// Returns whether a due event is obsolete, such as a timer that has been reset.

@@ -1,6 +1,7 @@
 //! Starts, stops and crashes a node's process, and injects faults into its disks and clock.
 //!
-//! A method that breaks an assumption of the fault model also records the breach.
+//! Every start and every stop begins a new [generation](Node::generation), which cancels the events of the last
+//! process. A method that breaks an assumption of the fault model also records the breach.
 
 use std::sync::Arc;
 
@@ -28,7 +29,7 @@ impl Node {
     pub(crate) fn start(&mut self, env: &mut Environment) -> Result<(), ActionError> {
         self.note_lost_disks(env);
         let scenario = Arc::clone(&env.scenario);
-        self.life += 1;
+        self.generation += 1;
         self.reports = Reports::new(&scenario.service, env.now);
         self.service = Service::started(env.now);
         if self.id.0 <= u64::from(scenario.voters) || self.has_joined_group() {
@@ -55,7 +56,7 @@ impl Node {
             batch_events: scenario.sets.batch_events as usize,
             prune: scenario.prune_options(),
             contacts: scenario.voter_ids().map(ReplicaId::first).collect(),
-            seed: scenario.seed ^ u64::from(self.life),
+            seed: scenario.seed ^ u64::from(self.generation),
             ..ReplicaConfig::default()
         };
         self.mutant.inject_into_replica(&mut config);
@@ -119,7 +120,7 @@ impl Node {
     /// Stops the process, which loses its memory and its unsynced writes. `process` is the new state.
     pub(crate) fn halt(&mut self, process: Process) {
         self.process = process;
-        self.life += 1;
+        self.generation += 1;
         self.pause = Pause::default();
         self.host = None;
         self.replica = None;
@@ -211,7 +212,8 @@ impl Node {
 
     /// Replaces both disks with empty ones.
     pub(crate) fn replace_disks(&mut self, env: &mut Environment) {
-        self.forget_duty();
+        // The leaders' instructions to drain or to serve count as stored on these disks.
+        self.forget_instructions();
         // A worker that has not joined the group has no log to lose.
         if !self.raft_disk.durable().is_blank() {
             self.raft_disk

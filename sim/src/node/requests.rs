@@ -42,13 +42,13 @@ struct PendingRead {
 impl Requests {
     /// Registers a read and drops the client's older requests. Returns the ID to pass to Raft.
     ///
-    /// The ID includes `life`, so it is unique across restarts. Otherwise a response from before a restart could still
-    /// be in flight, and would confirm a read that began after it.
-    fn register_read(&mut self, life: u32, read: PendingRead) -> u64 {
+    /// The ID includes `generation`, so it is unique across restarts. Otherwise a response from before a restart could
+    /// still be in flight, and would confirm a read that began after it.
+    fn register_read(&mut self, generation: u32, read: PendingRead) -> u64 {
         self.reads
             .retain(|_, other| other.client != read.client || other.request == read.request);
         self.reads_asked += 1;
-        let id = (u64::from(life) << 32) | u64::from(self.reads_asked);
+        let id = (u64::from(generation) << 32) | u64::from(self.reads_asked);
         self.reads.insert(id, read);
         id
     }
@@ -77,7 +77,7 @@ impl Node {
                 key,
                 asked_in: env.events,
             };
-            let id = self.requests.register_read(self.life, pending);
+            let id = self.requests.register_read(self.generation, pending);
             env.observer.consensus.read_asked(self.id, id);
             return Some(Input::Read { id });
         }

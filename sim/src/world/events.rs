@@ -15,7 +15,6 @@ use crate::environment::SERVE_INTERVAL;
 use crate::network::Parcel;
 use crate::node::Node;
 use crate::notice::NoticeKind;
-use crate::orders::Stage;
 use crate::pause::Waiting;
 use crate::queue::{Event, NodeEvent, RandomFault};
 use crate::scenario::action::Action;
@@ -99,9 +98,13 @@ impl World {
     /// A stale event is skipped and not counted.
     pub(super) fn is_stale(&self, event: Event) -> bool {
         match event {
-            Event::Node { node, life, what } => {
+            Event::Node {
+                node,
+                generation,
+                what,
+            } => {
                 let node = &self.nodes[node];
-                node.life != life || node.is_stale(self.env.now, what)
+                node.generation != generation || node.is_stale(self.env.now, what)
             }
             Event::EndRandomPartition { count } => self.random_faults.is_replaced(count),
             Event::ClientTimer(attempt) => !self.clients.is_awaited(attempt),
@@ -234,9 +237,7 @@ impl World {
 
     /// Starts a worker that has finished booting.
     pub(super) fn boot(&mut self, id: NodeId) {
-        self.platform
-            .orders
-            .node_done(self.env.now, id, &Stage::Booting);
+        self.platform.orders.booted(self.env.now, id);
         let kind = match self.start_process(id) {
             Ok(()) => NoticeKind::Ready,
             Err(error) => {

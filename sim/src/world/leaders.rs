@@ -196,7 +196,7 @@ impl World {
                 ControllerEvent::ScaleOutCompleted { order, to, .. }
                 | ControllerEvent::ScaleInCompleted { order, to, .. } => {
                     scaling.closed(order_name(*order));
-                    // Too few machines were free, and the controller waits for the others to appear.
+                    // Too few machines were free. The controller waits for the others, which boot once they are.
                     if size < *to {
                         let until = ledger.now() + ControllerSettings::default().settle_timeout;
                         scaling.stalls.excuse(Action::Out, until);
@@ -277,7 +277,7 @@ impl World {
             if worker != leader {
                 self.env.send(leader, worker, parcel);
             } else if let Parcel::Duty { term, duty } = parcel {
-                self.nodes[worker].take_duty(&mut self.env, term, duty);
+                self.nodes[worker].follow_instruction(&mut self.env, term, duty);
             }
         }
     }

@@ -90,6 +90,8 @@ pub(super) struct ScalingEntry<'a> {
     pub(super) sizes: &'a [Sizing],
     /// The workers to start.
     pub(super) boot: &'a [NodeId],
+    /// The leaving workers whose machines are to boot again.
+    pub(super) reserved: &'a [NodeId],
 }
 
 impl Platform {
@@ -193,6 +195,7 @@ impl Platform {
             effects,
             sizes,
             boot,
+            ..
         } = *entry;
         if index <= self.last_order {
             return;
@@ -207,7 +210,7 @@ impl Platform {
             env.notice(None, NoticeKind::Impossible { text });
         }
         for effect in effects {
-            self.track(env, effect, sizes, boot);
+            self.track(env, effect, entry);
         }
         for &worker in boot {
             self.boot(env, nodes, worker);
@@ -217,9 +220,20 @@ impl Platform {
         scaling.sized(ledger, fleet_size);
     }
 
-    /// Records what an applied effect means for its order. `sizes` has the orders that changed the fleet.
-    fn track(&mut self, env: &mut Environment, effect: &Effect, sizes: &[Sizing], boot: &[NodeId]) {
+    /// Records what an applied effect means for its order.
+    fn track(&mut self, env: &mut Environment, effect: &Effect, entry: &ScalingEntry<'_>) {
         let (now, orders) = (env.now, &mut self.orders);
+        let ScalingEntry {
+            sizes,
+            boot,
+            reserved,
+            ..
+        } = *entry;
+        if let Effect::Drain { order, .. } | Effect::ScaleTo { order, .. } = effect
+            && let Some(replaced) = orders.replace_waiting(now, *order)
+        {
+            report_abandoned(env, replaced);
+        }
         match effect {
             Effect::Drain { order, nodes } => {
                 orders.advance(now, *order, Stage::Draining, nodes.clone());
@@ -241,8 +255,9 @@ impl Platform {
             }
             Effect::ScaleTo {
                 order, from, to, ..
-            } if boot.len() == (to - from) as usize => {
-                orders.advance(now, *order, Stage::Booting, boot.to_vec());
+            } if boot.len() + reserved.len() == (to - from) as usize => {
+                let stage = Stage::booting_after(reserved.to_vec());
+                orders.advance(now, *order, stage, [boot, reserved].concat());
             }
             Effect::ScaleTo {
                 order, from, to, ..
@@ -273,21 +288,22 @@ impl Platform {
         env.notice(Some(worker), NoticeKind::Ordered);
     }
 
-    /// Switches a worker off, as the log entry at `index` orders. Does nothing if another node applied the entry before
-    /// node `by`.
+    /// Switches a worker off, as the log entry at `index` orders, and boots its machine again if an order waits for it.
+    /// Does nothing if another node applied the entry before node `by`.
     pub(super) fn stop(
         &mut self,
         env: &mut Environment,
         nodes: &mut Nodes,
         (by, index): (NodeId, u64),
         worker: NodeId,
+        boots_again: bool,
     ) {
         if index <= self.last_order {
             return;
         }
         self.last_order = index;
         self.scalings.stopped += 1;
-        self.orders.node_done(env.now, worker, &Stage::Leaving);
+        self.orders.stopped(env.now, worker);
         let table = nodes[by].machine.table();
         let others: Vec<NodeId> = table.active().map(|replica| replica.node).collect();
         let (sets, ledger) = env.sets();
@@ -300,6 +316,9 @@ impl Platform {
             reach::note_disturbance(env, nodes);
         }
         env.notice(Some(worker), NoticeKind::Stopped);
+        if boots_again {
+            self.boot(env, nodes, worker);
+        }
     }
 }
 

@@ -1,7 +1,8 @@
 //! Decides which nodes and orders must make progress, and checks them against their deadlines.
 //!
-//! Nothing is expected of a node while a fault can explain its lag. Its clock starts when it runs, can reach
-//! the others and has a leader that commits, and starts again after every change of leader.
+//! Nothing is expected of a node while a fault can explain its lag. It gets a deadline once it runs, can reach the
+//! others and has a leader that commits. A fault or a change of leader cancels that deadline, and the node gets a new
+//! one later.
 
 use quorate_autoscale::controller::ControllerSettings;
 use quorate_base::{Micros, NodeId};
@@ -61,7 +62,7 @@ impl Progress {
     /// Checks every deadline. Call it once a second.
     pub(super) fn check(&mut self, env: &mut Environment, nodes: &Nodes, orders: &Orders) {
         let healthy = Healthy::of(env, nodes).filter(|healthy| self.keeps_committing(healthy.raft));
-        self.restart_clocks(env, healthy.as_ref());
+        self.cancel_excused_deadlines(env, healthy.as_ref());
         let Some(healthy) = healthy else { return };
         let ledger = &mut env.observer.ledger;
         let leader = (healthy.leader.id, healthy.raft.commit_index());
@@ -81,9 +82,9 @@ impl Progress {
         self.check_orders(env, orders);
     }
 
-    /// Stops the clocks that a fault affects. Call it after every fault, which may be over by the next check.
+    /// Cancels the deadlines that a fault affects. Call it after every fault, which may be over by the next check.
     pub(super) fn note_fault(&mut self, env: &Environment, nodes: &Nodes) {
-        self.restart_clocks(env, Healthy::of(env, nodes).as_ref());
+        self.cancel_excused_deadlines(env, Healthy::of(env, nodes).as_ref());
     }
 
     /// Returns whether the term is unchanged since the previous check, and the leader has committed something if it had
@@ -99,7 +100,8 @@ impl Progress {
         previous.term == current.term && (was_idle || previous.commit_index < current.commit_index)
     }
 
-    fn restart_clocks(&mut self, env: &Environment, healthy: Option<&Healthy<'_>>) {
+    /// Keeps only the deadlines of the `healthy` nodes. The orders' deadlines count from now if a fault holds them up.
+    fn cancel_excused_deadlines(&mut self, env: &Environment, healthy: Option<&Healthy<'_>>) {
         let Some(healthy) = healthy else {
             (self.led_since, self.all_connected_since) = (env.now, env.now);
             return self.deadlines.watch_only(&[], &[]);
@@ -117,12 +119,19 @@ impl Progress {
         self.deadlines.watch_only(&logs, &sets);
     }
 
+    /// Checks that no open order stays in one stage for too long.
     fn check_orders(&self, env: &mut Environment, orders: &Orders) {
         for order in orders.open() {
             let drain_timeout = ControllerSettings::default()
                 .drain_timeout
                 .unwrap_or_default();
+            // Each stage has a time from which no fault excuses a delay, a regular duration, and a name.
             let (since, allowed, state) = match order.stage {
+                Stage::Waiting(_) => (
+                    self.all_connected_since,
+                    Micros::ZERO,
+                    "waiting for a machine",
+                ),
                 Stage::Booting => {
                     let service = &env.scenario.service;
                     (

@@ -78,11 +78,15 @@ impl RandomFaults {
         running.get(self.random.index(running.len())).copied()
     }
 
-    /// Schedules the end of a crash, pause or partition. `life` is the affected node's
-    /// [`life`](crate::node::Node::life) after the fault.
-    pub(super) fn schedule_end(&mut self, env: &mut Environment, action: &Action, life: u32) {
+    /// Schedules the end of a crash, pause or partition. `generation` is the affected node's
+    /// [`generation`](crate::node::Node::generation) after the fault.
+    pub(super) fn schedule_end(&mut self, env: &mut Environment, action: &Action, generation: u32) {
         let faults = &env.scenario.faults;
-        let at_node = |node, what| Event::Node { node, life, what };
+        let at_node = |node, what| Event::Node {
+            node,
+            generation,
+            what,
+        };
         let (mean, end) = match *action {
             Action::Crash { node } => (faults.crash_time, at_node(node, NodeEvent::Restart)),
             Action::Pause { node } => (faults.pause_time, at_node(node, NodeEvent::Resume)),

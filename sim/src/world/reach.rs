@@ -58,7 +58,7 @@ pub(super) fn observe(env: &mut Environment, nodes: &Nodes) {
         running: running().map(|node| node.id).collect(),
         well: well.map(|node| node.id).collect(),
         broken: broken.map(|link| (link.a, link.b)).collect(),
-        starts: nodes.iter().map(|node| u64::from(node.life)).sum(),
+        starts: nodes.iter().map(|node| u64::from(node.generation)).sum(),
     };
     let (consensus, ledger) = env.consensus();
     consensus.check_led(ledger, reach);

@@ -89,7 +89,7 @@ impl World {
             Parcel::Duty { term, duty } => {
                 let node = &mut self.nodes[to];
                 if node.accept_instruction(term, sent) {
-                    node.take_duty(&mut self.env, term, duty);
+                    node.follow_instruction(&mut self.env, term, duty);
                 }
             }
             Parcel::Handover { term, order } => {
@@ -301,6 +301,7 @@ impl World {
                 scaling,
                 sizes,
                 boot,
+                reserved,
             } => {
                 let entry = ScalingEntry {
                     applied_by: id,
@@ -309,13 +310,18 @@ impl World {
                     effects: &scaling.orders,
                     sizes: &sizes,
                     boot: &boot,
+                    reserved: &reserved,
                 };
                 self.platform.scale(env, nodes, &entry);
                 self.on_scaling_applied(id, &scaling);
             }
-            Applied::Stop { worker } => {
+            Applied::Stop {
+                worker,
+                boots_again,
+            } => {
                 nodes[id].reports.forget(worker);
-                self.platform.stop(env, nodes, (id, index), worker);
+                self.platform
+                    .stop(env, nodes, (id, index), worker, boots_again);
                 self.check_open_order(id);
             }
         }

@@ -254,3 +254,22 @@ fn with_slow_fencing_a_scale_out_overtakes_a_worker_that_cannot_leave() {
     assert!(is_leaving(&world) && world.scalings().out == 4);
     assert!(!world.is_violated(), "{:?}", world.verdict());
 }
+
+/// The next leader orders the eighth node while the last one of that name is still leaving.
+#[test]
+fn a_machine_that_becomes_free_boots_for_an_order_that_waits() {
+    let mut has_waited = false;
+    for mut world in moments_of_a_scale_in() {
+        let (moment, node) = (world.now(), world.leader().unwrap());
+        world.act(Action::Crash { node }).unwrap();
+        raise_the_load(&mut world);
+        while world.now() < moment + Micros::from_secs(35) && world.step() {
+            let mut decisions = world.orders().decisions();
+            has_waited |= decisions.any(|it| matches!(it.outcome, DecisionOutcome::Waiting(_)));
+        }
+        assert_eq!(world.running(), 7, "{moment}: all but the crashed leader");
+        assert_eq!(world.orders().in_progress(), 0, "{moment}");
+        assert!(!world.is_violated(), "{moment}: {:?}", world.verdict());
+    }
+    assert!(has_waited, "no order met a worker that was leaving");
+}

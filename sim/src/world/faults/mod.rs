@@ -158,9 +158,9 @@ impl World {
         self.random_faults.schedule(env, kind);
         let action = (self.random_faults).draw(&env.scenario, &self.nodes, kind)?;
         let node = self.apply_action(action.clone());
-        let life = node.map_or(0, |id| self.nodes[id].life);
+        let generation = node.map_or(0, |id| self.nodes[id].generation);
         let env = &mut self.env;
-        self.random_faults.schedule_end(env, &action, life);
+        self.random_faults.schedule_end(env, &action, generation);
         node
     }
 

@@ -133,7 +133,7 @@ fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionText) -> Optio
         Status::InProgress => {
             let progress = match boot_time_left(snapshot) {
                 Some(left) => format!("Ready in {left}"),
-                None if target > current => "They are joining".into(),
+                None if target > current => "It waits for a free machine".into(),
                 None => "Draining comes first".into(),
             };
             format!("{} {progress}.", decision.cause)

@@ -118,6 +118,7 @@ fn effect(decision: &Decision, outcome: Option<&DecisionOutcome>, startup: Micro
         None | Some(DecisionOutcome::Dropped(_)) => {
             format!("The size stays at {}", decision.current)
         }
+        Some(DecisionOutcome::Waiting(old)) => format!("Waiting for {} to stop", names(old)),
         Some(DecisionOutcome::Booting(new)) => {
             format!("Booting {} takes {}", names(new), seconds(startup))
         }

@@ -169,6 +169,9 @@ fn progress(change: &ScalingDecision, end: Micros) -> Progress {
         (Status::InProgress, text)
     };
     let (status, text) = match &change.outcome {
+        DecisionOutcome::Waiting(nodes) => {
+            in_progress(nodes, "It needs machines that are still leaving")
+        }
         DecisionOutcome::Booting(nodes) => in_progress(nodes, "Booting"),
         DecisionOutcome::Draining(nodes) => in_progress(nodes, "Draining"),
         DecisionOutcome::Leaving(nodes) => in_progress(nodes, "Leaving the cluster"),
