@@ -323,3 +323,21 @@ test("the devices, the home page and the manual open without a network", BOTH, a
   await page.keyboard.type("glossary");
   await expect(page.getByRole("dialog").getByRole("link").first()).toContainText("Glossary");
 });
+
+test("on a small phone, the bar stays low, and leads to every conflict", async ({ page }) => {
+  await page.setViewportSize({ width: 320, height: 568 });
+  await openUntouched(page);
+  await page.getByRole("button", { name: "Disconnect Tablet" }).click();
+  for (const name of ["Phone", "Tablet"]) {
+    await typeAt(page, name, NOTE.length, ` ${name}`);
+    await typeAt(page, name, 0, `${name} `);
+  }
+  await page.getByRole("button", { name: "Reconnect Tablet" }).click();
+  await expect(page.getByText("All devices agree")).toBeVisible();
+  await note(page, "Phone").scrollIntoViewIfNeeded();
+  expect((await page.locator(".hint .next").boundingBox()).height).toBeLessThan(110);
+  await page.getByRole("button", { name: "Last merge" }).click();
+  const conflicts = page.locator("#merge p", { hasText: "while" });
+  await expect(conflicts).toHaveCount(2);
+  for (const conflict of await conflicts.all()) await expect(conflict).toBeInViewport({ ratio: 1 });
+});

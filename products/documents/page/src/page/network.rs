@@ -33,15 +33,27 @@ pub(super) fn view(state: State) -> AnyView {
     let notice = move |index: usize| state.view.read().notices.get(index).cloned();
     let paragraph = |index| view! { <p>{sentence(move || notice(index).unwrap_or_default())}</p> };
     let entry = |it: Message| item([it.id, 0], move || message(it));
+    // `devices.css` moves notices that are too long for a phone's fixed bar into the page, where a button leads.
+    let hint_class = text(move || match &state.view.read().notices[..] {
+        [_, _, ..] => "hint several".into(),
+        [only] if !only.rest.is_empty() => "hint explained".into(),
+        _ => "hint".into(),
+    });
+    let show_merge = || {
+        if let Some(merge) = document().get_element_by_id("merge") {
+            merge.scroll_into_view();
+        }
+    };
     view! {
         <div class="network" aria-hidden="true">
             {(0..3).map(|device| wire(state, device)).collect::<Vec<_>>()}
             {keyed(Box::new(move || state.view.read().messages.iter().cloned().map(entry).collect()))}
         </div>
-        <div class="hint">
-            <div role="status">{(0..MOST_CONFLICTS).map(paragraph).collect::<Vec<_>>()}</div>
+        <div class=hint_class>
+            <div id="merge" role="status">{(0..MOST_CONFLICTS).map(paragraph).collect::<Vec<_>>()}</div>
             <p class="next">
                 <span>{text(move || state.view.read().status.clone())}</span>
+                {button("btn to-merge", text(|| "Last merge".into()), Box::new(show_merge))}
                 {button("btn", next, Box::new(toggle))}
                 {button("btn", text(|| "Start over".into()), Box::new(start_over))}
             </p>

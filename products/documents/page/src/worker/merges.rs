@@ -24,16 +24,19 @@ pub(super) fn conflicts(
             // A deleted item has its title only in the other copy.
             let title = titles[side].as_ref().or(titles[1 - side].as_ref());
             (
-                name.unwrap_or_else(|| DEVICES[devices[side]].to_owned()),
+                name,
                 title.map_or_else(
                     || what_happened(edits[side]),
                     |it| item_edit(edits[side], it),
                 ),
             )
         });
+        // A pruned deletion has no writer. The device that holds it may only have received it from the third one.
+        let winner =
+            |name: &Option<String>| format!("{} wins", name.as_deref().unwrap_or("the deletion"));
         let outcome = match (conflict.outcome, joined_words(session, comparison, edits)) {
-            (Outcome::First, _) => format!("{} wins", first.0),
-            (Outcome::Second, _) => format!("{} wins", second.0),
+            (Outcome::First, _) => winner(&first.0),
+            (Outcome::Second, _) => winner(&second.0),
             (Outcome::Both, Some(word)) => {
                 format!("both edits are kept, and join as {}", quote(&word))
             }
@@ -41,7 +44,10 @@ pub(super) fn conflicts(
         };
         let lead = format!(
             "{} {} while {} {}: {outcome}.",
-            first.0, first.1, second.0, second.1
+            first.0.as_deref().unwrap_or("Another device"),
+            first.1,
+            second.0.as_deref().unwrap_or("another device"),
+            second.1
         );
         let rest = conflict.rule.sentence().to_owned();
         (conflict.second.dot, Sentence { lead, rest })
@@ -89,10 +95,10 @@ fn joined_words(session: &Session, comparison: &Comparison, [a, b]: [&Edit; 2]) 
 pub(super) fn without_conflict([to, from]: [Device; 2]) -> Sentence {
     Sentence {
         lead: format!(
-            "{} merged its edits with those from {}.",
+            "{} merged its copy with that of {}.",
             DEVICES[to], DEVICES[from]
         ),
-        rest: "They did not conflict, so all are kept.".to_owned(),
+        rest: "The edits did not conflict, so all are kept.".to_owned(),
     }
 }
 

@@ -145,11 +145,17 @@ impl Visit {
     }
 
     fn random_step(&mut self, random: &mut Random) {
+        self.random_step_except(random, None);
+    }
+
+    /// Takes a random step, in which the `bystander` edits nothing.
+    fn random_step_except(&mut self, random: &mut Random, bystander: Option<Device>) {
         let mut below = |bound: usize| usize::try_from(random.below(bound as u64)).expect("small");
         let device = below(3);
         let (text, rows) = (self.text(device), self.screen(device).rows.clone());
         let row = rows.get(below(rows.len() + 1)).map_or(0, |row| row.id);
         match below(16) {
+            0..=8 | 13 if bystander == Some(device) => self.send(Request::Advance),
             0..4 => {
                 let units: Vec<usize> = text.chars().map(char::len_utf16).collect();
                 let start = below(units.len() + 1);

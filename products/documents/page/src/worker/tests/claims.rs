@@ -4,8 +4,8 @@ use quorate_base::Random;
 use quorate_crdt::Replicated;
 use quorate_testing::scaled;
 
-use super::{PHONE, TABLET, Visit};
-use crate::protocol::{Action, DEVICES, Device};
+use super::{LAPTOP, PHONE, TABLET, Visit};
+use crate::protocol::{Action, DEVICES, Device, Edit};
 use crate::worker::example;
 
 impl Visit {
@@ -89,12 +89,19 @@ fn subject_of(sentence: &str) -> Option<(Device, &str)> {
     (0..3).find_map(|device| Some((device, sentence.strip_prefix(DEVICES[device])?)))
 }
 
-/// A conflict names two devices and what each did. A winner is one of them.
+/// A conflict names two devices and what each did, or leaves the writer of a deletion open. A winner is one of them.
 fn check_conflict(lead: &str) {
     let Some((first, rest)) = lead.split_once(" while ") else {
         return;
     };
-    let devices = [first, rest].map(|part| subject_of(part).expect(lead).0);
+    let devices = [first, rest].map(|part| {
+        let device = subject_of(part).map(|(device, _)| device);
+        assert!(
+            device.is_some() || part[1..].starts_with("nother device deleted"),
+            "{lead}"
+        );
+        device
+    });
     assert_ne!(devices[0], devices[1], "{lead}");
     assert!(
         !lead.contains(" 0 characters") && !lead.contains("“”"),
@@ -102,7 +109,8 @@ fn check_conflict(lead: &str) {
     );
     let (_, outcome) = rest.rsplit_once(": ").expect(lead);
     match subject_of(outcome) {
-        Some((winner, _)) => assert!(devices.contains(&winner), "{lead}"),
+        Some((winner, _)) => assert!(devices.contains(&Some(winner)), "{lead}"),
+        None if outcome == "the deletion wins." => assert!(devices.contains(&None), "{lead}"),
         None => assert!(outcome.starts_with("both edits are kept"), "{lead}"),
     }
 }
@@ -120,6 +128,41 @@ fn every_claim_holds_under_random_actions() {
 }
 
 #[test]
+fn a_device_that_only_passes_edits_on_is_never_named_as_their_writer() {
+    for seed in 0..scaled(2_000) {
+        let (mut visit, mut random) = (Visit::untouched(), Random::new(seed));
+        let bystander = random.index(3);
+        for _ in 0..60 {
+            visit.random_step_except(&mut random, Some(bystander));
+            for lead in visit.reply.view.notices.iter().map(|it| &it.lead) {
+                let is_merge = lead.contains("merged its copy");
+                assert!(
+                    is_merge || !lead.contains(DEVICES[bystander]),
+                    "seed {seed}: {lead}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_pruned_deletion_names_no_device() {
+    let mut visit = Visit::untouched();
+    let tent = visit.row("Tent");
+    visit.act(Action::Connect(TABLET, false));
+    visit.edit(TABLET, Edit::Check(tent, true));
+    visit.edit(LAPTOP, Edit::Remove(tent));
+    visit.settle();
+    visit.act(Action::Prune(PHONE));
+    visit.reconnect(TABLET);
+    let lead = &visit.reply.view.notices[0].lead;
+    assert!(
+        lead.contains("nother device deleted “Tent”") && lead.contains("Tablet ticked"),
+        "{lead}"
+    );
+}
+
+#[test]
 fn a_pruned_deletion_has_no_count_and_is_still_unseen() {
     let mut visit = Visit::untouched();
     visit.act(Action::Connect(TABLET, false));
@@ -130,5 +173,5 @@ fn a_pruned_deletion_has_no_count_and_is_still_unseen() {
     assert_eq!(visit.reply.view.inside.is_behind, [false, false, true]);
     visit.reconnect(TABLET);
     let mut leads = visit.reply.view.notices.iter().map(|it| &it.lead);
-    assert!(leads.any(|lead| lead.contains("Phone deleted text")));
+    assert!(leads.any(|lead| lead.contains("nother device deleted text")));
 }
