@@ -126,11 +126,11 @@ impl Decisions {
         if events.iter().any(is_cancellation) {
             "the previous order had to be cancelled first"
         } else if open.is_some() {
-            "only one order runs at a time, and another was still in progress"
+            "only one order runs at a time, and one was still in progress"
         } else if self.backoff.is_some_and(is_backing_off) {
-            "an earlier order had failed, and the controller was waiting to retry"
+            "an earlier order had failed, and a retry was not due yet"
         } else {
-            "the controller had not yet seen the previous order take effect"
+            "the controller had not yet seen the last order take effect"
         }
     }
 

@@ -151,7 +151,7 @@ impl Orders {
             |order: &OpenOrder| matches!(order.stage, Stage::Waiting(_)) && order.id < later;
         let index = self.open.iter().position(is_replaced)?;
         let order = self.open.remove(index);
-        let reason = "a later order replaced it before enough machines were free";
+        let reason = "a later order replaced it before a machine was free";
         Some(self.abandon(now, order.id, order.to_string(), reason.into()))
     }
 

@@ -77,3 +77,36 @@ for (const [count, moment] of [[5, 116], [6, 104], [7, 93], [8, 81]]) {
     await expectCalm(dashboard, SIZES);
   });
 }
+
+test("each element of eight nodes is a target of 24 pixels on a phone", async ({ page }) => {
+  const dashboard = new Dashboard(page);
+  await dashboard.open();
+  await dashboard.advanceTo(74.5);
+  await page.setViewportSize({ width: 320, height: 900 });
+  const smallest = await page.locator(".member .place:visible").evaluateAll((buttons) => {
+    const sizes = buttons.flatMap((button) => {
+      const { x, y, width, height } = button.getBoundingClientRect();
+      const hits = (left, top) => button.contains(document.elementFromPoint(left, top));
+      const steps = [...Array(60).keys()].map((step) => step - 10);
+      const row = steps.filter((step) => hits(x + step, y + height / 2));
+      return [row.length, steps.filter((step) => hits(x + width / 2, y + step)).length];
+    });
+    return Math.min(...sizes);
+  });
+  expect(smallest).toBeGreaterThanOrEqual(24);
+  expect(smallest).toBeLessThan(60);
+});
+
+test("Look closer shows the tombstones of all five cards in a laptop's window", async ({ page }) => {
+  const dashboard = new Dashboard(page);
+  await dashboard.open();
+  await dashboard.advanceTo(47);
+  await dashboard.tile("Tombstones").getByRole("link").click();
+  const cards = page.locator(".replica-nodes .replica-card");
+  await expect(cards.locator(".tomb")).toHaveCount(4);
+  const hidden = (all) => all.map((it) => it.scrollHeight - it.clientHeight);
+  for (const [width, height] of [[1366, 650], [1280, 720], [1280, 800], [1440, 850], [1440, 900]]) {
+    await page.setViewportSize({ width, height });
+    await expect.poll(() => cards.evaluateAll(hidden), `${width}×${height}`).toEqual([0, 0, 0, 0, 0]);
+  }
+});

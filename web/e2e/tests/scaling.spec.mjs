@@ -76,7 +76,7 @@ test("a decision that was not carried out says so in the headline, the card and 
   await page.evaluate(() => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=280`));
   await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
   await expect(lab.headline).toContainText("Threshold's fleet did not shrink from 11 to 10 nodes.");
-  await expect(lab.decision.locator(".settled")).toContainText("another was still in progress");
+  await expect(lab.decision.locator(".settled")).toContainText("one was still in progress");
   await settingsOf(page).getByRole("button", { name: "Previous decision" }).click();
   await expect(lab.decision).toContainText("One fewer than 12");
   await page.getByRole("button", { name: "Share" }).click();

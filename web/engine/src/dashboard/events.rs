@@ -43,6 +43,8 @@ pub(super) enum Event {
     Booted(Vec<NodeId>),
     Draining(NodeId),
     Stopped(NodeId),
+    /// A worker has stopped, and its machine boots again at once.
+    Replaced(NodeId),
 }
 
 /// The pruning of the last copy of a tombstone.
@@ -103,6 +105,8 @@ fn push_scaling_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
     events.extend(draining.into_iter().map(Event::Draining));
     let stopped = before.ids(|node| after.node(node.id).is_none());
     events.extend(stopped.into_iter().map(Event::Stopped));
+    let replaced = became(before, after, Node::is_booting);
+    events.extend(replaced.into_iter().map(Event::Replaced));
     let booted = became(before, after, |node| !node.is_booting());
     if !booted.is_empty() {
         events.push(Event::Booted(booted));
@@ -151,7 +155,12 @@ fn push_action_events(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
             Event::Added(edit.node, element)
         });
     }
-    let changed = |condition| became(before, after, condition).into_iter();
+    // A new worker has none of the faults of the one that it replaces, but nobody has repaired them.
+    let replaced = became(before, after, Node::is_booting);
+    let changed = |condition| {
+        let nodes = became(before, after, condition).into_iter();
+        nodes.filter(|node| !replaced.contains(node))
+    };
     events.extend(changed(|node| !node.is_cut_off).map(Event::Reconnected));
     events.extend(changed(|node| node.is_cut_off).map(Event::CutOff));
     events.extend(changed(|node| !node.is_crashed()).map(Event::Restarted));

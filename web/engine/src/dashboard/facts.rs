@@ -42,6 +42,8 @@ pub(super) struct Facts {
     pub(super) latest_check: Option<DecisionView>,
     /// The latest decision to resize the fleet that has not failed.
     pub(super) order: Option<ScalingDecision>,
+    /// The decisions after `order`, none of which was carried out, newest first.
+    pub(super) failures: Vec<ScalingDecision>,
     /// Whether the evaluation before `order` was skipped although the CPU usage was high.
     pub(super) is_order_late: bool,
     pub(super) settings: Settings,
@@ -108,6 +110,8 @@ impl Facts {
         let (cpu_up, cpu_down) = scaling.cpu_thresholds.expect("the tour has thresholds");
         let mut decisions = lab.world().orders().decisions();
         let order = decisions.rfind(|decision| decision.outcome.failure().is_none());
+        let newest_first = lab.world().orders().decisions().rev();
+        let failures = newest_first.take_while(|decision| decision.outcome.failure().is_some());
         let interval = lab.scenario().autoscale.evaluation_interval();
         let is_order_late = order.is_some_and(|order| {
             let previous_due = order.view.at.since(interval);
@@ -135,6 +139,7 @@ impl Facts {
             demand: per_second(rate_milli),
             latest_check: scaling.decisions.pop(),
             order: order.cloned(),
+            failures: failures.cloned().collect(),
             is_order_late,
             points: scaling.points,
             settings: Settings {
@@ -182,6 +187,11 @@ impl Facts {
     pub(super) fn has_connected_leader(&self) -> bool {
         let leader = self.leader.and_then(|leader| self.node(leader.node));
         leader.is_some_and(Node::is_connected)
+    }
+
+    /// Whether a leader can get an order committed.
+    pub(super) fn can_scale(&self) -> bool {
+        self.has_connected_leader() && self.has_quorum()
     }
 
     /// The other connected nodes with which this one merges now, or will once a leader has told it the epoch.

@@ -4,11 +4,11 @@ use quorate_autoscale::threshold::{Proposal, ThresholdRecord, ThresholdRule, Ver
 use quorate_autoscale::{BindingRule, Decision, GuardReason, Resource, StrategyRecord};
 use quorate_base::{Micros, NodeId};
 use quorate_sim::watch::Cluster;
-use quorate_sim::{DecisionOutcome, DecisionView, Lab, LoadPoint};
+use quorate_sim::{DecisionOutcome, DecisionView, Lab, LoadPoint, ScalingDecision};
 
 use super::facts::{Facts, Leader, per_second};
 use super::protocol::{CHART_SPAN, Sample, Scaling};
-use crate::shared::format::{count, thousands};
+use crate::shared::format::{count, names, sentence, thousands};
 
 /// The least time for which an order stays in the tile.
 const ORDER_STAYS: Micros = Micros::from_secs(10);
@@ -86,6 +86,9 @@ impl Checks {
                 reason: reason.into(),
             };
         };
+        if let Some(summary) = waiting_order(facts).or_else(|| failed_order(facts)) {
+            return summary;
+        }
         if let Some(order) = facts.order.as_ref().filter(|order| order.view.term == term)
             && (order.outcome != DecisionOutcome::Completed
                 || facts.now.since(order.view.at) < ORDER_STAYS)
@@ -106,6 +109,13 @@ impl Checks {
                 reason: reason.into(),
             };
         };
+        if let Some(failure) = facts
+            .failures
+            .iter()
+            .find(|failure| *failure.view == *check)
+        {
+            return not_carried_out(failure, "was put off");
+        }
         let decision = &check.decision;
         let text = format!(
             "{leader} kept {} nodes at its last check",
@@ -122,8 +132,6 @@ impl Checks {
     fn obstacle(&self, decision: &Decision, min_nodes: usize) -> Option<String> {
         let (size, rule) = (decision.current, threshold(&decision.chain.strategy).rule);
         Some(match (decision.binding, rule) {
-            // The controller gives one order at a time, and waits after one has failed.
-            _ if decision.target != size => "it had to wait".into(),
             (BindingRule::Guard(GuardReason::MaxNodes), _) => format!("{size} is the maximum"),
             (BindingRule::Guard(GuardReason::MinNodes), _) => format!("{size} is the minimum"),
             // The missing report would have changed nothing.
@@ -147,6 +155,44 @@ impl Checks {
             _ => "some did not report".into(),
         }
     }
+}
+
+/// Describes an order that waits for a machine. The platform carries it out, whichever leader gave it.
+fn waiting_order(facts: &Facts) -> Option<Summary> {
+    let order = facts.order.as_ref()?;
+    let DecisionOutcome::Waiting(leavers) = &order.outcome else {
+        return None;
+    };
+    let (verb, machines) = match leavers.len() {
+        1 => ("has", "a free machine"),
+        _ => ("have", "free machines"),
+    };
+    Some(Summary {
+        text: format!("{} waits for {machines}", order_name(order)),
+        reason: format!("It goes ahead once {} {verb} stopped", names(leavers)),
+    })
+}
+
+/// Describes an order that was announced, and has recently come to nothing.
+fn failed_order(facts: &Facts) -> Option<Summary> {
+    // A decision for which the controller gives no order fails at the moment when it is made.
+    let was_announced = |failure: &&ScalingDecision| failure.since > failure.view.at;
+    let failure = facts.failures.iter().find(was_announced)?;
+    let is_recent = facts.now.since(failure.since) < ORDER_STAYS;
+    is_recent.then(|| not_carried_out(failure, "was given up"))
+}
+
+fn not_carried_out(failure: &ScalingDecision, fate: &str) -> Summary {
+    Summary {
+        text: format!("{} {fate}", order_name(failure)),
+        reason: failure.outcome.failure().map_or_default(sentence),
+    }
+}
+
+/// Names an order by its sizes, as in `The order (7 to 8)`.
+fn order_name(order: &ScalingDecision) -> String {
+    let decision = &order.view.decision;
+    format!("The order ({} to {})", decision.current, decision.target)
 }
 
 fn describe_order(order: &DecisionView, now: Micros) -> String {

@@ -73,6 +73,7 @@ pub(super) fn of(event: &Event, facts: &Facts) -> Option<Sentence> {
         Event::Ordered { decided_at } => (Subject::Scaling, ordered(facts, decided_at)?),
         Event::Booted(ref nodes) => (Subject::Scaling, booted(facts, nodes)?),
         Event::Draining(node) => (Subject::Scaling, draining(facts, facts.node(node)?)?),
+        Event::Replaced(node) => (Subject::Scaling, replaced(facts.node(node)?)?),
         Event::Stopped(node) => (Subject::Scaling, stopped(facts, node)?),
     };
     Some(Sentence {
@@ -285,6 +286,8 @@ fn load_rose(facts: &Facts) -> Sentence {
     let staying = facts.ids(|node| node.process != ProcessState::Draining);
     let detail = if staying.len() >= settings.max_nodes {
         format!("The fleet is at its maximum of {}.", settings.max_nodes)
+    } else if !facts.can_scale() {
+        "Only a leader with a quorum can order more nodes.".into()
     } else {
         let limit = percent(settings.cpu_up);
         format!("Above {limit} CPU, the leader orders more nodes.")
@@ -304,8 +307,8 @@ fn load_fell(facts: &Facts) -> Sentence {
     let draining = facts.ids(|node| node.process == ProcessState::Draining);
     let detail = if facts.nodes.len() <= settings.min_nodes {
         format!("The fleet is at its minimum of {}.", settings.min_nodes)
-    } else if facts.leader.is_none() {
-        "Only a leader can remove nodes.".into()
+    } else if !facts.can_scale() {
+        "Only a leader with a quorum can remove nodes.".into()
     } else if silent.is_empty() || is_shrinking || !draining.is_empty() {
         let limit = percent(settings.cpu_down);
         format!("Below {limit} CPU, the leader removes one node at a time.")
@@ -325,7 +328,14 @@ fn ordered(facts: &Facts, decided_at: Micros) -> Option<Sentence> {
     let added = (decision.target - decision.current) as usize;
     let headline = format!("{by} orders {}.", count(added, "more node", "more nodes"));
     let who = if added == 1 { "It boots" } else { "They boot" };
-    let detail = if facts.is_order_late {
+    let lacks_machines = match order.outcome {
+        DecisionOutcome::Proposed => facts.nodes.len() + added > facts.settings.max_nodes,
+        DecisionOutcome::Waiting(_) => true,
+        _ => false,
+    };
+    let detail = if lacks_machines {
+        "The order needs the machine of a worker that is still draining.".into()
+    } else if facts.is_order_late {
         format!("The order is late, because there was no leader. {who} once it is committed.")
     } else {
         format!("{who} once the order is committed to the Raft log.")
@@ -386,6 +396,13 @@ fn draining(facts: &Facts, node: &Node) -> Option<Sentence> {
 fn stopped(facts: &Facts, id: NodeId) -> Option<Sentence> {
     let is_gone = facts.node(id).is_none();
     is_gone.then(|| say(&format!("{id} has stopped."), &describe_service(facts)))
+}
+
+fn replaced(node: &Node) -> Option<Sentence> {
+    let headline = format!("{} boots again, as a new worker.", node.id);
+    let detail =
+        "The last worker of that name has stopped, and an order was waiting for its machine.";
+    node.is_booting().then(|| say(&headline, detail))
 }
 
 /// The requests per second that the nodes can serve.

@@ -1,5 +1,7 @@
 //! Builds the contents of the Merges, Tombstones and Elections tiles.
 
+use quorate_base::NodeId;
+
 use super::facts::{Facts, Leader};
 use super::node::Node;
 use super::protocol::{Elections, Merges, Tombstones, Version};
@@ -56,9 +58,16 @@ pub(super) fn merges(facts: &Facts) -> Merges {
 /// Summarizes what the tombstones wait for. The tile features the oldest one that waits, or else the newest.
 pub(super) fn tombstones(facts: &Facts) -> Tombstones {
     let all = &facts.tombstones;
+    // A missing confirmation comes first: reconnecting a holder does not help while that is missing.
+    let lacks_confirmation = all.iter().any(|tombstone| !tombstone.awaited.is_empty());
+    let (obstacles, remedy): (fn(&Tombstone) -> &[NodeId], _) = if lacks_confirmation {
+        (|tombstone| &tombstone.awaited, "confirm")
+    } else {
+        (|tombstone| &tombstone.stranded, "reconnect")
+    };
     let waiting: Vec<_> = all
         .iter()
-        .filter(|tombstone| !tombstone.awaited.is_empty())
+        .filter(|tombstone| !obstacles(tombstone).is_empty())
         .collect();
     let Some(featured) = waiting.first().copied().or(all.last()) else {
         let keepers = facts.ids(|node| !node.tombstones.is_empty());
@@ -75,7 +84,7 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
     let awaited = facts.ids(|node| {
         waiting
             .iter()
-            .any(|tombstone| tombstone.awaited.contains(&node.id))
+            .any(|tombstone| obstacles(tombstone).contains(&node.id))
     });
     let text = if waiting.is_empty() {
         let stage = stage(facts, all);
@@ -89,7 +98,7 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
             many => format!("{many} nodes"),
         };
         let subject = count(waiting.len(), "tombstone waits", "tombstones wait");
-        format!("{subject} for {who} to confirm")
+        format!("{subject} for {who} to {remedy}")
     };
     // A crashed node keeps its tick if its confirmation had reached everybody, because nothing waits for it.
     let has_removal = |node: &Node| {

@@ -19,6 +19,8 @@ pub(super) struct Tombstone {
     pub(super) holders: Vec<NodeId>,
     /// The nodes that have not confirmed the removal, apart from those whose confirmation is on its way.
     pub(super) awaited: Vec<NodeId>,
+    /// The holders that cannot prune it until they are reconnected, if no connected node holds it any more.
+    pub(super) stranded: Vec<NodeId>,
 }
 
 /// Returns the tombstones of all running, admitted replicas, oldest first.
@@ -47,6 +49,7 @@ pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
             element: Element::named(&record.path.last()?)?,
             dot: record.dot,
             awaited: awaited(lab, record.dot, &holders, &replicas, nodes),
+            stranded: stranded(record.dot, &holders, &replicas, nodes),
             holders,
         })
     };
@@ -78,14 +81,11 @@ fn awaited(
                 && !may_still_confirm(lab, node, *id, removal)
         })
     };
-    let is_spreading = nodes
-        .iter()
-        .any(|node| node.is_connected() && holders.contains(&node.id));
-    // While a connected node holds the tombstone, a connected node that has seen the removal will confirm it soon.
-    // Otherwise only a sole holder is excused, because it waits for the others.
+    // A connected node that has seen the removal confirms it to every holder that it reaches, so it is not the
+    // obstacle. Nor is a sole holder that is cut off, because it waits for the others.
     let is_excused = |node: &Node| {
-        if is_spreading {
-            node.is_connected() && node.seen.contains(removal)
+        if node.is_connected() {
+            node.seen.contains(removal)
         } else {
             holders == [node.id]
         }
@@ -94,6 +94,32 @@ fn awaited(
         .iter()
         .filter(|node| is_unconfirmed(node) && !is_excused(node));
     awaited.map(|node| node.id).collect()
+}
+
+/// Returns the holders that lack a confirmation of `removal`, if all holders are cut off.
+fn stranded(
+    removal: Dot,
+    holders: &[NodeId],
+    replicas: &[(NodeId, &Replica)],
+    nodes: &[Node],
+) -> Vec<NodeId> {
+    if nodes
+        .iter()
+        .any(|node| node.is_connected() && holders.contains(&node.id))
+    {
+        return Vec::new();
+    }
+    let lacks_any = |id: NodeId, holder: &Replica| {
+        holder
+            .table()
+            .active()
+            .any(|member| member.node != id && lacks_confirmation(holder, member.node, removal))
+    };
+    replicas
+        .iter()
+        .filter(|(id, replica)| holders.contains(id) && lacks_any(*id, replica))
+        .map(|(id, _)| *id)
+        .collect()
 }
 
 /// Whether a message that a node sent before its crash may bring its confirmation to `holder`.

@@ -263,3 +263,60 @@ fn a_link_to_the_laboratory_marks_the_visitors_actions() {
     assert!(count > 2);
     assert_eq!(visit.address.own_actions, [count - 2, count - 1]);
 }
+
+#[test]
+fn a_leader_that_crashes_late_in_a_drain_delays_no_scale_out_by_a_minute() {
+    let mut has_waited = false;
+    for crash in (83_000..92_000).step_by(250) {
+        let mut visit = Visit::at(crash);
+        visit.press("Crash the leader");
+        visit.wait(Micros::from_millis(1_500));
+        visit.act(Control::SetLoad(520));
+        visit.wait(seconds(25));
+        assert_eq!(
+            visit.view.scaling.serving, 7,
+            "all but the leader that crashed at {crash}"
+        );
+        oracle::check(&visit.address, &visit.views);
+        has_waited |= visit
+            .views
+            .iter()
+            .any(|it| it.scaling.reason == "It goes ahead once n8 has stopped");
+    }
+    assert!(has_waited);
+}
+
+#[test]
+fn the_tile_says_why_an_announced_order_came_to_nothing() {
+    let mut visit = Visit::at(79_000);
+    visit.press("Lower the load");
+    visit.wait_for(says("n8 drains."));
+    visit.press("Cut off n3");
+    visit.press("Raise the load");
+    visit.wait_for(|view| view.scaling.text == "The order (8 to 7) was given up");
+    assert_eq!(
+        visit.view.scaling.reason,
+        "The scale-in was cancelled because more nodes are needed"
+    );
+}
+
+#[test]
+fn a_tombstone_that_only_a_cut_off_node_still_holds_waits_for_that_node() {
+    let visit =
+        Visit::restored("c1.31837138.load.520,39837139.remove.4.pear,42037139.cut.3&t=90000000");
+    assert_eq!(
+        visit.view.tombstones.text,
+        "1 tombstone waits for n3 to reconnect"
+    );
+}
+
+#[test]
+fn no_order_is_promised_without_a_leader() {
+    let mut visit = Visit::open();
+    visit.press("Crash the leader");
+    visit.press("Raise the load");
+    assert_eq!(
+        visit.said(),
+        "The load rises. / Only a leader with a quorum can order more nodes."
+    );
+}

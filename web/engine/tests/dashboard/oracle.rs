@@ -43,6 +43,10 @@ pub(crate) fn check(address: &Address, views: &[View]) {
         require(truth.supports_merges(view), "false merges");
         require(truth.supports_elections(view), "false elections");
         require(truth.supports_scaling(view), "false scaling");
+        require(
+            truth.supports_tombstones(view),
+            "the tombstone waits for the wrong node",
+        );
         let tiles = [
             &view.merges.text,
             &view.tombstones.text,
@@ -152,6 +156,11 @@ impl Truth {
         self.is(id, ProcessState::Running) || self.is(id, ProcessState::Draining)
     }
 
+    fn is_booting(&self, id: NodeId) -> bool {
+        self.node(id)
+            .is_some_and(|it| matches!(it.process, ProcessState::Starting { .. }))
+    }
+
     fn count(&self, condition: impl Fn(NodeId) -> bool) -> usize {
         self.0.nodes.iter().filter(|it| condition(it.id)).count()
     }
@@ -224,6 +233,7 @@ impl Truth {
             }
             _ if text.contains("quorum is lost") => !self.has_quorum(),
             _ if text.contains("drains") => all(&|it| self.is(it, ProcessState::Draining)),
+            _ if text.contains("boots again") => all(&|it| self.is_booting(it)),
             _ if text.contains("has stopped") => all(&|it| self.node(it).is_none()),
             _ if text.contains("survives") => {
                 let element = words(text).next().unwrap_or_default();
@@ -254,6 +264,10 @@ impl Truth {
         let serving = self.count(|it| self.is(it, ProcessState::Running));
         match text {
             _ if text.contains("cut off") => self.is_alone(it),
+            _ if text.contains("CPU, the leader") => {
+                self.has_quorum() && self.0.leader.is_some_and(|it| !self.is_alone(it))
+            }
+            _ if text.contains("needs the machine") => self.has_draining_node(),
             _ if text.starts_with("Every other node is away") => !self.has_running_peer(it),
             _ if text.starts_with("Every ") => self.has_reached_all_but(view, &named),
             _ if text.contains("until every node") => self.count(|it| self.is_up(it)) == self.1,
@@ -310,6 +324,25 @@ impl Truth {
         stale.all(|it| excepted.contains(&it.node)) && excepted.iter().all(|it| it.0 > 5)
     }
 
+    /// Whether a worker drains. One that is cut off has not heard that it should.
+    fn has_draining_node(&self) -> bool {
+        self.count(|it| self.is(it, ProcessState::Draining) || it.0 > 5 && self.is_alone(it)) > 0
+    }
+
+    /// Whether each node that a tombstone is said to wait for is away, or has not seen a removal.
+    fn supports_tombstones(&self, view: &View) -> bool {
+        let (text, replicas) = (&view.tombstones.text, &self.0.sets.replicas);
+        let named = nodes_in(text);
+        let mut of_named = replicas.iter().filter(|it| named.contains(&it.node));
+        let removals = || replicas.iter().flat_map(|it| &it.tombstones);
+        if text.ends_with("to reconnect") {
+            return of_named.all(|it| self.is_alone(it.node) && !it.tombstones.is_empty());
+        }
+        let is_unaware =
+            |it: &ReplicaView| removals().any(|removal| !it.context.contains(removal.dot));
+        !text.ends_with("to confirm") || of_named.all(|it| self.is_away(it.node) || is_unaware(it))
+    }
+
     fn supports_merges(&self, view: &View) -> bool {
         let replicas = &self.0.sets.replicas;
         let mut versions: Vec<_> = replicas.iter().map(|it| self.elements(it.node)).collect();
@@ -356,12 +389,23 @@ impl Truth {
     fn supports_scaling(&self, view: &View) -> bool {
         let (text, decisions) = (&view.scaling.text, &self.0.scaling.decisions);
         let numbers = numbers_in(text);
+        let was_decided = |sizes: &[usize]| {
+            let mut all = decisions.iter().map(|it| &it.decision);
+            all.any(|it| [it.current, it.target].map(|size| size as usize) == sizes)
+        };
+        let reason = &view.scaling.reason;
+        // An order that does not go ahead must have a reason, and only a full fleet lacks a machine.
+        if text.contains("free machine") {
+            return self.0.nodes.len() == 8 && nodes_in(reason).iter().all(|it| self.is_up(*it));
+        } else if text.starts_with("The order") {
+            return was_decided(&numbers) && !reason.is_empty();
+        } else if reason.contains("had to wait") {
+            return false;
+        }
         let is_by_leader = nodes_in(text).first().copied() == self.0.leader;
         is_by_leader
             && match text {
-                _ if text.contains("ordered") => decisions.iter().any(|it| {
-                    [it.decision.current, it.decision.target].map(|it| it as usize) == numbers[1..3]
-                }),
+                _ if text.contains("ordered") => was_decided(&numbers[1..3]),
                 _ if text.contains("kept") => {
                     let last = decisions.iter().rfind(|it| Some(it.by) == self.0.leader);
                     last.is_some_and(|it| it.decision.chain.fleet.size() as usize == numbers[0])
