@@ -72,6 +72,10 @@ pub struct NodeView {
     pub id: NodeId,
     /// The state of the node's process.
     pub process: ProcessState,
+    /// Whether the process is down because it was killed, and not because its machine crashed.
+    pub is_killed: bool,
+    /// The name of the node's region, if the scenario has regions.
+    pub region: Option<String>,
     /// The node's Raft state, or `None` for a worker.
     pub raft: Option<RaftView>,
     /// The CPU usage, in thousandths of one node's capacity.

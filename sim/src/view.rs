@@ -79,6 +79,11 @@ fn node_view(world: &World, node: &Node) -> Option<NodeView> {
     Some(NodeView {
         id: node.id,
         process,
+        is_killed: node.is_killed && node.is_crashed(),
+        region: world
+            .scenario()
+            .region_of(node.id)
+            .map(|region| region.name.clone()),
         raft: is_member.then(|| raft_view(world, node)),
         cpu_permille: node.service.cpu_permille(),
         memory_permille: node

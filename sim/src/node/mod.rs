@@ -67,6 +67,8 @@ impl Process {
 pub(crate) struct Node {
     pub(crate) id: NodeId,
     pub(crate) process: Process,
+    /// Whether the last process ended by a kill. It affects only what is displayed.
+    pub(crate) is_killed: bool,
     /// The generation of the process, which increases at every start and stop. Events of an earlier generation are
     /// ignored.
     pub(crate) generation: u32,
@@ -143,6 +145,7 @@ impl Node {
         Self {
             id,
             process: Process::Absent,
+            is_killed: false,
             generation: 0,
             starts: 0,
             pause: Pause::default(),

@@ -120,6 +120,7 @@ impl Node {
     /// Stops the process, which loses its memory and its unsynced writes. `process` is the new state.
     pub(crate) fn halt(&mut self, process: Process) {
         self.process = process;
+        self.is_killed = false;
         self.generation += 1;
         self.pause = Pause::default();
         self.host = None;

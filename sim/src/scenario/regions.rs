@@ -39,6 +39,19 @@ impl Region {
     }
 }
 
+impl Scenario {
+    /// Returns the region that lists a node, or else the one whose turn it is. Returns `None` without regions.
+    pub(crate) fn region_of(&self, id: NodeId) -> Option<&Region> {
+        let mut regions = self.regions.iter();
+        regions
+            .find(|region| region.nodes.contains(&id))
+            .or_else(|| {
+                let turn = usize::try_from(id.0.checked_sub(1)?).ok()?;
+                self.regions.get(turn.checked_rem(self.regions.len())?)
+            })
+    }
+}
+
 /// The delay between the regions of each two nodes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Distances {
@@ -49,13 +62,10 @@ pub(crate) struct Distances {
 impl Distances {
     /// Computes the delays of a validated scenario.
     pub(crate) fn of(scenario: &Scenario) -> Self {
-        let regions = &scenario.regions;
-        let place = |(id, in_turn)| {
-            let listing = regions.iter().find(|region| region.nodes.contains(&id));
-            listing.unwrap_or(in_turn)
-        };
-        let in_turn = scenario.node_ids().zip(regions.iter().cycle());
-        let places: Vec<&Region> = in_turn.map(place).collect();
+        let places: Vec<&Region> = scenario
+            .node_ids()
+            .filter_map(|id| scenario.region_of(id))
+            .collect();
         let row = |from: &&Region| {
             let delays = places.iter().map(|to| from.delay(to));
             delays.map(Option::unwrap_or_default).collect()

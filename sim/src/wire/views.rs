@@ -33,6 +33,8 @@ wire_struct!(Snapshot {
 wire_struct!(NodeView {
     id,
     process,
+    is_killed,
+    region,
     raft,
     cpu_permille,
     memory_permille,

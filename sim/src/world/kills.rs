@@ -18,6 +18,7 @@ impl World {
     pub(super) fn kill(&mut self, id: NodeId) {
         let is_member = self.nodes[id].host.is_some();
         self.nodes[id].crash(&mut self.env);
+        self.nodes[id].is_killed = true;
         for peer in self.nodes.iter() {
             if is_member && peer.host.is_some() {
                 let close = Parcel::Close { attempt: 0 };

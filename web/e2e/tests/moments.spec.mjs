@@ -169,3 +169,24 @@ test("a page that was there opens without a network", BOTH, async ({ context, la
   await lab.injectBug();
   await expect(lab.panel).toContainText("Without the bug");
 });
+
+test("Share copies the moment at which it has paused a playing run", async ({ context, lab, page }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await lab.choose("five-nodes");
+  // A turn is in flight at the click only now and then, so the click follows the next request at once.
+  await page.getByRole("button", { name: "Share" }).evaluate((share) => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (...message) {
+      postMessage.apply(this, message);
+      if (window.sharesNext) queueMicrotask(() => share.click());
+      window.sharesNext = false;
+    };
+  });
+  const isAddressCopied = async () => (await navigator.clipboard.readText()) === location.href;
+  for (let attempt = 0; attempt < 3; attempt += 1) {
+    await lab.ensureRunning();
+    await page.evaluate(() => (window.sharesNext = true));
+    await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
+    await expect.poll(() => page.evaluate(isAddressCopied)).toBe(true);
+  }
+});

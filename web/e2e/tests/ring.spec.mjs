@@ -1,5 +1,6 @@
 // On the ring of a paused run, no text lies on another text or under a message, with up to nine nodes.
 import { expect, test } from "@playwright/test";
+import { scenario } from "../fleet.mjs";
 import { boxesOf, keepText, linesOn, overlap, pairs } from "./boxes.mjs";
 import { Lab } from "./lab.mjs";
 
@@ -65,3 +66,38 @@ for (const count of [3, 5, 9]) {
     }
   });
 }
+
+test("a kill and a crash have their own labels and failover times", async ({ page }) => {
+  const lab = new Lab(page, { isAdvanced: false });
+  const millis = [];
+  for (const [fault, label] of [["Kill", "Killed"], ["Crash", "Crashed"]]) {
+    await page.goto("about:blank");
+    await lab.open("#elections");
+    await lab.follow("Explore freely");
+    await page.getByRole("button", { name: fault, exact: true }).click();
+    await expect(lab.node("n1")).toHaveAccessibleName(new RegExp(label));
+    await expect(lab.headline).toContainText(/Failover took \d+ ms/);
+    millis.push(Number(/took (\d+)/.exec(await lab.headline.textContent())?.[1]));
+  }
+  expect(millis[0]).toBeLessThan(millis[1]);
+});
+
+test("a tap beside a message names it, and regions list their nodes", async ({ page }) => {
+  const lab = new Lab(page);
+  const regions = [{ name: "west", delay_to: { east: 40_000 } }, { name: "east", nodes: [3] }];
+  await lab.open("#elections");
+  await lab.give("scenario.json", scenario(5, 5, { regions }));
+  await lab.explain("Elections");
+  const listed = page.getByRole("list", { name: "Regions" }).getByRole("listitem");
+  await expect(listed).toHaveText(["west n1, n5", "east n2, n3, n4"]);
+
+  await page.goto("about:blank");
+  await lab.open("#elections");
+  await lab.story.getByRole("button", { name: "Step 7:" }).click();
+  await expect(page.locator(".message-hit")).toHaveCount(4);
+  const message = page.locator(".message-hit").first();
+  const [, to] = /to (n\d)/.exec(await message.getAttribute("aria-label")) ?? [];
+  const [{ left, right, top, bottom }] = await boxesOf(message);
+  await page.mouse.click((left + right) / 2 + 10, (top + bottom) / 2);
+  await expect(page.getByRole("region", { name: "Selection" })).toContainText(new RegExp(`in flight: .* to ${to}`));
+});

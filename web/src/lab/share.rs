@@ -1,6 +1,8 @@
 //! Shares a moment of a run: copies its link, with an optional caption, or the HTML that embeds it.
 
+use js_sys::Promise;
 use leptos::prelude::*;
+use wasm_bindgen::JsValue;
 
 use crate::lab::state::LabState;
 use crate::lab::{embed, exercise};
@@ -39,22 +41,45 @@ pub fn ShareButton() -> impl IntoView {
 
 /// Pauses, so that the link, the caption and the embed code all describe the same moment, and copies the link.
 pub fn pause_and_copy_link(state: LabState) {
-    if state.running.get_untracked() {
-        state.ask(&Request::ToggleRunning);
+    if !state.running.get_untracked() {
+        return copy_link(state, link_text(state).into());
     }
-    copy_link(state);
+    state.ask(&Request::ToggleRunning);
+    // The engine may be working on one more turn, so the moment is known only when it has confirmed the pause.
+    let text = Promise::new(&mut |resolve, _| {
+        Effect::new(move |is_resolved: Option<bool>| {
+            if is_resolved == Some(true) {
+                return true;
+            }
+            let is_paused = !state.running.get();
+            if is_paused {
+                // Resolving a promise does not throw.
+                let _ = resolve.call1(&JsValue::NULL, &untrack(|| link_text(state)).into());
+            }
+            is_paused
+        });
+    });
+    copy_link(state, text.into());
 }
 
-fn copy_link(state: LabState) {
+/// Writes this moment to the address, and returns its link, after the caption if there is one.
+fn link_text(state: LabState) -> String {
     state.write_url(Entry::Same);
     // The browser may have refused to change the address, so the link does not come from there.
     let link = address::link(&state.fragment().unwrap_or_default());
-    let (title, text) = match state.caption.get_untracked().trim() {
-        "" => ("Link copied.", link),
-        caption => ("Caption and link copied.", format!("{caption}\n{link}")),
+    match state.caption.get_untracked().trim() {
+        "" => link,
+        caption => format!("{caption}\n{link}"),
+    }
+}
+
+/// Copies the result of [`link_text`], or a promise of it.
+fn copy_link(state: LabState, text: JsValue) {
+    let title = match state.caption.get_untracked().trim() {
+        "" => "Link copied.",
+        _ => "Caption and link copied.",
     };
-    let detail = "It opens this exact moment.";
-    copy(state, text, title, detail);
+    copy(state, text, title, "It opens this exact moment.");
 }
 
 fn copy_embed_code(state: LabState) {
@@ -62,11 +87,11 @@ fn copy_embed_code(state: LabState) {
     let subject = state.subject.get_untracked().title();
     let code = embed::code(&url::page(), &fragment, subject);
     let detail = "Paste it into your page's HTML to show this moment with a play button.";
-    copy(state, code, "Embed code copied.", detail);
+    copy(state, code.into(), "Embed code copied.", detail);
 }
 
-/// Copies text to the clipboard, and shows a notice that says whether that worked.
-fn copy(state: LabState, text: String, title: &'static str, detail: &'static str) {
+/// Copies a string or a promised one to the clipboard, and shows a notice that says whether that worked.
+fn copy(state: LabState, text: JsValue, title: &'static str, detail: &'static str) {
     let trace_note = state
         .run
         .with_untracked(|run| match (&run.trace, &run.linked_load) {
@@ -75,7 +100,7 @@ fn copy(state: LabState, text: String, title: &'static str, detail: &'static str
             (_, None) => " Your traffic trace is too large for a link, so share its file too.",
         });
     leptos::task::spawn_local(async move {
-        state.notice.set(Some(if url::copy(&text).await {
+        state.notice.set(Some(if url::copy_promised(&text).await {
             Notice::info(title, format!("{detail}{trace_note}"))
         } else {
             let remedy =
@@ -113,7 +138,7 @@ fn ShareForm() -> impl IntoView {
     let set_exercise = move |_| is_exercise_form_open.set(true);
     let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
-        copy_link(state);
+        pause_and_copy_link(state);
         is_form_open.set(false);
     };
     view! {

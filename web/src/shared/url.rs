@@ -1,7 +1,21 @@
 //! Reads the parts of the page's URL that never change, and copies links. [`address`](super::address) keeps the rest.
 
+use js_sys::futures::JsFuture;
+use js_sys::{Array, Object, Promise, Reflect};
 use leptos::prelude::window;
 use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+#[wasm_bindgen]
+extern "C" {
+    type ClipboardItem;
+
+    #[wasm_bindgen(constructor, catch)]
+    fn new(data_by_type: &Object) -> Result<ClipboardItem, JsValue>;
+
+    #[wasm_bindgen(js_namespace = ["navigator", "clipboard"], js_name = write, catch)]
+    fn write_to_clipboard(items: &Array) -> Result<Promise, JsValue>;
+}
 
 /// Whether the URL has `?embed`. An embedded page shows only a play button, the stage and the timeline.
 pub fn is_embedded() -> bool {
@@ -26,13 +40,21 @@ pub fn page() -> String {
 
 /// Copies text to the clipboard. Returns `false` if the browser has no clipboard or denies access.
 pub async fn copy(text: &str) -> bool {
-    let navigator = window().navigator();
-    // Outside secure contexts, `navigator.clipboard` is undefined, although `web_sys` declares it as always present.
-    let property = js_sys::Reflect::get(&navigator, &JsValue::from_str("clipboard"));
-    if !property.is_ok_and(|clipboard| clipboard.is_object()) {
-        return false;
+    copy_promised(&JsValue::from_str(text)).await
+}
+
+/// Like [`copy`], for a string or a promise of one. Safari allows a write only during a click, so start it before the
+/// text is known.
+pub async fn copy_promised(text: &JsValue) -> bool {
+    // Outside secure contexts, these calls throw, because neither the class nor the clipboard exists.
+    let start = || {
+        let data = Object::new();
+        Reflect::set(&data, &"text/plain".into(), text)?;
+        let item = ClipboardItem::new(&data)?;
+        write_to_clipboard(&Array::of1(&item))
+    };
+    match start() {
+        Ok(written) => JsFuture::from(written).await.is_ok(),
+        Err(_) => false,
     }
-    js_sys::futures::JsFuture::from(navigator.clipboard().write_text(text))
-        .await
-        .is_ok()
 }

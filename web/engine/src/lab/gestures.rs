@@ -4,7 +4,7 @@ use quorate_base::NodeId;
 use quorate_raft::Role;
 use quorate_sim::{Action, MarkKind, ProcessState, Snapshot};
 
-use crate::lab::driver::{Driver, Hold, MergeBreakpoint, Mode};
+use crate::lab::driver::{Driver, ManualPause, MergeBreakpoint, Mode};
 use crate::lab::notice::Notice;
 use crate::lab::protocol::stage::Gesture;
 use crate::lab::protocol::{Direction, Fleet};
@@ -36,10 +36,10 @@ pub(super) fn action_of(gesture: Gesture, driver: &Driver, fleet: Fleet) -> Resu
 /// Resumes the run, unless the visitor has pressed Pause. A paused run about sets pauses again once the replicas have
 /// had time to sync.
 pub(super) fn show_effect(driver: &mut Driver, subject: Subject, is_guided: bool) {
-    if driver.hold != Hold::Released {
-        driver.hold = Hold::Waiting;
-    } else if !is_guided && subject.shows_sets() && driver.is_paused_or_settling() {
-        driver.settle();
+    if driver.manual_pause != ManualPause::None {
+        driver.manual_pause = ManualPause::PressedThenActed;
+    } else if !is_guided && subject.shows_sets() && driver.is_paused_or_about_to_pause() {
+        driver.run_until_synced();
     } else {
         driver.set_mode(Mode::Running);
     }

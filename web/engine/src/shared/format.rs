@@ -57,6 +57,16 @@ pub fn span(span: Micros) -> String {
     }
 }
 
+/// Formats a measured duration with three digits or more, so that two of them can be compared: `464 ms`, `1.25 s`.
+pub fn measured(span: Micros) -> String {
+    let millis = (span.0 + 500) / 1_000;
+    if millis < 1_000 {
+        return format!("{millis} ms");
+    }
+    let hundredths = (span.0 + 5_000) / 10_000;
+    format!("{}.{:02} s", hundredths / 100, hundredths % 100)
+}
+
 /// Formats a duration without fractions of a second, so that a label does not flicker.
 pub fn age(span: Micros) -> String {
     let seconds = span.as_secs();

@@ -20,6 +20,8 @@ pub(crate) fn check(picture: &Picture) -> usize {
     let sentences = snapshot
         .status
         .lines()
+        // The time of a failover shares its line with the result of the ballot.
+        .flat_map(|line| line.split(" Failover "))
         .chain([&*stage.agreement])
         .chain(causes);
     let mut checked = 0;
@@ -229,7 +231,11 @@ impl Claim<'_> {
             _ if self.says(&[" votes."]) && self.says(&[" with "]) => {
                 self.numbers.last() == Some(&log.voters.len())
             }
-            _ if self.says(&["crashes."]) => self.replica(self.nodes[0]).is_none(),
+            _ if self.says(&["crashes.", "is killed."]) => {
+                let node = nodes.iter().find(|it| it.id == self.nodes[0]);
+                self.replica(self.nodes[0]).is_none()
+                    && node.is_none_or(|it| it.is_killed == self.says(&["is killed."]))
+            }
             _ if self.says(&["restarts."]) => !self.is_down(self.nodes[0]),
             _ => return None,
         })

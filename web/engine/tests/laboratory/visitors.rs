@@ -1,6 +1,6 @@
 //! Uses the stage of each subject at random, by the same requests as the page sends.
 
-use quorate_base::{Micros, Random};
+use quorate_base::{Micros, NodeId, Random};
 use quorate_engine::lab::Engine;
 use quorate_engine::lab::protocol::builder::{Intent, Submission};
 use quorate_engine::lab::protocol::stage::{Gesture, POLICIES};
@@ -59,6 +59,7 @@ impl Visit {
         let node = nodes[random.index(nodes.len())].id;
         let element = ["milk", "eggs", "jam"][random.index(3)].into();
         Request::Gesture(match (random.below(10), subject) {
+            (0, Subject::Elections) if random.chance(500) => Gesture::Act(Action::Kill { node }),
             (0, _) => Gesture::Act(Action::Crash { node }),
             (1 | 2, _) => Gesture::Act(Action::Restart { node }),
             (3, _) => Gesture::SetOnline {
@@ -156,4 +157,30 @@ fn the_builder_does_not_report_the_timers_of_a_chapter_as_removed_actions() {
         notes.contains("Election timeout raised") && !notes.contains("Removed"),
         "{notes}"
     );
+}
+
+#[test]
+fn a_run_that_has_left_its_story_does_not_pause_at_the_opening() {
+    for is_exploring in [true, false] {
+        let mut engine = Engine::default();
+        let mut wall_ms = 0.0;
+        let mut send = |request| {
+            engine.answer(request, &|| 0.0);
+            wall_ms += 100.0;
+            let cadence = Cadence::Background;
+            engine.answer(Request::Turn { cadence, wall_ms }, &|| 0.0)
+        };
+        send(Request::Open(RunSource::Subject(Subject::Elections)));
+        if is_exploring {
+            send(Request::Explore);
+        }
+        send(Request::Visit(Micros::from_millis(900)));
+        let mut reply = send(Request::Gesture(Gesture::Act(Action::Crash {
+            node: NodeId(1),
+        })));
+        while reply.bookmark.at < Some(Micros::from_secs(3)) {
+            assert!(reply.running, "it paused at {:?}", reply.bookmark.at);
+            reply = send(Request::SetSubject(Subject::Elections));
+        }
+    }
 }

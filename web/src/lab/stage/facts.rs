@@ -55,6 +55,7 @@ pub(super) fn line(snapshot: &Snapshot, node: &NodeView, state: LabState) -> Str
 /// The state of a node's process, as a short label.
 pub(super) fn status(snapshot: &Snapshot, node: &NodeView) -> &'static str {
     match node.process {
+        ProcessState::Crashed if node.is_killed => "killed",
         ProcessState::Crashed => "crashed",
         ProcessState::Paused => "paused",
         ProcessState::Starting { .. } => "booting",

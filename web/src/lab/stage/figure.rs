@@ -217,10 +217,15 @@ pub(super) fn title(snapshot: &Snapshot, node: &NodeView) -> &'static str {
         GlyphKind::Worker => "Worker",
         GlyphKind::Starting => "Starting",
         GlyphKind::Draining => "Draining",
-        GlyphKind::Crashed => "Crashed",
+        GlyphKind::Crashed => down_title(node),
         _ if snapshot.log.learners.contains(&node.id) => "Learner",
         _ => "Follower",
     }
+}
+
+/// The label of a node that is down, which tells a kill from a crash.
+pub(super) const fn down_title(node: &NodeView) -> &'static str {
+    if node.is_killed { "Killed" } else { "Crashed" }
 }
 
 /// Whether a node's election timer is running.
@@ -234,15 +239,19 @@ pub(super) fn is_timed(node: &NodeView) -> bool {
 
 /// Describes a node for screen readers.
 pub(super) fn spoken(snapshot: &Snapshot, node: &NodeView) -> String {
+    let place = node
+        .region
+        .as_ref()
+        .map_or_default(|region| format!(", in {region}"));
     match &node.raft {
         Some(raft) => format!(
-            "{}, {}, term {}, commit {}",
+            "{}, {}, term {}, commit {}{place}",
             node.id,
             title(snapshot, node),
             raft.term,
             raft.commit_index
         ),
-        None => format!("{}, {}, {NO_VOTE}", node.id, title(snapshot, node)),
+        None => format!("{}, {}, {NO_VOTE}{place}", node.id, title(snapshot, node)),
     }
 }
 

@@ -3,27 +3,17 @@
 use quorate_base::{Micros, NodeId};
 use quorate_sim::{FlightView, History, LaneRole, LinkState, Snapshot};
 
-use super::pick::link_at;
+use super::pick::{link_at, message_at};
 use super::scene::Scene;
 use super::trip::Motion;
 use crate::format;
 use crate::lab::why;
 use crate::shared::canvas::Point;
 
-/// The maximum distance from the pointer to a message that it hovers over.
-const HOVER_DISTANCE: f64 = 9.0;
-
 /// The tooltip at a point: that of the nearest message, or else of the nearest link. It is empty if neither is near.
 pub(super) fn tooltip_at(scene: &Scene, snapshot: &Snapshot, at: Point, motion: Motion) -> String {
-    let distance_to =
-        |flight| Some(message_position(scene, flight, snapshot.now, motion)?.distance(at));
-    let nearest = snapshot
-        .flights
-        .iter()
-        .filter_map(|flight| Some((distance_to(flight)?, flight)))
-        .min_by(|(a, _), (b, _)| a.total_cmp(b));
-    match nearest.filter(|(distance, _)| *distance <= HOVER_DISTANCE) {
-        Some((_, flight)) => message(flight, snapshot.now),
+    match message_at(scene, snapshot, at, motion) {
+        Some(flight) => message(flight, snapshot.now),
         None => link_at(scene, at).map_or_else(String::new, |(a, b)| {
             format!("Link {a}–{b}: {}", describe_link(snapshot, (a, b)))
         }),

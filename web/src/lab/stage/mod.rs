@@ -28,6 +28,7 @@ mod logs;
 mod message_hit;
 mod motion;
 mod pick;
+mod regions;
 mod replicas;
 mod ring;
 mod ring_view;
@@ -72,6 +73,7 @@ pub fn Stage() -> impl IntoView {
             <Show when=move || as_table.get() fallback=move || subject_view>
                 <tables::Tables />
             </Show>
+            {regions::line(state)}
             <strip::Strip />
         </section>
         <div class="stage-tools" role="group" aria-label="Tools">

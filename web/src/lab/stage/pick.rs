@@ -1,12 +1,41 @@
-//! Finds the link under the pointer.
+//! Finds the message or the link under the pointer.
 
 use quorate_base::NodeId;
+use quorate_sim::{FlightView, Snapshot};
 
 use super::scene::Scene;
+use super::trip::Motion;
 use crate::shared::canvas::Point;
 
 /// The maximum distance from the pointer to a link that it hits.
 const HIT_DISTANCE: f64 = 8.0;
+/// The same for a message, which makes it a target of 24 pixels.
+const MESSAGE_DISTANCE: f64 = 12.0;
+
+/// The message that is nearest to `at`. Returns `None` if no message is near enough.
+pub(super) fn message_at<'a>(
+    scene: &Scene,
+    snapshot: &'a Snapshot,
+    at: Point,
+    motion: Motion,
+) -> Option<&'a FlightView> {
+    let distance_to = |flight| {
+        Some(
+            scene
+                .locate(flight, snapshot.now, motion)?
+                .1
+                .at
+                .distance(at),
+        )
+    };
+    snapshot
+        .flights
+        .iter()
+        .filter_map(|flight| Some((distance_to(flight)?, flight)))
+        .min_by(|(a, _), (b, _)| a.total_cmp(b))
+        .filter(|(distance, _)| *distance <= MESSAGE_DISTANCE)
+        .map(|(_, flight)| flight)
+}
 
 /// The drawn link that is nearest to `at`, with the lower node ID first. Returns `None` if no link is near enough.
 pub(super) fn link_at(scene: &Scene, at: Point) -> Option<(NodeId, NodeId)> {

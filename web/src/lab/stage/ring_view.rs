@@ -86,7 +86,17 @@ pub(super) fn RingView() -> impl IntoView {
     let select_link = move |event: MouseEvent| {
         let picked = sized_scene.with_untracked(|sized_scene| {
             let SizedScene { scene, extent } = sized_scene.as_ref()?;
-            pick::link_at(scene, pointer_position(&event, *extent))
+            let (snapshot, at) = (
+                state.frame.read_untracked(),
+                pointer_position(&event, *extent),
+            );
+            // A moving message would select a link at random.
+            let message = pick::message_at(scene, &snapshot, at, Motion::of(reduced_motion))
+                .filter(|_| !state.running.get_untracked());
+            match message {
+                Some(flight) => Some((flight.from.min(flight.to), flight.from.max(flight.to))),
+                None => pick::link_at(scene, at),
+            }
         });
         state
             .selection

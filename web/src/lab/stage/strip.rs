@@ -153,15 +153,8 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
 fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
     let state = expect_context::<LabState>();
     let condition = Memo::new(move |_| describe_link(&state.reading.read(), (a, b)));
-    let in_flight = Memo::new(move |_| {
-        let snapshot = state.reading.read();
-        let on_link = |from, to| (from, to) == (a, b) || (from, to) == (b, a);
-        snapshot
-            .flights
-            .iter()
-            .filter(|flight| on_link(flight.from, flight.to))
-            .count()
-    });
+    let in_flight =
+        Memo::new(move |_| messages_on_link(&state.reading.read(), (a, b), state.running.get()));
     let fault = state.view(move |snapshot| {
         let link = snapshot
             .links
@@ -178,7 +171,7 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
     view! {
         <div class="who">
             <span><b>{format!("{a}–{b}")}</b>" link"</span>
-            <span>{condition}" · "{in_flight}" in flight"</span>
+            <span>{condition}" · "{in_flight}</span>
         </div>
         <div class="acts">
             <button
@@ -212,6 +205,24 @@ fn LinkStrip(a: NodeId, b: NodeId) -> impl IntoView {
             </button>
             <FaultMenu label=format!("More faults for link {a}–{b}") choices=link_choices(a, b) />
         </div>
+    }
+}
+
+/// Counts the messages on a link. In a paused run, it also names the first ones, because a finger gets no tooltip.
+fn messages_on_link(snapshot: &Snapshot, (a, b): (NodeId, NodeId), is_running: bool) -> String {
+    const MOST_NAMED: usize = 2;
+    let names: Vec<_> = snapshot
+        .flights
+        .iter()
+        .filter(|flight| [(a, b), (b, a)].contains(&(flight.from, flight.to)))
+        .map(|flight| format!("{} to {}", flight.label, flight.to))
+        .collect();
+    let count = format!("{} in flight", names.len());
+    match names.len() {
+        _ if is_running => count,
+        0 => count,
+        1..=MOST_NAMED => format!("{count}: {}", names.join(", ")),
+        _ => format!("{count}: {}, …", names[..MOST_NAMED].join(", ")),
     }
 }
 

@@ -334,7 +334,7 @@ impl GlyphKind {
             Self::Worker => "worker",
             Self::Starting => "starting",
             Self::Draining => "draining",
-            Self::Crashed => "crashed",
+            Self::Crashed => "down",
             Self::Append => "append (new entries)",
             Self::Heartbeat => "heartbeat",
             Self::Reply => "reply",

@@ -9,6 +9,7 @@ use crate::lab::driver::{self, Driver};
 use crate::lab::notice::Notice;
 use crate::lab::protocol::OtherBranch;
 use crate::lab::protocol::link::Branch;
+use crate::shared::ballots::latest_failover;
 use crate::shared::format;
 
 /// The branch that is not shown.
@@ -74,6 +75,7 @@ impl Other {
         let end = self.lab.end();
         let [mut here, mut there] = [shown, &self.lab].map(|lab| copy_at(lab, at));
         let differences = here.compare(&there).differences;
+        let failovers = failover_times(&here, &there);
         // Process one more event, because the branches may diverge at the very next one.
         here.step_forward();
         there.step_forward();
@@ -91,11 +93,24 @@ impl Other {
             "The branches diverge at event {}.",
             format::thousands(event)
         );
-        let detail = format!("This branch: {here}. Other branch: {there}. At {at} {state}");
+        let detail =
+            format!("This branch: {here}. Other branch: {there}. {failovers}At {at} {state}");
         Notice {
             table: table(&differences),
             ..Notice::told(title, detail)
         }
+    }
+}
+
+/// A sentence that compares the latest failovers of two branches. It is empty unless both had one, and they differ.
+fn failover_times(here: &Lab, there: &Lab) -> String {
+    match [here, there].map(latest_failover) {
+        [Some(here), Some(there)] if here != there => format!(
+            "The failover took {} in this branch, and {} in the other. ",
+            format::measured(here.duration),
+            format::measured(there.duration)
+        ),
+        _ => String::new(),
     }
 }
 

@@ -10,7 +10,7 @@ mod tests;
 use quorate_base::Micros;
 use quorate_sim::{Mutant, Scenario};
 
-use crate::lab::driver::{Driver, Hold};
+use crate::lab::driver::{Driver, ManualPause};
 use crate::lab::protocol::stories::{Phase, StoryView};
 use crate::lab::scenarios::chapters::chapter::{Chapter, Place};
 use crate::lab::scenarios::chapters::turns::Turn;
@@ -142,7 +142,7 @@ impl<'a> Course<'a> {
             view.goal = Some((turn.judge)(lab, start));
             let is_untouched = lab.now() == start
                 && *lab.scenario() == self.start_of(chapter, turn)
-                && self.driver.hold != Hold::Waiting;
+                && self.driver.manual_pause != ManualPause::PressedThenActed;
             if is_untouched {
                 turn.headline.clone_into(headline);
             }

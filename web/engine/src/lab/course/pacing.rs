@@ -54,9 +54,14 @@ impl Pacing {
         let is_running = driver.mode() == Mode::Running && driver.lab().seeking().is_none();
         let is_following_steps = is_running && matches!(phase, Phase::Waiting | Phase::Playing);
         driver.breakpoints.time = is_following_steps.then(|| chapter.time(finished_steps + 1));
-        if is_running && driver.lab().now() < chapter.time(0) {
-            // The reader has rewound to before the opening.
-            driver.breakpoints.time = Some(chapter.time(0));
+        // After a rewind to before the opening, the run pauses there only if the story will then explain that pause.
+        let opening = chapter.time(0);
+        if is_running
+            && driver.lab().now() < opening
+            && !driver.is_exploring
+            && chapter.place(driver.lab(), opening).phase != Phase::Aside
+        {
+            driver.breakpoints.time = Some(opening);
         }
         let is_step_due = is_running && phase == Phase::Waiting;
         if !is_step_due {

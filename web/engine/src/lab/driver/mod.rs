@@ -7,6 +7,13 @@
 //! So each *turn* processes small chunks of events until its wall-time budget is spent. It counts only a bounded step
 //! of wall time, and never makes up for lost time. A run that cannot keep its speed just plays more slowly.
 //!
+//! A run that stands still is always in [`Mode::Paused`]. It gets there in one of three ways:
+//!
+//! - **The visitor presses Pause.** [`ManualPause`] remembers that, so that an action on the stage does not resume it.
+//! - **The run reaches one of its [`Breakpoints`],** such as the end of a story's step. They stay set when it resumes.
+//! - **The run reaches the end of [`Driver::run_until`],** which plays just long enough to show the effect of an edit.
+//!   Any change of the mode cancels that end.
+//!
 //! The wall clock is passed in as a function, so the driver is tested natively, without a browser.
 
 mod breakpoints;
@@ -53,8 +60,7 @@ pub(super) struct Driver {
     pub(super) is_exploring: bool,
     /// The scaling policies that were selected before the current one, with their settings.
     pub(super) earlier_policies: Vec<Policy>,
-    /// Whether the visitor has pressed Pause.
-    pub(super) hold: Hold,
+    pub(super) manual_pause: ManualPause,
     /// The number of events between two reads of the clock.
     pub(super) chunk: u64,
     /// The time that the latest seek was asked to reach.
@@ -64,8 +70,8 @@ pub(super) struct Driver {
     /// Whether the run has changed since the last snapshot was taken.
     is_frame_stale: bool,
     pace: Pace,
-    /// When the run pauses again, after it has shown the effect of an edit.
-    pause_at: Option<Micros>,
+    /// The time given to [`Self::run_until`], while the run is heading for it.
+    runs_until: Option<Micros>,
     /// The subject whose messages are shown in slow motion.
     subject: Option<Subject>,
     ballot: Option<ChosenBallot>,
@@ -118,15 +124,15 @@ pub(super) enum Mode {
     FlatOut,
 }
 
-/// A pause that the visitor asked for. Unlike the run's own pauses, it outlasts an action on the stage.
+/// Whether the visitor has pressed Pause. Unlike the run's own pauses, such a pause outlasts an action on the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Hold {
+pub(super) enum ManualPause {
     /// The visitor has not pressed Pause.
-    Released,
+    None,
     /// The visitor has pressed Pause.
     Pressed,
-    /// The visitor has acted since, and may be waiting for an effect.
-    Waiting,
+    /// The visitor has pressed Pause and then acted, so the headline says that the effect needs Run.
+    PressedThenActed,
 }
 
 impl Cadence {
@@ -156,7 +162,7 @@ pub(super) enum Stop {
     Violated,
     /// It reached the end of the scenario.
     Finished,
-    /// It reached a breakpoint.
+    /// It reached a breakpoint, or the end of [`Driver::run_until`].
     Breakpoint,
 }
 
@@ -174,13 +180,13 @@ impl Driver {
             breakpoints: Breakpoints::default(),
             is_exploring: false,
             earlier_policies: Vec::new(),
-            hold: Hold::Released,
+            manual_pause: ManualPause::None,
             chunk: EVENTS_PER_CHUNK,
             seek_target: Micros::ZERO,
             last_turn_ms: None,
             is_frame_stale: true,
             pace: Pace::default(),
-            pause_at: None,
+            runs_until: None,
             subject: None,
             ballot: None,
         }
@@ -201,19 +207,19 @@ impl Driver {
         self.mode
     }
 
-    /// Sets the playback mode, and cancels a scheduled pause.
+    /// Sets the playback mode, and cancels the end of [`Self::run_until`]. Playing also ends a manual pause.
     pub(super) fn set_mode(&mut self, mode: Mode) {
         self.mode = mode;
         if mode != Mode::Paused {
-            self.hold = Hold::Released;
+            self.manual_pause = ManualPause::None;
         }
-        self.pause_at = None;
+        self.runs_until = None;
         self.is_frame_stale = true;
         self.pace = Pace::default();
     }
 
     /// Runs until every replica has had two rounds of sync, and then pauses.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn run_until_synced(&mut self) {
         // A round takes up to one and a half intervals.
         let rounds = Micros(self.lab.scenario().sets.sync_interval.0.saturating_mul(3));
         self.run_until(self.lab.now() + rounds);
@@ -222,12 +228,12 @@ impl Driver {
     /// Runs, and pauses at this time.
     pub(super) fn run_until(&mut self, at: Micros) {
         self.set_mode(Mode::Running);
-        self.pause_at = Some(at);
+        self.runs_until = Some(at);
     }
 
-    /// Whether the run is paused, or will pause again by itself.
-    pub(super) fn is_paused_or_settling(&self) -> bool {
-        self.mode == Mode::Paused || self.pause_at.is_some()
+    /// Whether the run is paused, or plays only up to the end of [`Self::run_until`].
+    pub(super) fn is_paused_or_about_to_pause(&self) -> bool {
+        self.mode == Mode::Paused || self.runs_until.is_some()
     }
 
     /// Shows the messages of this subject in slow motion.
@@ -244,13 +250,13 @@ impl Driver {
         })
     }
 
-    /// Runs or pauses.
+    /// Runs or pauses, as the visitor's button does.
     pub(super) fn toggle(&mut self) {
         if self.mode == Mode::Paused {
             self.set_mode(Mode::Running);
         } else {
             self.set_mode(Mode::Paused);
-            self.hold = Hold::Pressed;
+            self.manual_pause = ManualPause::Pressed;
         }
     }
 
@@ -451,7 +457,7 @@ impl Driver {
         } else {
             self.pace.measure(wall_ms, self.lab.now(), self.speed);
         }
-        let end = self.pause_at.unwrap_or(Micros::MAX).min(self.lab.end());
+        let end = self.runs_until.unwrap_or(Micros::MAX).min(self.lab.end());
         let until = end.min(self.lab.now() + span);
         // At normal speed, a message would leave and arrive within one turn. So advance event by event, and end the
         // turn as soon as slow motion is due.
@@ -464,8 +470,8 @@ impl Driver {
             }
         }
         let stop = self.advance(until, has_time_left);
-        let has_reached_pause = self.pause_at.is_some_and(|at| self.lab.now() >= at);
-        stop.or(has_reached_pause.then_some(Stop::Breakpoint))
+        let has_arrived = self.runs_until.is_some_and(|at| self.lab.now() >= at);
+        stop.or(has_arrived.then_some(Stop::Breakpoint))
     }
 
     /// Advances in chunks until the run reaches `until`, stops by itself, or has used up the turn's budget.

@@ -9,7 +9,7 @@ use quorate_sim::{Mutant, Scenario};
 
 use super::Engine;
 use crate::lab::comparisons::branches::Other;
-use crate::lab::driver::{Hold, Mode, Script};
+use crate::lab::driver::{ManualPause, Mode, Script};
 use crate::lab::notice::Notice;
 use crate::lab::protocol::Link;
 use crate::lab::protocol::link::{Bookmark, View};
@@ -25,7 +25,7 @@ impl Engine {
             view: View {
                 events_left: self.events_left(),
                 is_exploring: driver.is_exploring,
-                has_acted_while_paused: driver.hold == Hold::Waiting,
+                has_acted_while_paused: driver.manual_pause == ManualPause::PressedThenActed,
                 ballot: self.postponed.ballot().or(driver.chosen_ballot()),
                 measured_until: driver.breakpoints.measured_until,
                 before: self.tuner.compared_settings(driver),
@@ -114,7 +114,7 @@ impl Engine {
             self.driver.seek(at);
             (0..view.events_left).for_each(|_| self.driver.step_back());
             if view.has_acted_while_paused {
-                self.driver.hold = Hold::Waiting;
+                self.driver.manual_pause = ManualPause::PressedThenActed;
             }
             if let Some(number) = view.ballot {
                 self.postponed.postpone_ballot(number);

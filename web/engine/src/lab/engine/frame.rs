@@ -7,7 +7,7 @@ use quorate_sim::{DecisionView, FlightKind, NodeView, ProcessState, Snapshot, Ve
 
 use super::Engine;
 use crate::lab::comparisons::tuning;
-use crate::lab::driver::Hold;
+use crate::lab::driver::ManualPause;
 use crate::lab::protocol::Picture;
 use crate::lab::protocol::stage::StageNotes;
 use crate::lab::status;
@@ -79,7 +79,7 @@ impl Engine {
             snapshot.status = text;
         }
         let story = self.course().describe(&mut snapshot.status);
-        if self.driver.hold == Hold::Waiting {
+        if self.driver.manual_pause == ManualPause::PressedThenActed {
             let headline = snapshot.status.lines().next().unwrap_or_default();
             snapshot.status =
                 format!("{headline}\nThe run is paused. Press Run to see what follows.");

@@ -181,14 +181,14 @@ impl Engine {
         let mut earlier = self.driver.earlier_policies.clone();
         earlier.retain(|policy| policy.strategy().kind() != kind);
         earlier.push(lab.scenario().autoscale.clone());
-        let hold = self.driver.hold;
+        let manual_pause = self.driver.manual_pause;
         self.reopen(|scenario| Scenario {
             autoscale,
             ..scenario.clone()
         });
         self.driver.seek(now);
         self.driver.is_exploring = is_exploring;
-        self.driver.hold = hold;
+        self.driver.manual_pause = manual_pause;
         self.driver.earlier_policies = earlier;
     }
 

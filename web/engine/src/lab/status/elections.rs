@@ -36,7 +36,16 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
     }
     let waiting =
         "Waiting for the first election.\nThe node whose timer runs out first asks for votes.";
-    ballot.map_or_else(|| waiting.into(), |ballot| ballot.text)
+    ballot.map_or_else(|| waiting.into(), with_failover_time)
+}
+
+/// The headline of a ballot. Its first line also says how long the failover took, once that has ended.
+fn with_failover_time(ballot: ballots::Headline) -> String {
+    let Some(duration) = ballot.failover else {
+        return ballot.text;
+    };
+    let end_of_line = format!(" Failover took {}.\n", format::measured(duration));
+    ballot.text.replacen('\n', &end_of_line, 1)
 }
 
 /// Describes the visitor's latest write while it is undecided or has just changed, unless the `ballot` is newer.
@@ -117,7 +126,7 @@ fn outage(lab: &Lab) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use quorate_sim::{Action, Focus, presets};
+    use quorate_sim::{Action, Focus, Safety, presets};
 
     use super::*;
 
@@ -169,6 +178,35 @@ mod tests {
         let why = format!("early, because its connection to leader {node} closed.");
         assert!(said.starts_with(&format!("{leader} wins term 2")), "{said}");
         assert!(said.ends_with(&why), "{said}");
+    }
+
+    #[test]
+    fn the_time_from_a_fault_to_the_next_leaders_first_commit_is_stated() {
+        let mut durations = Vec::new();
+        for fault in [|node| Action::Kill { node }, |node| Action::Crash { node }] {
+            let mut lab = lab_at(2_000);
+            assert!(!said(&lab).contains("Failover"));
+            let node = lab.world().leader().unwrap();
+            lab.act(fault(node)).unwrap();
+            let has_committed_in_term_2 = |lab: &Lab| {
+                let nodes = lab.snapshot(&Focus::default()).nodes;
+                let mut cells = nodes.iter().flat_map(|it| &it.raft).flat_map(|it| &it.tail);
+                cells.any(|cell| cell.term == 2 && cell.safety == Safety::Committed)
+            };
+            while !has_committed_in_term_2(&lab) {
+                assert!(!said(&lab).contains("Failover"));
+                lab.step_forward();
+            }
+            let millis = (lab.now().0 - 2_000_000 + 500) / 1_000;
+            lab.advance(Micros::from_secs(4), u64::MAX);
+            let said = said(&lab);
+            assert!(
+                said.contains(&format!(" votes. Failover took {millis} ms.\n")),
+                "{said}"
+            );
+            durations.push(millis);
+        }
+        assert!(durations[0] < durations[1], "{durations:?}");
     }
 
     #[test]

@@ -4,6 +4,7 @@
 
 pub(crate) mod appends;
 pub(crate) mod ballot;
+pub(crate) mod failovers;
 mod ignored;
 pub(crate) mod recorder;
 
@@ -13,6 +14,7 @@ use quorate_sim::watch::Cluster;
 use quorate_sim::{Lab, wire_enum};
 
 use ballot::Ballot;
+use failovers::Failover;
 pub(crate) use recorder::Recorder;
 
 /// What a candidate has received from a voter.
@@ -51,4 +53,12 @@ wire_enum!(Answer {
 pub(crate) fn recorded(lab: &Lab) -> &[Arc<Ballot>] {
     let recorder = Cluster(lab.world()).election_watcher::<Recorder>();
     recorder.map_or(&[], |recorder| &recorder.ballots)
+}
+
+/// The latest failover that has ended, if a crash or a kill has caused one.
+pub(crate) fn latest_failover(lab: &Lab) -> Option<Failover> {
+    Cluster(lab.world())
+        .election_watcher::<Recorder>()?
+        .failovers
+        .latest
 }

@@ -12,6 +12,7 @@ use quorate_sim::watch::{ElectionWatcher, Obstacle, RaftEvent};
 
 use super::appends::Appends;
 use super::ballot::{Ballot, Choice, Delivery, DeliveryState, Ending, LogEnd, Trigger, Vote};
+use super::failovers::Failovers;
 use super::ignored::{IgnoredRequests, rival_within_step};
 
 /// How many ballots are kept. Rewinding brings back older ones.
@@ -25,6 +26,7 @@ pub(crate) struct Recorder {
     /// Oldest first.
     pub(crate) ballots: Vec<Arc<Ballot>>,
     pub(crate) appends: Appends,
+    pub(super) failovers: Failovers,
     /// The state of each node after its last step, indexed by node ID.
     nodes: Vec<NodeState>,
     /// Whether the next step answers a vote request, which may restart a timer without starting a campaign.
@@ -60,6 +62,7 @@ enum Interruption {
 impl ElectionWatcher for Recorder {
     fn observe(&mut self, now: Micros, event: RaftEvent<'_>) {
         self.appends.observe(now, &event);
+        self.failovers.observe(now, &event);
         match event {
             RaftEvent::Sent { message, obstacle } => self.on_sent(message, obstacle),
             RaftEvent::Blocked { message, obstacle } => self.on_blocked(message, obstacle),

@@ -34,12 +34,15 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
     });
     let process = state.view(move |snapshot| facts::find(snapshot, node).map(|view| view.process));
     let is_running = Memo::new(move |_| process.get() == Some(ProcessState::Running));
+    let is_killed =
+        state.view(move |snapshot| facts::find(snapshot, node).is_some_and(|view| view.is_killed));
     let status = move || match process.get() {
         Some(ProcessState::Running) if is_offline.get() => "Offline",
         Some(ProcessState::Running) => "Online",
         Some(ProcessState::Paused) => "Paused",
         Some(ProcessState::Draining) => "Draining",
         Some(ProcessState::Starting { .. }) => "Booting",
+        Some(ProcessState::Crashed) if is_killed.get() => "Killed",
         Some(ProcessState::Crashed) | None => "Crashed",
     };
     let badge = move || {

@@ -113,7 +113,7 @@ fn replica(state: LabState, node: NodeId) -> AnyView {
     });
     let card = move || {
         let status = match (is_down.get(), is_offline.get()) {
-            (true, _) => Some("Crashed"),
+            (true, _) => Some("Down"),
             (false, true) => Some("Offline"),
             (false, false) => None,
         };

@@ -154,7 +154,7 @@ impl Tuner {
             self.before = Some(Baseline::of(lab));
         }
         replay.is_exploring = driver.is_exploring;
-        replay.hold = driver.hold;
+        replay.manual_pause = driver.manual_pause;
         replay.script = driver.script.clone();
         replay.set_speed(driver.speed());
         replay.earlier_policies.clone_from(&driver.earlier_policies);

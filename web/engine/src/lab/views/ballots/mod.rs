@@ -16,7 +16,7 @@ use crate::lab::protocol::ballots::{BallotView, VoteRow};
 use crate::lab::protocol::logs::{Arrow, Meter, Verdict};
 use crate::shared::ballots::appends::Append;
 use crate::shared::ballots::ballot::{Ballot, DeliveryState, Trigger, Vote, elections_of};
-use crate::shared::ballots::{Answer, Recorder, recorded};
+use crate::shared::ballots::{Answer, Recorder, latest_failover, recorded};
 
 /// How long the answers stay on the stage after a ballot has ended.
 const ON_STAGE: Micros = Micros::from_millis(500);
@@ -28,6 +28,8 @@ pub(crate) struct Headline {
     pub(crate) text: String,
     /// When the ballot ended, if it has.
     pub(crate) ended: Option<Micros>,
+    /// The duration of the failover that its winner has ended, if there was one.
+    pub(crate) failover: Option<Micros>,
 }
 
 /// Describes the chosen ballot, or else the one that explains this moment.
@@ -36,6 +38,11 @@ pub(crate) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
     Some(Headline {
         text: text::headline(ballot, all),
         ended: ballot.end.map(|(at, _)| at),
+        failover: latest_failover(lab)
+            .filter(|failover| {
+                ballot.is_won() && !ballot.is_pre_vote && failover.term == ballot.term
+            })
+            .map(|failover| failover.duration),
     })
 }
 
