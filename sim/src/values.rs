@@ -1,5 +1,6 @@
 //! The keys of the simulated service's replicated data, and the mutations that change them.
 
+use quorate_base::Random;
 use quorate_crdt::{Path, PathRef};
 use quorate_replica::Mutation;
 use quorate_replica::keyspace::{KeyKind, Operation, Registry, value_path};
@@ -38,6 +39,18 @@ pub(crate) fn element_path(element: &str) -> Path {
 /// Returns the name of the element that is stored at `path`.
 pub(crate) fn element_of(path: PathRef<'_>) -> String {
     String::from_utf8_lossy(&path.last().unwrap_or_default()).into_owned()
+}
+
+/// Returns the element with this number and a length of `bytes`, or `None` if the workload sets no length.
+///
+/// It looks random, as a UUID does. Elements with a common prefix would be cheaper to store and to send than real ones.
+pub(crate) fn sized_element(number: u64, bytes: u32) -> Option<String> {
+    let rest = bytes.checked_sub(8)?;
+    // An odd factor gives each of 2^32 consecutive numbers its own first eight digits.
+    let mut element = format!("{:08x}", number.wrapping_mul(0x9e37_79b9) % (1 << 32));
+    let mut random = Random::new(number);
+    element.extend((0..rest).map(|_| char::from(b"0123456789abcdef"[random.index(16)])));
+    Some(element)
 }
 
 /// Returns the mutation that adds an element to the cart.

@@ -38,7 +38,7 @@ fn the_tables_are_those_of_the_schema() {
     let schema = quorate_sim::scenario_schema();
     let file = "docs/reference/formats/scenario.md";
     let mut text = fs::read_to_string(path(file)).expect("the file is there");
-    let mut fields = "| Field | Default | Description |\n|---|---|---|\n".to_owned();
+    let mut fields = "| Field | Default | Range | Description |\n|---|---|---|---|\n".to_owned();
     list_fields(&schema, &schema, "", &mut fields);
     replace(&mut text, "fields", &fields);
     replace(
@@ -99,12 +99,53 @@ fn list_fields(schema: &Value, part: &Value, within: &str, rows: &mut String) {
             None if is_required => "*required*".into(),
             None => String::new(),
         };
-        writeln!(rows, "| `{within}{name}` | {default} | {} |", about(field))
+        let (range, about) = (range(field), about(field));
+        writeln!(rows, "| `{within}{name}` | {default} | {range} | {about} |")
             .expect("a text grows");
         if is_section {
             list_fields(schema, section, &format!("{within}{name}."), rows);
         }
     }
+}
+
+/// The values that a number may have. The limit of its integer type is left out.
+fn range(field: &Value) -> String {
+    let Some((least, most)) = field["minimum"].as_u64().zip(field["maximum"].as_u64()) else {
+        return String::new();
+    };
+    let (zero, least) = match field["anyOf"][1]["minimum"].as_u64() {
+        Some(least) => ("0, or ", least),
+        None => ("", least),
+    };
+    let is_time = field["format"] == "micros";
+    let text = |number: u64| {
+        if is_time {
+            time(number)
+        } else {
+            number.to_string()
+        }
+    };
+    if [u32::MAX.into(), u64::MAX].contains(&most) {
+        format!("{zero}{} or more", text(least))
+    } else {
+        format!("{zero}{} to {}", text(least), text(most))
+    }
+}
+
+/// Writes microseconds in the largest unit that keeps the number whole.
+fn time(micros: u64) -> String {
+    let units = [
+        ("d", 86_400_000_000),
+        ("h", 3_600_000_000),
+        ("min", 60_000_000),
+        ("s", 1_000_000),
+        ("ms", 1_000),
+    ];
+    let fits = |(_, unit): &(&str, u64)| micros > 0 && micros.is_multiple_of(*unit);
+    let unit = units.into_iter().find(fits);
+    unit.map_or(micros.to_string(), |(name, unit)| {
+        format!("{} {name}", micros / unit)
+    })
 }
 
 /// A row for each variant.

@@ -24,7 +24,7 @@ const RELATIONS: [&str; 26] = [
     "a freeze window from",
     "a link needs two different ends",
     "a step needs lower_bound or upper_bound",
-    "above zero and below the election timeout",
+    "and below the election timeout",
     "at least 4 times service.report_interval",
     "cost needs per_hour, per_day or both",
     "is below the low one",

@@ -283,6 +283,7 @@ fn workload(random: &mut Random) -> WorkloadSpec {
         set_operations_per_second_milli: [0, 1_000, 6_000][random.index(3)],
         elements: [1, 3, 12][random.index(3)],
         registers_permille: [0, 0, 200][random.index(3)],
+        element_bytes: 0,
         replacements_per_second_milli: 0,
         replace_anywhere: false,
         until: Micros::ZERO,

@@ -136,8 +136,10 @@ impl Knob {
             "" => what.clone(),
             _ if is_misread => format!("type {}", self.expected()),
             "raft.heartbeat_interval" => {
-                "the heartbeat interval must be above zero and below the election timeout".into()
+                "the heartbeat interval must be at least 1 ms, and below the election timeout"
+                    .into()
             }
+            "raft.election_timeout" => "it must be from 5 ms to an hour".into(),
             "network.loss_permille"
             | "service.startup_cpu_permille"
             | "service.load_noise_permille" => "it must be at most 100%".into(),

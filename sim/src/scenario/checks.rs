@@ -7,8 +7,9 @@ use quorate_base::{Micros, NodeId};
 use quorate_json::FieldError;
 
 use super::limits::{
-    CLIENT_IDS, CLIENTS, DRIFT, ELEMENT_BYTES, ELEMENTS, ENTRIES, JUMP, KEYS, MAX_VOTERS,
-    METRICS_LAG, MIN_INTERVAL, NODES, REPLACEMENTS, REQUEST_TIMEOUT, SHARE, SPAN, VOTERS,
+    CLIENT_IDS, CLIENT_RATE, CLIENTS, DRIFT, EDIT_RATE, ELEMENT_BYTES, ELEMENTS, ENTRIES,
+    GENERATED_BYTES, JUMP, KEYS, MAX_VOTERS, METRICS_LAG, MIN_INTERVAL, NODES, RAFT_TIMER,
+    REQUEST_TIMEOUT, RUN, SHARE, SPAN, STARTUP, VOTERS,
 };
 use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, format, regions};
 use crate::scenario::action::{Action, DiskChange, LinkChange, Target};
@@ -24,6 +25,11 @@ impl Scenario {
             let found = u64::from(self.version);
             return Err(ScenarioError::Version { found });
         }
+        require(
+            "until",
+            RUN.contains(&self.until),
+            "must be at most 5 years",
+        )?;
         self.check_fleet()?;
         self.check_raft()?;
         check_network(&self.network)?;
@@ -31,7 +37,9 @@ impl Scenario {
         check_disk(&self.disk)?;
         self.check_clocks()?;
         check_faults(&self.faults)?;
+        self.check_sets()?;
         self.check_workload()?;
+        self.check_service()?;
         self.check_actions()
     }
 
@@ -61,17 +69,23 @@ impl Scenario {
         )?;
         let is_valid = NODES.contains(&max_nodes);
         let path = "autoscale.guards.bounds.max_nodes";
-        require(path, is_valid, "must be at most 100")
+        require(path, is_valid, "must be at most 100")?;
+        let interval = self.autoscale.evaluation_interval();
+        require_interval("autoscale.evaluation_interval_micros", interval)
     }
 
     fn check_raft(&self) -> Result<(), FieldError> {
         let raft = &self.raft;
-        require_duration("raft.election_timeout", raft.election_timeout)?;
+        require(
+            "raft.election_timeout",
+            RAFT_TIMER.contains(&raft.election_timeout),
+            "must be from 1000 microseconds to an hour",
+        )?;
         require(
             "raft.heartbeat_interval",
-            raft.heartbeat_interval > Micros::ZERO
+            RAFT_TIMER.contains(&raft.heartbeat_interval)
                 && raft.heartbeat_interval < raft.election_timeout,
-            "must be above zero and below the election timeout",
+            "must be at least 1000 microseconds, and below the election timeout",
         )?;
         let entries = raft.max_entries_per_append;
         require_in_range("raft.max_entries_per_append", entries, &ENTRIES)?;
@@ -90,13 +104,20 @@ impl Scenario {
         Ok(())
     }
 
-    fn check_workload(&self) -> Result<(), FieldError> {
-        let (workload, sets, service) = (&self.workload, &self.sets, &self.service);
+    fn check_sets(&self) -> Result<(), FieldError> {
+        let (sets, service) = (&self.sets, &self.service);
         require(
             "sets.fence_after",
             sets.fence_after == Micros::ZERO || sets.fence_after.0 / 4 >= service.report_interval.0,
             "must be zero or at least 4 times service.report_interval, so that healthy nodes are not fenced",
         )?;
+        require_interval("sets.sync_interval", sets.sync_interval)?;
+        require_optional_interval("sets.prune.interval", sets.prune.interval)?;
+        require_positive("sets.batch_events", sets.batch_events)
+    }
+
+    fn check_workload(&self) -> Result<(), FieldError> {
+        let workload = &self.workload;
         require_in_range("workload.clients", workload.clients, &CLIENTS)?;
         require_in_range("workload.keys", workload.keys, &KEYS)?;
         require(
@@ -109,16 +130,29 @@ impl Scenario {
             REQUEST_TIMEOUT.contains(&workload.request_timeout),
             "must be from 1000 microseconds to an hour",
         )?;
-        require_interval("sets.sync_interval", sets.sync_interval)?;
         require_in_range("workload.elements", workload.elements, &ELEMENTS)?;
-        require_in_range(
+        let (shortest, longest) = GENERATED_BYTES.into_inner();
+        require(
+            "workload.element_bytes",
+            workload.element_bytes == 0 || GENERATED_BYTES.contains(&workload.element_bytes),
+            format_args!("must be zero, or from {shortest} to {longest}"),
+        )?;
+        require_rate(
+            "workload.client_operations_per_second_milli",
+            workload.client_operations_per_second_milli,
+            &CLIENT_RATE,
+        )?;
+        require_rate(
+            "workload.set_operations_per_second_milli",
+            workload.set_operations_per_second_milli,
+            &EDIT_RATE,
+        )?;
+        require_rate(
             "workload.replacements_per_second_milli",
             workload.replacements_per_second_milli,
-            &REPLACEMENTS,
+            &EDIT_RATE,
         )?;
-        require_share("workload.registers_permille", workload.registers_permille)?;
-        require_positive("sets.batch_events", sets.batch_events)?;
-        self.check_service()
+        require_share("workload.registers_permille", workload.registers_permille)
     }
 
     fn check_service(&self) -> Result<(), FieldError> {
@@ -137,6 +171,8 @@ impl Scenario {
         require_duration("service.startup_cpu_time", service.startup_cpu_time)?;
         require_share("service.load_noise_permille", service.load_noise_permille)?;
         require_positive("service.capacity_per_node", service.capacity_per_node)?;
+        let is_valid = STARTUP.contains(&service.startup);
+        require("service.startup", is_valid, "must be at most a day")?;
         require_duration("service.startup_jitter", service.startup_jitter)?;
         require_interval("service.report_interval", service.report_interval)
     }
@@ -357,13 +393,28 @@ fn require_ordered(
 
 /// Requires an interval of at least a millisecond.
 fn require_interval(field: &str, interval: Micros) -> Result<(), FieldError> {
-    require(field, interval >= MIN_INTERVAL, "must be at least 1000")
+    require(
+        field,
+        interval >= MIN_INTERVAL,
+        "must be at least 1000 microseconds",
+    )
 }
 
 /// Requires an interval of at least a millisecond, or zero, which disables the event.
 fn require_optional_interval(field: &str, interval: Micros) -> Result<(), FieldError> {
     let is_valid = interval == Micros::ZERO || interval >= MIN_INTERVAL;
-    require(field, is_valid, "must be zero, or at least 1000")
+    require(
+        field,
+        is_valid,
+        "must be zero, or at least 1000 microseconds",
+    )
+}
+
+/// Requires a rate in thousandths per second. The message also states the limit in whole operations.
+fn require_rate(field: &str, rate: u32, range: &RangeInclusive<u32>) -> Result<(), FieldError> {
+    let (most, whole) = (range.end(), range.end() / 1_000);
+    let what = format_args!("must be at most {most}, which is {whole} a second");
+    require(field, range.contains(&rate), what)
 }
 
 fn require_positive(field: &str, number: impl Into<u64>) -> Result<(), FieldError> {

@@ -1,4 +1,7 @@
 //! The valid ranges of a scenario's settings, shared by validation and the JSON Schema.
+//!
+//! An age, an interval or the time of an action has no upper limit: a longer one only means that less happens, and
+//! stored scenarios use a huge value for "never".
 
 use std::ops::RangeInclusive;
 
@@ -11,6 +14,12 @@ pub(crate) const NODES: RangeInclusive<u32> = 1..=100;
 /// The IDs of clients. All node IDs are lower.
 pub(crate) const CLIENT_IDS: RangeInclusive<u64> = 1_001..=2_000;
 
+/// The length of a run: up to five years, so that a long recording of load can play in real time.
+pub(crate) const RUN: RangeInclusive<Micros> = Micros::ZERO..=Micros::from_secs(1_827 * 86_400);
+/// The boot time of a node.
+pub(crate) const STARTUP: RangeInclusive<Micros> = Micros::ZERO..=Micros::from_secs(86_400);
+/// The election timeout, and the heartbeat interval, which must be the shorter of the two.
+pub(crate) const RAFT_TIMER: RangeInclusive<Micros> = MIN_INTERVAL..=Micros::from_secs(3_600);
 /// A share, in thousandths.
 pub(crate) const SHARE: RangeInclusive<u32> = 0..=1_000;
 /// The duration of a latency, a disk sync or a fault. With longer ones, a run would never end.
@@ -34,8 +43,13 @@ pub(crate) const CLIENTS: RangeInclusive<u32> = 1..=100;
 pub(crate) const KEYS: RangeInclusive<u32> = 1..=10_000;
 /// The number of distinct set elements.
 pub(crate) const ELEMENTS: RangeInclusive<u32> = 1..=1_000_000;
-/// The rate of replacements of set elements, in thousandths per second.
-pub(crate) const REPLACEMENTS: RangeInclusive<u32> = 0..=10_000_000;
+/// The rate of set operations, or of replacements of set elements, in thousandths per second. The invariants keep
+/// every edit in memory.
+pub(crate) const EDIT_RATE: RangeInclusive<u32> = 0..=10_000_000;
+/// The rate of key-value operations, in thousandths per second.
+pub(crate) const CLIENT_RATE: RangeInclusive<u32> = 0..=100_000_000;
+/// The length of the workload's elements, in bytes. Eight hexadecimal digits keep them distinct.
+pub(crate) const GENERATED_BYTES: RangeInclusive<u32> = 8..=1_000;
 /// The number of regions.
 pub(crate) const REGIONS: usize = 20;
 /// The time after which a client asks another node.

@@ -60,6 +60,7 @@ pub struct Scenario {
     /// The seed for all randomness.
     pub seed: u64,
     /// The length of the run, in microseconds of simulated time.
+    #[cfg_attr(feature = "schema", schemars(transform = restrictions::within(limits::RUN)))]
     pub until: Micros,
     /// The number of initial voters. They have IDs from 1 and are never scaled in.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::within(limits::VOTERS)))]
@@ -105,6 +106,9 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// The limit of [`until`](Self::until).
+    pub const LONGEST_RUN: Micros = *limits::RUN.end();
+
     /// Creates a scenario with a fixed number of voters, default settings, a constant load and no actions.
     ///
     /// # Examples

@@ -9,7 +9,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::format::{OLDEST, VERSION};
-use super::limits::{CLIENT_IDS, ELEMENT_BYTES, NODES, VOTERS};
+use super::limits::{CLIENT_IDS, ELEMENT_BYTES, MIN_INTERVAL, NODES, VOTERS};
 
 /// Restricts a number to `range`.
 pub(crate) fn within<T: Serialize>(range: RangeInclusive<T>) -> impl Transform {
@@ -34,6 +34,15 @@ pub(crate) fn zero_or_at_least(least: Micros) -> impl Transform {
             "anyOf".into(),
             json!([{ "const": 0 }, { "minimum": least }]),
         );
+    }
+}
+
+/// Restricts a number to zero, or to `range`.
+pub(crate) fn zero_or_within(range: RangeInclusive<u32>) -> impl Transform {
+    move |schema: &mut Schema| {
+        let choices = json!([{ "const": 0 }, { "minimum": range.start() }]);
+        schema.insert("anyOf".into(), choices);
+        schema.insert("maximum".into(), json!(range.end()));
     }
 }
 
@@ -65,7 +74,7 @@ pub(crate) fn element(schema: &mut Schema) {
     schema.insert("maxLength".into(), json!(ELEMENT_BYTES.end()));
 }
 
-/// Requires a policy to have fleet bounds with room for the voters.
+/// Requires a policy to have fleet bounds with room for the voters, and limits how often it is evaluated.
 pub(crate) fn fleet_bounds(schema: &mut Schema) {
     let within = json!({ "minimum": VOTERS.start(), "maximum": NODES.end() });
     let bounds = json!({
@@ -73,7 +82,9 @@ pub(crate) fn fleet_bounds(schema: &mut Schema) {
         "required": ["min_nodes"],
     });
     let guards = json!({ "properties": { "bounds": bounds }, "required": ["bounds"] });
-    schema.insert("properties".into(), json!({ "guards": guards }));
+    let interval = json!({ "minimum": MIN_INTERVAL });
+    let properties = json!({ "guards": guards, "evaluation_interval_micros": interval });
+    schema.insert("properties".into(), properties);
     schema.insert("required".into(), json!(["guards"]));
 }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 #[cfg(feature = "schema")]
 use super::limits;
 #[cfg(feature = "schema")]
-use super::restrictions::{within, zero_or_at_least};
+use super::restrictions::{within, zero_or_at_least, zero_or_within};
 
 /// Defines a struct of settings, with a default for each field.
 macro_rules! settings {
@@ -40,10 +40,10 @@ settings! {
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct RaftSpec {
         /// The minimum election timeout, in microseconds. The maximum is twice this.
-        #[cfg_attr(feature = "schema", schemars(transform = within(limits::SPAN)))]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::RAFT_TIMER)))]
         pub election_timeout: Micros = Micros::from_millis(300),
-        /// The time between heartbeats, in microseconds.
-        #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
+        /// The time between heartbeats, in microseconds. It must be below the election timeout.
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::RAFT_TIMER)))]
         pub heartbeat_interval: Micros = Micros::from_millis(50),
         /// Whether a node asks for pre-votes before an election. Switch it off to see the election of the Raft paper.
         pub pre_vote: bool = true,
@@ -233,6 +233,7 @@ settings! {
     #[cfg_attr(feature = "schema", schemars(inline))]
     pub struct PruneSpec {
         /// The time between periodic prunings, in microseconds. Zero disables them.
+        #[cfg_attr(feature = "schema", schemars(transform = zero_or_at_least(limits::MIN_INTERVAL)))]
         pub interval: Micros = Micros::from_secs(60),
         /// The age at which explicit pruning drops a tombstone, in microseconds.
         pub stability_threshold: Micros = PruneOptions::default().stability_threshold,
@@ -252,6 +253,7 @@ settings! {
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::CLIENTS)))]
         pub clients: u32 = 3,
         /// The combined rate of key-value operations. 1000 means one per second.
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::CLIENT_RATE)))]
         pub client_operations_per_second_milli: u32 = 2_000,
         /// The number of distinct keys.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::KEYS)))]
@@ -266,17 +268,23 @@ settings! {
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::REQUEST_TIMEOUT)))]
         pub request_timeout: Micros = Micros::from_secs(1),
         /// The rate of set operations. 1000 means one per second.
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::EDIT_RATE)))]
         pub set_operations_per_second_milli: u32 = 1_000,
         /// The number of distinct set elements.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::ELEMENTS)))]
         pub elements: u32 = 12,
+        /// The length of each element that the workload adds, in bytes. Zero gives short, readable names.
+        #[serde(skip_serializing_if = "is_zero")]
+        #[cfg_attr(feature = "schema", schemars(transform = zero_or_within(limits::GENERATED_BYTES)))]
+        #[cfg_attr(feature = "schema", schemars(extend("default" = 0)))]
+        pub element_bytes: u32 = 0,
         /// The share of set operations that write a last-writer-wins register instead, in thousandths.
         #[cfg_attr(feature = "schema", schemars(transform = within(limits::SHARE)))]
         pub registers_permille: u32 = 0,
         /// The rate at which a random element of the set is removed and a new one added. 1000 means one per second.
         /// Above zero, the set starts with `elements` elements. The running node with the lowest ID makes these edits.
         #[serde(skip_serializing_if = "is_zero")]
-        #[cfg_attr(feature = "schema", schemars(transform = within(limits::REPLACEMENTS), extend("default" = 0)))]
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::EDIT_RATE), extend("default" = 0)))]
         pub replacements_per_second_milli: u32 = 0,
         /// Whether a random node that has the element makes each replacement, instead of the one with the lowest ID.
         #[serde(skip_serializing_if = "is_zero")]
@@ -297,6 +305,7 @@ settings! {
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         pub capacity_per_node: u32 = 100,
         /// The boot time of a new node, in microseconds.
+        #[cfg_attr(feature = "schema", schemars(transform = within(limits::STARTUP)))]
         pub startup: Micros = Micros::from_secs(20),
         /// The longest random time that a boot takes in addition to `startup`, in microseconds.
         #[serde(skip_serializing_if = "is_zero")]

@@ -95,7 +95,10 @@ impl Clients {
             .filter(|node| node.is_ready() && node.can_step())
             .map(|node| node.id)
             .collect();
-        let element = element_name(self.random.index(workload.elements as usize));
+        let index = self.random.index(workload.elements as usize);
+        // These numbers count down, so that they never meet those of the replacements.
+        let element = values::sized_element(u64::MAX - index as u64, workload.element_bytes)
+            .unwrap_or_else(|| element_name(index));
         let choice = self.random.below(10);
         let node = *ready.get(self.random.index(ready.len()))?;
         let registers_permille = workload.registers_permille;

@@ -27,7 +27,7 @@ impl World {
         if workload.replacements_per_second_milli == 0 {
             return;
         }
-        let elements = u64::from(workload.elements);
+        let (elements, bytes) = (u64::from(workload.elements), workload.element_bytes);
         self.elements = Elements {
             live: (0..elements).collect(),
             next: elements,
@@ -36,7 +36,7 @@ impl World {
         let disk = &mut self.nodes[FIRST].disk;
         (disk.sync_min, disk.sync_max) = (Micros::ZERO, Micros::ZERO);
         for number in 0..elements {
-            self.step_replica(FIRST, Input::Mutate(values::add(&name(number))));
+            self.step_replica(FIRST, Input::Mutate(values::add(&name(number, bytes))));
         }
         self.nodes[FIRST].disk = self.env.scenario.disk;
     }
@@ -46,13 +46,14 @@ impl World {
         self.clients.schedule(&mut self.env, Event::Replacement);
         // Removing the oldest would leave the live events in one range, and make a full state unrealistically small.
         let place = self.clients.draw_index(self.elements.live.len());
-        let old = name(self.elements.live[place]);
+        let bytes = self.env.scenario.workload.element_bytes;
+        let old = name(self.elements.live[place], bytes);
         let id = self.choose_editor(&old)?;
         self.step_replica(id, Input::Mutate(values::remove(&old)));
         let number = self.elements.next;
         self.elements.next += 1;
         self.elements.live[place] = number;
-        self.step_replica(id, Input::Mutate(values::add(&name(number))));
+        self.step_replica(id, Input::Mutate(values::add(&name(number, bytes))));
         Some(id)
     }
 
@@ -73,6 +74,6 @@ impl World {
     }
 }
 
-fn name(number: u64) -> String {
-    format!("entry {}", number + 1)
+fn name(number: u64, bytes: u32) -> String {
+    values::sized_element(number, bytes).unwrap_or_else(|| format!("entry {}", number + 1))
 }

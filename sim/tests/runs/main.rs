@@ -25,6 +25,7 @@ mod outside;
 mod own_rule;
 mod paths;
 mod pauses;
+mod ranges;
 mod scaling;
 mod seeds;
 mod sensors;

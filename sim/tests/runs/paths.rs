@@ -37,7 +37,7 @@ fn every_setting_is_checked_and_named() {
             "faults",
             "crash_interval",
             1,
-            "must be zero, or at least 1000",
+            "must be zero, or at least 1000 microseconds",
         ),
         (
             "faults",

@@ -42,7 +42,7 @@ fn settings_that_make_no_sense_are_named() {
     let heartbeat = refused(|s| s["raft"]["heartbeat_interval"] = 0.into());
     assert_eq!(
         heartbeat,
-        "raft.heartbeat_interval: must be above zero and below the election timeout"
+        "raft.heartbeat_interval: must be at least 1000 microseconds, and below the election timeout"
     );
     let loss = refused(|s| s["network"]["loss_permille"] = 1_001.into());
     assert_eq!(loss, "network.loss_permille: must be at most 1000");

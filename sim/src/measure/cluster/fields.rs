@@ -15,7 +15,7 @@ const ANY: &str = "any";
 const MAX_NAME_LENGTH: usize = 24;
 const PING: RangeInclusive<Micros> = Micros::ZERO..=Micros::from_secs(1);
 /// In thousandths of an edit per second.
-const EDITS: RangeInclusive<u32> = 10..=*limits::REPLACEMENTS.end();
+const EDITS: RangeInclusive<u32> = 10..=*limits::EDIT_RATE.end();
 const PAUSE: RangeInclusive<Micros> = Micros::from_millis(1)..=Micros::from_secs(60);
 const ABSENCE: RangeInclusive<Micros> = Micros::from_secs(1)..=Micros::from_secs(86_400);
 

@@ -80,7 +80,8 @@ pub(crate) fn traced(
     // The peak should need three quarters of the largest fleet.
     let capacity = (peak(trace, start) * 4).div_ceil(u64::from(max_nodes) * 3);
     scenario.service.capacity_per_node = u32::try_from(capacity.max(1)).unwrap_or(u32::MAX);
-    scenario.until = Micros(trace.duration().since(start).0 / u64::from(speed.max(1)));
+    let length = Micros(trace.duration().since(start).0 / u64::from(speed.max(1)));
+    scenario.until = length.min(Scenario::LONGEST_RUN);
     scenario.load = LoadSpec::Trace(TraceSpec {
         from,
         speed,
